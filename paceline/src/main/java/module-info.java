@@ -1,8 +1,9 @@
 /**
- * Gossip, DNS, multicast DNS and agentless Consul in one object. Start with {@link
+ * Combines gossip, DNS, multicast DNS and agentless Consul behind a single API. Start with {@link
  * io.paceline.Paceline}.
  */
-@SuppressWarnings("module") // The agent and the Spring adapter are compiled later.
+// The qualified exports name the agent and Spring modules, which are compiled later.
+@SuppressWarnings("module")
 module io.paceline {
   requires transitive io.paceline.consul;
   requires transitive io.paceline.dns;
@@ -14,7 +15,7 @@ module io.paceline {
 
   exports io.paceline;
 
-  // Not API.
+  // The remaining packages are internal and not part of the public API.
   exports io.paceline.secrets to
       io.paceline.sidecar;
   exports io.paceline.settings to

@@ -20,8 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tracks the open registrations that {@link Paceline#register} has returned. It knows which one
- * owns each ID, so closing a replaced registration does not remove its successor. Thread-safe.
+ * Tracks the open registrations returned by {@link Paceline#register}. It records which
+ * registration owns each instance ID, so that closing an old registration does not remove its
+ * replacement. Thread-safe.
  */
 final class OpenRegistrations {
   private static final Logger LOG = LoggerFactory.getLogger(OpenRegistrations.class);
@@ -33,12 +34,13 @@ final class OpenRegistrations {
   private final Supplier<CompletableFuture<Void>> shown;
   private final Optional<ConsulIntegration> consul;
 
-  // Guarded by this. Changes are submitted under the lock, and the registry keeps their order.
+  // Guarded by this. Changes are submitted while holding the lock, and the registry applies them in
+  // submission order.
   private final RequestedInstances<ServiceRegistration> open;
 
   /**
-   * Creates an empty set. The supplier {@code shown} returns a future that completes when the
-   * member's catalog reflects what the registry has published.
+   * Creates a tracker with no registrations. {@code shown} supplies a future that completes once
+   * the registry's published changes are visible in the member's catalog.
    */
   OpenRegistrations(
       ManagedRegistry registry,
@@ -91,7 +93,7 @@ final class OpenRegistrations {
           ? Futures.join(registry.acknowledged())
           : Acknowledgements.NONE;
     } catch (IllegalArgumentException | IllegalStateException notDrained) {
-      // The catalog is over its memory limit, or the member is closed.
+      // The drain failed because the catalog is over its memory limit or the member is closed.
       return Acknowledgements.NONE;
     }
   }
@@ -111,9 +113,9 @@ final class OpenRegistrations {
   }
 
   /**
-   * Applies a change unless the registration has ended, and returns whether it did. A registration
-   * also ends if the registry was used directly to remove its instance or to give its ID to another
-   * owner.
+   * Applies a change if the registration is still open, and returns whether it was applied. A
+   * registration also counts as closed if its instance was removed, or its ID reassigned, directly
+   * through the registry.
    */
   private synchronized CompletableFuture<Boolean> changeIfOpen(
       ServiceRegistration registration, Consumer<RegistryDraft> change) {

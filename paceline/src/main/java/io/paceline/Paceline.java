@@ -104,10 +104,10 @@ public final class Paceline implements AutoCloseable {
   }
 
   /**
-   * Registers an instance at this process's address. Its ID is the service's name. Each additional
-   * port of the service becomes another instance, with the ID {@code NAME-2}, {@code NAME-3} and so
-   * on. This method blocks and throws exceptions as {@link #register(ServiceInstance,
-   * HealthCheck...)} does.
+   * Registers an instance at this process's address, using the service name as the instance ID.
+   * Registering the same service on other ports adds instances with the IDs {@code NAME-2}, {@code
+   * NAME-3} and so on. Blocking behavior and exceptions are the same as for {@link
+   * #register(ServiceInstance, HealthCheck...)}.
    *
    * @param port the service's port, from 1 to 65535
    */
@@ -135,13 +135,13 @@ public final class Paceline implements AutoCloseable {
   }
 
   /**
-   * Returns the load balancer for a service: {@link ServiceChooser#call} calls an instance, and
-   * {@link ServiceChooser#await} waits for one. All callers share one chooser for each name.
-   * Choosers are kept until this member is closed, so do not pass names that a remote party
-   * controls. For a chooser with a zone, a filter or a strategy, pass the {@link #catalog} to
-   * {@link ServiceChooser#builder}.
+   * Returns the load balancer for a service. Use {@link ServiceChooser#call} to call an instance
+   * and {@link ServiceChooser#await} to wait for one. All callers share one chooser per name.
+   * Choosers are cached until this member is closed, so do not pass names from untrusted input. To
+   * configure a zone, filter or strategy, create your own chooser by passing the {@link #catalog}
+   * to {@link ServiceChooser#builder}.
    *
-   * @throws IllegalArgumentException if no service can have this name, for example an empty one
+   * @throws IllegalArgumentException if the name is empty or otherwise not a valid service name
    */
   public ServiceChooser service(String name) {
     return choosers.computeIfAbsent(
@@ -150,9 +150,9 @@ public final class Paceline implements AutoCloseable {
   }
 
   /**
-   * Returns the catalog of the cluster and of linked datacenters. {@link Builder#catalogSource}
-   * decides whether the catalog includes Consul's services. If they are not included, the {@code
-   * consul} service lists the members.
+   * Returns the service catalog for this cluster and its linked datacenters. {@link
+   * Builder#catalogSource} controls whether it includes services from Consul. If it does not,
+   * looking up the {@code consul} service returns the cluster members.
    */
   public ServiceCatalog catalog() {
     return runtime.catalog();
@@ -185,9 +185,9 @@ public final class Paceline implements AutoCloseable {
   }
 
   /**
-   * Returns the gossip node, which gives access to members, events, queries and keys. It is closed
-   * with this object. It is absent if this process uses only {@linkplain Builder#consul(String...)
-   * Consul} or {@linkplain Builder#agent agents}.
+   * Returns the gossip node, or empty if this process uses only {@linkplain
+   * Builder#consul(String...) Consul} or {@linkplain Builder#agent agents}. The node provides
+   * access to members, events, queries and keys, and is closed along with this object.
    */
   public Optional<GossipNode> gossip() {
     return runtime.gossip();
@@ -199,21 +199,21 @@ public final class Paceline implements AutoCloseable {
   }
 
   /**
-   * {@linkplain ServiceRegistry#drainAll Drains} the local services and leaves Consul, so that
-   * callers stop sending requests, and then leaves the cluster. The catalog and DNS still answer
-   * afterwards.
+   * {@linkplain ServiceRegistry#drainAll Drains} the local services, leaves Consul and then leaves
+   * the cluster. The first two steps make callers stop sending requests. Catalog and DNS lookups
+   * keep working afterwards.
    *
-   * @return a future that completes as {@link GossipNode#leave} does, or up to 5 s later if Consul
-   *     is slow
+   * @return a future that completes when {@link GossipNode#leave} does, or up to 5 s later if
+   *     Consul is slow
    */
   public CompletableFuture<Void> leave() {
     return runtime.leave();
   }
 
   /**
-   * Drains and leaves as {@link #leave} does, and stops everything. Stop your servers afterwards.
-   * This method waits at most 5 s for Consul or an agent, and then blocks as {@link
-   * GossipNode#close} does. Idempotent.
+   * Drains and leaves like {@link #leave}, then shuts down all components. Call this before
+   * stopping your own servers. It waits up to 5 s for Consul or an agent, and then blocks like
+   * {@link GossipNode#close}. Idempotent.
    */
   @Override
   public void close() {
@@ -288,25 +288,26 @@ public final class Paceline implements AutoCloseable {
     }
 
     /**
-     * Sets the address that peers and callers connect to: {@code ADDRESS[:PORT]}, where an
-     * interface or a CIDR block can be used in place of the address. Default: the bound address, or
-     * a private address of this host if gossip is bound to all addresses. Without gossip, the
-     * default is the address from which this host reaches Consul or the agents.
+     * Sets the address that peers and callers connect to, as {@code ADDRESS[:PORT]}. An interface
+     * or a CIDR block can be used in place of the address. Default: the bind address, or one of
+     * this host's private addresses if gossip is bound to all addresses. Without gossip, the
+     * default is the local address used to reach Consul or the agents.
      */
     public Builder advertise(String address) {
       return set(Settings.ADVERTISE, address);
     }
 
     /**
-     * Sets the members to join through. They are looked up and tried in the background for as long
-     * as the member runs, and should include this member. One string may list several seeds,
-     * separated by commas. Default: none; other members may join this one.
+     * Sets the seeds used to join the cluster. The list should include this member. Seeds are
+     * resolved and contacted in the background for as long as the member runs. By default there are
+     * none, but other members can still join this one. Each string is a comma-separated list of
+     * seeds in these formats:
      *
      * <ul>
-     *   <li>{@code HOST[:PORT]}: an address, or all addresses of a DNS name
-     *   <li>{@code srv:NAME[@SERVER[:PORT]]}: the targets of SRV records, with their ports
+     *   <li>{@code HOST[:PORT]}: an IP address, or all addresses that a DNS name resolves to
+     *   <li>{@code srv:NAME[@SERVER[:PORT]]}: the targets and ports from SRV records
      *   <li>{@code mdns}: the members on the local link that have the same key and label
-     *   <li>{@code exec:PROGRAM [ARGUMENT…]}: the addresses that a command prints
+     *   <li>{@code exec:PROGRAM [ARGUMENT…]}: the addresses printed by a command
      * </ul>
      */
     public Builder join(String... seeds) {
@@ -325,7 +326,7 @@ public final class Paceline implements AutoCloseable {
       return set(Settings.PROFILE, profile);
     }
 
-    /** Adds a tag to this member. All tags together are limited to 512 bytes. */
+    /** Adds a tag to this member. The total size of all tags is limited to 512 bytes. */
     public Builder tag(String key, String value) {
       return put(Settings.TAG, key, value);
     }
@@ -339,15 +340,15 @@ public final class Paceline implements AutoCloseable {
     }
 
     /**
-     * Sets the directory that persists known peers and rotated keys across restarts. The
-     * application's registrations are not persisted, because they end when the process exits. The
-     * directory is created if necessary. Default: nothing is stored.
+     * Sets the directory in which known peers and rotated keys are persisted across restarts. The
+     * application's registrations are not persisted, because they only last as long as the process.
+     * The directory is created if necessary. Default: nothing is persisted.
      */
     public Builder dataDir(Path directory) {
       return set(Settings.DATA_DIR, directory);
     }
 
-    /** Sets how long peers that have failed or left are remembered. Default: 24 hours. */
+    /** Sets how long to remember peers that have failed or left. Default: 24 hours. */
     public Builder reconnectTimeout(Duration timeout) {
       return set(Settings.RECONNECT_TIMEOUT, timeout);
     }
@@ -370,7 +371,10 @@ public final class Paceline implements AutoCloseable {
       return set(Settings.KEY, text);
     }
 
-    /** Sets how strictly a member with a key encrypts its gossip. Default: {@code REQUIRE}. */
+    /**
+     * Sets how strictly gossip encryption is enforced when a key is configured. Default: {@code
+     * REQUIRE}.
+     */
     public Builder encryption(Encryption encryption) {
       return set(Settings.ENCRYPTION, encryption);
     }
@@ -388,9 +392,9 @@ public final class Paceline implements AutoCloseable {
     // ---- DNS ----
 
     /**
-     * Adds a DNS server at an address, in the same format as {@link #bind}. A bare port binds to
-     * 127.0.0.1, even with a key. The default port is 8600. All other DNS settings require this
-     * one.
+     * Enables the DNS server on the given address, which has the same format as for {@link #bind}.
+     * If only a port is given, the server binds to 127.0.0.1, even when a gossip key is configured.
+     * The default port is 8600. All other DNS settings require this one.
      */
     public Builder dns(String address) {
       return set(Settings.DNS, address);
@@ -414,14 +418,14 @@ public final class Paceline implements AutoCloseable {
       return set(Settings.DNS_ONLY_PASSING, on);
     }
 
-    /** Sets how long clients may cache the records of a node. Default: zero. */
+    /** Sets how long clients may cache node records. Default: zero. */
     public Builder dnsNodeTtl(Duration ttl) {
       return set(Settings.DNS_NODE_TTL, ttl);
     }
 
     /**
-     * Sets how long clients may cache the records of a service. The service is given as a name, as
-     * a prefix such as {@code web*}, or as {@code *} for all services. Default: zero.
+     * Sets how long clients may cache a service's records. The service can be a name, a prefix such
+     * as {@code web*}, or {@code *} for all services. Default: zero.
      */
     public Builder dnsServiceTtl(String service, Duration ttl) {
       return put(Settings.DNS_SERVICE_TTL, service, ttl);
@@ -458,7 +462,7 @@ public final class Paceline implements AutoCloseable {
       return set(Settings.DNS_RECORD_LIMIT, count);
     }
 
-    /** Adds the tags and metadata of a service to its TXT records. Default: false. */
+    /** Sets whether a service's TXT records include its tags and metadata. Default: false. */
     public Builder dnsTxtTagsAndMeta(boolean on) {
       return set(Settings.DNS_TXT_TAGS_AND_META, on);
     }
@@ -497,20 +501,21 @@ public final class Paceline implements AutoCloseable {
     // ---- Consul ----
 
     /**
-     * Sets the Consul servers, each as {@code [https://]HOST[:PORT]}. The local services are
-     * registered there, and the catalog includes Consul's services. If the servers are unreachable,
-     * both are merely delayed. All other Consul settings require this one.
+     * Sets the Consul servers, each as {@code [https://]HOST[:PORT]}. Local services are then
+     * registered in Consul, and Consul's services appear in the catalog. If the servers are
+     * unreachable, this happens once they become available. All other Consul settings require this
+     * one.
      *
-     * <p>Gossip then runs only if there are seeds or a key, or if {@link #bind} or {@link
-     * #consulLan} is called too. Without gossip, no gossip port is opened, and it takes up to a
-     * minute instead of seconds until a crashed process is marked critical. A process that
-     * registers no service gets no node in Consul.
+     * <p>With Consul configured, gossip only runs if seeds, a key, {@link #bind} or {@link
+     * #consulLan} are also set. Without gossip, no gossip port is opened, but marking a crashed
+     * process critical takes up to a minute rather than seconds. A process only appears as a Consul
+     * node if it registers a service.
      */
     public Builder consul(String... servers) {
       return set(Settings.CONSUL, List.of(servers));
     }
 
-    /** Sets the file with the Consul ACL token. It is reloaded when it changes. */
+    /** Sets the Consul ACL token file, which is reloaded when it changes. */
     public Builder consulTokenFile(Path file) {
       return set(Settings.CONSUL_TOKEN_FILE, file);
     }
@@ -528,12 +533,12 @@ public final class Paceline implements AutoCloseable {
       return set(Settings.CONSUL_CA_FILE, file);
     }
 
-    /** Sets the PEM file with the client certificate for the Consul servers. */
+    /** Sets the PEM file containing the client certificate to present to the Consul servers. */
     public Builder consulCertFile(Path file) {
       return set(Settings.CONSUL_CERT_FILE, file);
     }
 
-    /** Sets the PEM file with the private key of {@link #consulCertFile}. */
+    /** Sets the PEM file containing the private key for {@link #consulCertFile}. */
     public Builder consulKeyFile(Path file) {
       return set(Settings.CONSUL_KEY_FILE, file);
     }
@@ -543,14 +548,14 @@ public final class Paceline implements AutoCloseable {
       return set(Settings.CONSUL_TLS_SERVER_NAME, name);
     }
 
-    /** Sets where the instances of {@link Paceline#catalog} come from. Default: {@code BOTH}. */
+    /** Sets the source of the instances in {@link Paceline#catalog}. Default: {@code BOTH}. */
     public Builder catalogSource(ServiceSource source) {
       return set(Settings.CATALOG_SOURCE, source);
     }
 
     /**
-     * Names the services that have instances in both gossip and Consul. Each entry is a name, a
-     * prefix such as {@code web*}, or {@code *}. Default: none.
+     * Sets which services have instances in both gossip and Consul. Each entry is a name, a prefix
+     * such as {@code web*}, or {@code *}. Default: none.
      */
     public Builder consulMerge(String... services) {
       return set(Settings.CONSUL_MERGE, List.of(services));
@@ -567,9 +572,10 @@ public final class Paceline implements AutoCloseable {
     }
 
     /**
-     * Sets how many blocking queries on Consul's catalog this process may hold, from 0 to 64. Each
-     * query uses a connection. Services beyond the limit are polled. Default: 64, or 0 behind a
-     * proxy or a load balancer, whose clients share the servers' connection limit.
+     * Sets the maximum number of concurrent blocking queries against Consul's catalog, from 0 to
+     * 64. Each query uses a connection. Services beyond the limit are polled instead. Default: 64,
+     * or 0 behind a proxy or load balancer, where all clients count toward the same connection
+     * limit on the servers.
      */
     public Builder consulMaxWatches(int limit) {
       return set(Settings.CONSUL_MAX_WATCHES, limit);
@@ -584,14 +590,17 @@ public final class Paceline implements AutoCloseable {
     }
 
     /**
-     * Sets the TTL of this process's liveness session in Consul. A killed process counts as failed
-     * after twice this time, unless gossip reports it sooner. Default: 25 seconds.
+     * Sets the TTL of this process's liveness session in Consul. A killed process is considered
+     * failed after twice the TTL, unless gossip detects the failure sooner. Default: 25 seconds.
      */
     public Builder consulSessionTtl(Duration time) {
       return set(Settings.CONSUL_SESSION_TTL, time);
     }
 
-    /** Joins the LAN gossip pool of the Consul servers, as a Consul client does. Default: false. */
+    /**
+     * Sets whether to join the Consul servers' LAN gossip pool, like a Consul client agent.
+     * Default: false.
+     */
     public Builder consulLan(boolean on) {
       return set(Settings.CONSUL_LAN, on);
     }
@@ -611,24 +620,27 @@ public final class Paceline implements AutoCloseable {
 
     // ---- Other datacenters ----
 
-    /** Links this datacenter to others, through the WAN addresses of their gateway candidates. */
+    /**
+     * Links this datacenter to other datacenters. Each argument is the WAN address of a remote
+     * gateway candidate.
+     */
     public Builder wanJoin(String... addresses) {
       return set(Settings.WAN_JOIN, List.of(addresses));
     }
 
     /**
-     * Names the linked datacenters; all others are refused. The list may include the local one. A
-     * gateway candidate does not start without this list. Other members learn the list from the
-     * candidates.
+     * Sets the datacenters that may be linked; all others are rejected. The list may include the
+     * local datacenter. It is required on gateway candidates, which share it with the other
+     * members.
      */
     public Builder wanDatacenters(String... datacenters) {
       return set(Settings.WAN_DATACENTERS, List.of(datacenters));
     }
 
     /**
-     * Lets other datacenters import these services: {@code web}, {@code web*}, {@code *} or {@code
-     * tag:public}. With a suffix, as in {@code web@berlin}, only that datacenter may import the
-     * service.
+     * Sets the services that other datacenters may import, such as {@code web}, {@code web*},
+     * {@code *} or {@code tag:public}. To export a service to only one datacenter, add a suffix, as
+     * in {@code web@berlin}.
      */
     public Builder wanExport(String... services) {
       return set(Settings.WAN_EXPORT, List.of(services));
@@ -658,19 +670,19 @@ public final class Paceline implements AutoCloseable {
     }
 
     /**
-     * Sets the PEM file with the CA for all gateway certificates. It is required for links on
-     * non-loopback addresses.
+     * Sets the PEM file containing the CA that signs all gateway certificates. Required for links
+     * on non-loopback addresses.
      */
     public Builder wanCaFile(Path file) {
       return set(Settings.WAN_CA_FILE, file);
     }
 
-    /** Sets the PEM file with this member's gateway certificate. */
+    /** Sets the PEM file containing this member's gateway certificate. */
     public Builder wanCertFile(Path file) {
       return set(Settings.WAN_CERT_FILE, file);
     }
 
-    /** Sets the PEM file with the private key of {@link #wanCertFile}. */
+    /** Sets the PEM file containing the private key for {@link #wanCertFile}. */
     public Builder wanKeyFile(Path file) {
       return set(Settings.WAN_KEY_FILE, file);
     }
@@ -686,7 +698,7 @@ public final class Paceline implements AutoCloseable {
     }
 
     /**
-     * Sets how long the instances of an unreachable datacenter are kept. Default: the gateway's
+     * Sets how long to keep instances from an unreachable datacenter. Default: the gateway's
      * setting, or 15 minutes.
      */
     public Builder wanStaleTime(Duration time) {
@@ -694,31 +706,31 @@ public final class Paceline implements AutoCloseable {
     }
 
     /**
-     * Fails over only to these datacenters, in this order. Default: the gateway's setting, or all
-     * datacenters, the nearest first.
+     * Restricts failover to the given datacenters, in order of preference. Default: the gateway's
+     * setting, or else all datacenters, nearest first.
      */
     public Builder wanFailover(String... datacenters) {
       return set(Settings.WAN_FAILOVER, List.of(datacenters));
     }
 
-    // ---- Without membership ----
+    // ---- Using agents instead of joining the cluster ----
 
     /**
-     * Uses these agents, each given as {@code [https://]HOST[:PORT]}, instead of joining the
-     * cluster. The process then needs no gossip key and opens no port. It registers, drains and
-     * watches through one agent at a time, and fails over to the others. Its catalog has only the
-     * services that it uses, and none from a linked datacenter.
+     * Connects to the given agents, each as {@code [https://]HOST[:PORT]}, instead of joining the
+     * cluster. In this mode, the process needs no gossip key and does not listen on any port. It
+     * registers, drains and watches services through one agent at a time, failing over to the
+     * others. Its catalog contains only the services that it uses, and excludes linked datacenters.
      *
-     * <p>The agent lists an instance on its own node, with the ID {@code ID@NAME}, where the name
-     * is the one set with {@link #node}. If this process is killed, the agent removes the instance
-     * a second later. Of the other settings, only {@link #node}, {@link #dc}, {@link #advertise}
-     * and those that begin with {@code agent} may be given.
+     * <p>Instances are listed under the agent's node with the ID {@code ID@NAME}, where the name
+     * comes from {@link #node}. If this process is killed, the agent removes them a second later.
+     * This setting can only be combined with {@link #node}, {@link #dc}, {@link #advertise} and the
+     * other {@code agent} settings.
      */
     public Builder agent(String... addresses) {
       return set(Settings.AGENT, List.of(addresses));
     }
 
-    /** Sets the file with the token for the agents. It is reloaded when it changes. */
+    /** Sets the file containing the token to send to the agents. It is reloaded when it changes. */
     public Builder agentTokenFile(Path file) {
       return set(Settings.AGENT_TOKEN_FILE, file);
     }
@@ -736,11 +748,11 @@ public final class Paceline implements AutoCloseable {
       return set(Settings.AGENT_CA_FILE, file);
     }
 
-    // ---- Only in Java ----
+    // ---- Java-only settings ----
 
     /**
-     * Adds a custom source of seeds, in addition to those from {@link #join} and from earlier
-     * calls.
+     * Adds a custom seed provider. It is used in addition to the {@link #join} seeds and any
+     * previously added providers.
      */
     public Builder seedProvider(SeedProvider provider) {
       custom.seedProviders.add(requireNonNull(provider, "provider"));
@@ -748,13 +760,14 @@ public final class Paceline implements AutoCloseable {
     }
 
     /**
-     * Takes settings from the environment: {@code PACELINE_WAN_JOIN} for {@link #wanJoin}, and so
-     * on. The variables override earlier calls, so call this method last. An empty variable counts
-     * as absent. If no Consul token is set, it is read from {@code CONSUL_HTTP_TOKEN_FILE} or
+     * Reads settings from environment variables, such as {@code PACELINE_WAN_JOIN} for {@link
+     * #wanJoin}. The variables override earlier calls, so call this method last. Empty variables
+     * are ignored. If no Consul token is set, it is read from {@code CONSUL_HTTP_TOKEN_FILE} or
      * {@code CONSUL_HTTP_TOKEN}.
      *
-     * @throws IllegalArgumentException if a variable is invalid, or has the prefix but is not a
-     *     setting of this builder, such as {@code PACELINE_HTTP}. The message names the variable
+     * @throws IllegalArgumentException if a variable is invalid, or if it has Paceline's prefix but
+     *     this builder does not support it, such as {@code PACELINE_HTTP}. The message names the
+     *     variable
      */
     public Builder environment() {
       return environment(System.getenv());
@@ -770,11 +783,11 @@ public final class Paceline implements AutoCloseable {
     }
 
     /**
-     * Sets whether the member {@linkplain Paceline#leave leaves} when the JVM exits, for instance
-     * after SIGTERM. This delays the exit for as long as closing the member would take. The DNS
-     * servers stop, but lookups in Java keep working until the process exits. Closing the member
-     * removes the hook. Turn the hook off if a framework closes its components in order. Default:
-     * true.
+     * Sets whether to install a shutdown hook that {@linkplain Paceline#leave leaves} the cluster
+     * when the JVM exits, for example on SIGTERM. The hook takes as long as closing the member
+     * would. It stops the DNS servers, but lookups through the Java API keep working until the
+     * process exits. Closing the member removes the hook. Disable it if a framework manages the
+     * shutdown order. Default: true.
      */
     public Builder shutdownHook(boolean value) {
       shutdownHook = value;
@@ -794,9 +807,10 @@ public final class Paceline implements AutoCloseable {
     }
 
     /**
-     * Binds the ports, but stays invisible to peers and Consul until {@link Paceline#activate}. In
-     * between, a process can start other servers that may fail. This method blocks and throws
-     * exceptions as {@link #start} does.
+     * Binds the ports, but keeps the member hidden from peers and Consul until {@link
+     * Paceline#activate} is called. This lets a process check that its other servers start
+     * successfully before it announces itself. Blocking behavior and exceptions are the same as for
+     * {@link #start}.
      */
     public Paceline prepare() throws IOException {
       RequiredLibraries.requireHostResolver();

@@ -13,13 +13,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * An instance that {@link Paceline#register} has registered. To stop its server without failing
- * requests, close the registration first and stop the server afterwards. You do not need to close
- * the registration if the instance runs until {@link Paceline#close}, which drains all instances.
+ * A handle to an instance registered with {@link Paceline#register}. To stop the instance's server
+ * without failing requests, close the registration first. You do not need to close it if the
+ * instance runs until {@link Paceline#close}, which drains all instances.
  *
- * <p>A registration ends when it is closed, when a later call of {@code register} replaces its
- * instance, or when its ID is deregistered or given to another service. Its methods then do
- * nothing. Thread-safe.
+ * <p>A registration ends when it is closed, when a later {@code register} call replaces its
+ * instance, or when its ID is deregistered or reassigned to another service. After that, draining
+ * or closing it has no effect, and waiting for Consul throws an exception if the ID is no longer
+ * registered. Thread-safe.
  */
 public final class ServiceRegistration implements AutoCloseable {
   private final OpenRegistrations owner;
@@ -40,12 +41,14 @@ public final class ServiceRegistration implements AutoCloseable {
   }
 
   /**
-   * Blocks until Consul's catalog has the instance, on a node that is alive. Whatever the outcome,
-   * the instance stays registered in this process, which keeps trying to write it to Consul.
+   * Blocks until the instance appears on a live node in Consul's catalog. Even if this method
+   * throws, the instance stays registered locally and this process keeps trying to write it to
+   * Consul.
    *
    * @return this registration
    * @throws ConsulException if the servers reject the instance, its node or the node's session. The
-   *     kind is {@code DENIED} if the token lacks a permission, and the message has Consul's reason
+   *     kind is {@code DENIED} if the token lacks a permission. The message includes Consul's
+   *     reason
    * @throws TimeoutException if no server has accepted or rejected the instance in time
    * @throws IllegalStateException if the member does not register in Consul or is closed, or if the
    *     instance is no longer registered
@@ -74,10 +77,10 @@ public final class ServiceRegistration implements AutoCloseable {
   }
 
   /**
-   * Tells callers to stop sending new requests to the instance, and blocks until they have
-   * acknowledged that, for at most {@link Acknowledgements#TIME_LIMIT}. If all instances of the
-   * service are draining, this one still gets requests for 30 seconds. The instance stays
-   * registered, and keeps draining until it is registered again.
+   * Tells callers to stop sending new requests to the instance, and waits up to {@link
+   * Acknowledgements#TIME_LIMIT} for them to acknowledge. If all of the service's instances are
+   * draining, this one continues to receive requests for 30 seconds. The instance stays registered
+   * in the draining state until it is registered again.
    *
    * @return which members have acknowledged the drain, or {@link Acknowledgements#NONE} if the
    *     instance is no longer registered
@@ -88,9 +91,8 @@ public final class ServiceRegistration implements AutoCloseable {
   }
 
   /**
-   * {@linkplain #drain Drains} the instance, and then removes it with its health checks. Blocks for
-   * as long as the drain does. This method is idempotent, and does nothing after the member is
-   * closed.
+   * {@linkplain #drain Drains} the instance, then removes it along with its health checks. Blocks
+   * until the drain completes. This method is idempotent and does nothing if the member is closed.
    *
    * @throws java.io.UncheckedIOException if the data directory could not be written
    */

@@ -42,7 +42,10 @@ final class ApiServer implements AutoCloseable {
   /** The page size for pod lists. It bounds memory use, since a pod can be a megabyte in size. */
   private static final long PAGE_PODS = 25;
 
-  /** A warm-up event, which loads the parsing code before the first real event arrives. */
+  /**
+   * A sample event that is parsed at startup to warm up the parser before the first real event
+   * arrives.
+   */
   private static final String SAMPLE_EVENT =
       """
       {"type": "MODIFIED", "object": {"apiVersion": "v1", "kind": "Pod",
@@ -62,7 +65,10 @@ final class ApiServer implements AutoCloseable {
     this.times = times;
   }
 
-  /** Creates a serializer for just the kinds that the agent reads, without a class path scan. */
+  /**
+   * Creates a serializer for only the resource kinds that the agent reads, which avoids a classpath
+   * scan.
+   */
   static KubernetesSerialization serialization() {
     KubernetesSerialization json = new KubernetesSerialization(new JsonMapper(), false);
     json.registerKubernetesResource("v1", "Pod", PodResource.class);
@@ -137,12 +143,14 @@ final class ApiServer implements AutoCloseable {
     }
   }
 
-  /** Returns whether the server says that the node does not exist. */
+  /** Returns whether the API server reports that the node does not exist. */
   boolean isDeleted(String node) throws IOException, InterruptedException {
     return send("nodes/" + node, request -> request) == HttpURLConnection.HTTP_NOT_FOUND;
   }
 
-  /** Sends a request that needs none of the client's models, and returns the response's status. */
+  /**
+   * Sends a raw HTTP request, bypassing the client's model classes, and returns the status code.
+   */
   private int send(String path, UnaryOperator<HttpRequest.Builder> method)
       throws IOException, InterruptedException {
     return call(
@@ -163,7 +171,10 @@ final class ApiServer implements AutoCloseable {
     return options;
   }
 
-  /** Runs a request on another thread, because the JDK's timeout doesn't cover the body. */
+  /**
+   * Runs a request on another thread to enforce an overall timeout, because the JDK client's own
+   * timeout doesn't cover reading the response body.
+   */
   private <T> T call(Duration limit, Function<KubernetesClient, T> request)
       throws IOException, InterruptedException {
     KubernetesClient api = client();
@@ -218,7 +229,8 @@ final class ApiServer implements AutoCloseable {
     settings.setCaCertFile(config.account().resolve("ca.crt").toString());
     settings.setOauthTokenProvider(this::token);
     settings.setUserAgent("paceline");
-    settings.setHttp2Disable(true); // the JDK would go on using a connection that died silently
+    // With HTTP/2, the JDK client would keep reusing a connection that has been silently dropped.
+    settings.setHttp2Disable(true);
     settings.setConnectionTimeout((int) times.request().toMillis());
     settings.setRequestTimeout((int) times.list().toMillis());
     settings.setRequestRetryBackoffLimit(0);
@@ -226,7 +238,10 @@ final class ApiServer implements AutoCloseable {
     return settings;
   }
 
-  /** Reads the token. It is not cached, because the kubelet rotates the file before it expires. */
+  /**
+   * Reads the service account token. It is not cached, because the kubelet rotates the token before
+   * it expires.
+   */
   private String token() {
     try {
       return Files.readString(config.account().resolve("token")).strip();

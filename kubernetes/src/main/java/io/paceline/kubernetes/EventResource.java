@@ -21,7 +21,7 @@ import tools.jackson.databind.annotation.JsonDeserialize;
 @Kind("Event")
 @JsonDeserialize(using = ValueDeserializer.None.class)
 @JsonIgnoreProperties(ignoreUnknown = true)
-@SuppressWarnings("serial") // never serialized by Java
+@SuppressWarnings("serial") // Java serialization is not used
 final class EventResource implements HasMetadata, Namespaced {
   private ObjectMeta metadata = new ObjectMeta();
   private final Map<String, Object> fields = new HashMap<>();

@@ -35,12 +35,12 @@ final class FollowedNode implements AutoCloseable {
     return watch.outOfContact().compareTo(times.grace()) <= 0 ? Listing.CURRENT : Listing.STALE;
   }
 
-  /** Returns the services of the last known pods. */
+  /** Returns the services from the node's last known pod list. */
   List<PodService> services() {
     return watch.hasList() ? watch.services() : assumed;
   }
 
-  /** Sets the services to assume until the first pod list arrives. */
+  /** Sets the fallback services to use until the first pod list arrives. */
   void assume(List<PodService> services) {
     assumed = services;
   }

@@ -16,10 +16,10 @@ record Kubelet(int port) {
   /** The connect timeout, which is long enough for one TCP retransmission. */
   private static final Duration CONNECT_TIMEOUT = Duration.ofMillis(1500);
 
-  /** Returns whether the kubelet at this IP address accepts a connection. It blocks. */
+  /** Returns whether the kubelet at the given IP address accepts a connection. This call blocks. */
   boolean runsAt(String address) {
     try (Socket socket = new Socket(Proxy.NO_PROXY)) {
-      socket.setSoLinger(true, 0); // leaves no port in TIME_WAIT
+      socket.setSoLinger(true, 0); // avoids TIME_WAIT after close
       socket.connect(new InetSocketAddress(address, port), (int) CONNECT_TIMEOUT.toMillis());
       return true;
     } catch (IOException e) {

@@ -35,20 +35,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the annotated pods of a Kubernetes node in a member's registry (ADR 108).
+ * Keeps a member's registry in sync with the annotated pods on a Kubernetes node (ADR 108).
  *
- * <p>Each agent registers the pods of its own node, so gossip hides them when the node fails. But
- * pods keep running when their agent is replaced, is killed, fails to start or cannot reach the API
- * server. One rule covers all of these cases (ADR 131). An agent advertises in a tag which nodes it
- * serves. While no agent serves a node, another one {@linkplain NodeAgents stands in}, and
- * registers the node's pods for as long as {@linkplain Kubelet its kubelet is running}. An agent
- * keeps its instances until the responsible agent serves their node. While it cannot keep the
- * instances up to date, it marks their services as incomplete. Each pass collects the {@link
- * PodFacts}, and applies the plan that {@link PodPlanner} derives from them.
+ * <p>Each agent registers the pods on its own node, so they are hidden when gossip detects that the
+ * node has failed. However, pods keep running when their agent is replaced, is killed, fails to
+ * start or cannot reach the API server. All of these cases are handled the same way (ADR 131). Each
+ * agent lists the nodes it serves in a tag. If no agent serves a node, another agent {@linkplain
+ * NodeAgents stands in} and registers the node's pods for as long as {@linkplain Kubelet its
+ * kubelet is running}. An agent keeps a node's instances registered until the responsible agent has
+ * taken over. If it cannot keep them up to date in the meantime, it marks their services as
+ * incomplete. Each reconciliation pass collects the {@link PodFacts} and applies the plan that
+ * {@link PodPlanner} derives from them.
  *
- * <p>Startup has two steps, so that a member never publishes persisted instances that may be stale:
- * call {@link #connect} before the member binds its ports, and {@link #registerIn} before it joins
- * its peers. Thread-safe.
+ * <p>To avoid publishing stale persisted instances, startup has two steps: call {@link #connect}
+ * before the member binds its ports, and {@link #registerIn} before it joins the cluster.
+ * Thread-safe.
  */
 public final class KubernetesPods implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(KubernetesPods.class);
@@ -118,8 +119,9 @@ public final class KubernetesPods implements AutoCloseable {
   }
 
   /**
-   * Starts watching pods, and waits up to 10 s for the first pod list. The wait is skipped right
-   * after a graceful shutdown, because in a rolling update peers would declare a slow member dead.
+   * Starts watching pods and waits up to 10 s for the first pod list. The wait is skipped if the
+   * agent is restarting right after a graceful shutdown, as in a rolling update, because peers
+   * would declare it dead if it started too slowly.
    */
   public static KubernetesPods connect(PodsConfig config) throws IOException {
     return connect(config, PodTimes.DEFAULT, Kubelet.DEFAULT, RunRecord.bootId());
@@ -213,7 +215,8 @@ public final class KubernetesPods implements AutoCloseable {
 
   private Node observe(
       FollowedNode node, boolean running, boolean deleted, NodeAgents agents, Target to) {
-    // Read freshness before the pods, so that a stale list never marks a service as complete.
+    // Check whether the list is current before reading it, so that a service is never marked as
+    // complete based on a stale list.
     Listing listing = node.listing();
     List<PodService> services = node.services();
     Takeover takeover = Takeover.NONE;

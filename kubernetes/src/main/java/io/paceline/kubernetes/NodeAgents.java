@@ -16,15 +16,15 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 
 /**
- * Determines from the member list which agent is responsible for each Kubernetes node. Normally
- * that is the node's own agent. If that agent is not serving the node, a <i>stand-in</i> is chosen
+ * Uses the member list to determine which agent is responsible for each Kubernetes node. Normally
+ * this is the node's own agent. If that agent is not serving the node, a <i>stand-in</i> is chosen
  * from the serving agents by rendezvous hashing (Thaler and Ravishankar, 1998), so all members
- * agree without coordination. If no agent is serving, the API server is unavailable. In that case,
- * responsive agents stand in only for unresponsive ones.
+ * agree without coordination. If no agent is serving at all, the API server is assumed to be
+ * unavailable, and only unresponsive agents get a stand-in.
  *
- * <p>Each agent has the tag {@code pl_pods=CLUSTER:NODE:SERVED}. {@code SERVED} lists the nodes
- * whose pods the agent has registered and keeps current. Tag space is limited, so the names are
- * hashed.
+ * <p>Each agent advertises the tag {@code pl_pods=CLUSTER:NODE:SERVED}. {@code SERVED} lists the
+ * nodes that the agent serves, meaning that it has registered their pods and keeps them up to date.
+ * The names are hashed to save tag space.
  */
 final class NodeAgents {
   static final String TAG = "pl_pods";
@@ -42,7 +42,7 @@ final class NodeAgents {
   private final Map<String, Agent> serving = new HashMap<>();
   private final List<Agent> away = new ArrayList<>();
 
-  /** The nodes whose agents may stand in. */
+  /** The nodes whose agents are eligible to be stand-ins. */
   private final Set<String> candidates;
 
   NodeAgents(String cluster, List<Member> members) {
@@ -78,7 +78,7 @@ final class NodeAgents {
     return UUID.nameUUIDFromBytes(text.getBytes(UTF_8)).toString().substring(0, 8);
   }
 
-  /** Returns the nodes for which the agent of {@code node} is the stand-in. */
+  /** Returns the nodes that the agent on {@code node} should stand in for. */
   List<String> assignedTo(String node) {
     return away.stream()
         .map(Agent::node)
@@ -88,10 +88,11 @@ final class NodeAgents {
   }
 
   /**
-   * Returns the node that a stand-in at its limit should drop in favor of a waiting node. To
-   * prevent flapping, only a dead node is dropped, and only for a node whose agent has not failed.
+   * Chooses a node to drop when a stand-in is at its node limit and another node is waiting. To
+   * prevent flapping, only a dead node is dropped, and only if the waiting node's agent has not
+   * failed.
    *
-   * @param silent the stand-in's nodes whose kubelets do not respond
+   * @param silent the stand-in's nodes with an unresponsive kubelet
    */
   Optional<String> displacedBy(String waiting, List<String> silent) {
     return failedOn(waiting).isEmpty()
@@ -104,17 +105,17 @@ final class NodeAgents {
     return responsibleFor(node).filter(a -> !a.node.equals(thisNode) && a.serves(node)).isPresent();
   }
 
-  /** Returns whether an agent of another node could stand in. */
+  /** Returns whether an agent on another node is available to stand in for the given node. */
   boolean hasPeerOf(String node) {
     return serving.keySet().stream().anyMatch(other -> !other.equals(node));
   }
 
-  /** Returns whether the node has an agent that has not left. */
+  /** Returns whether the node has an agent that has not left the cluster. */
   boolean contains(String node) {
     return serving.containsKey(node) || away.stream().anyMatch(agent -> agent.node.equals(node));
   }
 
-  /** Returns the names of the node's agents that are suspect. */
+  /** Returns the member names of any suspect agents on the node. */
   Set<String> suspectOn(String node) {
     return away.stream()
         .filter(agent -> agent.node.equals(node) && agent.member.suspect())
@@ -122,7 +123,7 @@ final class NodeAgents {
         .collect(Collectors.toSet());
   }
 
-  /** Returns the names of the node's agents that were declared dead. */
+  /** Returns the member names of any failed agents on the node. */
   List<String> failedOn(String node) {
     return away.stream()
         .filter(agent -> agent.node.equals(node) && agent.member.status() == MemberStatus.FAILED)

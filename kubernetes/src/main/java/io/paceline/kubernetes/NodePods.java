@@ -5,8 +5,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The annotated pods on one node, up to a limit. A namespace may use only as many slots as it
- * leaves free, so that it cannot starve other namespaces. Not thread-safe.
+ * Holds a bounded number of annotated pods for one node. To keep one namespace from starving the
+ * others, a namespace can only add a pod while its pod count is below the remaining capacity. Not
+ * thread-safe.
  */
 final class NodePods {
   /** The limit on annotated pods, which is nine times the kubelet's default pod limit. */

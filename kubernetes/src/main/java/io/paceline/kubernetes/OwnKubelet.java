@@ -24,7 +24,10 @@ final class OwnKubelet {
     this.probes = TokenBucket.onePer(retry);
   }
 
-  /** Probes the kubelet in the background, unless it has responded or was probed recently. */
+  /**
+   * Probes the kubelet in the background. Does nothing if the kubelet has ever responded, or if it
+   * was probed recently.
+   */
   synchronized void probeIfDue() {
     Optional<String> known = address.get();
     if (!hasResponded && known.isPresent() && probes.tryTake(System.nanoTime())) {

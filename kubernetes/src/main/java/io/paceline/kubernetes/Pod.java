@@ -1,6 +1,6 @@
 package io.paceline.kubernetes;
 
-/** Identifies a pod. A pod that replaces another one of the same name has a new {@code uid}. */
+/** Identifies a pod. A pod that is recreated under the same name gets a new {@code uid}. */
 record Pod(String namespace, String name, String uid) {
   @Override
   public String toString() {

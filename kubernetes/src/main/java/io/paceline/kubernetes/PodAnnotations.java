@@ -17,10 +17,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Reads the annotations of a pod, which docs/reference/kubernetes.md describes.
+ * Parses the pod annotations described in docs/reference/kubernetes.md.
  *
- * <p>A service cannot be registered without a valid name, address and port. Any other mistake only
- * causes a warning, so that it does not take a service out of the catalog. Not thread-safe.
+ * <p>A service needs a valid name, address and port to be registered. Other annotation errors only
+ * produce a warning, so that they do not remove a service from the catalog. Not thread-safe.
  */
 final class PodAnnotations {
   private static final String PREFIX = "paceline.io/";
@@ -34,8 +34,8 @@ final class PodAnnotations {
   private static final List<String> FIXED_KEYS = List.of(SERVICE, PORT, SHARED, ADDRESS, TAGS);
 
   /**
-   * The annotation size limit. With Kubernetes' own limit of 256 KiB, one pod could exhaust its
-   * node's quota.
+   * The maximum total size of a pod's Paceline annotations. Kubernetes allows 256 KiB, which would
+   * let a single pod exhaust its node's quota.
    */
   private static final int CHARS_MAX = 4096;
 
@@ -57,8 +57,8 @@ final class PodAnnotations {
   }
 
   /**
-   * Returns an entry for each service of the pod: the empty string for {@code paceline.io/service},
-   * and {@code PORT} for each {@code paceline.io/service-PORT}.
+   * Returns the annotation suffix for each of the pod's services: the empty string for {@code
+   * paceline.io/service}, and {@code PORT} for each {@code paceline.io/service-PORT}.
    */
   List<String> services() {
     List<String> services = new ArrayList<>(suffixesOf(FURTHER_SERVICE));

@@ -4,13 +4,14 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What an agent knows at the start of a pass. This is the input of {@link PodPlanner}.
+ * A snapshot of the agent's view at the start of a reconciliation pass. This is the input to {@link
+ * PodPlanner}.
  *
- * @param nowNanos a reading of {@link System#nanoTime}
+ * @param nowNanos the current {@link System#nanoTime}
  * @param joined whether the member has received the catalog from its peers
  * @param own the agent's own node
  * @param standIns the other nodes that the agent watches
- * @param registered the IDs of those nodes' services that are in the agent's registry
+ * @param registered the IDs of the instances that this agent has registered for all of these nodes
  */
 record PodFacts(
     long nowNanos,
@@ -26,7 +27,10 @@ record PodFacts(
     RUNNING,
     /** The agent is waiting for other agents to take over its pods. */
     HANDING_OVER,
-    /** The wait is over. Instances that remain registered will no longer be updated. */
+    /**
+     * The agent has stopped waiting for a takeover. Any instances still registered will no longer
+     * be updated.
+     */
     EXITING
   }
 
@@ -42,7 +46,10 @@ record PodFacts(
   /** Another agent's progress in taking over a node. */
   enum Takeover {
     NONE,
-    /** The other agent says that it serves the node, but some of its instances have not arrived. */
+    /**
+     * The other agent has announced that it serves the node, but some of its instances have not
+     * been replicated here yet.
+     */
     ANNOUNCED,
     /** The other agent has a copy of every instance that this agent registered for the node. */
     COPIED
@@ -52,8 +59,8 @@ record PodFacts(
    * A Kubernetes node whose pods the agent watches.
    *
    * @param running whether its kubelet is considered to be running
-   * @param deleted whether the API server has said that the node does not exist
-   * @param services the services of its last known pods
+   * @param deleted whether the API server has reported that the node does not exist
+   * @param services the services from its last known pod list
    */
   record Node(
       String name,

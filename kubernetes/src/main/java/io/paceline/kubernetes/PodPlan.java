@@ -6,16 +6,17 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What an agent does in one pass. This is the output of {@link PodPlanner}.
+ * The actions that an agent takes in one reconciliation pass. This is the output of {@link
+ * PodPlanner}.
  *
- * @param next the state that the next pass starts from
+ * @param next the state for the next pass
  * @param forceLeave the failed members whose nodes were deleted from Kubernetes
- * @param wanted the services that the registry should hold; absent if the registry must be left
+ * @param wanted the services that the registry should contain; absent if the registry must be left
  *     unchanged
- * @param inherit whether stored instances are first replaced by a stand-in's newer copies
+ * @param inherit whether to first replace persisted instances with a stand-in's newer copies
  * @param served the nodes that the agent announces in its tag
- * @param incomplete the services to mark as incomplete, regardless of what the registry holds
- * @param stale whether to also mark every service that has an instance left after the pass
+ * @param incomplete the services to mark as incomplete, regardless of the registry's contents
+ * @param stale whether to also mark all services still registered after the pass as incomplete
  */
 record PodPlan(
     State next,
@@ -28,19 +29,20 @@ record PodPlan(
     boolean stale,
     Exit exit) {
 
-  /** What the agent does with the pods of its own node. */
+  /** How the agent handles the pods on its own node. */
   enum Role {
     /** The agent cannot serve the node, but keeps the instances until another agent takes over. */
     HOLDING,
     /** The agent registers the pods and keeps them up to date. */
     SERVING,
     /**
-     * The agent has released the instances and registers none until it can serve the node again.
+     * The agent has deregistered its node's instances and will not register any until it can serve
+     * the node again.
      */
     RELEASED
   }
 
-  /** When the handover ends, so that the agent can exit. */
+  /** The condition under which the agent finishes its handover and exits. */
   enum Exit {
     NOT_REQUESTED,
     /** The agent exits as soon as the registry holds no more pods. */
@@ -49,17 +51,20 @@ record PodPlan(
     NOW
   }
 
-  /** The other nodes to keep watching and to start watching. All remaining nodes are dropped. */
+  /**
+   * The nodes that this agent should keep or start watching as a stand-in. It stops standing in for
+   * all others.
+   */
   record StandIns(Set<String> keep, Set<String> start) {}
 
   /**
-   * What an agent remembers between passes.
+   * The state carried over between reconciliation passes.
    *
-   * @param hasServed whether it has served its own node since startup
-   * @param storedServices the services that the agent restored from disk. They are kept until the
-   *     first reconciliation
-   * @param takenOverAtNanos for each node that another agent has taken over, the time at which the
-   *     takeover was first seen
+   * @param hasServed whether the agent has served its own node since startup
+   * @param storedServices the services restored from disk, which are kept until the first
+   *     reconciliation
+   * @param takenOverAtNanos the time at which another agent's takeover was first observed, keyed by
+   *     node
    */
   record State(
       Role role,

@@ -21,8 +21,8 @@ import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 
 /**
- * Decides which pods an agent registers and what it tells the cluster about them (ADR 131). {@link
- * #plan} is a pure function: it reads no clock and changes nothing.
+ * Decides which pods an agent registers and what it advertises about them (ADR 131). {@link #plan}
+ * is a pure function that has no side effects and does not read the clock.
  */
 final class PodPlanner {
   /**
@@ -37,8 +37,8 @@ final class PodPlanner {
   /**
    * Creates a planner.
    *
-   * @param allows whether a namespace may register a service
-   * @param overlap how long another agent's instances need to reach all members
+   * @param allows tests whether a namespace may register a service
+   * @param overlap how long it takes another agent's instances to propagate to all members
    */
   PodPlanner(BiPredicate<String, String> allows, Duration overlap) {
     this.allows = allows;
@@ -57,7 +57,8 @@ final class PodPlanner {
     Set<String> stored = Set.of();
     Optional<List<PodService>> wanted = Optional.empty();
     if (role == Role.HOLDING && own.listing() == Listing.NONE) {
-      // Without a list, a reconciliation would remove the instances that were restored from disk.
+      // Skip reconciliation until the first pod list arrives. Otherwise, the instances restored
+      // from disk would be removed.
       stored = state.storedServices();
       incomplete.addAll(stored);
     } else {
@@ -74,7 +75,8 @@ final class PodPlanner {
     if (role == Role.RELEASED
         && facts.phase() == Phase.RUNNING
         && own.takeover() == Takeover.NONE) {
-      incomplete.addAll(serviceNames(own)); // The stand-in is gone, so no agent has these pods.
+      // The stand-in is gone, so no agent is registering these pods.
+      incomplete.addAll(serviceNames(own));
     }
 
     Map<String, Long> takenOverAt = new HashMap<>();
@@ -101,7 +103,8 @@ final class PodPlanner {
     if (state.role() == Role.RELEASED || !own.running() || mayRelease(own, state, facts)) {
       return Role.RELEASED;
     }
-    // Release even if the stand-in rejected an instance, or all the others would go stale here.
+    // On exit, release the instances even if the stand-in rejected one of them. Otherwise, the rest
+    // would stay registered here and go stale.
     return facts.phase() == Phase.EXITING && own.takeover() != Takeover.NONE
         ? Role.RELEASED
         : Role.HOLDING;
@@ -145,7 +148,8 @@ final class PodPlanner {
     Stream<Node> own = role == Role.RELEASED ? Stream.empty() : Stream.of(facts.own());
     return Stream.concat(own, others.stream())
         .flatMap(node -> node.services().stream())
-        // A new instance waits for the catalog, from which it may inherit maintenance mode.
+        // Delay new registrations until the catalog has arrived, because an instance may inherit
+        // maintenance mode from it.
         .filter(service -> facts.joined() || facts.registered().contains(service.id()))
         .toList();
   }
@@ -159,7 +163,8 @@ final class PodPlanner {
   private static boolean isTakenOver(Node node) {
     return switch (node.takeover()) {
       case NONE -> false;
-      // A stale list may include deleted pods, whose copies would never arrive.
+      // If our pod list is stale, don't wait for the other agent to copy every instance. The list
+      // may include deleted pods, which will never be copied.
       case ANNOUNCED -> node.listing() != Listing.CURRENT;
       case COPIED -> true;
     };

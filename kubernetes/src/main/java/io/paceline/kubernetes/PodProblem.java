@@ -2,7 +2,10 @@ package io.paceline.kubernetes;
 
 import io.paceline.common.validation.DisplayText;
 
-/** The reason that a pod is not registered as annotated. It is reported as a Kubernetes event. */
+/**
+ * Describes why a pod could not be registered as its annotations specify. Problems are reported as
+ * Kubernetes events.
+ */
 record PodProblem(Pod pod, String reason, String message) {
   static final String INVALID = "InvalidAnnotation";
   static final String WARNING = "AnnotationWarning";

@@ -37,10 +37,10 @@ final class PodReconciler {
   private static final long CHANGE_SECONDS_MAX = 10;
 
   /**
-   * The result of a pass.
+   * The result of a reconciliation pass.
    *
-   * @param incomplete the services whose instances do not match their pods
-   * @param openGates the pods with a pending readiness gate whose services are all registered
+   * @param incomplete the services whose instances are out of sync with their pods
+   * @param openGates the fully registered pods whose readiness gate is still pending
    */
   record Outcome(Set<PodProblem> problems, Set<String> incomplete, Set<Pod> openGates) {}
 
@@ -70,7 +70,10 @@ final class PodReconciler {
     return registry.instances();
   }
 
-  /** Deregisters the matching pod instances, and returns the services for which that failed. */
+  /**
+   * Deregisters the matching pod instances. Returns the service names of any that could not be
+   * deregistered.
+   */
   Set<String> remove(Predicate<ServiceInstance> unwanted) {
     Map<ServiceInstance, CompletableFuture<?>> changes = new LinkedHashMap<>();
     instances().stream()
@@ -108,7 +111,8 @@ final class PodReconciler {
         problems.add(refused(service, String.valueOf(e.getMessage())));
       }
     }
-    // Remove first, because that frees capacity, and new pods may be reusing the old addresses.
+    // Deregister before registering, both to free up capacity and because new pods may be reusing
+    // the old addresses.
     incomplete.addAll(remove(instance -> !wanted.contains(instance.id())));
     incomplete.addAll(register(changed));
     // If an update was rejected, remove the old instance, which may still report the pod as ready.

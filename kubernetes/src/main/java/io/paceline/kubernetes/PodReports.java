@@ -40,7 +40,7 @@ final class PodReports implements AutoCloseable {
         sender::wake, retry.toMillis(), retry.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  /** Replaces the current problems, and the pods whose gates are to be opened. */
+  /** Updates the problems to report and the pods whose readiness gates should be opened. */
   synchronized void set(Set<PodProblem> currentProblems, Set<Pod> openGates) {
     if (!currentProblems.equals(problems) || !openGates.equals(gates)) {
       problems = currentProblems;

@@ -16,15 +16,15 @@ import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.annotation.JsonDeserialize;
 
 /**
- * The fields of a {@code v1.Pod} that a registration needs. The client's own {@code Pod} pulls in
- * hundreds of classes, which the agent would have to introspect at startup.
+ * The subset of {@code v1.Pod} needed for registration. The Kubernetes client's own {@code Pod}
+ * class pulls in hundreds of classes, which the agent would have to introspect at startup.
  */
 @Group("")
 @Version("v1")
 @Kind("Pod")
 @JsonDeserialize(using = ValueDeserializer.None.class)
 @JsonIgnoreProperties(ignoreUnknown = true)
-@SuppressWarnings("serial") // never serialized by Java
+@SuppressWarnings("serial") // Java serialization is not used
 final class PodResource implements HasMetadata, Namespaced {
   private ObjectMeta metadata = new ObjectMeta();
 

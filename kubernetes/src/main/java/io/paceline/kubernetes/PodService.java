@@ -22,13 +22,14 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * One service of a pod that has Paceline's annotations and has not finished.
+ * A service declared by the Paceline annotations on a pod that has not terminated.
  *
  * @param id the instance ID
  * @param name the service name; absent if its annotation is missing or invalid
  * @param described the instance defined by the annotations; absent if they are invalid
- * @param problems what is wrong with the annotations
- * @param addresses the client-facing addresses, primary first; empty until the pod has a network
+ * @param problems the annotation errors and warnings
+ * @param addresses the client-facing addresses, primary first; empty until the pod's network is set
+ *     up
  * @param nodeAddress the address of the pod's node; absent until the kubelet has reported the pod
  * @param gated whether the pod's readiness gate is still waiting for registration
  * @param terminatesAt the end of the pod's grace period, if the pod is being deleted
@@ -128,7 +129,10 @@ record PodService(
         instance.drainingUntil());
   }
 
-  /** Returns the parts of an instance that survive a handover. */
+  /**
+   * Returns a copy of the instance with only the fields that are preserved when another agent takes
+   * it over.
+   */
   private static ServiceInstance descriptionOf(ServiceInstance instance) {
     ServiceInstance.Builder description =
         ServiceInstance.builder(instance.service())
@@ -156,13 +160,15 @@ record PodService(
   }
 
   /**
-   * Returns the instance that this pod should have in the registry, if any.
+   * Returns the instance that should be registered for this pod, if any.
    *
-   * @param own the instance registered for this exact pod, not an earlier pod with the same name
+   * @param own the instance currently registered for this exact pod, rather than for an earlier pod
+   *     with the same name
    * @throws IllegalArgumentException if the pod's name is too long for an ID
    */
   Optional<ServiceInstance> instance(Optional<ServiceInstance> own) {
-    // A pod that was deleted while its node was down may look ready, at a reused address.
+    // Skip a terminating pod unless it is already registered. If it was deleted while its node was
+    // down, it may still look ready even though its address has been reused.
     if (addresses.isEmpty() || (terminatesAt.isPresent() && own.isEmpty())) {
       return Optional.empty();
     }

@@ -7,8 +7,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The member's tags that tell the cluster which nodes this agent serves, and which services may
- * lack some of their pods. Not thread-safe.
+ * Maintains the member tags that advertise which nodes this agent serves and which services may be
+ * missing pods. Not thread-safe.
  */
 final class PodTags {
   private static final Logger log = LoggerFactory.getLogger(PodTags.class);
@@ -22,7 +22,8 @@ final class PodTags {
   }
 
   /**
-   * Sets the tags if they have changed. They name as many of the incomplete services as fit.
+   * Updates the tags if they have changed. The list of incomplete services is truncated if it does
+   * not fit.
    *
    * @param newServedTag the value of {@link NodeAgents#TAG}
    */

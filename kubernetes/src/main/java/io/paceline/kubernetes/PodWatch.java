@@ -17,10 +17,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a copy of one node's annotated pods (client-go: {@code Reflector}). It lists the pods,
- * tracks changes with a series of short watches, and lists again after any failure. The client's
- * informer would not notice a silently dead connection for minutes, and does not report being
- * disconnected.
+ * Keeps a local copy of one node's annotated pods, like client-go's {@code Reflector}. It lists the
+ * pods, tracks changes with a series of short watches, and relists after any failure. The
+ * Kubernetes client's informer is not used, because it takes minutes to detect a dead connection
+ * and does not report disconnects.
  *
  * <p>{@link #run} needs a dedicated thread and runs until it is interrupted. Thread-safe.
  */
@@ -29,7 +29,10 @@ final class PodWatch implements Runnable {
 
   private static final Duration BACKOFF_FIRST = Duration.ofMillis(100);
 
-  /** Extra time for the server's final bookmark, which keeps the resource version usable. */
+  /**
+   * How long to wait past the watch timeout for the server's final bookmark event, which keeps our
+   * resource version from expiring.
+   */
   private static final Duration END_MARGIN = Duration.ofSeconds(1);
 
   private final String node;
@@ -49,7 +52,7 @@ final class PodWatch implements Runnable {
   private long lostAtNanos = System.nanoTime();
   private long ignored;
 
-  // Confined to the thread of run().
+  // Confined to the thread that executes run().
   private final Backoff backoff;
   private boolean announceContact = true;
 
@@ -74,7 +77,10 @@ final class PodWatch implements Runnable {
     var unused = listed.await(limit.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  /** Returns the time since contact was lost (or since startup), or zero while a watch is open. */
+  /**
+   * Returns the time since contact with the API server was lost, or zero while a watch is open.
+   * Before the first contact, this is the time since startup.
+   */
   synchronized Duration outOfContact() {
     return inContact ? Duration.ZERO : Duration.ofNanos(System.nanoTime() - lostAtNanos);
   }
@@ -119,8 +125,8 @@ final class PodWatch implements Runnable {
   }
 
   /**
-   * Runs watches until one ends early, for example because of a 410 Gone response or a server
-   * restart.
+   * Keeps renewing the watch until it ends prematurely, for example because of a 410 Gone response
+   * or a server restart.
    */
   private void follow() throws IOException, InterruptedException {
     while (true) {
@@ -142,7 +148,10 @@ final class PodWatch implements Runnable {
     }
   }
 
-  /** Switches to a new watch. Late events from the old one are ignored, as they are redelivered. */
+  /**
+   * Switches to a new watch and returns the resource version to resume from. Late events from the
+   * old watch are ignored, because the new watch redelivers them.
+   */
   private synchronized String switchTo(Events events) {
     current = events;
     return version;
@@ -193,7 +202,7 @@ final class PodWatch implements Runnable {
     }
   }
 
-  /** The events of one watch. */
+  /** Handles the events from a single watch request. */
   private final class Events implements Watcher<PodResource> {
     final CountDownLatch ended = new CountDownLatch(1);
 

@@ -48,7 +48,10 @@ public record PodsConfig(
     return NODE.matcher(name).matches();
   }
 
-  /** Returns a cluster ID derived from the CA, since a gossip pool may span Kubernetes clusters. */
+  /**
+   * Returns an ID for this Kubernetes cluster, derived from its CA certificate. The ID is needed
+   * because a gossip pool may span several clusters.
+   */
   String cluster() throws IOException {
     return NodeAgents.digest(Files.readString(account.resolve("ca.crt")));
   }

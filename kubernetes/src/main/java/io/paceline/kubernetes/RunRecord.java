@@ -20,14 +20,20 @@ import org.slf4j.LoggerFactory;
 final class RunRecord {
   private static final Logger log = LoggerFactory.getLogger(RunRecord.class);
 
-  /** The longest downtime that counts as a handover. It allows for pulling a new agent image. */
+  /**
+   * The maximum downtime for a restart to count as a handover. It is long enough to pull a new
+   * agent image.
+   */
   private static final Duration HANDOVER_MAX = Duration.ofMinutes(1);
 
   /** How the previous run ended. */
   enum Previous {
     /** The agent was watching pods until a recent graceful shutdown, as in a rolling update. */
     HANDED_OVER,
-    /** The agent crashed, lost contact or stopped long ago. Its pods may still be running. */
+    /**
+     * The agent crashed, lost contact with the API server or was stopped too long ago. Its pods may
+     * still be running.
+     */
     INTERRUPTED,
     /** No agent has run since the machine booted, so all stored addresses are invalid. */
     NONE

@@ -29,7 +29,7 @@ final class StandIn implements AutoCloseable {
   private final TokenBucket lookups = TokenBucket.onePer(LOOKUP_INTERVAL);
   private volatile boolean running;
   private volatile boolean deleted;
-  private boolean hasCopied; // confined to the caller of copyOnce
+  private boolean hasCopied; // only accessed by the thread that calls copyOnce()
 
   /** Starts a stand-in. {@code onChange} is called on pod and state changes and must not block. */
   StandIn(String name, ApiServer server, Kubelet kubelet, PodTimes times, Runnable onChange) {
@@ -43,8 +43,9 @@ final class StandIn implements AutoCloseable {
   }
 
   /**
-   * Saves the pods that the node's agent registered, before gossip hides them. They are used if the
-   * API server is also down, just as a Kubernetes Service keeps its last known endpoints.
+   * Copies the pods registered by the node's agent before gossip hides them. The copy is a fallback
+   * in case the API server is also down, much like a Kubernetes Service keeps its last known
+   * endpoints.
    */
   void copyOnce(Set<String> agents, ServiceCatalog catalog) {
     if (!hasCopied && !agents.isEmpty() && !node.watch.hasList()) {
@@ -53,7 +54,10 @@ final class StandIn implements AutoCloseable {
     }
   }
 
-  /** Returns whether the pods can be registered: they are known and the kubelet is running. */
+  /**
+   * Returns whether the node's pods are known and its kubelet is running, so that the pods can be
+   * registered.
+   */
   boolean isRunning() {
     return running;
   }
@@ -72,10 +76,13 @@ final class StandIn implements AutoCloseable {
         Optional<String> address = node.address();
         // If no pod reports the node's address, we can't probe it, so trust the API server's list.
         boolean responds = address.map(kubelet::runsAt).orElse(listed);
-        running = responds || responded; // one failed probe may be a restart of the kubelet
+        // Tolerate a single failed probe, because the kubelet may just be restarting.
+        running = responds || responded;
         responded = responds;
         if (!running && address.isPresent()) {
-          node.assume(List.of()); // after a reboot, the kubelet would run without these pods
+          // Discard the fallback pods. If the node is rebooting, the kubelet will come back without
+          // them.
+          node.assume(List.of());
         }
         onChange.run();
         if (listed) {

@@ -6,13 +6,13 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Reads a file with gossip keys, in the format of {@link KeyringFile}. A file that other users of
- * the host may read is rejected.
+ * Reads a gossip key file in the {@link KeyringFile} format. The file is rejected if it is readable
+ * by other users.
  */
 public final class KeyFile {
   private KeyFile() {}
 
-  /** Returns the keys, with the primary key first. There is at least one. */
+  /** Returns the keys, primary key first. The list is never empty. */
   public static List<Bytes> read(Path file) throws KeyFileException {
     return parse("key file " + file, SecretFile.read("key file", file));
   }

@@ -11,7 +11,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a file that contains a secret. Rejects the file if other users may read it. */
+/** Reads a file that contains a secret. The file is rejected if it is readable by other users. */
 public final class SecretFile {
   private static final int BYTES_MAX = 64 << 10;
   private static final int HASHES_BYTES_MAX = 1 << 20;
@@ -21,9 +21,9 @@ public final class SecretFile {
   private SecretFile() {}
 
   /**
-   * Returns the content.
+   * Checks the file's permissions and returns its contents.
    *
-   * @param what describes the file in error messages
+   * @param what a description of the file, for error messages
    */
   public static String read(String what, Path file) throws KeyFileException {
     return read(what, file, BYTES_MAX, SecretFile::requireOwnerOnly);
@@ -35,15 +35,15 @@ public final class SecretFile {
   }
 
   /**
-   * Returns the content without checking the file's mode. Like the other methods, it omits the byte
-   * order mark that some editors on Windows write.
+   * Returns the file's contents without checking its permissions. Like the other methods, this
+   * strips the byte order mark that some Windows editors add.
    */
   public static String readText(Path file) throws IOException {
     String text = Files.readString(file);
     return text.startsWith("\uFEFF") ? text.substring(1) : text;
   }
 
-  /** Like {@link PemTls#mutual}, but rejects a key that other users may read. */
+  /** Like {@link PemTls#mutual}, but rejects a key file that is readable by other users. */
   public static PemTls readTls(@Nullable Path ca, Path certificate, Path key)
       throws KeyFileException {
     read("TLS key file", key);
@@ -100,10 +100,10 @@ public final class SecretFile {
   }
 
   /**
-   * Returns whether root has deliberately made the file readable by other users. Root may let a
-   * group read a secret, as with PostgreSQL's keys. Root may also let all users read a Kubernetes
-   * volume, which only the containers that mount it can see. The kubelet's link {@code ..data}
-   * marks such a volume.
+   * Returns whether root has deliberately made the file readable by other users. A root-owned
+   * secret may be group-readable, as PostgreSQL allows for its keys. On a Kubernetes volume it may
+   * even be world-readable, because the volume is only visible to containers that mount it. Such
+   * volumes are recognized by the kubelet's {@code ..data} symlink.
    */
   private static boolean isGrantedByRoot(Path file, Set<PosixFilePermission> permissions)
       throws IOException {

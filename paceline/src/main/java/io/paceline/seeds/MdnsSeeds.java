@@ -10,8 +10,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Discovers the members of any cluster on the same link as the advertised address. Each provider
- * belongs to one node.
+ * Uses mDNS to discover members on the advertised address's local link, regardless of their
+ * cluster. A provider must not be shared between nodes.
  */
 final class MdnsSeeds implements SeedProvider {
   static final String NAME = "mdns";
@@ -29,7 +29,8 @@ final class MdnsSeeds implements SeedProvider {
 
   private synchronized LinkMembers publish(InetSocketAddress self)
       throws IOException, InterruptedException {
-    if (Thread.interrupted()) { // The node has stopped, so it would never withdraw the mDNS record.
+    // Don't publish an mDNS record after the node has stopped, because it would never be withdrawn.
+    if (Thread.interrupted()) {
       throw new InterruptedException();
     }
     if (link == null || !link.self().equals(self)) {

@@ -24,7 +24,8 @@ public final class SeedSyntax {
   private SeedSyntax() {}
 
   /**
-   * Sets the seeds and the providers of a builder. Nothing is resolved or run.
+   * Configures the builder's seeds and seed providers, without resolving any names or running any
+   * commands.
    *
    * @param seeds the seeds. Each string holds one seed or a comma-separated list
    * @param custom additional seed providers

@@ -8,13 +8,13 @@ import java.time.Duration;
 import java.util.Map;
 
 /**
- * How a member uses the Consul servers.
+ * Configures how a member uses the Consul servers.
  *
- * @param shared the services that have instances in both catalogs
- * @param register whether the member registers its services, and reports dead peers
+ * @param shared the services that have instances in both gossip and Consul
+ * @param register whether the member registers its services and reports dead peers
  * @param sessionTtl the TTL of the member's liveness session
- * @param needsDatacenter whether the member's datacenter must match that of the servers. This is
- *     false if the datacenter is not configured, and neither gossip nor DNS uses it
+ * @param needsDatacenter whether the member must be in the same datacenter as the servers. This is
+ *     false if no datacenter is configured and neither gossip nor DNS needs one
  */
 public record AgentlessConfig(
     ClientConfig servers,
@@ -27,7 +27,10 @@ public record AgentlessConfig(
     Map<String, String> nodeMeta,
     Map<String, String> taggedAddresses) {
 
-  /** Returns whether the member's catalog has Consul's services. If so, a gateway exports them. */
+  /**
+   * Returns whether the member's catalog includes services from Consul, in which case a gateway
+   * exports them too.
+   */
   public boolean showsConsul() {
     return source != ServiceSource.GOSSIP;
   }

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 
 /**
- * The parts of a configuration that only a Java program can supply, because they are code and not
- * text. Applications can add only seed providers. Not thread-safe.
+ * Configuration that consists of code and therefore can only be supplied from Java. Only the seed
+ * providers are exposed to applications. Not thread-safe.
  */
 public final class Customizations {
   public final List<SeedProvider> seedProviders = new ArrayList<>();
@@ -20,7 +20,7 @@ public final class Customizations {
   public final List<UnaryOperator<ClientConfig.Builder>> consulServers = new ArrayList<>();
   public final List<UnaryOperator<ConsulCatalogConfig.Builder>> consulReads = new ArrayList<>();
 
-  /** Creates customizations that change nothing. */
+  /** Creates an empty set of customizations. */
   public Customizations() {}
 
   static <B> B apply(List<UnaryOperator<B>> changes, B builder) {

@@ -15,8 +15,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Tracks the token and certificate files in the settings. Each file reloads itself when it changes.
- * This list lets the agent force a reload and monitor certificate expiry. Thread-safe.
+ * Tracks the configured token and certificate files, so that the agent can force a reload and
+ * monitor certificate expiry. Each file is also reloaded automatically when it changes.
+ * Thread-safe.
  */
 public final class LoadedFiles {
   private final Map<String, FollowedFile<?>> secrets = new ConcurrentSkipListMap<>();
@@ -70,8 +71,8 @@ public final class LoadedFiles {
   }
 
   /**
-   * Reads a token. The file's mode is not checked, because Consul's own programs may share the
-   * file.
+   * Reads a token file. Its permissions are not checked, because it may be shared with Consul's own
+   * tools.
    */
   private static String readToken(Path file) throws KeyFileException {
     try {
@@ -85,7 +86,7 @@ public final class LoadedFiles {
     return !secrets.isEmpty();
   }
 
-  /** Reads all tokens and keys now. Returns one message for each file that is unusable. */
+  /** Reloads all tokens and keys immediately. Returns an error message for each unusable file. */
   public List<String> reloadSecrets() {
     return secrets.values().stream().flatMap(file -> file.reload().stream()).toList();
   }

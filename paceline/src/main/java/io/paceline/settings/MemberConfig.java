@@ -10,13 +10,13 @@ import java.util.Optional;
 /**
  * The resolved configuration of a member's components.
  *
- * @param gossip the gossip configuration; absent if Consul or an agent is the only source
+ * @param gossip the gossip configuration; absent if the process uses only Consul or an agent
  * @param wan the WAN configuration; present whenever gossip is configured
- * @param anyPort whether gossip may take a free port if its usual port is in use
- * @param offline whether gossip falls back to loopback, because this host has no network
- * @param address the address of this process, if gossip is not running and so cannot determine it
- * @param agents the client configuration for the agents; present if the process is not a member,
- *     and uses agents instead
+ * @param anyPort whether gossip may fall back to a free port if the default port is in use
+ * @param offline whether gossip falls back to loopback because this host has no network
+ * @param address this process's address, for use when gossip is disabled and cannot determine it
+ * @param agents the agent client configuration; present if the process uses agents instead of
+ *     joining the cluster
  */
 public record MemberConfig(
     String name,

@@ -39,8 +39,8 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * Derives the configuration of a member's components from its settings. Independent settings are
- * applied in {@link Settings}; this class has the rules that involve several settings.
+ * Builds the configuration for a member's components from its settings. Independent settings are
+ * applied in {@link Settings}; this class implements the rules that span several settings.
  */
 public final class Resolver {
   private static final String DATACENTER_TAG = "dc";
@@ -70,7 +70,8 @@ public final class Resolver {
   }
 
   /**
-   * Checks the settings, reads their files and resolves their addresses. It binds no port.
+   * Validates the settings, reads the files they refer to and resolves addresses, without binding
+   * any ports.
    *
    * @throws IllegalArgumentException if a setting is invalid. The message names the setting and the
    *     rule that it violates
@@ -150,7 +151,7 @@ public final class Resolver {
     return values.has(Settings.KEY) || values.has(Settings.KEY_FILE);
   }
 
-  @SuppressWarnings("ReferenceEquality") // identity tells the default address from a configured one
+  @SuppressWarnings("ReferenceEquality") // to detect whether the default address was replaced
   private MemberConfig withGossip(Optional<AgentlessConfig> consul) throws IOException {
     int port = GossipConfig.DEFAULT_PORT;
     boolean namesAddress =
@@ -162,10 +163,11 @@ public final class Resolver {
         values.has(Settings.BIND) ? listenAddress(Settings.BIND, byDefault) : byDefault;
     WanConfig wan = exporting(wan(bind.getAddress()), consul);
     GossipConfig config = withStableName(gossip(bind));
-    // A customization may have set the tag.
+    // Prefer the datacenter tag, in case a customization has set it.
     String dc =
         config.tags().getOrDefault(DATACENTER_TAG, config.consulLanPool().orElse(datacenter));
-    // A fallback port would not be reachable at the advertised address.
+    // Only fall back to a free port if neither the bind nor the advertise address is configured. A
+    // fallback port would not be reachable at the advertised address.
     boolean anyPort =
         !values.has(Settings.BIND) && config.bind() == bind && config.advertise().isEmpty();
     GossipConfig announced = announcing(config, dc, consul);
@@ -186,8 +188,9 @@ public final class Resolver {
   }
 
   /**
-   * Returns whether this host has no network, and the member needs none. A member with remote seeds
-   * fails to start instead, so that its supervisor retries when the network is up.
+   * Returns whether the member should run on loopback because the host has no network and none is
+   * needed. A member with remote seeds fails to start instead, so that its supervisor retries once
+   * the network is up.
    */
   private boolean runsOffline() throws IOException {
     return !values.hasRemoteSeed()
@@ -212,8 +215,8 @@ public final class Resolver {
     if (values.has(Settings.CONSUL_LAN)) {
       gossip.consulLanPool(datacenter);
     }
-    // The node tracks the interface or CIDR block of the bind address, or else of the advertised
-    // address.
+    // If either address is given as an interface or CIDR block, have the node track that network.
+    // The bind address takes precedence.
     for (Setting<String> address : List.of(Settings.ADVERTISE, Settings.BIND)) {
       if (values.has(address)) {
         LocalAddress.network(required(address)).ifPresent(gossip::network);
@@ -224,7 +227,8 @@ public final class Resolver {
 
   /**
    * Rejects unencrypted gossip on non-loopback addresses, unless it is explicitly allowed. {@link
-   * GossipConfig} has the same rule, but its message cannot name the settings.
+   * GossipConfig} enforces the same rule, but checking here lets the error message name the
+   * relevant settings.
    */
   private void requireEncryption(InetAddress ip) {
     Encryption encryption = values.get(Settings.ENCRYPTION).orElse(Encryption.REQUIRE);
@@ -255,8 +259,8 @@ public final class Resolver {
   }
 
   /**
-   * Derives the default name from the path of the data directory, if there is one, because a data
-   * directory belongs to one name.
+   * Derives the default member name from the data directory path, if there is one. The name must be
+   * stable across restarts, because a data directory is tied to a single member name.
    */
   private GossipConfig withStableName(GossipConfig config) {
     if (values.has(Settings.NODE) || !config.node().equals(name) || config.dataDir().isEmpty()) {
@@ -268,7 +272,8 @@ public final class Resolver {
   }
 
   /**
-   * Adds what peers need to know about this member's other components to the gossip configuration.
+   * Extends the gossip configuration to advertise this member's datacenter and Consul access to its
+   * peers.
    */
   private static GossipConfig announcing(
       GossipConfig gossip, String datacenter, Optional<AgentlessConfig> consul) {
@@ -295,8 +300,8 @@ public final class Resolver {
     WanConfig plain = builders.wan.build();
     InetAddress ip = plain.bind().map(InetSocketAddress::getAddress).orElse(gossip);
     if (ip.isLoopbackAddress()) {
-      // On loopback, the datacenter list is enough to become a candidate, which simplifies local
-      // testing.
+      // To simplify local testing, a member on loopback only needs the datacenter list to become a
+      // gateway candidate.
       return builders.wan.candidate(!plain.datacenters().isEmpty()).build();
     }
     if (plain.isCandidate()) {
@@ -356,9 +361,9 @@ public final class Resolver {
   }
 
   /**
-   * Returns whether stale data must not be served. Without stale reads, Consul's data is served
-   * only while it is fresh (Consul: {@code allow_stale = false}). A catalog that merges Consul's
-   * data with gossip is still served, because gossip is always fresh.
+   * Returns whether DNS must refuse to serve stale data, like Consul's {@code allow_stale = false}.
+   * This is the case if stale reads are disabled and Consul is the only catalog source. A catalog
+   * that also includes gossip is still served, because gossip data is always fresh.
    */
   private static boolean refusesStale(AgentlessConfig consul) {
     return consul.source() == ServiceSource.CONSUL
@@ -411,7 +416,8 @@ public final class Resolver {
     }
     Map<String, String> tags = new HashMap<>(values.get(Settings.TAG).orElse(Map.of()));
     if (values.has(Settings.CONSUL_LAN)) {
-      tags.keySet().removeAll(Set.of("id", "build")); // these are for the servers' member list
+      // These tags are only meant for the Consul servers' member list.
+      tags.keySet().removeAll(Set.of("id", "build"));
     }
     return tags;
   }
@@ -510,7 +516,7 @@ public final class Resolver {
             .formatted(what, values.name(Settings.JOIN)));
   }
 
-  // ---- without membership ----
+  // ---- using agents instead of joining the cluster ----
 
   private MemberConfig throughAgents() throws IOException {
     for (Setting<?> setting : values.given()) {

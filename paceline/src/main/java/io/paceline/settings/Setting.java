@@ -9,11 +9,12 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Declares one setting, from which its flag, variable, property and method names are derived. It is
- * not modified after the declaring class has been initialized.
+ * The declaration of a setting. Its flag, environment variable, Spring property and builder method
+ * names are all derived from one name. Effectively immutable once the declaring class has been
+ * initialized.
  */
 public final class Setting<T> {
-  /** Applies the value of a setting to a component's builder. */
+  /** Applies a setting's value to a component's builder. */
   interface Effect<T> {
     void apply(PartBuilders to, T value) throws IOException;
   }
@@ -27,12 +28,12 @@ public final class Setting<T> {
   private @Nullable Effect<T> effect;
 
   /**
-   * Begins the declaration of a setting. In its help, literal text is in single quotes, and other
-   * settings are named by their flags.
+   * Creates a setting. In the help text, put literals in single quotes and refer to other settings
+   * by their flags.
    *
-   * @param section the heading under which the help lists the setting
-   * @param name lower-case words with hyphens, such as {@code wan-join}
-   * @param summary the first line of its help, without a capital letter or a period
+   * @param section the help section that lists the setting
+   * @param name hyphenated lowercase words, such as {@code wan-join}
+   * @param summary the first line of the help text, with no initial capital or trailing period
    */
   public Setting(String section, String name, ValueType<T> type, String summary) {
     this.section = section;
@@ -41,19 +42,19 @@ public final class Setting<T> {
     help.add(summary);
   }
 
-  /** Adds whole sentences to the help. */
+  /** Appends details to the help text. They should be complete sentences. */
   public Setting<T> details(String sentences) {
     help.add(sentences);
     return this;
   }
 
-  /** States the default in the help, as a value or in words. */
+  /** Sets the default shown in the help text, either a literal value or a description. */
   public Setting<T> byDefault(String text) {
     defaultText = text;
     return this;
   }
 
-  /** Makes it an error to give this setting without the other one. */
+  /** Declares that this setting can only be used if {@code other} is also set. */
   public Setting<T> needs(Setting<?> other) {
     prerequisite = other;
     return this;

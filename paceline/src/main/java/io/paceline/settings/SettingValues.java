@@ -17,8 +17,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The settings that a user has given, with their values. Error messages refer to a setting the way
- * the user wrote it: as a flag, a variable, a property or a method. Not thread-safe.
+ * Holds the setting values that a user has configured. Error messages refer to each setting the way
+ * the user wrote it: as a flag, environment variable, property or method. Not thread-safe.
  */
 public final class SettingValues {
   /** An operation on a setting's value, such as resolving an address. */
@@ -30,17 +30,21 @@ public final class SettingValues {
       Pattern.compile("(?i)::1|(localhost|127(\\.\\d+){3}|\\[::1])?(:\\d+)?");
 
   private final Map<Setting<?>, Object> values = new LinkedHashMap<>();
-  private final Map<Setting<?>, String> sources = new HashMap<>(); // of the parsed values
+  // The name under which the user supplied each parsed value.
+  private final Map<Setting<?>, String> sources = new HashMap<>();
   private final Map<Setting<?>, Integer> portCounts = new HashMap<>();
   private final Function<Setting<?>, String> spelling;
   private final LoadedFiles files = new LoadedFiles();
 
-  /** Creates an empty collection whose messages use this spelling, such as {@link Setting#flag}. */
+  /**
+   * Creates an empty collection. {@code spelling} formats setting names for error messages; an
+   * example is {@link Setting#flag}.
+   */
   public SettingValues(Function<Setting<?>, String> spelling) {
     this.spelling = spelling;
   }
 
-  /** Sets or replaces a value. An empty list, or a switch that is off, counts as absent. */
+  /** Sets or replaces a value. Passing an empty list, or false for a switch, clears the setting. */
   public <T> void set(Setting<T> setting, T value) {
     requireNonNull(value, setting.name());
     sources.remove(setting);
@@ -53,7 +57,7 @@ public final class SettingValues {
   }
 
   /**
-   * Parses a value from text, and sets or replaces it.
+   * Parses and stores a setting's value, replacing any previous value.
    *
    * @param source the setting's name as the user wrote it, for error messages
    * @throws IllegalArgumentException if the strings cannot be parsed as the setting's type
@@ -90,20 +94,20 @@ public final class SettingValues {
     return files;
   }
 
-  /** Returns the user's spelling of a setting. */
+  /** Returns the setting's name as the user wrote it, for use in error messages. */
   public String name(Setting<?> setting) {
     return sources.getOrDefault(setting, spelling.apply(setting));
   }
 
-  /** Returns the user's spellings of several settings, as in "a, b and c". */
+  /** Returns the settings' names as the user wrote them, formatted as "a, b and c". */
   String names(Setting<?>... settings) {
     return ValueType.enumerate(Stream.of(settings).map(this::name).toList(), "and");
   }
 
   /**
-   * Returns whether all of these settings are given.
+   * Returns true if all of these settings are set, or false if none are.
    *
-   * @throws IllegalArgumentException if only some of them are given
+   * @throws IllegalArgumentException if only some of them are set
    */
   public boolean hasAllOrNone(Setting<?>... settings) {
     long count = Stream.of(settings).filter(this::has).count();
@@ -113,7 +117,10 @@ public final class SettingValues {
     return count != 0;
   }
 
-  /** Resolves the text of a setting to a local address. A bare port means loopback. */
+  /**
+   * Resolves a setting's value to a local address. If only a port is given, the address is
+   * loopback.
+   */
   public InetSocketAddress localAddress(Setting<?> setting, String text, int defaultPort)
       throws IOException {
     return naming(setting, () -> LocalAddress.parse(text, LocalAddress.loopback(defaultPort)));
@@ -125,14 +132,14 @@ public final class SettingValues {
   }
 
   /**
-   * Lets the server for an address setting use the first free one of {@code count} consecutive
-   * ports.
+   * Allows the server for the given address setting to try {@code count} consecutive ports and bind
+   * to the first that is free.
    */
   public void setPortCount(Setting<String> address, int count) {
     portCounts.put(address, count);
   }
 
-  /** Returns how many ports the server of an address setting may try; 1 by default. */
+  /** Returns how many consecutive ports to try for the given address setting. The default is 1. */
   public int portCount(Setting<String> address) {
     return portCounts.getOrDefault(address, 1);
   }

@@ -32,12 +32,13 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * The table of a member's settings. The agent's flags, variables and file, Spring's properties and
- * metadata, and the reference pages are all derived from it.
+ * Declares all member settings. The agent's flags, environment variables and configuration file
+ * keys, the Spring properties and metadata, and the reference documentation are all derived from
+ * these declarations.
  *
- * <p>To add a setting, add a row here and a method of the same name to {@code Paceline.Builder}. A
- * row without {@code sets} is read by {@link Resolver}, because its effect depends on other
- * settings.
+ * <p>To add a setting, declare it here and add a method of the same name to {@code
+ * Paceline.Builder}. If its effect depends on other settings, omit {@code sets} and apply it in
+ * {@link Resolver} instead.
  */
 public final class Settings {
   /** Consul's default datacenter name. */
@@ -71,7 +72,7 @@ public final class Settings {
                   + " host. The member logs any peer whose packets do not come from its advertised"
                   + " address, and warns if peers cannot reach this address.")
           .byDefault("the address of --bind")
-          // Port 0 stands for the bound port.
+          // The port defaults to 0, which means that the bound port is advertised.
           .sets((to, address) -> to.gossip.advertise(LocalAddress.parse(address, 0)));
 
   public static final Setting<List<String>> JOIN =
@@ -149,7 +150,7 @@ public final class Settings {
                   + " the keys in this file change.")
           .sets((to, file) -> to.gossip.keys(KeyFile.read(file)));
 
-  /** One of the {@link #secrets}. */
+  /** The gossip key, given inline rather than in a file. See {@link #secrets}. */
   public static final Setting<String> KEY =
       new Setting<>(
               "Security",
@@ -324,7 +325,7 @@ public final class Settings {
           .details("The member reloads the file when it changes.")
           .byDefault("$CONSUL_HTTP_TOKEN_FILE, then $CONSUL_HTTP_TOKEN");
 
-  /** One of the {@link #secrets}. */
+  /** The Consul ACL token, given inline rather than in a file. See {@link #secrets}. */
   public static final Setting<ConsulToken> CONSUL_TOKEN =
       new Setting<>(
               "Consul",
@@ -442,7 +443,8 @@ public final class Settings {
 
   // ---- Other datacenters ----
 
-  // These settings call build() to validate their values, so that an error names its option.
+  // These settings call build() to validate eagerly, so that the error message can name the
+  // offending setting.
 
   public static final Setting<List<String>> WAN_DATACENTERS =
       wan("wan-datacenters", list("DATACENTER"), "names of the linked datacenters")
@@ -529,7 +531,7 @@ public final class Settings {
           .byDefault("the gateway's setting, or all datacenters, the nearest first")
           .sets((to, names) -> to.wan.failoverOrder(names).build());
 
-  // ---- Without membership ----
+  // ---- Using agents instead of joining the cluster ----
 
   public static final Setting<List<String>> AGENT =
       new Setting<>(
@@ -549,7 +551,7 @@ public final class Settings {
               "file with the token for the agents, from 'paceline tokengen'")
           .details("The application reloads the file when it changes.");
 
-  /** One of the {@link #secrets}. */
+  /** The token for the agents, given inline rather than in a file. See {@link #secrets}. */
   public static final Setting<ConsulToken> AGENT_TOKEN =
       agent(
           "agent-token",
@@ -564,21 +566,25 @@ public final class Settings {
   private Settings() {}
 
   /**
-   * Returns the settings that the Java builder, the agent and Spring all have, in the order in
-   * which the help lists them.
+   * Returns the settings shared by the Java builder, the agent and Spring, in the order they appear
+   * in the help.
    */
   public static List<Setting<?>> all() {
     return List.copyOf(ALL);
   }
 
-  /** Returns {@link #all}, and the settings of an application that is not a member. */
+  /**
+   * Returns {@link #all} plus the settings for applications that use agents instead of joining the
+   * cluster.
+   */
   public static List<Setting<?>> ofLibrary() {
     return Stream.concat(ALL.stream(), Stream.of(AGENT, AGENT_TOKEN_FILE, AGENT_CA_FILE)).toList();
   }
 
   /**
-   * Returns the settings whose values are secrets. Only Java and Spring have them. The agent takes
-   * secrets from files, because every user of the host can read a command line.
+   * Returns the settings whose values are secrets. They are only available in Java and Spring. The
+   * agent reads secrets from files instead, because its command line is visible to every user on
+   * the host.
    */
   public static List<Setting<?>> secrets() {
     return List.of(KEY, CONSUL_TOKEN, AGENT_TOKEN);

@@ -1,6 +1,6 @@
 package io.paceline.settings;
 
-/** Thrown if listening on an address without protection would be unsafe. */
+/** Thrown when the configuration would expose an unsecured listener on a network address. */
 public final class UnsafeBindException extends IllegalArgumentException {
   private static final long serialVersionUID = 1L;
 

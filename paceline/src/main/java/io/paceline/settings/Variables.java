@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 /** Reads settings from environment variables. An empty variable counts as absent. */
 public final class Variables {
   /**
-   * The variables that belong to the launcher or the command line, and those that Kubernetes sets
-   * for a Service named "paceline".
+   * Matches variables that have Paceline's prefix but are not settings. They are either used by the
+   * launcher or CLI, or injected by Kubernetes for a Service named "paceline".
    */
   private static final Pattern OF_OTHER_PROGRAMS =
       Pattern.compile(
@@ -48,10 +48,10 @@ public final class Variables {
   private Variables() {}
 
   /**
-   * Reads the environment variables of an embedded member.
+   * Reads an embedded member's settings from environment variables.
    *
-   * @throws IllegalArgumentException if a variable is invalid or matches no setting. The message
-   *     names the variable
+   * @throws IllegalArgumentException if a variable is invalid or does not match any setting. The
+   *     message names the variable
    */
   public static void read(Map<String, String> environment, SettingValues values) {
     List<String> unknown = unknown(environment, Settings.ofLibrary());
@@ -96,7 +96,8 @@ public final class Variables {
                     withConsulAuth(withConsulScheme(server, environment), environment, values))
             .toList();
     values.parse(Settings.CONSUL, servers, values.name(Settings.CONSUL));
-    // As in the Consul CLI, these variables do not enable TLS.
+    // Only read the TLS variables if a server uses HTTPS. As in the Consul CLI, they do not enable
+    // TLS on their own.
     if (servers.stream().anyMatch(server -> server.startsWith("https://"))) {
       CONSUL_TLS.forEach(
           (variable, setting) ->
@@ -125,7 +126,10 @@ public final class Variables {
         : address;
   }
 
-  /** Adds the credentials of {@code CONSUL_HTTP_AUTH} to an address that has none. */
+  /**
+   * Adds the credentials from {@code CONSUL_HTTP_AUTH} to the address, unless it already includes
+   * credentials.
+   */
   private static String withConsulAuth(
       String address, Function<String, @Nullable String> environment, SettingValues values) {
     Optional<String> auth = nonEmpty(environment.apply("CONSUL_HTTP_AUTH"));

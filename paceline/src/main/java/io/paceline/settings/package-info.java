@@ -1,8 +1,8 @@
 /**
- * The settings of a member. {@link io.paceline.settings.Settings} declares each of them once. The
- * Java builder, the agent and Spring collect their values in a {@link
- * io.paceline.settings.SettingValues}, from which {@link io.paceline.settings.Resolver} derives the
- * configurations of gossip, DNS and Consul.
+ * Declares and resolves member settings. Each setting is declared once, in {@link
+ * io.paceline.settings.Settings}. The Java builder, the agent and Spring collect values in a {@link
+ * io.paceline.settings.SettingValues}. {@link io.paceline.settings.Resolver} then turns those
+ * values into the gossip, DNS and Consul configurations.
  */
 @NullMarked
 package io.paceline.settings;

@@ -9,7 +9,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the latest names on a shared thread, so that no caller waits for disk I/O. Thread-safe.
+ * Writes the latest service names on a shared background thread, so that callers never block on
+ * disk writes. Thread-safe.
  */
 final class BackgroundNameStore implements ServiceNameStore, AutoCloseable {
   private final ServiceNameStore file;
@@ -40,7 +41,7 @@ final class BackgroundNameStore implements ServiceNameStore, AutoCloseable {
     }
   }
 
-  /** Finishes the last write, and ignores later ones. */
+  /** Flushes any pending write. Subsequent writes are ignored. */
   @Override
   public synchronized void close() {
     flush();

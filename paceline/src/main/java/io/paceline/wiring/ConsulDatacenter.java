@@ -22,12 +22,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes a member's datacenter from the Consul servers before the member starts, because the
- * datacenter cannot change afterwards.
+ * Fetches the datacenter name from the Consul servers. This happens before the member starts,
+ * because its datacenter cannot change afterwards.
  *
- * <p>A member must also be able to start while the servers are down. It then assumes the datacenter
- * of its previous run, or the default, and {@link DatacenterCheck} verifies this assumption once
- * the servers are back.
+ * <p>If the servers are down, the member still starts, using the datacenter from its previous run
+ * or else the default. {@link DatacenterCheck} verifies the name once the servers are back.
  */
 public final class ConsulDatacenter {
   private static final Logger log = LoggerFactory.getLogger(ConsulDatacenter.class);

@@ -42,8 +42,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The parts of a {@link PacelineRuntime} that use the Consul servers: they read the catalog,
- * register the local services and report dead peers. They are closed together with the runtime.
+ * The {@link PacelineRuntime} components that talk to the Consul servers. They read the catalog,
+ * register the local services and report dead peers, and are closed along with the runtime.
  * Thread-safe.
  */
 public final class ConsulIntegration {
@@ -71,10 +71,10 @@ public final class ConsulIntegration {
   private volatile boolean ended;
 
   /**
-   * Starts reading from Consul, without waiting for a server. Nothing is written before {@link
-   * #register}.
+   * Starts reading from Consul in the background. Nothing is written until {@link #register} is
+   * called.
    *
-   * @param parts receives everything that must be closed
+   * @param parts collects the components that must be closed on shutdown
    */
   ConsulIntegration(
       AgentlessConfig config,
@@ -104,7 +104,8 @@ public final class ConsulIntegration {
     }
     ownNode = describeNode(node);
     members.registry().addAcknowledger(this::acknowledged);
-    if (inLanPool) { // the servers register the members of their pool
+    // The Consul servers register LAN pool members automatically.
+    if (inLanPool) {
       nodeRegistered.complete(null);
     }
     catalog =
@@ -120,8 +121,8 @@ public final class ConsulIntegration {
   }
 
   /**
-   * Returns a future that completes with an error message if the servers, which were unreachable at
-   * startup, turn out to be in another datacenter.
+   * Returns a future that completes with an error message if the servers turn out to be in a
+   * different datacenter. This can only happen if they were unreachable at startup.
    */
   public CompletableFuture<String> wrongDatacenter() {
     return wrongDatacenter.copy();
@@ -162,9 +163,9 @@ public final class ConsulIntegration {
   }
 
   /**
-   * Takes over the check statuses and maintenance mode that a Consul agent has left on this
-   * member's node in the LAN pool. Each service would otherwise be critical until its first check.
-   * Call this method before the member is activated. The future fails if no server responds.
+   * Inherits the check statuses and maintenance mode from the Consul agent that previously ran as
+   * this LAN pool node. Without this, each service would be critical until its first check runs.
+   * Call this method before activating the member. The future fails if no server responds.
    */
   public CompletableFuture<Void> inheritChecks() {
     ServerGroup group = servers.group();
@@ -200,16 +201,18 @@ public final class ConsulIntegration {
     return results;
   }
 
-  /** Starts all writes to Consul, unless they are turned off or the member has left already. */
+  /** Starts writing to Consul, unless registration is disabled or the member has already left. */
   synchronized void register() {
     if (!config.register() || ended) {
       return;
     }
     log.debug("registering the local services in Consul, on node {}", ownNode.node());
     NodeRegistration own = NodeRegistration.start(servers, ownNode);
-    parts.<AutoCloseable>add(own::abort); // only leave() deregisters
+    // Closing keeps the node in Consul. Only leave() deregisters it.
+    parts.<AutoCloseable>add(own::abort);
     registration = Optional.of(own);
-    // The catalog includes the local node, so this watch fires when its address changes.
+    // Keep the node's address in Consul up to date. The catalog includes the local node, so this
+    // watch fires when the address changes.
     parts.add(members.catalog().watchAll(changed -> own.moveTo(address.get())));
     nodeWanted
         .thenCompose(wanted -> own.registerNode())
@@ -220,8 +223,8 @@ public final class ConsulIntegration {
   }
 
   /**
-   * Returns a future that completes when the servers have this local instance, and fails if they
-   * reject it.
+   * Returns a future that completes when the Consul servers accept the given local instance, or
+   * fails if they reject it.
    */
   public CompletableFuture<Void> accepted(String id) {
     if (ended) {
@@ -239,8 +242,8 @@ public final class ConsulIntegration {
   }
 
   /**
-   * Returns a future that completes when the servers have the local services, or immediately if
-   * this member does not write them to Consul.
+   * Returns a future that completes once the local services have been written to Consul. It
+   * completes immediately if this member does not register in Consul.
    */
   private CompletableFuture<Acknowledgements> acknowledged() {
     return sync.filter(running -> !ended)
@@ -254,9 +257,11 @@ public final class ConsulIntegration {
       return;
     }
     ended = true;
-    sync.ifPresent(RegistrySync::close); // it would otherwise write to the removed node
+    // Stop syncing first, to prevent writes to the node after it is removed.
+    sync.ifPresent(RegistrySync::close);
     if (registration.isPresent()) {
-      // Peers must not wait for slow servers. The gossip node's leave awaits this drain.
+      // Start draining now, so that slow Consul servers don't delay notifying peers. The gossip
+      // node waits for this drain when it leaves.
       CompletableFuture<Acknowledgements> unused = members.registry().drainAll();
     }
     if (registration.isPresent() && registration.get().leave()) {
@@ -264,7 +269,7 @@ public final class ConsulIntegration {
     }
   }
 
-  /** Makes a later {@link #leave} do nothing. */
+  /** Keeps the registrations in Consul by turning later {@link #leave} calls into no-ops. */
   void keepRegistrations() {
     ended = true;
   }
@@ -293,8 +298,8 @@ public final class ConsulIntegration {
   }
 
   /**
-   * Returns Consul's catalog without gossip's services, or empty if the member's catalog excludes
-   * Consul's services.
+   * Returns the Consul-only catalog, or empty if the member is not configured to read services from
+   * Consul.
    */
   public Optional<CatalogFront> catalog() {
     return catalog.map(Function.identity());
@@ -311,10 +316,10 @@ public final class ConsulIntegration {
   }
 
   /**
-   * Registers {@link #ownNode} even if this member has no service. Otherwise the first service
-   * creates the node.
+   * Registers {@link #ownNode} even if this member has no services. By default, the node is only
+   * created along with its first service.
    *
-   * @return a future that completes when Consul has the node for the first time. It never completes
+   * @return a future that completes when the node is first registered in Consul. It never completes
    *     if {@link #ownNode} is empty
    */
   public CompletableFuture<Void> registerNode() {
@@ -331,7 +336,7 @@ public final class ConsulIntegration {
   }
 
   /**
-   * Returns the reaper of dead peers. It exists whenever {@link #registration} does, except in
+   * Returns the dead peer reaper, or empty if there is no {@link #registration} or the member is in
    * Consul's LAN pool.
    */
   public Optional<DeadPeerReaper> reaper() {

@@ -20,9 +20,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * The services and health checks of a process without gossip. To the parts that write to Consul,
- * the process looks like a single-member cluster, so they work in the same way with and without
- * gossip. Thread-safe.
+ * Holds the services and health checks of a process that runs without gossip. It presents the
+ * process as a single-member cluster, so that the Consul registration code works the same with and
+ * without gossip. Thread-safe.
  */
 final class LocalServices implements Cluster, AutoCloseable {
   private record Self(String name, Map<String, String> tags, Status status)
@@ -36,8 +36,8 @@ final class LocalServices implements Cluster, AutoCloseable {
   /**
    * Creates an empty registry.
    *
-   * @param aliased the catalog in which alias checks find their instances
-   * @param validator rejects an instance that the servers or agents would not accept
+   * @param aliased the catalog used to resolve alias checks
+   * @param validator rejects instances that the servers or agents would not accept
    */
   LocalServices(
       NodeEntry node, Supplier<ServiceCatalog> aliased, Consumer<ServiceInstance> validator) {

@@ -31,10 +31,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds the {@code consul} service to the gossip catalog. In Consul its instances are the servers,
- * and clients rely on the service. Here its instances are the Paceline members that are alive, at
- * their gossip addresses. They are derived from the membership, not registered or replicated. A
- * change to the gossip catalog is visible here immediately. Thread-safe.
+ * Adds a synthetic {@code consul} service to the gossip catalog, because Consul clients expect it
+ * to exist. In Consul, this service lists the servers. Here, it lists the live Paceline members at
+ * their gossip addresses. The instances are derived from the member list rather than registered or
+ * replicated. Changes to the gossip catalog are visible immediately. Thread-safe.
  */
 final class MemberServiceSource implements CatalogSource {
   private static final String SERVICE = MemberNode.SERVICE;
@@ -123,7 +123,7 @@ final class MemberServiceSource implements CatalogSource {
       this.version = version;
     }
 
-    @SuppressWarnings("ReferenceEquality") // both are replaced only when they change
+    @SuppressWarnings("ReferenceEquality") // both objects are reused until their contents change
     boolean isCurrent() {
       return registered == gossip.snapshot() && members == node.members();
     }
@@ -180,7 +180,10 @@ final class MemberServiceSource implements CatalogSource {
     }
   }
 
-  /** Updates the service incrementally, from the changes since the previous call. Thread-safe. */
+  /**
+   * Builds the {@code consul} service incrementally by applying the changes since the previous
+   * call. Thread-safe.
+   */
   static final class Instances {
     private final SnapshotBuilder builder = new SnapshotBuilder();
     private List<Member> lastMembers = List.of();
@@ -205,7 +208,8 @@ final class MemberServiceSource implements CatalogSource {
       lastMembers = members;
       lastNodes = catalog.nodes();
       lastRegistered = catalog.service(SERVICE).entries();
-      lastRegistered.forEach(builder::put); // a registration replaces a derived instance
+      // Explicitly registered instances override those derived from the member list.
+      lastRegistered.forEach(builder::put);
       builder.freshness(catalog.freshness());
       return builder.snapshot().service(SERVICE);
     }

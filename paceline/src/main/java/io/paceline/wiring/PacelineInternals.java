@@ -12,9 +12,9 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives the agent, the framework adapters and the test kit access to the private fields of {@link
- * Paceline} and its builder, so that those classes need no public method with an internal type
- * (like the JDK's {@code SharedSecrets}).
+ * Gives the agent, the framework adapters and the test kit access to private fields of {@link
+ * Paceline} and its builder, like the JDK's {@code SharedSecrets}. This keeps internal types out of
+ * the public API.
  */
 public final class PacelineInternals {
   private record Accessors(
@@ -37,7 +37,7 @@ public final class PacelineInternals {
     accessors = new Accessors(runtime, customizations, setValues);
   }
 
-  /** Returns the running parts of a member. */
+  /** Returns the runtime behind the given member. */
   public static PacelineRuntime runtime(Paceline paceline) {
     return requireNonNull(accessors).runtime.apply(paceline);
   }

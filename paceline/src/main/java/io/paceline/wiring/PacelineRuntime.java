@@ -47,7 +47,10 @@ public final class PacelineRuntime implements AutoCloseable {
    */
   private final Parts servers = new Parts();
 
-  /** The catalogs and the Consul components. Callers need them until the node has drained. */
+  /**
+   * The catalogs and the Consul components. They stay open until the node has drained, because
+   * callers still need them.
+   */
   private final Parts parts = new Parts();
 
   private final String datacenter;
@@ -80,7 +83,8 @@ public final class PacelineRuntime implements AutoCloseable {
     node = bindGossip(settings);
     try {
       cluster = node.map(GossipCluster::of).orElseGet(() -> localServices(settings));
-      // Until mDNS has browsed the link, its services must not be reported as absent.
+      // Mark the browsed services as incomplete, so that they are not reported as nonexistent
+      // before mDNS has searched the link.
       mdnsConfig
           .map(MdnsConfig::browsedServices)
           .filter(services -> !services.isEmpty())
@@ -161,7 +165,8 @@ public final class PacelineRuntime implements AutoCloseable {
             .orElseGet(() -> new MemberServiceSource(gossipNode()));
     CatalogFront shown = parts.add(gossipNode().catalog().withSource(source));
     if (consul.filter(ConsulIntegration::isExported).isPresent()) {
-      wan().exportFrom(shown); // it waits until everything is loaded
+      // Exporting only begins once the catalog has fully loaded.
+      wan().exportFrom(shown);
     }
     return shown;
   }
@@ -190,7 +195,8 @@ public final class PacelineRuntime implements AutoCloseable {
       shutdownHook.ifPresent(Runtime.getRuntime()::addShutdownHook);
       mdns = mdnsConfig.map(this::startMdns);
       if (mdns.isEmpty()) {
-        MdnsDriver.deregisterImports(registry()); // left over from an earlier run
+        // With mDNS disabled, remove any instances that an earlier run imported.
+        MdnsDriver.deregisterImports(registry());
       }
       consul.ifPresent(ConsulIntegration::register);
       agents.ifPresent(RemoteAgents::register);
@@ -229,7 +235,8 @@ public final class PacelineRuntime implements AutoCloseable {
   }
 
   public String datacenter() {
-    // A process that does not need the servers' datacenter has not waited for it.
+    // If startup did not need to ask the servers for their datacenter, take it from any node in the
+    // catalog.
     return consul
         .filter(own -> !own.config().needsDatacenter())
         .flatMap(own -> catalog.snapshot().nodes().stream().findAny())
@@ -241,12 +248,12 @@ public final class PacelineRuntime implements AutoCloseable {
     return node.map(member -> member);
   }
 
-  /** Returns the gossip node of a member that is known to have one. */
+  /** Returns the gossip node. Must only be called if gossip is enabled. */
   public DefaultGossipNode gossipNode() {
     return node.orElseThrow();
   }
 
-  /** Returns the links to other datacenters, which every member with gossip has. */
+  /** Returns the links to other datacenters. Must only be called if gossip is enabled. */
   public Wan wan() {
     return wan.orElseThrow();
   }
@@ -265,7 +272,7 @@ public final class PacelineRuntime implements AutoCloseable {
     return mdns;
   }
 
-  /** Returns the parts that use the Consul servers, if those are configured. */
+  /** Returns the Consul integration, if Consul is configured. */
   public Optional<ConsulIntegration> consul() {
     return consul;
   }
@@ -334,8 +341,8 @@ public final class PacelineRuntime implements AutoCloseable {
   }
 
   /**
-   * Waits for unused threads to end, and removes the shutdown hook. The hook is removed last, so
-   * that a JVM that gets a signal while the member is closing still waits for the member to leave.
+   * Waits for unused threads to exit, then removes the shutdown hook. The hook is removed last so
+   * that, if a signal arrives while the member is closing, the JVM still waits for it to leave.
    */
   private void release() {
     SharedThreads.awaitAllIfUnused();

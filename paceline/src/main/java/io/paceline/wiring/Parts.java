@@ -11,13 +11,13 @@ public final class Parts implements AutoCloseable {
 
   private final Deque<AutoCloseable> started = new ConcurrentLinkedDeque<>();
 
-  /** Adds a part, and returns it. */
+  /** Registers a component to be closed later, and returns it. */
   public <T extends AutoCloseable> T add(T part) {
     started.push(part);
     return part;
   }
 
-  /** Closes each part once, even if another part fails. Idempotent. */
+  /** Closes all components, continuing even if one of them throws. Idempotent. */
   @Override
   public void close() {
     for (AutoCloseable part = started.poll(); part != null; part = started.poll()) {

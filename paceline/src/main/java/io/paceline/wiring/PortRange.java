@@ -5,11 +5,13 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 
 /**
- * Starts a server on the first free port of a range. It binds each port instead of probing it, so
- * processes that start at the same time cannot choose the same one.
+ * Starts a server on the first free port in a range. Each port is tried by actually binding to it,
+ * so processes that start concurrently cannot pick the same one.
  */
 public final class PortRange {
-  /** Starts a server at an address, and leaves nothing behind if it fails. */
+  /**
+   * Starts a server at the given address. Implementations must release all resources on failure.
+   */
   public interface Starter<T> {
     T start(InetSocketAddress address) throws IOException;
   }
@@ -17,10 +19,10 @@ public final class PortRange {
   private PortRange() {}
 
   /**
-   * Tries {@code count} consecutive ports, beginning with the port of {@code first}.
+   * Tries {@code count} consecutive ports, starting at {@code first}.
    *
-   * @param protocol the listener that uses the range. If a different listener fails, no further
-   *     ports are tried
+   * @param protocol the protocol that the range is for. A bind failure for any other protocol is
+   *     rethrown immediately
    * @throws ListenException if no port could be bound. The exception describes the last attempt
    */
   public static <T> T listen(

@@ -6,7 +6,10 @@ import io.paceline.sidecar.log.AgentLog;
 import java.io.File;
 import java.util.List;
 
-/** The entry point of {@code paceline}: the agent and its command-line client. */
+/**
+ * The entry point for the {@code paceline} command, which runs both the agent and its command-line
+ * client.
+ */
 public final class Main {
   private Main() {}
 
@@ -25,30 +28,35 @@ public final class Main {
   }
 
   /**
-   * Tunes the libraries for a small process that starts often. Properties set with {@code -D} take
+   * Tunes the libraries for fast startup and a small footprint. Properties set with {@code -D} take
    * precedence.
    */
   private static void tuneLibraries() {
-    // Seeds are resolved every 15 s, so the default cache time of 30 s is too long.
+    // Shorten the JVM's DNS cache TTL from its 30 s default, because seeds are re-resolved every 15
+    // s.
     setIfAbsent("sun.net.inetaddr.ttl", "10");
 
-    // No option has these types, whose classes picocli would load by reflection.
+    // Stop picocli from reflectively loading converters for types that none of our options use.
     setIfAbsent("picocli.converters.excludes", "java.sql.*,java.time.*");
-    setIfAbsent("picocli.disable.closures", "true"); // Only Groovy has closures.
+    // Closure support is only needed for Groovy.
+    setIfAbsent("picocli.disable.closures", "true");
 
-    // Unpooled buffers save a measured 80 ms of startup and 2.6 MB.
+    // In our measurements, unpooled buffers save 80 ms of startup time and 2.6 MB of memory.
     setIfAbsent("io.netty.allocator.type", "unpooled");
     setIfAbsent("io.netty.noPreferDirect", "true");
-    // Buffer events load all of Flight Recorder, which delays the first packet by 0.2 s.
+    // Disable Netty's JFR buffer events. They load all of Flight Recorder, which delays the first
+    // packet by 0.2 s.
     setIfAbsent("io.netty.jfr.enabled", "false");
-    // Leak detection wraps one buffer in 128 in another class, so call sites are not monomorphic.
+    // Disable leak detection to keep call sites monomorphic. It would wrap one in every 128 buffers
+    // in a different class.
     setIfAbsent("io.netty.leakDetection.level", "disabled");
 
-    // By default, JNA runs ldconfig and unpacks its native library into the home directory.
+    // Stop JNA from running ldconfig and from unpacking its native library into the home directory.
     setIfAbsent("jna.platform.library.path", "");
     setIfAbsent("jna.tmpdir", System.getProperty("java.io.tmpdir"));
     File installed = new File(System.getProperty("java.home"), "lib/libjnidispatch.so");
-    if (!NativeImage.IS_RUNNING && installed.exists()) { // deploy/launcher/build installs it.
+    // Use the copy of JNA's native library installed by deploy/launcher/build.
+    if (!NativeImage.IS_RUNNING && installed.exists()) {
       setIfAbsent("jna.boot.library.path", installed.getParent());
       setIfAbsent("jna.nounpack", "true");
     }

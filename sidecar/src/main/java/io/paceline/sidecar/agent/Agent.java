@@ -67,13 +67,19 @@ import org.slf4j.LoggerFactory;
  * never see an agent that cannot start. Thread-safe.
  */
 public final class Agent implements AutoCloseable {
-  /** The longest wait for the leave broadcast, which normally takes one or two seconds. */
+  /** The maximum time to wait for the leave broadcast, which normally takes one or two seconds. */
   private static final Duration LEAVE_MAX = Duration.ofSeconds(8);
 
-  /** A thread that runs no task for this long is considered stuck. Most JVM pauses are shorter. */
+  /**
+   * How long a thread can be unresponsive before it is considered stuck. This is longer than most
+   * JVM pauses.
+   */
   private static final Duration STUCK_AFTER = Duration.ofSeconds(5);
 
-  /** The longest wait at startup for the service files, and for their checks in Consul. */
+  /**
+   * The maximum time to wait at startup to apply the service files and inherit their check statuses
+   * from Consul.
+   */
   private static final Duration TAKEOVER_MAX = Duration.ofSeconds(5);
 
   private static final Logger log = LoggerFactory.getLogger(Agent.class);
@@ -102,7 +108,8 @@ public final class Agent implements AutoCloseable {
     options.consulWarnings().forEach(log::warn);
     Optional<ServiceDirectory> definitions = ServiceDirectory.of(options);
     if (options.get(AgentSettings.CONSUL_CONFIG_DIR).isPresent()) {
-      // Like Consul, do not take over the node with only some of its services or checks.
+      // Like Consul, fail on an invalid definition rather than take over the node with some of its
+      // services or checks missing.
       definitions.ifPresent(ServiceDirectory::read);
     }
     if (options.guessesServers()) {
@@ -112,7 +119,8 @@ public final class Agent implements AutoCloseable {
     pods = new AgentPods(checked.pods());
     try {
       paceline = PacelineInternals.runtime(options.paceline(checked.defaultToken()).prepare());
-      parts.<AutoCloseable>add(paceline::abort); // whether to leave is decided by leave()
+      // Don't leave the cluster on close. Only an explicit leave() does that.
+      parts.<AutoCloseable>add(paceline::abort);
       parts.add(pods).registerIn(paceline);
       paceline
           .gossipNode()
@@ -168,7 +176,8 @@ public final class Agent implements AutoCloseable {
                           .thenComposeAsync(problem -> leave(), SharedThreads.EXECUTOR)));
     } catch (IOException | RuntimeException e) {
       parts.close();
-      pods.close(); // it may not have been added to the parts yet
+      // Close the pods explicitly, in case startup failed before they were added to the parts.
+      pods.close();
       throw e;
     }
   }
@@ -188,9 +197,9 @@ public final class Agent implements AutoCloseable {
   }
 
   /**
-   * Validates the options without binding any port. Fails as {@link #start} does, and also on
-   * problems that startup only logs: an invalid service or token file, or a certificate outside its
-   * validity period.
+   * Validates the options without binding any ports. This is stricter than {@link #start}: it also
+   * throws for an invalid service or token file and for a certificate outside its validity period,
+   * which startup only logs.
    */
   public static void check(AgentOptions options) throws IOException {
     CheckedOptions checked = CheckedOptions.of(options);
@@ -224,7 +233,8 @@ public final class Agent implements AutoCloseable {
   private LivenessApi liveness() {
     DefaultGossipNode node = paceline.gossipNode();
     ManagedRegistry registry = node.registry();
-    // Reading a suspicion history runs on the gossip thread, so it serves as a ping.
+    // suspicionHistory() runs on the gossip thread, so we use it to check that the thread is
+    // responsive.
     return new LivenessApi(
         Map.of("gossip", () -> node.suspicionHistory(node.name()), "checks", registry::ping),
         STUCK_AFTER);
@@ -435,8 +445,8 @@ public final class Agent implements AutoCloseable {
   }
 
   /**
-   * Blocks until the agent has applied its service files and {@code /readyz} succeeds, but no
-   * longer than the timeout.
+   * Blocks until the agent has applied its service files and {@code /readyz} succeeds, or until the
+   * timeout expires.
    */
   public void awaitReady(Duration timeout) throws InterruptedException {
     long deadline = System.nanoTime() + timeout.toNanos();
@@ -493,18 +503,20 @@ public final class Agent implements AutoCloseable {
   }
 
   /**
-   * Lets other agents take over the pods of this Kubernetes node, if the agent registers pods. It
-   * blocks for a few seconds at most.
+   * Hands this Kubernetes node's pods over to other agents, if pod registration is enabled. Blocks
+   * for a few seconds at most.
    *
-   * @return false if the node itself is shutting down, in which case the agent should leave
+   * @return false if the node itself is shutting down, in which case the agent should leave the
+   *     cluster
    */
   public boolean handOverPods() {
     return pods.handOver();
   }
 
   /**
-   * Lets non-member applications move to other agents. Then, if {@code --restart-grace} is set,
-   * asks the peers to wait for this agent to return. The future never fails.
+   * Prepares for a restart by letting non-member applications move to other agents. If {@code
+   * --restart-grace} is set, it then asks peers to wait for this agent to come back. The future
+   * never fails.
    */
   public CompletableFuture<Void> announceRestart() {
     return api.handOverLeases()
@@ -517,12 +529,15 @@ public final class Agent implements AutoCloseable {
             });
   }
 
-  /** Blocks until the agent has left the cluster or lost its name to another process. */
+  /** Blocks until the agent has left the cluster or lost a name conflict. */
   public void awaitLeft() throws InterruptedException {
     left.await();
   }
 
-  /** Stops at once; peers see a failure unless {@link #leave} was called first. Idempotent. */
+  /**
+   * Stops the agent immediately. Peers treat this as a failure unless {@link #leave} was called
+   * first. Idempotent.
+   */
   @Override
   public void close() {
     parts.close();

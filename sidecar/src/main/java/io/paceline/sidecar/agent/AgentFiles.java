@@ -35,8 +35,8 @@ final class AgentFiles implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(AgentFiles.class);
 
   /**
-   * How often secret files are checked. Otherwise they would be read only on use, which may be
-   * rare.
+   * How often secret files are polled. Without polling, a problem would go unnoticed until the
+   * secret is next used.
    */
   private static final long CHECK_SECONDS = 10;
 
@@ -61,7 +61,8 @@ final class AgentFiles implements AutoCloseable {
     this.services = services;
     this.consul = consul;
     certificates = new TreeMap<>(options.files().certificates());
-    certificates.remove("wan"); // the gateway monitors its own
+    // The WAN gateway monitors its own certificate.
+    certificates.remove("wan");
     for (PemTls tls : certificates.values()) {
       thread.scheduleWithFixedDelay(() -> tls.warnOfExpiry(Instant.now()), 0, 1, TimeUnit.MINUTES);
     }
@@ -75,7 +76,9 @@ final class AgentFiles implements AutoCloseable {
     }
   }
 
-  /** Returns whether the service files, if there are any, have been applied once. */
+  /**
+   * Returns true once the service files have been applied for the first time, or if there are none.
+   */
   boolean hasStarted() {
     return services.map(DefinedServices::hasStarted).orElse(true);
   }
@@ -91,7 +94,7 @@ final class AgentFiles implements AutoCloseable {
     return diskProblem;
   }
 
-  /** Returns one message for each certificate that is not valid now. */
+  /** Returns a message for each certificate that has expired or is not yet valid. */
   List<String> certificateProblems() {
     Instant now = Instant.now();
     return certificates.values().stream().flatMap(tls -> tls.invalidDates(now).stream()).toList();
@@ -103,7 +106,7 @@ final class AgentFiles implements AutoCloseable {
         .toList();
   }
 
-  /** Reads all files now, and logs the outcome. */
+  /** Reloads all files immediately and logs the outcome. */
   CompletableFuture<ReloadReport> reload() {
     return CompletableFuture.supplyAsync(this::reloadAll, thread);
   }
@@ -119,7 +122,8 @@ final class AgentFiles implements AutoCloseable {
         || options.get(AgentSettings.CONSUL_CONFIG_DIR).isPresent()) {
       readConfig(outcome);
     }
-    // The services come last, because the configuration may have a new token for them.
+    // Reload the services last, because the configuration may contain a new token for registering
+    // them.
     services.ifPresent(defined -> defined.reload().join());
     if (outcome.isEmpty() && configErrors.isEmpty()) {
       outcome.add("nothing to reload: there is no --config, --service-dir or token file");
@@ -134,7 +138,7 @@ final class AgentFiles implements AutoCloseable {
   }
 
   private void checkDisk(File directory) {
-    // Some file systems, such as ramfs, report no sizes at all.
+    // Ignore file systems that report a total size of zero, such as ramfs.
     boolean full = directory.getTotalSpace() > 0 && directory.getUsableSpace() < FREE_BYTES_MIN;
     diskProblem =
         full

@@ -37,7 +37,7 @@ final class AgentPods implements AutoCloseable {
         new OriginRegistry(paceline.registry(), Origin.Kind.POD).deregisterRestored());
   }
 
-  /** Returns whether the agent has yet to read the pods of its node for the first time. */
+  /** Returns whether the agent is still waiting for its node's initial pod list. */
   boolean isLoading() {
     return pods != null && !pods.hasServed();
   }

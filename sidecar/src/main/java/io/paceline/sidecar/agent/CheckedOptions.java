@@ -20,8 +20,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The options after their addresses have been resolved and their files read. Startup, reload and
- * {@code validate} all create this record, so they reject the same options.
+ * The validated options, with addresses resolved and files read. Startup, reload and {@code
+ * validate} all go through this record, so they apply the same validation.
  */
 record CheckedOptions(
     MemberConfig member,

@@ -30,14 +30,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Syncs the agent's registrations with the definition files in a directory. Each reload compares
- * the definitions with the registry, so it also restores a service or check that was deregistered
- * or changed meanwhile. The registry knows which services came from files. The IDs of their checks
- * are remembered here, because a client may add a check to such a service, which a reload must
- * keep.
+ * Keeps the agent's registrations in sync with the definition files in a directory. Each reload
+ * compares the definitions with the registry, so it also restores services and checks that were
+ * deregistered or modified in the meantime. The registry tracks which services came from files.
+ * This class tracks which checks did, so that a reload preserves any checks that clients have added
+ * to those services.
  *
- * <p>The directory is read on {@link #reload} and polled every {@value #POLL_SECONDS} s, which
- * works on every file system. All work runs on one dedicated thread.
+ * <p>The directory is read on {@link #reload} and also polled every {@value #POLL_SECONDS} s,
+ * because polling works on every file system. All work runs on one dedicated thread.
  */
 final class DefinedServices implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(DefinedServices.class);
@@ -57,7 +57,8 @@ final class DefinedServices implements AutoCloseable {
 
   // Confined to the dedicated thread once it has started.
   private Set<String> checkIds = Set.of(); // registered checks that came from files
-  private Set<String> serviceIds = Set.of(); // as of the last read of the files
+  // The services that the files defined when they were last read.
+  private Set<String> serviceIds = Set.of();
   private @Nullable String seen;
   private final List<String> failures = new ArrayList<>();
   private final List<Change> submitted = new ArrayList<>();
@@ -71,10 +72,10 @@ final class DefinedServices implements AutoCloseable {
   }
 
   /**
-   * Registers the defined services in the background. An invalid file is reported in {@link
-   * #problems}, just as on a reload.
+   * Registers the defined services in the background. Invalid files are reported through {@link
+   * #problems}, as they are on a reload.
    *
-   * @param dataDirectory stores the IDs of the checks, so that a check is deregistered if its
+   * @param dataDirectory where to persist the check IDs, so that a check can be deregistered if its
    *     definition is deleted while the agent is stopped
    */
   static DefinedServices start(
@@ -86,7 +87,7 @@ final class DefinedServices implements AutoCloseable {
     return services;
   }
 
-  /** Returns whether the files have been read and applied once. */
+  /** Returns whether the files have been read and applied at least once. */
   boolean hasStarted() {
     return started;
   }
@@ -132,9 +133,9 @@ final class DefinedServices implements AutoCloseable {
   }
 
   /**
-   * Makes the registry match the definitions. A service that was restored from the data directory
-   * may belong to a file that has been invalid since startup, so the service stays registered until
-   * all files are valid.
+   * Updates the registry to match the definitions. Services restored from the data directory are
+   * not deregistered until all files are valid, because they may be defined in a file that has been
+   * invalid since startup.
    */
   private void apply(Definitions all, boolean allFilesValid) {
     Map<String, Registration> defined = all.services();
@@ -151,7 +152,8 @@ final class DefinedServices implements AutoCloseable {
     }
     defined.forEach(this::register);
     all.nodeChecks().forEach(this::registerNodeCheck);
-    // The registry batches queued changes, which helps because each write stores all services.
+    // Wait only after submitting all changes, so that the registry can batch them. Each write to
+    // disk rewrites every service.
     submitted.forEach(change -> await(change.what(), change.id(), change.done()));
     submitted.clear();
     serviceIds = defined.keySet();
@@ -171,7 +173,8 @@ final class DefinedServices implements AutoCloseable {
   }
 
   private void register(String id, Registration wanted) {
-    Predicate<String> fromFile = checkIds::contains; // the set is replaced, never modified
+    // Capturing the set is safe, because it is replaced rather than modified.
+    Predicate<String> fromFile = checkIds::contains;
     CompletableFuture<Void> change =
         registry.change(
             draft -> {
@@ -214,8 +217,8 @@ final class DefinedServices implements AutoCloseable {
   }
 
   /**
-   * Removes the services and checks that files defined in an earlier run. It is used when the agent
-   * no longer has service files.
+   * Removes the file-defined services and checks left over from an earlier run. Called when the
+   * agent is no longer configured with service files.
    */
   static void removeRestored(ManagedRegistry registry, Optional<Path> dataDirectory) {
     Futures.logFailure(new OriginRegistry(registry, Origin.Kind.FILE).deregisterRestored());

@@ -103,8 +103,8 @@ final class DefinitionFile {
   }
 
   /**
-   * Returns the blocks under the plural key and then those under the singular key, in the same
-   * order as Consul.
+   * Returns the blocks under both forms of a key, such as "services" and "service". As in Consul,
+   * the plural key's blocks come first.
    */
   private List<MappingNode> blocks(MappingNode parent, String singular) {
     List<MappingNode> blocks = new ArrayList<>();
@@ -141,7 +141,8 @@ final class DefinitionFile {
 
   private Registration service(MappingNode node) {
     if (strings(node, "address").stream().anyMatch(AddressFamily::isUnspecified)) {
-      // A Consul agent starts with such a file, but its servers never accept the service.
+      // Reject this early. A Consul agent would start with such a file, but the servers would never
+      // accept the service.
       throw file.invalid(
           node, "a service cannot have a wildcard address; remove the address to use the node's");
     }
@@ -175,7 +176,8 @@ final class DefinitionFile {
     }
     String omitted = "(script)?args";
     if (!String.join("", strings(node, "status")).matches("(passing|warning|critical)?")) {
-      // Consul validates the status only in its API, and GitLab's files have "failing".
+      // Only warn about an invalid status. Consul does not validate it in files, and GitLab's files
+      // use "failing".
       log.warn(
           "{}: the status is not passing, warning or critical; the check starts as critical",
           file.location(node.getStartMark()));
@@ -209,7 +211,10 @@ final class DefinitionFile {
     }
   }
 
-  /** Returns the field named in an error message, or else the whole service. */
+  /**
+   * Returns the node for the field that an error message mentions, falling back to the whole
+   * service.
+   */
   private Node offendingNode(MappingNode service, String sentence) {
     for (NodeTuple entry : service.getValue()) {
       String name = file.key(entry);
@@ -235,7 +240,8 @@ final class DefinitionFile {
   }
 
   private JsonElement value(String path, Node node) {
-    if (node.isTwoStepsConstruction()) { // SnakeYAML marks a cycle of aliases in this way.
+    // This is how SnakeYAML flags a recursive alias.
+    if (node.isTwoStepsConstruction()) {
       throw file.invalid(node, "a value must not contain an alias of itself");
     }
     if (node instanceof MappingNode mapping) {
@@ -254,7 +260,8 @@ final class DefinitionFile {
     if (scalar.getTag().equals(Tag.NULL)) {
       return JsonNull.INSTANCE;
     } else if (scalar.getTag().equals(Tag.BOOL)) {
-      if (!text.matches("(?i)true|false")) { // YAML 1.1 also has yes, no, on and off.
+      // Reject yes, no, on and off, which YAML 1.1 also treats as booleans.
+      if (!text.matches("(?i)true|false")) {
         throw file.invalid(
             scalar, "\"" + text + "\" is ambiguous: write true or false, or quote it");
       }
@@ -270,7 +277,10 @@ final class DefinitionFile {
     return new JsonPrimitive(text);
   }
 
-  /** Returns whether a message begins with the name of a field, as Consul spells it. */
+  /**
+   * Returns whether an error message starts with the given field name. Case and the name's
+   * underscores are ignored, to match Consul's spelling.
+   */
   private static boolean startsWith(String sentence, String name) {
     return sentence
         .toLowerCase(Locale.ROOT)

@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Rebinds a server when the host's address changes on the interface or CIDR block that the server
- * is configured to use. The gossip node rebinds the gossip and WAN ports itself. Thread-safe.
+ * Rebinds servers that listen on an interface or CIDR block when the host's address on that network
+ * changes. The gossip and WAN ports are handled separately by the gossip node. Thread-safe.
  */
 final class ListenerMonitor implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(ListenerMonitor.class);
@@ -33,10 +33,10 @@ final class ListenerMonitor implements AutoCloseable {
   private final LoggingScheduler executor = new LoggingScheduler(thread);
 
   /**
-   * Monitors one server, if its option names an interface or a CIDR block. A server on loopback is
-   * never moved to another address, because it may be unprotected.
+   * Starts monitoring a server if it is configured with an interface or a CIDR block. Servers on
+   * loopback are never rebound, because they may be unsecured.
    *
-   * @param bind the option's value
+   * @param bind the server's bind address, as configured
    */
   void follow(String what, String bind, Supplier<InetSocketAddress> bound, Rebind rebind)
       throws IOException {

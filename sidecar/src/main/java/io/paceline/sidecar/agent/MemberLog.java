@@ -38,7 +38,7 @@ final class MemberLog implements MembershipListener {
   @Override
   public void onMembership(MembershipEvent event) {
     if (event instanceof MembershipEvent.Failed) {
-      // A listener may block. Waiting keeps the lines in the order of the events.
+      // Wait for the history so that log lines stay in event order. Listeners are allowed to block.
       List<SuspicionEvent> history =
           histories.apply(event.member().name()).exceptionally(stopped -> List.of()).join();
       log.warn("{} ({})", line(event), MemberDiagnosis.cause(history));

@@ -80,7 +80,7 @@ final class ProcessMetrics {
         }
       }
     } catch (IOException e) {
-      // the metric is omitted
+      // Omit the metric if /proc is unavailable.
     }
   }
 }

@@ -25,8 +25,8 @@ public enum ProcessSignal {
   }
 
   /**
-   * Runs the action on a new thread each time this signal arrives. The action replaces any that was
-   * set earlier.
+   * Installs an action that runs on a new thread each time this signal arrives, replacing any
+   * previous action.
    */
   public void handle(Runnable action) {
     try {
@@ -55,9 +55,9 @@ public enum ProcessSignal {
   }
 
   /**
-   * Restores the default disposition of an ignored signal. A shell script that starts a program
-   * with an ampersand makes it ignore SIGINT, and nohup does the same for SIGHUP. Unlike Go, the
-   * JVM does not install a handler for an ignored signal.
+   * Restores the default disposition of an ignored signal, because the JVM (unlike Go) will not
+   * install a handler for a signal that is ignored. This affects SIGINT when a shell script starts
+   * the agent in the background, and SIGHUP under nohup.
    */
   private void stopIgnoring() {
     try {

@@ -10,13 +10,13 @@ import java.util.List;
 import java.util.concurrent.Callable;
 
 /**
- * Runs a program as a health check (Consul: {@code CheckMonitor}). Exit status 0 passes, 1 is a
- * warning, and any other is critical. The registry interrupts the call at the check's timeout,
- * which kills the program and its descendants.
+ * Runs a program as a health check, like Consul's {@code CheckMonitor}. Exit status 0 is passing, 1
+ * is a warning, and anything else is critical. When the check times out, the registry interrupts
+ * the call, killing the program and its descendants.
  *
- * <p>Only {@link DefinitionFile} creates script checks. The registry sees each one as a callback,
- * which has no stored or transmitted form, so neither the network nor the data directory can supply
- * a command.
+ * <p>Only {@link DefinitionFile} creates script checks. The registry treats them as opaque
+ * callbacks that are never persisted or transmitted, so commands cannot be injected through the
+ * network or the data directory.
  */
 record ScriptCheck(List<String> command) implements Callable<CheckResult>, CheckSource.Script {
   private static final int OUTPUT_BYTES_MAX = 4096;

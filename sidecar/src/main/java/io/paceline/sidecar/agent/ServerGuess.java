@@ -31,7 +31,8 @@ final class ServerGuess {
    * @throws BindException if a seed is up but no HTTP API responds
    */
   static void verify(MemberConfig member) throws BindException {
-    // On a busy host, the first TLS handshake of a JVM can exceed the 5 s that Consul allows.
+    // Retry once, because on a busy host the JVM's first TLS handshake can exceed Consul's 5 s
+    // timeout.
     Optional<ConsulException> failure = probe(member).flatMap(first -> probe(member));
     if (failure.isEmpty()) {
       return;

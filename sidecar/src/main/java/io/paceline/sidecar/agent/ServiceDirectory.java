@@ -31,9 +31,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the definitions in {@code --consul-config-dir} and {@code --service-dir}, each in name
- * order and without subdirectories. It remembers each file's last valid definitions, so a file's
- * services stay registered if the file becomes invalid. Not thread-safe.
+ * Reads the definition files in {@code --consul-config-dir} and {@code --service-dir}. Each
+ * directory is read in file name order, ignoring subdirectories. The last valid definitions from
+ * each file are retained, so that its services stay registered if it becomes invalid. Not
+ * thread-safe.
  */
 final class ServiceDirectory {
   private static final Logger log = LoggerFactory.getLogger(ServiceDirectory.class);
@@ -60,7 +61,7 @@ final class ServiceDirectory {
     defaultToken = options.serviceToken();
   }
 
-  /** Returns the reader, or empty if the options name no directory. */
+  /** Returns a reader, or empty if neither directory is configured. */
   static Optional<ServiceDirectory> of(AgentOptions options) {
     return Optional.of(new ServiceDirectory(options))
         .filter(reader -> reader.ofConsul.isPresent() || reader.own.isPresent());
@@ -105,7 +106,8 @@ final class ServiceDirectory {
 
   private Content readFile(Path file, Content before, Set<String> takenIds) {
     if (isEmpty(file)) {
-      // Consul accepts an empty file, but one that had definitions is probably being written.
+      // Like Consul, accept an empty file. But if it previously had definitions, treat it as
+      // invalid, because it is probably in the middle of being rewritten.
       if (before.services().isEmpty() && before.checks().isEmpty()) {
         return before;
       }
@@ -114,7 +116,9 @@ final class ServiceDirectory {
     }
     Content content = new DefinitionFile(file, targets, runsScripts).read();
     if (ofConsul.filter(path -> path.equals(file) || path.equals(file.getParent())).isPresent()) {
-      return content; // Its settings are applied, and the last definition of an ID wins.
+      // Skip the checks below for files in Consul's directory. Their settings do take effect, and
+      // for duplicate IDs the last definition wins.
+      return content;
     }
     Set<String> ids = new HashSet<>();
     for (Registration one : content.services()) {
@@ -136,7 +140,8 @@ final class ServiceDirectory {
     try {
       return Files.size(file) == 0;
     } catch (IOException e) {
-      return false; // reading the file reports the error
+      // The error will be reported when the file is read.
+      return false;
     }
   }
 

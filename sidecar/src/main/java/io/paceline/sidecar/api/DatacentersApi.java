@@ -34,7 +34,7 @@ public final class DatacentersApi {
         call -> wan.status().thenApply(status -> HttpReply.json(call, overview(status))));
   }
 
-  /** Returns the gateways of all datacenters, as the members of Consul's WAN pool. */
+  /** Returns the gateways in all datacenters, formatted as members of Consul's WAN pool. */
   public CompletionStage<List<MemberJson>> gateways() {
     return wan.status()
         .thenApply(status -> status.allGateways().stream().map(DatacentersApi::member).toList());

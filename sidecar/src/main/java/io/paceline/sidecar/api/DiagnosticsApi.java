@@ -86,13 +86,17 @@ public final class DiagnosticsApi {
             });
   }
 
-  /** A running Flight Recorder recording. Only this class needs the module jdk.jfr. */
+  /**
+   * An in-progress Flight Recorder recording. This class isolates the dependency on the jdk.jfr
+   * module.
+   */
   private static final class FlightRecording {
-    private static final long BYTES_MAX = 8 << 20; // the response is built in memory
+    // The size is capped because the response is built in memory.
+    private static final long BYTES_MAX = 8 << 20;
 
     /**
-     * The events to exclude. The environment may hold Consul's token, and any command line may hold
-     * a password.
+     * Events that are excluded because they could leak secrets, such as a Consul token in the
+     * environment or a password on a command line.
      */
     private static final List<String> EVENTS_WITH_SECRETS =
         List.of(
@@ -119,7 +123,10 @@ public final class DiagnosticsApi {
       }
     }
 
-    /** Returns the recording after the given time, as a file for JDK Mission Control. */
+    /**
+     * Stops recording after the given time, and responds with a file that JDK Mission Control can
+     * open.
+     */
     CompletionStage<HttpReply> after(int seconds) {
       return CompletableFuture.supplyAsync(
           this::end,

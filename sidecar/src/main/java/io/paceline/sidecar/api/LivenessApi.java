@@ -13,25 +13,25 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Serves {@code /healthz}, which reports whether the threads that own the agent's state are still
- * running tasks. The result does not depend on peers, Consul, the disk or the log, because a
- * restart would not fix problems with them. Thread-safe.
+ * Serves {@code /healthz}, which reports whether the threads that manage the agent's state are
+ * responsive. It deliberately ignores problems with peers, Consul, the disk and the log, because
+ * restarting the agent would not fix them. Thread-safe.
  */
 public final class LivenessApi {
   private final Map<String, Supplier<CompletableFuture<?>>> threads;
   private final Duration timeout;
 
-  // Guarded by this. Concurrent requests share one round, so tasks do not pile up on a stuck
-  // thread.
+  // Guarded by this. Concurrent requests share one in-flight check, so that tasks do not pile up on
+  // a stuck thread.
   private CompletableFuture<Void> round = Futures.DONE;
   private CompletableFuture<HttpReply> verdict = new CompletableFuture<>();
 
   /**
    * Creates the endpoint.
    *
-   * @param threads maps each thread name to a function that submits a task to that thread and
-   *     returns a future that completes when the task has run
-   * @param timeout how long a task may wait before its thread counts as stuck
+   * @param threads a ping function for each thread, keyed by name. Each function submits a task to
+   *     its thread and returns the task's future
+   * @param timeout how long a task may wait before its thread is considered stuck
    */
   public LivenessApi(Map<String, Supplier<CompletableFuture<?>>> threads, Duration timeout) {
     this.threads = threads;
@@ -54,8 +54,9 @@ public final class LivenessApi {
   }
 
   /**
-   * Names the threads whose tasks are still waiting. A failed task does not count, because either
-   * its thread has responded, or the agent is stopping.
+   * Builds the response, reporting a thread as stuck if its task is still pending. Failed tasks are
+   * not reported, because a failure means either that the thread ran the task or that the agent is
+   * stopping.
    */
   private HttpReply reply(Map<String, CompletableFuture<?>> tasks) {
     String stuck =

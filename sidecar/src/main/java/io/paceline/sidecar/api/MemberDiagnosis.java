@@ -37,7 +37,10 @@ public final class MemberDiagnosis {
         };
   }
 
-  /** Returns the likely cause of the member's last failure, as a clause. */
+  /**
+   * Describes the likely cause of the member's last failure, as a phrase to embed in a longer
+   * message.
+   */
   public static String cause(List<SuspicionEvent> history) {
     List<SuspicionEvent> episode = lastEpisode(history);
     if (has(episode, Kind.CRASHED)) {
@@ -63,16 +66,16 @@ public final class MemberDiagnosis {
   }
 
   /**
-   * Returns whether an indirect probe got no nacks. A reachable helper sends a nack if it cannot
-   * reach the member either.
+   * Returns whether an indirect probe received no nacks. Helpers send a nack when they cannot reach
+   * the target, so silence suggests that the helpers themselves were unreachable.
    */
   private static boolean helpersWereSilent(SuspicionEvent event) {
     return event.detail().orElse("").matches(".*nacks 0 of [1-9].*");
   }
 
   /**
-   * Returns the events since the member was last known to be alive. The latest event may be its
-   * recovery.
+   * Returns the most recent suspicion episode, meaning the events since the member last recovered.
+   * If the latest event is itself a recovery, returns the episode that it ended.
    */
   private static List<SuspicionEvent> lastEpisode(List<SuspicionEvent> history) {
     int start = Math.max(0, history.size() - 1);
@@ -87,7 +90,8 @@ public final class MemberDiagnosis {
   }
 
   /**
-   * Returns how an episode ended. An in-flight probe may fail after the member was declared dead.
+   * Returns how an episode ended. Other events take precedence over probe failures, because an
+   * in-flight probe may fail after the member has been declared dead.
    */
   private static Kind outcome(List<SuspicionEvent> episode) {
     return episode.stream()

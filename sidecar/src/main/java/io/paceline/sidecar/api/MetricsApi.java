@@ -22,9 +22,10 @@ import java.util.stream.Stream;
 /** Serves {@code /metrics} in Prometheus' text format, and {@code /readyz} for supervisors. */
 public final class MetricsApi {
   /**
-   * Matches the media types that select the Prometheus format, in any version: Prometheus asks for
-   * 0.0.4 or 1.0.0, and Consul expects 0.4.0. A bare {@code text/plain} gets JSON, as it does from
-   * Consul, because some JSON clients accept that type by default.
+   * Matches the media types that select the Prometheus format. Any version is accepted, because
+   * Prometheus asks for 0.0.4 or 1.0.0 while Consul expects 0.4.0. As in Consul, {@code text/plain}
+   * without a version selects JSON, because some JSON clients include it in their default Accept
+   * header.
    */
   private static final Pattern PROMETHEUS_TYPES =
       Pattern.compile("(?i)application/openmetrics-text|text/plain *; *version=");
@@ -36,11 +37,12 @@ public final class MetricsApi {
   private final Supplier<Optional<String>> startupWait;
 
   /**
-   * Creates the endpoints for the metrics of the node and the other components.
+   * Creates the metrics and readiness endpoints.
    *
-   * @param catalog the catalog that clients read, with all its sources
-   * @param linksReady tells whether the links to other datacenters have finished starting
-   * @param startupWait names a source of the agent's own services that has yet to be read
+   * @param catalog the merged catalog that clients read
+   * @param linksReady returns whether the links to other datacenters have finished starting
+   * @param startupWait describes the source of local services that the agent is still waiting for,
+   *     if any
    */
   public MetricsApi(
       GossipNode node,
@@ -75,8 +77,8 @@ public final class MetricsApi {
   }
 
   /**
-   * Reports readiness. A stale agent stays ready, so that a partition does not take every agent out
-   * of service.
+   * Builds the readiness response. An agent with a stale catalog is still ready, so that a network
+   * partition does not take every agent out of service.
    */
   private HttpReply readiness() {
     Optional<String> awaited = startupWait.get();

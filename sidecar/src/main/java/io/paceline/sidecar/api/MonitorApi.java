@@ -18,9 +18,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * {@code /v1/agent/monitor}: streams the agent's log at the requested level, independent of the
- * configured one. Lines for a slow client are dropped and their count is reported, so a client
- * cannot block the agent or exhaust its memory.
+ * Serves {@code /v1/agent/monitor}, which streams the agent's log at the requested level,
+ * regardless of the configured level. If a client reads too slowly, lines are dropped and the
+ * client is told how many. This prevents it from blocking the agent or exhausting its memory.
  */
 public final class MonitorApi {
   public void addTo(Router.Builder routes) {
@@ -38,7 +38,7 @@ public final class MonitorApi {
 
   private static Level level(String name) {
     String known = name.isEmpty() ? "info" : name.equalsIgnoreCase("err") ? "error" : name;
-    return AgentLog.level(known) // Consul's status and message
+    return AgentLog.level(known) // same error response as Consul
         .orElseThrow(() -> new HttpProblem(400, "Unknown log level: " + name));
   }
 

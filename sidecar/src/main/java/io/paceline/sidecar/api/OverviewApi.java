@@ -24,8 +24,9 @@ import java.util.stream.Stream;
  */
 public final class OverviewApi {
   /**
-   * The maximum number of failures to explain. Each explanation runs a task on the gossip thread,
-   * and the status page requests the overview after every change.
+   * The maximum number of failed members to diagnose per request. This limits load, because each
+   * diagnosis runs on the gossip thread and the status page requests the overview after every
+   * change.
    */
   private static final int CAUSES_MAX = 32;
 
@@ -39,9 +40,9 @@ public final class OverviewApi {
   /**
    * Creates the endpoint.
    *
-   * @param catalog the catalog that clients read, with all its sources
+   * @param catalog the merged catalog that clients read
    * @param encrypted whether the agent has a gossip key
-   * @param problems what is wrong with this agent itself, apart from its catalog and its gossip
+   * @param problems supplies the agent's own problems, excluding catalog and gossip problems
    */
   public OverviewApi(
       DefaultGossipNode node,

@@ -11,7 +11,10 @@ import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Tells any client the path of the {@link OwnerToken} file, which only its owner can read. */
+/**
+ * Serves the path of the {@link OwnerToken} file without requiring authentication. The file itself
+ * is only readable by its owner.
+ */
 public final class OwnerTokenApi {
   public static final String PATH = "/v1/paceline/owner-token";
 

@@ -17,8 +17,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * {@code /ui/}: the static files of the web page. They contain no cluster data; the page reads that
- * from the API like any other client.
+ * Serves the web UI's static files under {@code /ui/}. The files contain no cluster data; the UI
+ * fetches it from the API like any other client.
  */
 public final class PageApi {
   private static final String FILES = "/io/paceline/sidecar/ui/";
@@ -43,7 +43,10 @@ public final class PageApi {
           + " base-uri 'none'; form-action 'none'; frame-ancestors 'none';"
           + " require-trusted-types-for 'script'; trusted-types 'none'";
 
-  /** Caches the files, because requests need no token and reading from the jar is slow. */
+  /**
+   * A cache of file contents. Reading from the jar is too slow to do on every unauthenticated
+   * request.
+   */
   private static final Map<String, Bytes> READ = new ConcurrentHashMap<>();
 
   private PageApi() {}
@@ -68,7 +71,7 @@ public final class PageApi {
       throw new HttpProblem(404, "the web page has no such file");
     }
     return HttpReply.of(200, Map.of("Content-Type", TYPES.get(known.group(1))), contents(name))
-        .withHeader("Cache-Control", "no-cache") // an upgrade may change the files
+        .withHeader("Cache-Control", "no-cache") // the files may change when the agent is upgraded
         .withHeader("Content-Security-Policy", POLICY)
         .withHeader("Cross-Origin-Opener-Policy", "same-origin")
         .withHeader("Cross-Origin-Resource-Policy", "same-origin")

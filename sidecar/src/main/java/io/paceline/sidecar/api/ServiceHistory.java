@@ -23,15 +23,16 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Records what has happened to the instances in the gossip catalog since this agent started. The
- * catalog itself omits the instances of a failed member, so it cannot say what is missing. This
- * class compares consecutive snapshots: an instance that vanishes together with its member is
- * <em>lost</em>, and one that vanishes while its member stays was deregistered. Thread-safe.
+ * Records changes to the instances in the gossip catalog since this agent started. This is needed
+ * to report missing instances, because the catalog simply omits them when their member fails.
+ * Changes are detected by comparing consecutive snapshots. An instance is considered <em>lost</em>
+ * if its member disappeared at the same time, and deregistered otherwise. Thread-safe.
  */
 public final class ServiceHistory {
   static final Duration RETENTION = Duration.ofHours(24);
 
-  // Beyond these limits the oldest entry is dropped, because peers choose the names.
+  // The history is bounded because peers can create any number of names. When a limit is reached,
+  // the oldest entry is evicted.
   static final int SERVICES_MAX = 1_024;
   private static final int LOST_MAX = 4_096;
   private static final int EVENTS_MAX = 256;
@@ -43,8 +44,8 @@ public final class ServiceHistory {
   record Down(String service, String node, Instant since) {}
 
   /**
-   * What has happened to an instance: {@code registered}, {@code deregistered}, {@code lost}, or
-   * its new status.
+   * A change to an instance. {@code what} is {@code registered}, {@code deregistered}, {@code
+   * lost}, or the new health status.
    */
   record Change(String what, String service, String id, String node, Instant at) {}
 
@@ -58,13 +59,14 @@ public final class ServiceHistory {
   private final Deque<Down> down = new ArrayDeque<>();
   private final Deque<Change> lost = new ArrayDeque<>();
   private final Deque<Change> events = new ArrayDeque<>();
-  private final Map<Key, Change> unhealthy = new LinkedHashMap<>(); // only instances in the catalog
+  // Entries are removed when their instance leaves the catalog.
+  private final Map<Key, Change> unhealthy = new LinkedHashMap<>();
   private CatalogSnapshot previous;
 
   /**
    * Creates an empty history.
    *
-   * @param hasLeft whether a member has left on purpose, or is no longer listed
+   * @param hasLeft tests whether a member has left gracefully or is no longer in the member list
    */
   ServiceHistory(
       Supplier<CatalogSnapshot> catalog, Predicate<String> hasLeft, InstantSource clock) {
@@ -75,8 +77,8 @@ public final class ServiceHistory {
   }
 
   /**
-   * Tracks a node's gossip catalog until the node is closed. Consul's catalog is unsuitable,
-   * because failed nodes stay in it and only deregistered nodes disappear.
+   * Tracks a node's gossip catalog until the node is closed. This would not work with Consul's
+   * catalog, which keeps failed nodes until they are deregistered.
    */
   public static ServiceHistory follow(GossipNode node, ServiceCatalog gossip) {
     Predicate<String> hasLeft =
@@ -90,22 +92,19 @@ public final class ServiceHistory {
     return history;
   }
 
-  /** Returns the snapshot that the history has last seen. */
+  /** Brings the history up to date and returns the catalog snapshot that it reflects. */
   synchronized CatalogSnapshot snapshot() {
     update();
     return previous;
   }
 
-  /**
-   * Returns the services whose last instance vanished with its member, even if the member left
-   * gracefully.
-   */
+  /** Returns the services that lost their last instance because its member failed or left. */
   synchronized List<Down> down() {
     update();
     return List.copyOf(down);
   }
 
-  /** Returns the instances of members that have failed or crashed, and have not come back. */
+  /** Returns the instances on members that failed or crashed and have not yet recovered. */
   synchronized List<Change> lost() {
     update();
     lost.removeIf(one -> hasLeft.test(one.node()));
@@ -119,8 +118,8 @@ public final class ServiceHistory {
   }
 
   /**
-   * Returns the latest changes, oldest first. Lost instances are omitted, because the member's
-   * failure already reports them.
+   * Returns recent changes, oldest first. Lost instances are omitted, because they are implied by
+   * their member's failure.
    */
   synchronized List<Change> events() {
     update();
@@ -179,16 +178,16 @@ public final class ServiceHistory {
     } else {
       unhealthy.put(key, change.apply(health.text()));
     }
-    // An instance that arrives with the initial catalog or with its member is not a new
-    // registration.
+    // Don't record an event for instances that appear during the initial sync or when their member
+    // joins, because they are not new registrations.
     if (!previous.freshness().isUnknown() && isPresent(key.node(), previous)) {
       add(events, EVENTS_MAX, change.apply(before == null ? "registered" : health.text()));
     }
   }
 
   /**
-   * Returns whether an instance vanished with its member. An external node also vanishes when its
-   * last instance is deregistered.
+   * Returns whether an instance disappeared because its member did. Instances on external nodes
+   * never count, because an external node is also removed when its last instance is deregistered.
    */
   private static boolean lostItsMember(ServiceEntry entry, CatalogSnapshot current) {
     return entry.instance().externalNode().isEmpty() && !isPresent(entry.node().name(), current);

@@ -28,11 +28,11 @@ import java.util.stream.Collectors;
 /**
  * Exposes the health of the cluster's services as metrics (ADR 130).
  *
- * <p>If each agent reported every service, the number of series would be the product of agents and
- * services. If each reported only its own instances, a service would vanish from the metrics with
- * its last host, and an embedded member's services would never appear. So a service is reported by
- * the agents that run it, and by {@value #REPORTERS} more live agents, chosen by rendezvous
- * hashing. Each reporting agent counts the instances in the whole cluster.
+ * <p>Each service is reported by the agents that run it, plus {@value #REPORTERS} more live agents
+ * chosen by rendezvous hashing. All of them report cluster-wide instance counts. Reporting every
+ * service from every agent would multiply the number of series by the number of agents. Reporting
+ * only local instances would make a service's metrics disappear along with its last host, and would
+ * miss the services of embedded members entirely.
  */
 public final class ServiceMetrics {
   private static final int REPORTERS = 3;
@@ -57,9 +57,10 @@ public final class ServiceMetrics {
   private ServiceMetrics() {}
 
   /**
-   * Returns the metrics of the services that this agent reports.
+   * Returns metrics for the services that this agent is responsible for reporting.
    *
-   * @param catalog the catalog that clients read, which may have more instances from Consul
+   * @param catalog the catalog that clients read, which may include additional instances from
+   *     Consul
    */
   public static List<Metric> of(GossipNode node, ServiceHistory history, CatalogFront catalog) {
     List<String> agents =
@@ -101,8 +102,8 @@ public final class ServiceMetrics {
   }
 
   /**
-   * Falls back to Consul's instances if the gossip catalog has no healthy instance. The service is
-   * loaded in time for the next scrape.
+   * Falls back to Consul's instances if the gossip catalog has no healthy instance. They are loaded
+   * asynchronously and may not appear until the next scrape.
    */
   private static List<ServiceEntry> orElsewhere(
       String service, List<ServiceEntry> inGossip, CatalogFront catalog) {

@@ -53,7 +53,7 @@ import org.bouncycastle.asn1.x9.X9ObjectIdentifiers;
 public final class CertificateAuthority {
   private static final Duration LIFETIME = Duration.ofDays(3_650);
 
-  /** Certificates are backdated, so that a host with a slow clock accepts them. */
+  /** How far to backdate certificates, so that hosts whose clocks are behind still accept them. */
   private static final Duration BACKDATED = Duration.ofHours(1);
 
   private static final int SERIAL_BITS = 128;
@@ -66,8 +66,8 @@ public final class CertificateAuthority {
   }
 
   /**
-   * Creates a new CA. Its name is unique, so that one file can hold both the old and the new CA
-   * certificate.
+   * Creates a CA with a unique name, so that the old and new CA certificates can share a file
+   * during rotation.
    */
   public static CertificateAuthority create(Instant now)
       throws IOException, GeneralSecurityException {
@@ -85,7 +85,7 @@ public final class CertificateAuthority {
   /**
    * Loads an existing CA.
    *
-   * @throws GeneralSecurityException if it cannot issue certificates now
+   * @throws GeneralSecurityException if the CA has expired or otherwise cannot issue certificates
    */
   public static CertificateAuthority of(PrivateKeyEntry own, Instant now)
       throws GeneralSecurityException {
@@ -102,7 +102,7 @@ public final class CertificateAuthority {
     return new CertificateAuthority(own);
   }
 
-  /** The CA's own key and certificate. */
+  /** Returns the CA's own key and certificate. */
   public PrivateKeyEntry own() {
     return own;
   }

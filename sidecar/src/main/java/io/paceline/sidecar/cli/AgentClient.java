@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 final class AgentClient {
   private static final Duration CONNECT_MAX = Duration.ofSeconds(5);
 
-  /** The response timeout, which is longer than an agent takes to leave. */
+  /** The response timeout. It is long enough for an agent to finish leaving the cluster. */
   private static final Duration ANSWER_MAX = Duration.ofSeconds(30);
 
   private final ConsulAddress agent;
@@ -62,7 +62,8 @@ final class AgentClient {
    */
   AgentClient asOwner() {
     Response response = exchange("GET", OwnerTokenApi.PATH, "", ANSWER_MAX);
-    // After a rejection, the command's own request will show whether it needs a token.
+    // Ignore an error response. If a token is required, the command's actual request will report
+    // that.
     Optional<Path> file = response.status < 400 ? ownerTokenFile(response.body) : Optional.empty();
     InetSocketAddress server = new InetSocketAddress(agent.host(), agent.port());
     return file.flatMap(path -> OwnerToken.read(path, server)).map(this::withToken).orElse(this);
@@ -85,7 +86,7 @@ final class AgentClient {
     return request("GET", path, "");
   }
 
-  /** Returns the body of a successful response, or nothing if the status is 404. */
+  /** Sends a GET request and returns the response body, or empty if the status is 404. */
   Optional<String> find(String path) {
     Response response = exchange("GET", path, "", ANSWER_MAX);
     return response.status == HttpURLConnection.HTTP_NOT_FOUND
@@ -98,10 +99,12 @@ final class AgentClient {
   }
 
   /**
-   * Sends a PUT request that completes when other members have acknowledged it.
+   * Sends a PUT request and waits until the other members have acknowledged the change.
    *
-   * @param delay how much longer than usual the agent is asked to take
-   * @return the body, even for a 504 response that names the missing members
+   * @param delay the extra time that the request asks the agent to wait, which is added to the
+   *     timeout
+   * @return the response body. This includes the body of a 504 response, which lists the members
+   *     that did not acknowledge
    */
   String putAndAwait(String path, Duration delay) {
     Response response = exchange("PUT", path, "", ANSWER_MAX.plus(delay));
@@ -130,9 +133,8 @@ final class AgentClient {
   }
 
   /**
-   * Reads a streaming response line by line, until the agent ends the stream or the process reading
-   * standard output closes it. The second case must be detected explicitly because, unlike other
-   * programs in a pipeline, the JVM ignores SIGPIPE.
+   * Reads a streaming response line by line until the stream ends or standard output is closed. A
+   * closed pipe must be detected explicitly, because the JVM ignores SIGPIPE.
    *
    * @param silenceMax the read timeout, or zero to wait indefinitely
    */

@@ -26,7 +26,9 @@ final class AgentCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     options.read(System.getenv());
-    Preloading.await(); // until then, SLF4J would hand out substitutes for Logback's loggers
+    // Wait for logging to initialize. Until it does, SLF4J returns substitute loggers instead of
+    // Logback's.
+    Preloading.await();
     options.configureLog();
     OutOfMemoryExit.install();
     ShutdownSignal signal =
@@ -50,8 +52,8 @@ final class AgentCommand implements Callable<Integer> {
   }
 
   /**
-   * Shows the addresses, which scripts read from standard output. Another thread prints them,
-   * because a stalled reader must not block the agent.
+   * Prints the startup banner, from which scripts read the agent's addresses. Standard output is
+   * written on a separate thread, so that a stalled reader cannot block the agent.
    */
   private static void announce(String banner) {
     if (AgentLog.isStructured()) {

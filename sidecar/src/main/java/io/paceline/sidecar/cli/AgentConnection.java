@@ -18,7 +18,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options of every command that talks to an agent. */
+/** Options shared by all commands that talk to an agent. */
 final class AgentConnection {
   @Option(
       names = "--http-addr",
@@ -126,7 +126,8 @@ final class AgentConnection {
     }
     try {
       String secret = SecretFile.read("token file", tokenFile).strip();
-      if (secret.lines().count() > 1) { // The JDK's error for such a header would quote the secret.
+      // Reject this ourselves, because the JDK's invalid-header exception would include the secret.
+      if (secret.lines().count() > 1) {
         throw SecretFile.unusable("token file", tokenFile, "it has more than one line");
       }
       return secret;

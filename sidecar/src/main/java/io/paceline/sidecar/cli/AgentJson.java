@@ -10,7 +10,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** Reads the parts of an agent's JSON responses, and writes JSON in their style. */
+/** Helpers for reading an agent's JSON responses and for writing JSON in the same style. */
 final class AgentJson {
   private AgentJson() {}
 
@@ -30,12 +30,12 @@ final class AgentJson {
     return elements.stream().map(JsonElement::getAsJsonObject).toList();
   }
 
-  /** Returns a field as text, which is empty if the field is missing. */
+  /** Returns a field's value as a string, or an empty string if the field is missing. */
   static String text(JsonObject object, String field) {
     return object.has(field) ? object.get(field).getAsString() : "";
   }
 
-  /** Returns a field that is an array of strings. */
+  /** Returns the elements of a string array field. */
   static List<String> texts(JsonObject object, String field) {
     return object.getAsJsonArray(field).asList().stream().map(JsonElement::getAsString).toList();
   }

@@ -15,7 +15,7 @@ import javax.net.ssl.SSLSession;
 import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
-/** How a command verifies the certificate of an agent that speaks HTTPS. */
+/** The TLS settings that a command uses to verify an agent's HTTPS certificate. */
 record AgentTrust(SSLSocketFactory sockets, HostnameVerifier names) {
   /**
    * Trusts any certificate that the given CA has issued for the agent's address. If the file is
@@ -26,8 +26,8 @@ record AgentTrust(SSLSocketFactory sockets, HostnameVerifier names) {
   }
 
   /**
-   * Trusts the agent's own certificate, which is the first in this file. The certificate does not
-   * have to include the loopback address that the command connects to.
+   * Pins the agent's own certificate, which must be the first in the given file. The certificate
+   * does not need to be valid for the loopback address that the command connects to.
    */
   static AgentTrust ofCertificate(Path file) throws IOException {
     SSLSocketFactory sockets = sockets(file);
@@ -40,8 +40,9 @@ record AgentTrust(SSLSocketFactory sockets, HostnameVerifier names) {
   }
 
   /**
-   * Creates the socket factory. With {@code verify_incoming}, the agent requires the same client
-   * certificate as the Consul agent did.
+   * Creates the socket factory, using the client certificate from Consul's environment variables if
+   * they are set. Like a Consul agent, the agent requires this certificate when {@code
+   * verify_incoming} is enabled.
    */
   private static SSLSocketFactory sockets(@Nullable Path trusted) throws IOException {
     String certificate = System.getenv().getOrDefault("CONSUL_CLIENT_CERT", "");

@@ -1,6 +1,6 @@
 package io.paceline.sidecar.cli;
 
-/** A command's failure, with a message and an exit code. */
+/** Thrown to make a command exit with the given message and exit code. */
 final class CommandFailure extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

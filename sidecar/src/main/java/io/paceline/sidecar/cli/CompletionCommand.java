@@ -16,8 +16,8 @@ import picocli.CommandLine.Spec;
     })
 final class CompletionCommand implements Runnable {
   /**
-   * Adds member names to picocli's script, which completes only fixed words. Peers choose their own
-   * names, so names with shell metacharacters are skipped.
+   * A shell function that adds member name completion to picocli's script, which only completes
+   * fixed words. Member names are untrusted, so any that contain shell metacharacters are skipped.
    */
   private static final String MEMBERS =
       """

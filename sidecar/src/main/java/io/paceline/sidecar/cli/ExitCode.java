@@ -36,7 +36,7 @@ enum ExitCode {
     return status;
   }
 
-  /** Returns the explanation that the documentation shows. */
+  /** Returns the description of this exit code for the documentation. */
   String meaning() {
     return meaning;
   }

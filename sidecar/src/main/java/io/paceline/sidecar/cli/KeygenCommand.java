@@ -19,8 +19,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * Generates a gossip key, like {@code serf keygen}, or the whole file that {@code --key-file}
- * reads.
+ * Generates a gossip key, like {@code serf keygen}. Optionally writes it to a file for use with
+ * {@code --key-file}.
  */
 @Command(
     name = "keygen",

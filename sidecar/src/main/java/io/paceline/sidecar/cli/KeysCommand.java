@@ -20,8 +20,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * Manages the gossip keyring. Keys are read from a file or from standard input, because every user
- * of the host can read a command line.
+ * Manages the gossip keyring. Keys are read from a file or standard input, because command-line
+ * arguments are visible to every user on the host.
  */
 @Command(
     name = "keys",

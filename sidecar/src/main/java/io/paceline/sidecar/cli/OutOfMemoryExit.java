@@ -13,8 +13,8 @@ import java.lang.ref.ReferenceQueue;
 import java.lang.ref.SoftReference;
 
 /**
- * Terminates an agent that has run out of memory, so that its supervisor restarts it. Otherwise it
- * would stay a member, and serve state that the error may have left inconsistent.
+ * Terminates the agent when it runs out of memory, so that its supervisor restarts it. Otherwise it
+ * would remain in the cluster and keep serving potentially inconsistent state.
  */
 final class OutOfMemoryExit extends AppenderBase<ILoggingEvent> {
   /*
@@ -28,12 +28,12 @@ final class OutOfMemoryExit extends AppenderBase<ILoggingEvent> {
 
   private static final byte[] MESSAGE =
       Journal.asError("out of memory; exiting. Give the agent a larger heap.\n").getBytes(US_ASCII);
-  // The exit status that the JVM uses.
+  // The same exit status that the JVM uses for -XX:+ExitOnOutOfMemoryError.
   private static final int STATUS = ExitCode.UNAVAILABLE.status();
   private static final int PROBE_PIECES = 32;
   private static final int PROBE_PIECE_BYTES = 64 << 10;
 
-  private static boolean installed; // guarded by the class
+  private static boolean installed; // guarded by OutOfMemoryExit.class
 
   private OutOfMemoryExit() {}
 
@@ -80,15 +80,16 @@ final class OutOfMemoryExit extends AppenderBase<ILoggingEvent> {
   }
 
   /**
-   * Tests whether the heap is full by trying to allocate memory. A cleared soft reference does not
-   * prove that it is, because the JVM also clears old soft references.
+   * Tests whether the heap is full by trying to allocate memory. A cleared soft reference alone is
+   * not proof, because the JVM also clears soft references based on their age.
    */
   private static void probe() {
     Runtime runtime = Runtime.getRuntime();
     if (runtime.totalMemory() - runtime.freeMemory() > runtime.maxMemory() / 4 * 3) {
       byte[][] pieces = new byte[PROBE_PIECES][];
       try {
-        // Linking a lambda in a full heap could throw another kind of error.
+        // Use a plain loop, because linking a lambda while the heap is full could throw something
+        // other than OutOfMemoryError.
         for (int i = 0; i < pieces.length; i++) {
           pieces[i] = new byte[PROBE_PIECE_BYTES];
         }

@@ -90,7 +90,7 @@ public final class PacelineCommand implements Runnable {
   private static final List<Class<?>> COMMANDS =
       GROUPS.stream().flatMap(group -> group.commands().stream()).toList();
 
-  @Spec private CommandSpec spec = CommandSpec.create(); // replaced by picocli
+  @Spec private CommandSpec spec = CommandSpec.create(); // injected by picocli
 
   private PacelineCommand() {}
 
@@ -107,7 +107,8 @@ public final class PacelineCommand implements Runnable {
     if (words.indexOf("agent") == 0) {
       Preloading.begin();
     }
-    // Building picocli's model of every subcommand would take longer than running most commands.
+    // Load only the requested subcommand. Building picocli's model for all of them would take
+    // longer than running most commands.
     List<Class<?>> named =
         COMMANDS.stream()
             .filter(command -> !describesOthers(command))
@@ -116,7 +117,9 @@ public final class PacelineCommand implements Runnable {
     try {
       return commandLine(named.isEmpty() ? COMMANDS : named).execute(words.toArray(String[]::new));
     } finally {
-      Preloading.await(); // an exit would leave a native library in the temporary directory
+      // Exiting in the middle of preloading would leave an unpacked native library in the temporary
+      // directory.
+      Preloading.await();
     }
   }
 
@@ -131,7 +134,8 @@ public final class PacelineCommand implements Runnable {
 
   private static CommandLine commandLine(List<Class<?>> subcommands) {
     CommandLine commandLine = new CommandLine(new PacelineCommand());
-    // A method reference to picocli would keep its class out of the launcher's CDS archive.
+    // Use a loop, because a method reference would cause picocli's class to be excluded from the
+    // launcher's CDS archive.
     for (Class<?> subcommand : subcommands) {
       commandLine.addSubcommand(subcommand);
     }
@@ -181,7 +185,8 @@ public final class PacelineCommand implements Runnable {
   private static int onMisuse(ParameterException misuse, String[] words) {
     CommandLine command = misuse.getCommandLine();
     if (misuse.getCause() instanceof IllegalArgumentException value
-        && misuse.getArgSpec() instanceof OptionSpec option) { // from a converter
+        // A type converter rejected the option's value.
+        && misuse.getArgSpec() instanceof OptionSpec option) {
       return report(command, ExitCode.USAGE, option.longestName() + " " + value.getMessage());
     }
     String message =
@@ -204,9 +209,9 @@ public final class PacelineCommand implements Runnable {
   }
 
   /**
-   * Suggests an option for a mistyped one. picocli compares only the first letters, so it would
-   * suggest --join for Consul's --join-wan. The -file suffix is ignored, so that Consul's
-   * --config-file leads to --config.
+   * Suggests a correction for a mistyped option. We prefer this to picocli's suggestions, which
+   * only compare prefixes and would offer --join for Consul's --join-wan. A -file suffix is
+   * ignored, so that Consul's --config-file matches --config.
    */
   private static Optional<String> similarOption(String typed, CommandLine command) {
     if (!typed.matches("--\\w.*")) {

@@ -36,8 +36,8 @@ final class Preloading {
   }
 
   /**
-   * Loads the 140 classes of dnsjava's record types. Only the first DNS query needs them, so
-   * startup does not wait for them.
+   * Preloads dnsjava's 140 record type classes. Startup does not wait for this, because they are
+   * not needed until the first DNS query.
    */
   private static void loadRecordTypes() {
     Record.newRecord(Name.root, Type.SRV, DClass.IN);
@@ -50,9 +50,10 @@ final class Preloading {
     DefaultChannelId.newInstance();
     if (Epoll.isAvailable()) {
       try {
-        Class.forName("com.sun.jna.Native"); // for batches of datagrams
+        // JNA is used for batched datagram I/O.
+        Class.forName("com.sun.jna.Native");
       } catch (ClassNotFoundException e) {
-        // the DNS server then reads them with Netty
+        // Without JNA, the DNS server falls back to reading datagrams through Netty.
       }
     }
   }

@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 record ServiceDiagnosis(List<Instance> instances, String conclusion) {
 
   /**
-   * One instance.
+   * The diagnosis for one instance.
    *
    * @param status {@code passing}, {@code warning}, {@code critical} or {@code lost}
    * @param since when the agent saw the instance enter that status, or empty if the instance is

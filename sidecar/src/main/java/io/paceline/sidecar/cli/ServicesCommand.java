@@ -89,7 +89,7 @@ final class ServicesCommand implements Runnable {
     return table.toString();
   }
 
-  /** Returns the health of an instance, and the other reasons why callers may avoid it. */
+  /** Returns an instance's health status, noting if it is also draining, suspect or stale. */
   static String status(JsonObject instance) {
     return AgentJson.text(instance, "Status")
         + (instance.has("DrainingUntil") ? " (draining)" : "")

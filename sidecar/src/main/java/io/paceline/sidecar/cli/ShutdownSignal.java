@@ -10,8 +10,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * Handles SIGTERM and SIGINT. It is installed before the agent starts, because peers may already
- * know a starting agent and should see it leave, not fail.
+ * Handles SIGTERM and SIGINT. The handlers are installed before the agent starts, because it
+ * becomes visible to peers during startup, and they should see it leave gracefully rather than
+ * fail.
  */
 final class ShutdownSignal {
   /** The shutdown timeout, slightly longer than the agent's own leave timeout. */
@@ -25,8 +26,9 @@ final class ShutdownSignal {
   ShutdownSignal(boolean leaveOnInterrupt, boolean leaveOnTerminate) {
     this.leave = leaveOnInterrupt;
     Runtime.getRuntime().addShutdownHook(hook);
-    // A shutdown hook cannot tell which signal arrived. Also, the JVM would exit with 128 plus the
-    // signal number, which supervisors report as an error.
+    // Handle the signals directly, because a shutdown hook cannot tell which one arrived. This also
+    // avoids the JVM's default exit status of 128 plus the signal number, which supervisors report
+    // as an error.
     ProcessSignal.INT.handle(() -> terminate(leaveOnInterrupt));
     ProcessSignal.TERM.handle(() -> terminate(leaveOnTerminate));
   }
@@ -42,8 +44,8 @@ final class ShutdownSignal {
   }
 
   /**
-   * Returns whether a signal arrived before the agent stopped by itself. If so, blocks until the
-   * agent is closed; otherwise stops waiting for signals.
+   * Returns whether the shutdown was triggered by a signal. If so, blocks until the agent is
+   * closed; otherwise, removes the shutdown hook.
    */
   boolean wasReceived() throws InterruptedException {
     try {

@@ -30,7 +30,8 @@ final class StatusCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     AgentClient client = agent.client();
-    client.get("/healthz"); // the other requests would wait for a thread that is stuck
+    // Check liveness first, because the other requests would hang if an agent thread is stuck.
+    client.get("/healthz");
     JsonObject self = AgentJson.object(client.get("/v1/agent/self"));
     JsonObject overview = AgentJson.object(client.get("/v1/paceline/overview"));
     List<JsonObject> members = AgentJson.objects(client.get("/v1/paceline/members"));

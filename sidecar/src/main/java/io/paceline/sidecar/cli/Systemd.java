@@ -52,7 +52,8 @@ final class Systemd {
    */
   private static final class Sender {
     static void send(String socket, String state) throws IOException, InterruptedException {
-      String path = socket.replaceFirst("^@", "\0"); // the abstract namespace
+      // A leading "at" sign denotes a socket in Linux's abstract namespace.
+      String path = socket.replaceFirst("^@", "\0");
       EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, EpollIoHandler.newFactory());
       try {
         Channel channel =
@@ -69,7 +70,7 @@ final class Systemd {
           throw new IOException("could not write to " + socket, failure);
         }
       } finally {
-        loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).await(); // it closes the channel
+        loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).await(); // also closes the channel
       }
     }
   }

@@ -57,7 +57,7 @@ final class TlsCommand implements Runnable {
       description = "how many days the certificates are valid (default: ${DEFAULT-VALUE})")
   private int days = 365;
 
-  @Spec private CommandSpec spec = CommandSpec.create(); // replaced by picocli
+  @Spec private CommandSpec spec = CommandSpec.create(); // injected by picocli
 
   @Override
   public void run() {

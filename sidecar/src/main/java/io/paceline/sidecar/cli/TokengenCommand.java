@@ -27,7 +27,7 @@ import picocli.CommandLine.Spec;
     },
     footer = {"paceline tokengen --file tokens web read,register:web"})
 final class TokengenCommand implements Runnable {
-  @Spec private CommandSpec spec = CommandSpec.create(); // replaced by picocli
+  @Spec private CommandSpec spec = CommandSpec.create(); // injected by picocli
 
   @Option(
       names = "--file",
@@ -73,7 +73,8 @@ final class TokengenCommand implements Runnable {
   private void append(String line) throws IOException {
     String old = Files.exists(file) ? SecretFile.readText(file) : "";
     String added = old.isEmpty() || old.endsWith("\n") ? line : "\n" + line;
-    HttpTokens.parse(old + added); // the agent must accept the file afterwards
+    // Verify that the resulting file will be valid before writing to it.
+    HttpTokens.parse(old + added);
     Files.writeString(
         file, added, StandardCharsets.UTF_8, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
   }

@@ -13,8 +13,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
 /**
- * Takes the options of an agent, checks them as the agent would, and prints the effective
- * configuration with the origin of each value. It shows no secrets.
+ * Validates agent options without starting an agent, and prints the effective configuration along
+ * with the source of each value. Secrets are never printed.
  */
 @Command(
     name = "validate",
@@ -26,7 +26,7 @@ import picocli.CommandLine.Spec;
     })
 final class ValidateCommand implements Callable<Integer> {
   @Mixin private final AgentOptions options = new AgentOptions();
-  @Spec private CommandSpec spec = CommandSpec.create(); // replaced by picocli
+  @Spec private CommandSpec spec = CommandSpec.create(); // injected by picocli
 
   @Override
   public Integer call() throws IOException {

@@ -145,7 +145,8 @@ final class WatchCommand implements Runnable {
 
     private void add(String... cells) {
       List<String> row = Arrays.stream(cells).map(DisplayText::line).toList();
-      for (int i = 0; i < row.size() - 1; i++) { // the last cell may span columns
+      // Skip the last cell when sizing the columns, because it may span several of them.
+      for (int i = 0; i < row.size() - 1; i++) {
         widths[i] = Math.max(widths[i], row.get(i).length());
       }
       pending.add(row);

@@ -54,8 +54,8 @@ final class WhyCommand implements Runnable {
   }
 
   /**
-   * Lists the agent's own problems. A firewall or a wrong key can cause a failure without showing
-   * up in any history.
+   * Lists the agent's own problems. They are relevant because a firewall or a wrong key can cause a
+   * failure that the history does not explain.
    */
   private static String ofAgent(JsonObject overview) {
     String lines =

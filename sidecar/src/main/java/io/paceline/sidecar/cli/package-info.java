@@ -1,4 +1,4 @@
-/** The command line: the agent and its client commands, in one jar. */
+/** The command-line interface, which includes both the agent and its client commands. */
 @NullMarked
 package io.paceline.sidecar.cli;
 

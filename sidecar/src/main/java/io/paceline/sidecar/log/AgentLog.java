@@ -30,15 +30,14 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Configures Logback to write one line per event to standard error, and manages additional
- * appenders that have their own log levels. Logback discovers this class through the service
- * loader, and therefore does not load an XML parser. Thread-safe.
+ * appenders with their own log levels. Logback discovers this class through the service loader,
+ * which avoids loading an XML parser. Thread-safe.
  */
 public final class AgentLog extends ContextAwareBase implements Configurator {
   private static final String OURS = "io.paceline";
 
   /**
-   * The size of the output buffer. It holds about 2,500 lines, which is more than one logger may
-   * write in a burst.
+   * The output buffer size. It holds about 2,500 lines, which exceeds the per-logger burst limit.
    */
   private static final int BUFFER_BYTES = 256 << 10;
 
@@ -52,14 +51,18 @@ public final class AgentLog extends ContextAwareBase implements Configurator {
 
   @Override
   public ExecutionStatus configure(LoggerContext context) {
-    context.getStatusManager().add(new NopStatusListener()); // standard output is for results
+    // Suppress Logback's status messages, because standard output is reserved for command results.
+    context.getStatusManager().add(new NopStatusListener());
 
-    // The log level does not apply to libraries, whose debug output can be triggered remotely or
-    // reveal secrets. For example, dnsjava logs the data that it signs.
+    // Third-party libraries use fixed levels rather than the configured one, because their debug
+    // output can be triggered remotely or reveal secrets. For example, dnsjava logs the data that
+    // it signs.
     Logger root = context.getLogger(Logger.ROOT_LOGGER_NAME);
     root.setLevel(Level.WARN);
     context.getLogger("javax.jmdns").setLevel(Level.ERROR);
-    context.getLogger("io.fabric8").setLevel(Level.OFF); // it may quote pods; we log its failures
+    // Silence the Kubernetes client, because its logs may include pod contents. We log its failures
+    // ourselves.
+    context.getLogger("io.fabric8").setLevel(Level.OFF);
     context.getLogger(OURS).setLevel(stderrLevel);
 
     LayoutWrappingEncoder<ILoggingEvent> encoder = new LayoutWrappingEncoder<>();
@@ -107,7 +110,7 @@ public final class AgentLog extends ContextAwareBase implements Configurator {
     System.setErr(new PrintStream(output, false, Charset.defaultCharset()));
   }
 
-  /** Waits for up to two seconds until all lines are written. It allocates no memory. */
+  /** Waits up to two seconds for all buffered lines to be written. Does not allocate memory. */
   public static void flush() {
     BackgroundOutput output = background;
     try {
@@ -119,14 +122,15 @@ public final class AgentLog extends ContextAwareBase implements Configurator {
     }
   }
 
-  /** Returns the number of lines that were dropped because the reader of the log was stalled. */
+  /** Returns the number of lines dropped because the process reading the log had stalled. */
   public static long droppedLines() {
     BackgroundOutput output = background;
     return output == null ? 0 : output.dropped();
   }
 
   /**
-   * Returns whether the log is read by a program that expects every line to be in the log format.
+   * Returns whether the log is consumed as JSON or by the systemd journal, in which case all output
+   * must use the log format.
    */
   public static boolean isStructured() {
     return stderrFormat == LogFormat.JSON || Journal.isStderr();
@@ -189,7 +193,10 @@ public final class AgentLog extends ContextAwareBase implements Configurator {
     }
   }
 
-  /** Drops events that are enabled only because another appender has a lower level. */
+  /**
+   * Drops events below the level configured for standard error. Such events are generated when
+   * another appender requests more verbose logging.
+   */
   private static final class StderrFilter extends Filter<ILoggingEvent> {
     @Override
     public FilterReply decide(ILoggingEvent event) {

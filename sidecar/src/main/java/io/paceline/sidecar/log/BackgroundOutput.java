@@ -7,10 +7,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 
 /**
- * An output stream whose writes never wait for the reader. A pipe fills when its reader stalls, and
- * a thread that logs would then hang, along with the checks or the gossip that it runs. So a write
- * only copies its bytes into a ring buffer, and a daemon thread passes them on. A write that does
- * not fit is dropped as a whole. Writing allocates no memory. Thread-safe.
+ * An output stream that never blocks on a slow reader. Writing directly to a full pipe would hang
+ * any thread that logs, stalling health checks or gossip. Instead, writes are copied into a ring
+ * buffer, which a daemon thread drains to the target. A write that does not fit is dropped
+ * entirely. Writing does not allocate memory. Thread-safe.
  */
 final class BackgroundOutput extends OutputStream {
   private final OutputStream target;
@@ -102,7 +102,7 @@ final class BackgroundOutput extends OutputStream {
     try {
       target.write(ring, from, length);
     } catch (IOException e) {
-      // The reader has exited, so there is no place to report that.
+      // The log reader has exited, so there is nowhere to report the error.
     }
     synchronized (this) {
       start = (start + length) % ring.length;

@@ -8,8 +8,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Supports logging to the systemd journal through standard error. The journal takes the priority of
- * a line from a prefix such as {@code <4>}, and removes that prefix (see sd-daemon(3)).
+ * Supports logging to the systemd journal through standard error. A line's priority is set with a
+ * prefix such as {@code <4>}, which the journal strips (see sd-daemon(3)).
  */
 public final class Journal {
   private static final boolean IS_STDERR = isStderr(System.getenv("JOURNAL_STREAM"));
@@ -22,8 +22,9 @@ public final class Journal {
   }
 
   /**
-   * Compares {@code $JOURNAL_STREAM} with the actual standard error, because a child process
-   * inherits the variable even if its output is redirected.
+   * Returns whether {@code $JOURNAL_STREAM} refers to this process's standard error. Checking that
+   * the variable is set is not enough, because a child process inherits it even if its output is
+   * redirected.
    */
   private static boolean isStderr(@Nullable String deviceAndInode) {
     if (deviceAndInode == null) {

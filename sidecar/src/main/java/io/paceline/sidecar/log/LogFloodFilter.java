@@ -36,7 +36,9 @@ final class LogFloodFilter extends Filter<ILoggingEvent> {
   private final Map<String, Source> byLogger = new HashMap<>(); // guarded by this
 
   /**
-   * @param report gets a logger's name and the number of its lines that were dropped so far
+   * Creates the filter.
+   *
+   * @param report called with a logger's name and its total number of dropped lines
    */
   LogFloodFilter(LongSupplier nanoTime, ObjLongConsumer<String> report) {
     this.nanoTime = nanoTime;

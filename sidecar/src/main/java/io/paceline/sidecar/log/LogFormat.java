@@ -12,9 +12,10 @@ import java.time.format.DateTimeFormatterBuilder;
 import java.util.Locale;
 
 /**
- * The log line formats. A message may contain text from a peer, so control characters are replaced.
- * Logback's patterns do not do that, and their date formatting would load the JDK's locale support,
- * which costs a sixth of the time from process start to the first response.
+ * The log line formats. Control characters are replaced, because messages may contain text from
+ * peers. Logback's patterns are not used because they do not sanitize messages, and because their
+ * date formatting loads the JDK's locale support, which would take a sixth of the time from process
+ * start to the first response.
  */
 public enum LogFormat {
   /**

@@ -52,10 +52,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /**
- * The options of {@code agent} and {@code validate}. The methods of this class read files and
- * resolve addresses. They throw {@link IllegalArgumentException} if a value is invalid, {@link
- * BindException} if an address is currently unavailable, and {@link KeyFileException} if a secret
- * is unusable. Not thread-safe.
+ * The options for the {@code agent} and {@code validate} commands. Methods in this class may read
+ * files and resolve addresses. They throw {@link IllegalArgumentException} if a value is invalid,
+ * {@link BindException} if an address is currently unavailable, and {@link KeyFileException} if a
+ * secret is unusable. Not thread-safe.
  */
 @Command(
     abbreviateSynopsis = true,
@@ -71,12 +71,12 @@ public final class AgentOptions {
   private static final String POD_ACCOUNT = "/var/run/secrets/kubernetes.io/serviceaccount";
 
   /**
-   * The maximum number of agents per host. It keeps the HTTP ports, which start at 8500, below the
-   * DNS ports, which start at 8600.
+   * The maximum number of agents per host. This keeps the HTTP port range (from 8500) from
+   * overlapping the DNS port range (from 8600).
    */
   private static final int AGENTS_PER_HOST_MAX = Settings.DNS_PORT - AgentSettings.HTTP_PORT;
 
-  /** The settings that a reload applies. */
+  /** The settings that can be changed without a restart. */
   private static final Set<Setting<?>> RELOADED =
       Set.of(
           AgentSettings.LOG_LEVEL,
@@ -87,7 +87,10 @@ public final class AgentOptions {
           AgentSettings.DNS_TOKEN,
           AgentSettings.SERVICE_TOKEN);
 
-  /** The Consul CLI and container image variables that the agent does not read. */
+  /**
+   * Matches environment variables that Consul's CLI or container image supports but this agent
+   * ignores.
+   */
   private static final Pattern UNREAD_VARIABLES =
       Pattern.compile(
           "CONSUL_(HTTP_SSL_VERIFY|NAMESPACE|PARTITION|LOCAL_CONFIG|(BIND|CLIENT)_(INTERFACE|ADDRESS))");
@@ -104,7 +107,10 @@ public final class AgentOptions {
   private Optional<ConsulSettings> consul = Optional.empty();
   private List<String> sourceWarnings = List.of();
 
-  /** Called by picocli with the command that has these options. */
+  /**
+   * Adds the agent's options to a command. Called by picocli for the command that includes this
+   * mixin.
+   */
   @Spec(Spec.Target.MIXEE)
   void setCommand(CommandSpec mixee) {
     command = mixee;
@@ -163,7 +169,8 @@ public final class AgentOptions {
   }
 
   /**
-   * Returns whether the addresses of the Consul servers are only a guess from {@code retry_join}.
+   * Returns whether the Consul server addresses were inferred from {@code retry_join} rather than
+   * configured explicitly.
    */
   public boolean guessesServers() {
     return consul.orElseThrow().texts().containsKey(Settings.CONSUL);
@@ -175,9 +182,9 @@ public final class AgentOptions {
   }
 
   /**
-   * Returns whether all seeds are on loopback, in which case several agents compete for the default
-   * ports. Any other agent fails if a default port is in use, because its clients would talk to the
-   * wrong process.
+   * Returns whether all seeds are on loopback, meaning that several agents share this host and may
+   * fall back to other ports. Otherwise, startup fails if a default port is in use, because the
+   * agent's clients would connect to the wrong process.
    */
   private boolean joinsOnlyLoopback() {
     return values.has(Settings.JOIN) && !values.hasRemoteSeed();
@@ -246,7 +253,10 @@ public final class AgentOptions {
                     "could not resolve this host's name; name the agent with --node"));
   }
 
-  /** Returns the value of an option, if it is given or the agent has its own default for it. */
+  /**
+   * Returns an option's configured value or its agent-specific default, or empty if there is
+   * neither.
+   */
   public <T> Optional<T> get(Setting<T> setting) {
     return values.get(setting);
   }
@@ -255,12 +265,12 @@ public final class AgentOptions {
     return values.get(setting).orElseThrow();
   }
 
-  /** The token and certificate files that have been read so far. */
+  /** Returns the token and certificate files that have been loaded so far. */
   public LoadedFiles files() {
     return values.files();
   }
 
-  /** Checks the settings of gossip, DNS and Consul, and returns their configurations. */
+  /** Validates the gossip, DNS and Consul settings, and returns the resulting configuration. */
   public MemberConfig member() throws IOException {
     consul.orElseThrow().requireUsable();
     Customizations custom = new Customizations();
@@ -387,8 +397,8 @@ public final class AgentOptions {
   }
 
   /**
-   * Returns the tokens and the certificate of the HTTP server on this address. If the token file is
-   * unusable at startup, no token is valid until the file is fixed.
+   * Returns the token and TLS settings for the HTTP server on the given address. If the token file
+   * is unusable at startup, all tokens are rejected until the file is fixed.
    */
   public HttpSecurity httpSecurity(InetAddress ip) throws IOException {
     Optional<PemTls> tls = httpCertificate(required(AgentSettings.HTTP));

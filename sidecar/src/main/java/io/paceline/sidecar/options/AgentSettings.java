@@ -228,7 +228,9 @@ public final class AgentSettings {
   /** The addresses in {@link #HTTP} and {@link #MORE_HTTP} that use {@link #HTTPS_FILES}. */
   static final Setting<List<String>> HTTPS = ofConsul("addresses.https", list("ADDRESS"));
 
-  /** The certificate, its key and, if clients need a certificate, the CA. */
+  /**
+   * The certificate file and key file, followed by the CA file if client certificates are required.
+   */
   static final Setting<List<Path>> HTTPS_FILES = ofConsul("tls.https", list("FILE", "", Path::of));
 
   public static final Setting<Boolean> ACL_ENABLED = ofConsul("acl.enabled", SWITCH);

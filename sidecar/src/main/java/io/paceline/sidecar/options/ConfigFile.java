@@ -46,7 +46,7 @@ final class ConfigFile {
     return new ConfigFile(file, key -> true, consul).options();
   }
 
-  /** Returns the values of only these settings, and ignores all other keys and their errors. */
+  /** Reads only the given settings. All other keys are ignored, even if they are invalid. */
   static Map<Setting<?>, List<String>> read(Path file, List<Setting<?>> only) {
     return new ConfigFile(
             file, key -> KEYS.containsKey(key) && only.contains(KEYS.get(key)), new ConsulValues())
@@ -106,8 +106,8 @@ final class ConfigFile {
   }
 
   /**
-   * Returns whether this Consul key is also accepted in our file. A {@code data_dir} copied from a
-   * Consul configuration must not become the directory that we write to.
+   * Returns whether this Consul key is also accepted in our configuration file. {@code data_dir} is
+   * excluded, so that copying a Consul configuration cannot make us write to Consul's directory.
    */
   private static boolean isOfConsul(String key) {
     return ConsulKeys.isSection(key)

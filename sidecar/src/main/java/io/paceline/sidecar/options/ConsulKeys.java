@@ -11,20 +11,20 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The table of the keys in a Consul agent's configuration (Consul: {@code agent/config/config.go}),
- * and what Paceline does with each. The reference page is generated from it.
+ * Lists the Consul agent's configuration keys (see Consul's {@code agent/config/config.go}) and how
+ * Paceline handles each one. The reference documentation is generated from this table.
  */
 public final class ConsulKeys {
-  /** What happens to a key. */
+  /** How Paceline handles a key. */
   enum Use {
     /** The value is copied to a setting unchanged. */
     COPIED("applied"),
     /** {@link ConsulSettings} converts the value, or combines it with others. */
     DERIVED("applied"),
     IRRELEVANT("irrelevant"),
-    /** The agent starts with a warning. */
+    /** The key is ignored, and the agent logs a warning at startup. */
     UNSUPPORTED("unsupported"),
-    /** The agent does not start, because the key affects security or routing. */
+    /** The agent refuses to start, because ignoring the key would affect security or routing. */
     REFUSED("unsupported, stops the start");
 
     final String label;
@@ -35,12 +35,12 @@ public final class ConsulKeys {
   }
 
   /**
-   * Keys that are treated alike.
+   * A group of keys that are handled the same way.
    *
-   * @param keys the key names, in which a dot separates a section from a key inside it
-   * @param setting the option that the keys set, or that replaces a refused key
-   * @param harmless a regular expression that matches the values for which an unsupported key has
-   *     no effect
+   * @param keys the key names, with nested keys in dotted notation
+   * @param setting the option that the keys map to or, for refused keys, the option to use instead
+   * @param harmless a regular expression for the values of an unsupported key that are safe to
+   *     ignore
    */
   record Row(
       Use use, List<String> keys, @Nullable Setting<?> setting, String note, String harmless) {
@@ -48,7 +48,7 @@ public final class ConsulKeys {
       return use == Use.COPIED || use == Use.DERIVED;
     }
 
-    /** Returns whether the value is a map, whose keys the user chooses. */
+    /** Returns whether the value is a map with user-defined keys. */
     boolean isMap() {
       return use == Use.COPIED
           && setting != null
@@ -65,7 +65,7 @@ public final class ConsulKeys {
   /** The keys that define services and checks. */
   public static final List<String> DEFINITIONS = List.of("service", "services", "check", "checks");
 
-  /** The default of {@code ports.serf_lan}. */
+  /** The default value of {@code ports.serf_lan}. */
   public static final int SERF_PORT = 8301;
 
   private static final String OFF = "false|0|-1";
@@ -306,7 +306,7 @@ public final class ConsulKeys {
     return BY_KEY.keySet().stream().anyMatch(path -> path.startsWith(key + "."));
   }
 
-  /** Returns whether Consul has this key or section. */
+  /** Returns whether this is a known Consul key or section. */
   public static boolean contains(String key) {
     return find(key).isPresent() || isSection(key);
   }
@@ -332,7 +332,7 @@ public final class ConsulKeys {
     return new Row(Use.IRRELEVANT, expand(keys), null, reason, "");
   }
 
-  /** Splits a text into keys, and expands their braces as a shell does. */
+  /** Splits a whitespace-separated list of keys and applies shell-style brace expansion. */
   private static List<String> expand(String text) {
     List<String> keys = new ArrayList<>();
     for (String word : text.strip().replace('\n', ' ').split(" ", -1)) {

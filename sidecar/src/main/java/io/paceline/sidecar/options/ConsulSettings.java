@@ -28,15 +28,15 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Derives the agent's settings from the values of Consul's keys. With {@code --consul-config-dir},
- * it also supplies the defaults of a Consul client. A setting that is configured under its Paceline
- * name is never derived, so a flag can override an unusable value.
+ * Derives the agent's settings from a Consul configuration. With {@code --consul-config-dir}, it
+ * also applies the Consul client agent's defaults. Explicit Paceline settings take precedence, so a
+ * flag can override a Consul value that is unusable.
  */
 final class ConsulSettings {
 
   /**
-   * The address used in place of a disabled listener, because the agent always runs one listener of
-   * each kind.
+   * A placeholder address for listeners that the Consul configuration disables. It is needed
+   * because the agent always runs one listener of each kind.
    */
   private static final String UNUSED_PORT = "127.0.0.1:0";
 
@@ -86,7 +86,10 @@ final class ConsulSettings {
     return findings;
   }
 
-  /** Returns one message for each group of keys that has this use and the same remedy. */
+  /**
+   * Returns messages for the keys in the given category. Keys with the same remedy share one
+   * message.
+   */
   List<String> messages(Use use) {
     Map<String, String> keys = new LinkedHashMap<>();
     findings.stream()
@@ -102,7 +105,10 @@ final class ConsulSettings {
         .toList();
   }
 
-  /** Throws the first error that prevents the agent from running with these values. */
+  /**
+   * Checks that the agent can start with this configuration, and throws the first error if it
+   * cannot.
+   */
   void requireUsable() throws IOException {
     List<String> refused = messages(Use.REFUSED);
     if (!refused.isEmpty()) {
@@ -117,7 +123,7 @@ final class ConsulSettings {
     }
   }
 
-  // The node and its gossip.
+  // Node and gossip settings.
 
   private void node() {
     put(Settings.DC, consul.text("datacenter").map(name -> name.toLowerCase(Locale.ROOT)));
@@ -146,7 +152,7 @@ final class ConsulSettings {
 
   private List<String> taggedAddresses() throws IOException {
     Map<String, String> tagged = consul.map("tagged_addresses");
-    // Consul overwrites these two with the advertised addresses.
+    // Ignore the lan and wan entries, because Consul overwrites them with the advertised addresses.
     tagged.keySet().removeAll(Set.of("lan", "wan"));
     for (String tag : List.of("lan_ipv4", "lan_ipv6", "wan", "wan_ipv4", "wan_ipv6")) {
       address("advertise_addr_" + tag.replace("lan_", "")).ifPresent(ip -> tagged.put(tag, ip));
@@ -164,7 +170,8 @@ final class ConsulSettings {
     derive(Settings.ADVERTISE, () -> address("advertise_addr").stream().toList());
     derive(Settings.JOIN, this::seeds);
 
-    // After a rotation, only the keyring has the current key.
+    // Prefer Consul's keyring file to the "encrypt" value, which is out of date after a key
+    // rotation.
     if (!given.containsKey(Settings.KEY_FILE) && !consul.flag(false, "disable_keyring_file")) {
       put(Settings.KEY_FILE, stored("serf/local.keyring").map(Path::toString));
     }
@@ -238,7 +245,8 @@ final class ConsulSettings {
     if (all.isEmpty()) {
       put(AgentSettings.HTTP_ANONYMOUS, "none");
     } else if (replacesAgent && !has(AgentSettings.HTTP_TOKENS)) {
-      put(AgentSettings.HTTP_ANONYMOUS, "operate"); // As in Consul, ACLs protect the API.
+      // As in Consul, allow anonymous requests and rely on ACLs to protect the API.
+      put(AgentSettings.HTTP_ANONYMOUS, "operate");
     }
     return first(all, AgentSettings.MORE_HTTP);
   }
@@ -277,13 +285,13 @@ final class ConsulSettings {
     return port > 0 ? expand(hosts).stream().map(host -> withPort(host, port)).toList() : List.of();
   }
 
-  /** Returns the first address, and puts the others into a setting. */
+  /** Returns the first address and stores the rest in the {@code others} setting. */
   private List<String> first(List<String> addresses, Setting<List<String>> others) {
     put(others, addresses.stream().skip(1).toList());
     return List.of(addresses.isEmpty() ? UNUSED_PORT : addresses.get(0));
   }
 
-  // The servers.
+  // Consul server settings.
 
   private void clientDefaults() {
     put(Settings.CONSUL_LAN, "true");
@@ -294,8 +302,8 @@ final class ConsulSettings {
   }
 
   /**
-   * Returns the HTTP API URLs of the seed hosts. HTTPS has no default port in Consul, so if a
-   * client configures an HTTPS port, the servers probably use the same port.
+   * Derives the servers' HTTP API URLs from the seed hosts. Consul has no default HTTPS port, so if
+   * the client configures one, we assume that the servers use it too.
    */
   private List<String> servers() {
     int https = port("https", -1) > 0 ? port("https", -1) : ConsulAddress.HTTPS_PORT;
@@ -318,8 +326,8 @@ final class ConsulSettings {
   }
 
   /**
-   * Returns whether a seed is this agent. Many clusters list all of their hosts as seeds, and the
-   * agent must not call itself.
+   * Returns whether a seed refers to this agent. Many clusters list every host as a seed, and the
+   * agent must not mistake itself for a server.
    */
   private boolean isOwnGossip(HostAndPort seed) {
     return effective(Settings.BIND).stream()
@@ -357,8 +365,8 @@ final class ConsulSettings {
               file ->
                   consul.add(file, "acl.tokens", Objects.requireNonNull(file.read("token file"))));
     }
-    // In Consul, acl_datacenter enables ACLs too. A DNS token implies them here, because HTTP
-    // clients must not see everything that the agent has read with it.
+    // As in Consul, acl_datacenter also enables ACLs. We additionally enable them if a DNS token is
+    // set, so that data read with that token is not exposed to every HTTP client.
     if (consul.flag(false, "acl.enabled")
         || consul.text("acl_datacenter", "acl.tokens.dns").isPresent()) {
       put(AgentSettings.ACL_ENABLED, "true");
@@ -376,7 +384,7 @@ final class ConsulSettings {
         consul.text("acl.tokens.config_file_service_registration").or(() -> byDefault));
   }
 
-  // Consul's data directory, which we never write to.
+  // Read-only access to Consul's data directory.
 
   private void inspectDirectories() {
     Path variables = Path.of(effective(AgentSettings.CONSUL_CONFIG_DIR).get(0), "consul.env");
@@ -435,7 +443,7 @@ final class ConsulSettings {
     }
   }
 
-  // Values.
+  // Parsing helpers.
 
   private Optional<String> address(String... keys) throws IOException {
     List<String> addresses = expand(consul.text(keys).orElse(""));
@@ -446,7 +454,7 @@ final class ConsulSettings {
     return addresses.stream().findFirst();
   }
 
-  /** Returns the addresses in a text, which may contain templates. */
+  /** Splits a string into addresses, after expanding any go-sockaddr templates. */
   private static List<String> expand(String text) throws IOException {
     String addresses = text.contains("{{") ? SockaddrTemplate.ofThisHost().expand(text) : text;
     if (addresses.isBlank() && !text.isBlank()) {
@@ -479,7 +487,7 @@ final class ConsulSettings {
     return Stream.concat(first.stream(), second.stream()).toList();
   }
 
-  // Results.
+  // Helpers for recording derived settings.
 
   /**
    * Computes a setting unless it is set explicitly. Errors are deferred until all keys have been

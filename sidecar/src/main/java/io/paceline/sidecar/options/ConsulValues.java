@@ -64,7 +64,10 @@ final class ConsulValues {
     }
   }
 
-  /** Adds a key or a section. As in Consul, a list of one element may stand for that element. */
+  /**
+   * Adds a key or a section. As in Consul, a single-element list is accepted in place of a single
+   * value.
+   */
   void add(SourceFile file, String key, Node node) {
     Optional<Row> row = ConsulKeys.find(key);
     boolean takesValue =
@@ -94,12 +97,12 @@ final class ConsulValues {
     defaults.values.forEach(values::putIfAbsent);
   }
 
-  /** Returns the elements of a list, without the empty ones. */
+  /** Returns the non-empty elements of the list under the given key. */
   List<String> list(String key) {
     return values.getOrDefault(key, List.of()).stream().filter(text -> !text.isEmpty()).toList();
   }
 
-  /** Returns the value of the first of these keys that has one. */
+  /** Returns the value of the first key that is set. */
   Optional<String> text(String... keys) {
     return Stream.of(keys)
         .flatMap(key -> list(key).stream().reduce((a, b) -> b).stream())
@@ -115,14 +118,14 @@ final class ConsulValues {
     return text.equals("true");
   }
 
-  /** Returns whether a Consul client with these values calls its servers only over TLS. */
+  /** Returns whether this configuration requires TLS for connections to the Consul servers. */
   boolean requiresTls() {
     return flag(false, "auto_encrypt.tls")
         || Stream.of("verify_outgoing", "verify_server_hostname")
             .anyMatch(key -> flag(false, "tls.internal_rpc." + key, "tls.defaults." + key, key));
   }
 
-  /** Returns a modifiable copy of a map. */
+  /** Returns a mutable copy of the map under the given key. */
   Map<String, String> map(String key) {
     Map<String, String> entries = new TreeMap<>();
     values.keySet().stream()
@@ -131,7 +134,10 @@ final class ConsulValues {
     return entries;
   }
 
-  /** Returns a finding for each key, given the options that take precedence. */
+  /**
+   * Describes how each configured key is handled. {@code given} contains the explicitly set
+   * options, which override Consul's keys.
+   */
   List<Finding> findings(Set<Setting<?>> given) {
     return values.keySet().stream().map(key -> finding(key, given)).toList();
   }

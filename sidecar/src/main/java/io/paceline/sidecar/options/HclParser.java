@@ -18,9 +18,10 @@ import org.yaml.snakeyaml.nodes.SequenceNode;
 import org.yaml.snakeyaml.nodes.Tag;
 
 /**
- * Parses HCL 1, the language of Consul's files, in its native syntax or as JSON (ADR 140). HCL 1
- * has no expressions, so nothing is evaluated. The result is the same node tree that an equivalent
- * YAML file would produce. Errors never quote the text, which may contain secrets.
+ * Parses HCL 1, Consul's configuration language, in either its native or JSON syntax (ADR 140). HCL
+ * 1 has no expressions, so nothing is evaluated. The result is the same node tree that an
+ * equivalent YAML file would produce. Error messages never quote the input, because it may contain
+ * secrets.
  */
 final class HclParser {
   private static final Pattern SPACE =
@@ -74,8 +75,8 @@ final class HclParser {
   }
 
   /**
-   * Merges a repeated key. Blocks and lists are concatenated. Otherwise, and always in JSON, the
-   * last value wins.
+   * Merges the values of a duplicate key. In HCL, blocks and lists are concatenated. For scalars,
+   * and for all JSON values, the last one wins.
    */
   private NodeTuple repeated(NodeTuple first, NodeTuple second) {
     if (isJson || second.getValueNode() instanceof ScalarNode) {
@@ -147,7 +148,10 @@ final class HclParser {
     return node;
   }
 
-  /** Parses the rest of a string. HCL copies an interpolation verbatim, including its quotes. */
+  /**
+   * Parses a string after its opening quote. As in HCL, interpolations are copied verbatim,
+   * including any nested quotes.
+   */
   private String string() {
     StringBuilder value = new StringBuilder();
     int braces = 0;

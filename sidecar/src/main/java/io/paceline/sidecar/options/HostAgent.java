@@ -68,7 +68,9 @@ public record HostAgent(InetSocketAddress address, Optional<Path> certificate) {
                   CommandSpec.create(), Map.of(AgentSettings.CONFIG.variable(), config.toString()))
               .texts());
     } catch (IllegalArgumentException e) {
-      return; // The agent reports the error, and probably has the default address.
+      // Fall back to the default address, which is the most likely one. The agent itself reports
+      // the configuration error.
+      return;
     }
     if (file.containsKey(AgentSettings.HTTPS_FILES)
         && first(file, AgentSettings.HTTP).equals(first(file, AgentSettings.HTTPS))) {
@@ -83,7 +85,7 @@ public record HostAgent(InetSocketAddress address, Optional<Path> certificate) {
         .map(address -> Variables.withConsulScheme(address, environment::get));
   }
 
-  /** Returns whether a connection to the target would arrive at a listener on this host. */
+  /** Returns whether connecting to {@code target} would reach the given local listener. */
   static boolean reaches(HostAndPort target, String listener, int defaultPort) {
     try {
       InetSocketAddress own = LocalAddress.parse(listener, LocalAddress.loopback(defaultPort));

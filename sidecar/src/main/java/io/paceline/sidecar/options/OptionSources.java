@@ -22,9 +22,9 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /**
- * The configured options and their sources. Flags override the environment, which overrides the
- * file, which overrides Consul's directory. Each option comes from one source; lists are not
- * merged.
+ * Tracks the configured options and where each one came from. In order of precedence, the sources
+ * are flags, environment variables, the configuration file and Consul's configuration directory.
+ * Lists from different sources are not merged.
  */
 public final class OptionSources {
   private enum Source {
@@ -69,8 +69,8 @@ public final class OptionSources {
   }
 
   /**
-   * Takes the servers from {@code CONSUL_HTTP_ADDR}. That variable is often set for other programs,
-   * so it never applies silently, and never turns TLS off.
+   * Reads the server address from {@code CONSUL_HTTP_ADDR}. Because the variable is often meant for
+   * other programs, using it produces a warning, and it is ignored if it would disable TLS.
    */
   private void inheritServers(Map<String, String> environment, ConsulValues keys) {
     Optional<String> url = HostAgent.consulAddress(environment);
@@ -88,7 +88,9 @@ public final class OptionSources {
             + " give --consul if that is intended, and otherwise unset the variable");
   }
 
-  /** Returns warnings about variables that the user may not have meant for the agent. */
+  /**
+   * Returns warnings about environment variables that may have been intended for another program.
+   */
   List<String> warnings() {
     return warnings;
   }
@@ -143,7 +145,7 @@ public final class OptionSources {
       CommandSpec command,
       Map<String, String> environment,
       Map<Setting<?>, List<String>> file) {
-    // picocli gives a switch without a value the text "true".
+    // For a switch, picocli reports the string value "true".
     OptionSpec flag = command.findOption(setting.flag());
     List<String> flags = flag == null ? List.of() : flag.originalStringValues();
     if (!flags.isEmpty()) {
@@ -173,11 +175,14 @@ public final class OptionSources {
     }
   }
 
-  /** Formats the options as a configuration file, each with its source in a comment. */
+  /**
+   * Formats the options as a YAML configuration file, with a comment noting the source of each
+   * value.
+   */
   public String yaml(String node) {
     StringBuilder text = new StringBuilder("# node: ").append(quoted(node)).append('\n');
     for (Given one : given.values()) {
-      // Secrets are not among the options.
+      // Print only the regular agent options, which excludes secrets.
       if (AgentSettings.all().contains(one.setting())
           && !one.setting().equals(AgentSettings.CONFIG)) {
         text.append(one.setting().name()).append(": ").append(yamlValue(one));

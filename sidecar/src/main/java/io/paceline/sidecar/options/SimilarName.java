@@ -8,7 +8,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Finds the flag or the key that a user probably meant. */
+/** Suggests corrections for mistyped flags and configuration keys. */
 public final class SimilarName {
   private SimilarName() {}
 
@@ -44,8 +44,8 @@ public final class SimilarName {
   }
 
   /**
-   * Returns whether at most one letter is added, missing or wrong, or two adjacent letters are
-   * swapped.
+   * Returns whether the strings differ by at most one insertion, deletion, substitution or adjacent
+   * transposition.
    */
   private static boolean isTypo(String a, String b) {
     int start = 0;

@@ -26,10 +26,10 @@ import java.util.stream.Stream;
 
 /**
  * Evaluates the go-sockaddr templates in Consul's addresses, such as <code>{{ GetPrivateIP }}
- * </code>. It supports pipelines that select addresses, and rejects the rest of Go's template
- * language.
+ * </code>. Only pipelines that select addresses are supported; other Go template syntax is
+ * rejected.
  *
- * @param all the addresses of the host, in the order of their interfaces
+ * @param all the host's addresses, in interface order
  */
 record SockaddrTemplate(List<Address> all) {
   private static final Pattern ACTION = Pattern.compile("(?s)\\{\\{-?(.*?)-?}}");
@@ -46,7 +46,7 @@ record SockaddrTemplate(List<Address> all) {
           "198.51.100.0/24|203.0.113.0/24|240.0.0.0/4|::1|2001::/16|2002::/16|fc00::/7|fe80::/10");
 
   /**
-   * An address of an interface. {@code isDefault} says that the interface has the default route.
+   * A network interface address. {@code isDefault} is true if the interface has the default route.
    */
   record Address(String name, InetAddress ip, int prefix, boolean isUp, boolean isDefault) {
     boolean isIn(String blocks) {
@@ -82,7 +82,9 @@ record SockaddrTemplate(List<Address> all) {
     List<Address> all = new ArrayList<>();
     for (NetworkInterface network : networks) {
       boolean isDefault = routes.contains("\n" + network.getName() + "\t00000000\t");
-      int first = all.size(); // The JDK lists an interface's primary address last.
+      // Insert each interface's addresses in reverse order, because the JDK lists the primary
+      // address last.
+      int first = all.size();
       for (InterfaceAddress one : network.getInterfaceAddresses()) {
         InetAddress ip = InetAddress.getByAddress(one.getAddress().getAddress());
         all.add(
@@ -95,7 +97,7 @@ record SockaddrTemplate(List<Address> all) {
   }
 
   /**
-   * Replaces each action with the addresses that it selects, which may be none.
+   * Replaces each template action with the zero or more addresses that it selects.
    *
    * @throws IllegalArgumentException if the template is not supported
    */

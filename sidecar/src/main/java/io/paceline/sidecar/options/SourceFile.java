@@ -24,11 +24,11 @@ import org.yaml.snakeyaml.nodes.SequenceNode;
 import org.yaml.snakeyaml.nodes.Tag;
 
 /**
- * A YAML, JSON or HCL file, read as a tree of nodes so that an error can name its line and column.
- * The size and the depth are limited, and no objects are constructed.
+ * A YAML, JSON or HCL file, parsed into a node tree so that errors can include line and column
+ * numbers. File size and nesting depth are limited, and nodes are never deserialized into objects.
  */
 public final class SourceFile {
-  /** The names of the files that Consul reads in a directory. */
+  /** Matches the file names that Consul loads from a configuration directory. */
   public static final Pattern OF_CONSUL = Pattern.compile(".*\\.(json|hcl)");
 
   private static final int BYTES_MAX = 1 << 20;
@@ -43,7 +43,7 @@ public final class SourceFile {
   /**
    * Returns the root node, or null if a YAML file is empty.
    *
-   * @param kind the term for the file in error messages, such as "configuration file"
+   * @param kind a description of the file for error messages, such as "configuration file"
    * @throws IllegalArgumentException if the file cannot be read or parsed
    */
   public @Nullable Node read(String kind) {
@@ -67,15 +67,15 @@ public final class SourceFile {
     if (Files.size(path) > BYTES_MAX) {
       throw new IllegalArgumentException(path + " exceeds " + BYTES_MAX + " bytes");
     }
-    // Consul accepts any bytes, such as a comment in Latin-1.
+    // Decode leniently, because Consul tolerates invalid UTF-8, such as a comment in Latin-1.
     return StandardCharsets.UTF_8.decode(ByteBuffer.wrap(Files.readAllBytes(path))).toString();
   }
 
   /**
-   * Returns the files with matching names in a directory, sorted by name. Like Consul, it also
-   * accepts a single file.
+   * Lists the matching files in a directory, sorted by name. As in Consul, the path may also be a
+   * single file.
    *
-   * @param kind the term for the directory in error messages
+   * @param kind a description of the directory for error messages
    */
   public static List<Path> list(String kind, Path directory, Pattern names) {
     Predicate<Path> matches =
@@ -106,7 +106,10 @@ public final class SourceFile {
     throw invalid(entry.getKeyNode(), "a key must be a string");
   }
 
-  /** Returns an error that names this file, and the line and column of the node if there is one. */
+  /**
+   * Creates an exception whose message includes the file path and, if a node is given, its line and
+   * column.
+   */
   public IllegalArgumentException invalid(@Nullable Node node, String problem) {
     return invalidAt(node == null ? null : node.getStartMark(), problem);
   }

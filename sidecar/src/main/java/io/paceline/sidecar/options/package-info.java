@@ -1,6 +1,6 @@
 /**
- * The agent's options: the settings of every member, and those that only the agent has. This
- * package reads them from flags, the environment and the YAML file, and prints their help.
+ * Reads the agent's options from flags, environment variables and the YAML file, and generates
+ * their help text. The options include both the common member settings and the agent-only settings.
  */
 @NullMarked
 package io.paceline.sidecar.options;

@@ -49,15 +49,15 @@ public final class OwnerToken implements AutoCloseable {
     this.dataDirectory = dataDirectory;
   }
 
-  /** Returns the owner's identity if the client has sent the token's secret. */
+  /** Returns the owner's identity if the given secret matches the token. */
   public Optional<Identity> identify(String guess) {
     return accepted.identify(guess);
   }
 
   /**
-   * Writes the file into the data directory, if there is one, so that commands still work when the
-   * disk has filled up. A temporary file is written only on demand, because a crash would leave it
-   * behind.
+   * Writes the token file at startup if there is a data directory, so that commands keep working if
+   * the disk later fills up. Without a data directory, the file is only written on demand, because
+   * a crash would leave the temporary file behind.
    */
   public void publishEarly(InetSocketAddress http) {
     if (dataDirectory.isPresent()) {
@@ -86,7 +86,8 @@ public final class OwnerToken implements AutoCloseable {
     if (directory != null && Arrays.equals(fileIn(directory).read(json.length + 1), json)) {
       return fileIn(directory).path();
     }
-    // A temporary directory is never reused: after a cleanup, another user could have created it.
+    // Never reuse a temporary directory. It may have been cleaned up and then recreated by another
+    // user.
     remove();
     directory =
         dataDirectory.isPresent() ? dataDirectory.get() : Files.createTempDirectory("paceline-");
@@ -99,9 +100,9 @@ public final class OwnerToken implements AutoCloseable {
   }
 
   /**
-   * Reads the token from the file that a server has named. Returns empty if the current user cannot
-   * read the file, or if the token belongs to another agent. The second check is needed because a
-   * malicious server could name any file.
+   * Reads the token from a path supplied by the server. Returns empty if the current user cannot
+   * read the file, or if the token belongs to a different agent. The second check is needed because
+   * a malicious server could supply any path.
    */
   public static Optional<String> read(Path file, InetSocketAddress server) {
     if (!file.endsWith(FILE_NAME) || !Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
@@ -123,8 +124,8 @@ public final class OwnerToken implements AutoCloseable {
     }
     InetAddress bound = InetAddress.getByName(agent.address());
     InetAddress called = server.getAddress();
-    // If the agent is bound to the IPv4 wildcard, another user can still listen on the same port
-    // over IPv6.
+    // Don't match an IPv6 address against an agent bound to the IPv4 wildcard, because another user
+    // could be listening on the same port over IPv6.
     boolean hasFamily = bound instanceof Inet6Address || called instanceof Inet4Address;
     return bound.equals(called)
         || (bound.isAnyLocalAddress()

@@ -1,4 +1,4 @@
-/** The token that proves to the agent that a command runs as the agent's owner. */
+/** The owner token, which lets a command prove that it is running as the same user as the agent. */
 @NullMarked
 package io.paceline.sidecar.secrets;
 
