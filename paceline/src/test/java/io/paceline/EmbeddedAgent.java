@@ -18,7 +18,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** A member with the agent's HTTP server. Each token's secret is its permission list. */
+/**
+ * A member that also runs the agent's HTTP server. A token's secret is simply the list of
+ * permissions it grants.
+ */
 final class EmbeddedAgent implements AutoCloseable {
   final Paceline member;
   final HttpApi api;
@@ -48,7 +51,7 @@ final class EmbeddedAgent implements AutoCloseable {
     return reply;
   }
 
-  /** Returns how many renewals of leases have arrived. */
+  /** Returns the number of lease renewals received. */
   int renewals() {
     return renewals.get();
   }

@@ -59,7 +59,8 @@ class EntryPointTest {
           assertThat(caller.catalog().ready()).succeedsWithin(PATIENCE);
           assertThat(caller.service("web").await(Duration.ZERO).uri("http"))
               .hasToString("http://127.0.0.1:8080/");
-          caller.gossip().orElseThrow().leave(); // later callers need not wait for its catalog
+          // Leave, so that later callers don't wait for this caller's catalog.
+          caller.gossip().orElseThrow().leave();
           await().atMost(PATIENCE).until(() -> !isUp(owner, caller.name()));
         }
       }
@@ -252,7 +253,8 @@ class EntryPointTest {
       try (closing) {
         closing.register("web", 8080);
         caller.service("web").await(PATIENCE);
-        // The drain lasts until the caller acknowledges it, which it does after this.
+        // Do the lookup just before the caller acknowledges the drain, while the drain is still in
+        // progress.
         Supplier<CompletableFuture<Void>> beforeAck =
             () -> {
               duringDrain.completeAsync(() -> closing.catalog().lookup("db"), Runnable::run);

@@ -142,7 +142,8 @@ class PacelineTest {
           .containsEntry("dc", "dc1")
           .containsEntry(ClusterMember.ACCESS_TAG, "dc1");
       assertThatIllegalStateException().isThrownBy(b::activate);
-      b.abort(); // a leave would wait for Consul
+      // Abort, because a graceful leave would wait for the unreachable Consul server.
+      b.abort();
     }
   }
 
@@ -176,7 +177,8 @@ class PacelineTest {
       eventually(() -> !b.catalog().lookup("web").isEmpty());
       CompletableFuture<ServiceView> awaited = new CompletableFuture<>();
       CompletableFuture<Void> delivered = new CompletableFuture<>();
-      // Unlike a plain listener, a listener of the source can tell that it is waited for.
+      // Use a source listener, because a plain listener can't tell when the drain is waiting for
+      // it.
       SourceListener listener =
           new SourceListener(
               () -> {},
@@ -266,7 +268,7 @@ class PacelineTest {
     return "127.0.0.1:" + member.gossip().orElseThrow().address().getPort();
   }
 
-  /** The targets and ports in the member's DNS response. */
+  /** Queries the member for the service's SRV records and returns their targets and ports. */
   private static List<String> srv(Paceline member, String service) throws IOException {
     SimpleResolver resolver = new SimpleResolver(member.dnsAddress().orElseThrow());
     resolver.setTimeout(PATIENCE);

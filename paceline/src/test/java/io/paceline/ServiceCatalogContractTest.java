@@ -47,9 +47,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Runs every method of {@link ServiceCatalog} against every configuration of {@link Paceline}. Each
- * configuration is started once, and each test uses its own service, which no other call has
- * requested.
+ * Tests every {@link ServiceCatalog} method against every {@link Paceline} configuration. Each
+ * configuration is started only once, so each test uses a fresh service name that has never been
+ * looked up.
  */
 final class ServiceCatalogContractTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -78,7 +78,7 @@ final class ServiceCatalogContractTest {
     await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(10)).until(condition);
   }
 
-  /** A place where instances are registered. Each instance has its ID as its only tag. */
+  /** Registers and deregisters test instances. Each instance's only tag is its ID. */
   private interface Owner {
     void register(String service, String id) throws IOException;
 
@@ -114,7 +114,10 @@ final class ServiceCatalogContractTest {
     }
   }
 
-  /** A registration returns when the reader knows that the linked datacenter has the service. */
+  /**
+   * A member of a linked datacenter. Registration blocks until the reader learns that the
+   * datacenter has the service.
+   */
   private record LinkedMember(Member member, ServiceCatalog reader) implements Owner {
     @Override
     public void register(String service, String id) {
@@ -131,8 +134,8 @@ final class ServiceCatalogContractTest {
   /**
    * A running configuration.
    *
-   * @param owner registers in the source that is under test
-   * @param localOwner registers in the catalog's own datacenter
+   * @param owner registers instances in the source under test
+   * @param localOwner registers instances in the catalog's local datacenter
    */
   private record Setup(ServiceCatalog catalog, Owner owner, Owner localOwner) {
     Setup(ServiceCatalog catalog, Owner owner) {
@@ -157,7 +160,10 @@ final class ServiceCatalogContractTest {
       return parts.add(new EmbeddedAgent());
     }
 
-    /** Starts the given member as a gateway, and a second datacenter that owns the services. */
+    /**
+     * Starts the given member as a gateway and links it to a second datacenter that hosts the
+     * services.
+     */
     Setup startLinked(Paceline.Builder reader, Function<Paceline, Owner> localOwner)
         throws IOException {
       Paceline far =
@@ -302,7 +308,7 @@ final class ServiceCatalogContractTest {
       assertThat(before.service(service).entries()).isEmpty();
     }
 
-    /** It reads nothing but the events, because a lookup would request the service too. */
+    /** Checks only the events, because a lookup would itself trigger loading the service. */
     private void watch_alone_finds_a_service_and_reports_each_change(
         Function<ServiceListener, Subscription> watch) throws IOException {
       List<CatalogEvent> events = new CopyOnWriteArrayList<>();
@@ -325,7 +331,10 @@ final class ServiceCatalogContractTest {
       assertThat(events.get(0)).isInstanceOf(CatalogEvent.Current.class);
     }
 
-    /** The first instance of an import arrives together with a freshness change. */
+    /**
+     * Returns whether the event carries an instance. An imported service's first instance arrives
+     * in a {@code Current} event, together with a freshness change.
+     */
     private static boolean hasInstance(CatalogEvent event) {
       return !(event instanceof CatalogEvent.Current all) || !all.view().isEmpty();
     }
@@ -357,7 +366,7 @@ final class ServiceCatalogContractTest {
             }
             return found;
           };
-      assertThat(Allocation.within(999, lookups)).isTrue(); // less than a byte each
+      assertThat(Allocation.within(999, lookups)).isTrue(); // under one byte per lookup
     }
 
     @Test

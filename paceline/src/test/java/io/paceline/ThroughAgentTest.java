@@ -30,7 +30,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Applications that are not members, with real members and HTTP servers as their agents. */
+/**
+ * Tests applications that use an agent instead of joining the cluster. The agents are real members
+ * with HTTP servers.
+ */
 final class ThroughAgentTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
@@ -184,7 +187,9 @@ final class ThroughAgentTest {
     eventually(() -> orders(caller).size() == 1);
   }
 
-  /** An expired TTL would leave the instance in the catalog for more than a minute. */
+  /**
+   * TTL expiry alone would take over a minute to remove the instance, longer than this test waits.
+   */
   @Test
   @Promise("S6")
   void an_application_whose_connections_close_leaves_the_catalog() throws IOException {
@@ -220,7 +225,9 @@ final class ThroughAgentTest {
   void registration_and_lookups_go_on_at_another_agent_after_a_crash() throws IOException {
     EmbeddedAgent one = agent();
     EmbeddedAgent two =
-        agent(); // not a peer, so it can have the instance only from the application
+        // The agents don't gossip with each other, so each can only learn of the instance from the
+        // application.
+        agent();
     Paceline application = application("read,register:orders", one, two);
     application.register("orders", 8080);
     eventually(() -> holdsAny(one) != holdsAny(two));

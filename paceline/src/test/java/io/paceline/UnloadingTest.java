@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Deploys and undeploys an application as a servlet container does. It needs its own JVM: a thread
- * of the JDK keeps the class loader of whichever code started it first.
+ * Deploys and undeploys an application the way a servlet container does. This runs in a separate
+ * JVM, because shared JDK threads retain the class loader of whichever code starts them first.
  */
 class UnloadingTest {
   @TempDir Path directory;
@@ -56,7 +56,7 @@ class UnloadingTest {
     }
   }
 
-  /** Its thread outlives the application. */
+  /** Simulates a servlet container whose thread outlives the deployed application. */
   public static final class Container {
     private Container() {}
 
@@ -84,7 +84,7 @@ class UnloadingTest {
         ((Callable<?>) loader.loadClass(Deployed.class.getName()).getConstructor().newInstance())
             .call();
         thread.setContextClassLoader(before);
-        System.out.println( // the same leak check as Tomcat's
+        System.out.println( // Tomcat uses the same leak check
             "threads left: " + threads(one -> one.getContextClassLoader() == loader));
         return new WeakReference<>(loader);
       }
@@ -98,7 +98,10 @@ class UnloadingTest {
     }
   }
 
-  /** Uses gossip, DNS, a network check, a data directory, a watch and Consul's client. */
+  /**
+   * The deployed application. It exercises gossip, DNS, a network health check, a data directory, a
+   * watch and the Consul client.
+   */
   public static final class Deployed implements Callable<Boolean> {
     @Override
     public Boolean call() throws Exception {

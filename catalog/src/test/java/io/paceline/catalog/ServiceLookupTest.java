@@ -30,7 +30,7 @@ class ServiceLookupTest {
           }
           return found;
         };
-    // less than one byte each: the smallest object has 16
+    // Allow less than one byte per lookup. Even the smallest object takes 16 bytes.
     assertThat(Allocation.within(LOOKUPS - 1, lookups)).isTrue();
   }
 

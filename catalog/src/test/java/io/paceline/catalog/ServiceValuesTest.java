@@ -41,7 +41,7 @@ class ServiceValuesTest {
   }
 
   @Test
-  @SuppressWarnings("NullAway") // null is the invalid value
+  @SuppressWarnings("NullAway") // passes null on purpose
   void a_setter_rejects_an_invalid_value_and_changes_nothing() {
     ServiceInstance.Builder builder = web();
     assertThatIllegalArgumentException()

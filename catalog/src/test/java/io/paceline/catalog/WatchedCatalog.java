@@ -4,7 +4,7 @@ import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.catalog.source.MemorySource;
 
-/** A catalog of the "web" service that a test changes. Thread-safe. */
+/** A mutable test catalog that contains the "web" service. Thread-safe. */
 public final class WatchedCatalog {
   static final NodeEntry NODE = NodeEntry.builder("n", "192.0.2.1", "dc1").build();
 

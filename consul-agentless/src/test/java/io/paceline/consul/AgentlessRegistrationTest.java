@@ -23,7 +23,7 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Uses only the public API, over HTTP, against the model of a Consul server. */
+/** Tests registration through the public API, over HTTP, against a simulated Consul server. */
 final class AgentlessRegistrationTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final String NODE = "paceline-app";
@@ -110,7 +110,7 @@ final class AgentlessRegistrationTest {
     return query.get();
   }
 
-  /** Passes a request to the model. A query that blocks stays unanswered. */
+  /** Forwards a request to the Consul model. Queries that block never receive a response. */
   private synchronized boolean answer(ScriptedServer.Received received, OutputStream out)
       throws IOException {
     String method = received.line().substring(0, received.line().indexOf(' '));

@@ -19,7 +19,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
-/** Runs a Consul model on its own thread, for tests of code that blocks or has threads. */
+/** Runs a Consul model on a background thread, for testing blocking or multithreaded code. */
 public final class BackgroundDriver implements ConsulDriver {
   public final ConsulModel consul = new ConsulModel(ConsulModel.newClock(), 3, 1);
   public final VirtualDriver process = new VirtualDriver(consul, 1);
@@ -29,7 +29,7 @@ public final class BackgroundDriver implements ConsulDriver {
   private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
   private volatile boolean closed;
 
-  /** Starts the thread, and returns the client for the model's servers. */
+  /** Starts the thread and returns a client for the simulated servers. */
   public ServerGroup start() {
     OwnedThreads.daemon("background-driver", this::run).start();
     return servers;

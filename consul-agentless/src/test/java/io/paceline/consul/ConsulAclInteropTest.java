@@ -38,7 +38,7 @@ final class ConsulAclInteropTest {
 
   @BeforeAll
   static void start() throws Exception {
-    // Requests without a token come from the test itself, and get full access.
+    // Grant full access to requests without a token, which come from the test itself.
     String root = UUID.randomUUID().toString();
     String tokens = "tokens{initial_management=\"" + root + "\" default=\"" + root + "\"}";
     consul =
@@ -72,8 +72,8 @@ final class ConsulAclInteropTest {
   }
 
   /**
-   * Returns a connection whose token has this policy. Blocking queries are short, because a rule
-   * change does not wake them.
+   * Returns a connection that uses a token with the given policy. Blocking queries use a short wait
+   * time because ACL rule changes don't wake them.
    */
   private static ConsulConnection servers(String policy) throws Exception {
     String token = consul.put("/v1/acl/token", "{\"Policies\":[{\"Name\":\"" + policy + "\"}]}");

@@ -8,7 +8,7 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import org.junit.jupiter.api.Test;
 
-/** This module's dependencies, as docs/ARCHITECTURE.md describes them. */
+/** Enforces this module's dependency rules from docs/ARCHITECTURE.md. */
 final class ConsulArchitectureTest {
   @Test
   void only_the_gossip_package_depends_on_gossip() {

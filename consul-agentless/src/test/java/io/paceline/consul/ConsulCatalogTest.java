@@ -19,7 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Verifies that the catalog keeps serving cached data however its servers misbehave. */
+/** Verifies that the catalog keeps serving cached data no matter how the servers misbehave. */
 final class ConsulCatalogTest {
   private static final String ONE =
       "[{\"Node\":{\"Node\":\"n\",\"Address\":\"10.0.0.1\"},"
@@ -113,7 +113,8 @@ final class ConsulCatalogTest {
   @Test
   void closed_watch_leaves_no_connection() throws Exception {
     catalog.close();
-    server.script( // answers only probes, and closes their connections
+    // Respond only to probes, closing the connection each time.
+    server.script(
         (request, out) ->
             !isProbe(request.path()) || !ScriptedServer.write(out, 200, "[]", "Connection: close"));
     CatalogFront other = servers.startCatalog(ConsulCatalogConfig.DEFAULT);
@@ -121,7 +122,7 @@ final class ConsulCatalogTest {
     await().until(() -> queries() > 0);
     watch.close();
     watch.close();
-    // The limit is shorter than the idle connection timeout.
+    // Wait less than the idle timeout, which would close the connection anyway.
     await().atMost(Duration.ofSeconds(20)).until(() -> server.openConnections() == 0);
     other.close();
   }

@@ -46,8 +46,8 @@ import org.junit.jupiter.api.TestInstance;
 
 /**
  * Runs the contract against a real Consul server. {@link ConsulContainerTest} does the same in a
- * container. This Consul version has no session checks, so {@code RegistrationEngineTest} covers
- * those in memory.
+ * container. The Consul version used here doesn't support session checks, so {@code
+ * RegistrationEngineTest} covers them in memory.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @ConsulOverHttp
@@ -116,8 +116,9 @@ class ConsulInteropTest {
   }
 
   /**
-   * Starts a fresh server for a test that counts Raft writes. The timer of an earlier test's
-   * session writes an entry when it expires, even if that session was deleted with its node.
+   * Starts a fresh server for tests that count Raft writes. On a shared server, a session timer
+   * left over from an earlier test would write an entry on expiry, even if the session was deleted
+   * along with its node.
    */
   private void replaceServer() throws IOException {
     servers.close();
@@ -301,7 +302,8 @@ class ConsulInteropTest {
     try (NodeRegistration registration = NodeRegistration.start(servers, config());
         CatalogFront catalog = servers.startCatalog(ConsulCatalogConfig.DEFAULT)) {
       catalog.watch("s-" + member, events::add, ForkJoinPool.commonPool());
-      await() // otherwise the initial state would already include the instance
+      // Wait for the initial state first, or it would already include the instance.
+      await()
           .until(
               () ->
                   events.stream()
@@ -378,7 +380,7 @@ class ConsulInteropTest {
       consul.restore(before);
       await().until(() -> registration.state().incarnation() > 1);
       awaitStatus("passing");
-      // All indexes were reset, so the watch must not wait for the old one.
+      // The restore reset all indexes. Verify that the watch isn't stuck waiting on its old index.
       get(registration.register(service("b")));
       await().until(() -> catalog.lookup("s-" + member).entries().size() == 2);
     }

@@ -37,7 +37,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Paceline nodes as clients of the LAN pool of a real Consul server with an {@code encrypt} key.
+ * Tests Paceline nodes that join a real Consul server's LAN pool as clients. The server has an
+ * {@code encrypt} key.
  */
 @Interop
 final class ConsulLanInteropTest {
@@ -47,8 +48,9 @@ final class ConsulLanInteropTest {
   private ConsulServer consul;
 
   /**
-   * Each test has its own pool. Among the dead members of earlier tests, the server would consider
-   * itself unhealthy and wait for confirmations (Lifeguard), and need a minute to detect a crash.
+   * Starts a new pool for each test. Dead members left by earlier tests would make the server
+   * consider itself unhealthy and wait for confirmations (Lifeguard), so it would take a minute to
+   * detect a crash.
    */
   @BeforeEach
   void startServer() throws IOException {
@@ -78,7 +80,7 @@ final class ConsulLanInteropTest {
     awaitStatus("lan-1", "passing");
 
     String address = "127.0.0.1:" + node.address().getPort();
-    // Node, Address, Status, Type, Build, Protocol, DC, Partition, Segment
+    // Columns: Node, Address, Status, Type, Build, Protocol, DC, Partition, Segment
     await()
         .untilAsserted(
             () ->
@@ -124,7 +126,7 @@ final class ConsulLanInteropTest {
   void servers_take_over_the_node_that_a_member_has_created_before_them() throws Exception {
     GossipNode node = joined(config("lan-early"));
     awaitStatus("lan-early", "passing");
-    // This is the state after the leader has missed the join.
+    // Deregister the node to simulate the leader having missed the join.
     Http.put(
         "http://"
             + consul.address().host()
@@ -178,7 +180,9 @@ final class ConsulLanInteropTest {
     }
   }
 
-  /** Instances without a critical check, the servers included. */
+  /**
+   * Counts the instances that have no critical checks, including checks maintained by the servers.
+   */
   private int passing(String service) throws ConsulException {
     int passing = 0;
     for (JsonElement entry : LenientJson.array(consul.get("health", "service", service))) {

@@ -77,8 +77,8 @@ final class ConsulServer implements AutoCloseable {
   }
 
   /**
-   * Returns the number of Raft log writes. The index would also count the barrier that the leader
-   * writes every minute.
+   * Returns the number of Raft log writes. Uses a metric because the Raft index also counts the
+   * barrier that the leader writes every minute.
    */
   long raftWrites() throws IOException {
     String counter = "consul_raft_apply ";
@@ -91,7 +91,7 @@ final class ConsulServer implements AutoCloseable {
         .orElseThrow();
   }
 
-  /** The status of a check; "none" if there is no such check. */
+  /** Returns the status of a check, or "none" if the check doesn't exist. */
   String status(String node, String check) throws ConsulException {
     for (JsonElement element : LenientJson.array(get("health", "node", node))) {
       if (LenientJson.text(LenientJson.object(element), "CheckID").equals(check)) {

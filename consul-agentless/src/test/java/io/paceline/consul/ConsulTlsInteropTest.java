@@ -52,7 +52,8 @@ final class ConsulTlsInteropTest {
     port = Ports.free();
     consul =
         ConsulProcess.startDev(
-            // The first handshake of a JVM on a busy machine exceeds the default of 5 s.
+            // On a busy machine, the JVM's first handshake takes longer than the default 5 s
+            // timeout.
             "-hcl=limits{https_handshake_timeout=\"1m\"}",
             "-hcl=ports{https="
                 + port

@@ -74,7 +74,7 @@ final class FailoverInteropTest {
         .get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
   }
 
-  /** Returns how many of the watched services are shown with this port. */
+  /** Returns the number of watched services that the catalog lists with the given port. */
   private static long shown(CatalogFront catalog, int port) {
     long shown = 0;
     for (int i = 0; i < WATCHES; i++) {
@@ -90,7 +90,7 @@ final class FailoverInteropTest {
     await().atMost(PATIENCE).pollInterval(Duration.ofMillis(50)).until(condition);
   }
 
-  /** Waits for the end of an election. */
+  /** Waits until a leader is elected and returns it. */
   private ConsulProcess leader() {
     return await().until(this::currentLeader, Optional::isPresent).orElseThrow();
   }
@@ -137,13 +137,11 @@ final class FailoverInteropTest {
       log.info(String.format(Locale.ROOT, "without quorum: %.1f requests/s", asked / 5.0));
       assertThat(asked).as("at most two a second and watch").isLessThan(2 * 5 * WATCHES);
       assertThat(waiting).isNotDone();
-      registration.abort(); // a leave needs a quorum
+      registration.abort(); // leaving would require a quorum
     }
   }
 
-  /**
-   * Kills a server, and verifies that no service is missing at any time in the next few seconds.
-   */
+  /** Kills a server and verifies that no service disappears during the next few seconds. */
   private void kill(ConsulProcess server, CatalogFront catalog, int port) {
     long before = servers.group().requests();
     server.kill();

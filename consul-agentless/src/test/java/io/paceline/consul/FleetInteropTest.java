@@ -31,8 +31,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * 100 applications that each register one service and use ten, behind one HAProxy with three real
- * servers at their default connection limit. Prints how long each change took to reach all of them.
+ * Tests a fleet of 100 applications, each of which registers one service and uses ten. They connect
+ * through a single HAProxy to three real servers with the default connection limit. Prints how long
+ * each change takes to reach every application.
  */
 @Extended
 final class FleetInteropTest {
@@ -41,7 +42,7 @@ final class FleetInteropTest {
   private static final int OTHER_CLIENTS = 30;
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 
-  /** Consul ends a session after twice its TTL of 25 s. */
+  /** Consul expires a session after twice its 25 s TTL. */
   private static final Duration SESSION_LIFE = Duration.ofSeconds(55);
 
   private final Deque<AutoCloseable> running = new ArrayDeque<>();
@@ -131,7 +132,10 @@ final class FleetInteropTest {
         .toList();
   }
 
-  /** Sends blocking queries, so that each needs its own connection. */
+  /**
+   * Sends concurrent queries and returns their status codes. The queries block, so each needs its
+   * own connection.
+   */
   private static List<Integer> statusesOfOtherClients(String url) {
     HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     HttpRequest query =

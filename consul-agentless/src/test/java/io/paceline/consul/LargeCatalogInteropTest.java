@@ -21,8 +21,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /**
- * 5,000 services with a check each, on 100 nodes of a real Consul with its default connection
- * limit. Prints how long each change took to arrive.
+ * Tests a catalog of 5,000 services on 100 nodes, with one check per service, against a real Consul
+ * server with the default connection limit. Prints how long each change takes to arrive.
  */
 @Extended
 final class LargeCatalogInteropTest {
@@ -78,7 +78,7 @@ final class LargeCatalogInteropTest {
     return ConsulConnection.of(ClientConfig.of(consul.address().toString()));
   }
 
-  /** Waits until the catalog shows what Consul's health endpoint shows after the change. */
+  /** Applies a change and waits until the catalog matches Consul's health endpoint. */
   private static void change(CatalogFront catalog, String what, String service, String operation)
       throws Exception {
     consul.put("[" + operation + "]", "txn");

@@ -7,7 +7,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.BiConsumer;
 
-/** Lets a test look at JSON without the records under test. A missing value counts as empty. */
+/**
+ * Helpers for inspecting JSON without relying on the record classes under test. Missing values are
+ * treated as empty.
+ */
 public final class LenientJson {
   private LenientJson() {}
 

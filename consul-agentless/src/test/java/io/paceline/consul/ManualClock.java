@@ -4,7 +4,8 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /**
- * A clock that the test advances. It starts just before nanoTime overflows, which must be harmless.
+ * A manually advanced clock. It starts just before nanoTime overflows, to verify that wraparound is
+ * handled.
  */
 public final class ManualClock implements LongSupplier {
   public static final long START = Long.MAX_VALUE - Duration.ofMinutes(5).toNanos();

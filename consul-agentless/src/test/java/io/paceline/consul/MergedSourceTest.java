@@ -385,7 +385,7 @@ final class MergedSourceTest {
     await().until(() -> shown().service("api").isUnknown());
   }
 
-  /** A cluster whose only member has the instance {@code api}, at an address that no host has. */
+  /** A fake cluster whose only member runs the {@code api} instance at a made-up address. */
   private static final class MovingPeer implements Cluster {
     private final ClusterMember peer =
         new FakeMember("peer", REGISTERS, ClusterMember.Status.ALIVE);
@@ -439,7 +439,8 @@ final class MergedSourceTest {
       mergeNamesOfConsul(false);
       long askedAt = System.nanoTime();
 
-      // On a slow machine, the lookup may reach its limit of a second. It must not end before that.
+      // On a slow machine, the lookup may hit its one-second timeout, but it must not give up any
+      // sooner.
       CompletableFuture<Boolean> gaveUpEarly =
           Objects.requireNonNull(merged)
               .load("api")
@@ -455,7 +456,7 @@ final class MergedSourceTest {
     }
   }
 
-  /** Consul has had the {@code api} service. */
+  /** Starts a merged catalog in which {@code api} is treated as a Consul service. */
   private void mergeNamesOfConsul(boolean withGossipServices) {
     if (withGossipServices) {
       merge(Set.of("api"));

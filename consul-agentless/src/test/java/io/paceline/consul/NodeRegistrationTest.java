@@ -71,7 +71,8 @@ final class NodeRegistrationTest {
   @Test
   void code_that_is_chained_to_a_future_may_wait_for_another_registration() {
     CompletableFuture<?> chained =
-        driver.get( // no future completes before its callback is attached
+        // Pause the model so that the callbacks are attached before any future completes.
+        driver.get(
             () ->
                 CompletableFuture.allOf(
                     registration.registerNode().thenRun(() -> register("a")),

@@ -23,7 +23,8 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 
 /**
- * The read endpoints of one Consul server, with blocking queries. Each service has one instance.
+ * A fake Consul server that implements the read endpoints, including blocking queries. Each service
+ * has one instance.
  */
 final class ScriptedCatalog implements AutoCloseable {
   enum Fault {
@@ -55,7 +56,7 @@ final class ScriptedCatalog implements AutoCloseable {
     return Awaitility.await().pollInterval(Duration.ofMillis(10));
   }
 
-  /** Looks up a service until it is current. */
+  /** Polls a service until its view is current. */
   static ServiceView current(ServiceCatalog catalog, String service) {
     return eventually().until(() -> catalog.lookup(service), view -> view.freshness().isCurrent());
   }
@@ -64,7 +65,10 @@ final class ScriptedCatalog implements AutoCloseable {
     return server.address().toString();
   }
 
-  /** The paths and queries of all requests so far that contain a text. */
+  /**
+   * Returns the path and query string of each request received so far, filtered by the given
+   * substring.
+   */
   List<String> requests(String containing) {
     return server.received().stream()
         .map(ScriptedServer.Received::path)
@@ -76,7 +80,10 @@ final class ScriptedCatalog implements AutoCloseable {
     put(service, "ext", port);
   }
 
-  /** A node {@code paceline-NAME} is that of the member NAME. */
+  /**
+   * Adds or replaces a service's instance. A node named {@code paceline-NAME} is marked as
+   * belonging to member NAME.
+   */
   synchronized void put(String service, String node, int port) {
     services.put(service, new Instance(node, port));
     changed(service);

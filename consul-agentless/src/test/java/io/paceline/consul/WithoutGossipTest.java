@@ -46,7 +46,7 @@ final class WithoutGossipTest {
         .execute();
   }
 
-  /** Reads over HTTP. */
+  /** Looks up a service over HTTP. */
   public static final class Reading implements Executable {
     @Override
     public void execute() throws Exception {
@@ -59,7 +59,7 @@ final class WithoutGossipTest {
     }
   }
 
-  /** Registers with a server in memory. */
+  /** Registers a service with an in-memory server. */
   public static final class Registering implements Executable {
     @Override
     public void execute() throws Exception {
@@ -74,7 +74,10 @@ final class WithoutGossipTest {
     }
   }
 
-  /** Defines Paceline's classes again, so that it resolves their references. */
+  /**
+   * A class loader that hides the gossip classes. It redefines Paceline's other classes so that
+   * their references are resolved through this loader.
+   */
   private static final class WithoutGossip extends ClassLoader {
     WithoutGossip() {
       super(WithoutGossipTest.class.getClassLoader());

@@ -6,12 +6,13 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * One field in which Paceline deliberately answers a recorded query differently than Consul.
+ * An intentional difference between Paceline's and Consul's responses to a recorded query.
  *
- * @param query as in the recorded file
- * @param field of the response
- * @param reason the rule that Consul's response breaks, or the option that gives Consul's response
- * @param check fails unless the field is what Paceline says it should be
+ * @param query the query, as written in the recording
+ * @param field the response field that differs
+ * @param reason the rule that Consul's response violates, or the option that makes Paceline match
+ *     Consul
+ * @param check asserts that the field has the expected value in Paceline's response
  */
 record ConsulDifference(String query, String field, String reason, Consumer<Object> check) {
   private static final String SOA_DATA =
@@ -49,7 +50,7 @@ record ConsulDifference(String query, String field, String reason, Consumer<Obje
         query, field, reason, records -> assertThat(records).asString().as(reason).contains(text));
   }
 
-  /** In a NODATA response, the SOA is owned by the query name. */
+  /** Expects a NODATA response with an SOA record whose owner name is the query name. */
   private static ConsulDifference noData(String query, String reason) {
     String name = query.substring(0, query.indexOf(' ')) + ".";
     return is(query, "authority", reason, List.of(name + SOA_DATA));

@@ -15,7 +15,10 @@ import org.xbill.DNS.Flags;
 import org.xbill.DNS.Message;
 import org.xbill.DNS.Section;
 
-/** Compares Paceline's responses with those recorded from a Consul server with the same catalog. */
+/**
+ * Compares Paceline's responses with responses recorded from a Consul server, using the same
+ * catalog.
+ */
 class ConsulParityTest {
   private final WireExchange paceline =
       new WireExchange(

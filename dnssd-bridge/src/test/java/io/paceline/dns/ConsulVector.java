@@ -13,8 +13,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One recorded query and the response of a Consul server. Parses only the JSON subset that the file
- * uses: flat objects of strings, numbers, null and lists of strings.
+ * A recorded query and Consul's response to it. The parser handles only the JSON subset used in the
+ * recording: flat objects containing strings, numbers, nulls and string arrays.
  */
 public record ConsulVector(
     String query,

@@ -9,7 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The catalog behind the recorded responses of a Consul server. */
+/** The catalog that the Consul server held when its responses were recorded. */
 public final class ConsulVectorCatalog {
   private ConsulVectorCatalog() {}
 

@@ -77,7 +77,7 @@ class DnsServerTest {
     }
   }
 
-  @Interop // the MTU is known on Linux only
+  @Interop // the MTU is only known on Linux
   @ParameterizedTest
   @MethodSource(ALL_TRANSPORTS)
   void response_by_udp_is_as_large_as_the_client_accepts_where_one_packet_carries_it(
@@ -146,7 +146,10 @@ class DnsServerTest {
     }
   }
 
-  /** dig sets these options, and would receive its own query if it got the server's port. */
+  /**
+   * dig sets both reuse options. If it were assigned the server's port, it would receive its own
+   * query.
+   */
   @Interop // these options behave differently on other systems
   @ParameterizedTest
   @MethodSource(ALL_TRANSPORTS)
@@ -190,14 +193,18 @@ class DnsServerTest {
     }
   }
 
-  /** The route to 127.0.0.1 would have the kernel respond from 127.0.0.1. */
+  /**
+   * The client is on 127.0.0.1, so by default the kernel would pick that as the response's source
+   * address.
+   */
   @Interop
   @ParameterizedTest
   @MethodSource(ALL_TRANSPORTS)
   void response_leaves_from_the_address_that_received_the_query(NettyTransport transport)
       throws IOException {
     List<InetAddress> destinations = new ArrayList<>(List.of(addressBesideLoopback()));
-    if (transport.isEpoll()) { // elsewhere only addresses that an interface lists are served
+    // Other transports only serve addresses that are assigned to an interface.
+    if (transport.isEpoll()) {
       destinations.add(InetAddress.getByName("127.0.0.53"));
       destinations.add(InetAddress.getByName("127.1.2.3"));
     }

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Envoy, nginx, gRPC and MongoDB's driver, configured with the examples of
+ * Tests Envoy, nginx, gRPC and the MongoDB driver, using the example configurations in
  * docs/how-to/configure-dns-clients.md.
  */
 @Interop
@@ -135,7 +135,7 @@ class DocumentedClientsInteropTest {
   @Test
   void mongodb_driver_connects_to_every_instance_if_the_name_has_the_datacenter()
       throws IOException {
-    // The overridden resolvers stand for a forwarder in /etc/resolv.conf.
+    // Override Python's resolvers to simulate a forwarder configured in /etc/resolv.conf.
     String resolver =
         """
         import dns.resolver, pymongo
@@ -191,7 +191,7 @@ class DocumentedClientsInteropTest {
     return ServiceInstance.builder("web").id(address).node("n1").address(address).port(port);
   }
 
-  /** Starts a web server that responds with its address, and returns its port. */
+  /** Starts a web server that responds with its own address. Returns the bound port. */
   private int serve(String address, int port) throws IOException {
     HttpServer web = HttpServer.create(new InetSocketAddress(address, port), 0);
     ResolverClients.serve(web, "/", address + "\n");
@@ -210,7 +210,8 @@ class DocumentedClientsInteropTest {
     Process process = builder.redirectOutput(folder.resolve("log").toFile()).start();
     started.push(
         () -> {
-          process.destroy(); // not forcibly, so that nginx ends its worker
+          // Terminate gracefully so that nginx shuts down its worker process.
+          process.destroy();
           process.waitFor();
         });
   }

@@ -42,7 +42,8 @@ class GossipCatalogDnsTest {
   void response_reflects_a_change_when_its_event_is_delivered() throws Exception {
     try (DefaultGossipNode owner = start("owner");
         DefaultGossipNode queried = start("queried")) {
-      queried.join(List.of(NetUtil.toSocketAddressString(owner.address()))); // the join is retried
+      // A failed join is retried automatically.
+      queried.join(List.of(NetUtil.toSocketAddressString(owner.address())));
       Awaitility.await()
           .atMost(Duration.ofSeconds(TIMEOUT_SECONDS))
           .until(() -> queried.members().size() == 2 && owner.members().size() == 2);

@@ -27,7 +27,9 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** HAProxy fills the servers of a backend from SRV records: {@code server-template}. */
+/**
+ * Tests HAProxy's {@code server-template} directive, which populates a backend from SRV records.
+ */
 @Interop
 class HaproxyTest {
   private final FakeSource catalog = new FakeSource().node("n1", "127.0.0.1", Map.of());
@@ -124,17 +126,17 @@ class HaproxyTest {
 
   private void awaitServers(List<String> expected) {
     Awaitility.await()
-        .ignoreExceptionsInstanceOf(IOException.class) // its socket is not there yet
+        .ignoreExceptionsInstanceOf(IOException.class) // the stats socket may not exist yet
         .untilAsserted(() -> assertThat(servers()).isEqualTo(expected));
   }
 
-  /** Port and weight of each server that is up. */
+  /** Returns the port and weight of each server that is up. */
   private List<String> servers() throws IOException {
     return runCommand("show servers state web\n")
         .lines()
         .map(line -> line.split(" "))
         .filter(columns -> columns.length > 18 && columns[4].startsWith("127.0.0."))
-        .filter(columns -> columns[5].equals("2")) // running
+        .filter(columns -> columns[5].equals("2")) // state 2 means running
         .map(columns -> columns[18] + " " + columns[7])
         .sorted()
         .toList();

@@ -18,9 +18,9 @@ import java.util.Map;
 import org.xbill.DNS.Type;
 
 /**
- * Runs in its own network namespace, and adds addresses while a wildcard-bound server is running.
- * {@link NamespaceTest} starts it and reads its output: for each transport and address, the number
- * of queries sent before a response came from that address.
+ * Adds IP addresses while a server is listening on the wildcard address. {@link NamespaceTest} runs
+ * this program in its own network namespace and checks the output. For each transport and address,
+ * it prints how many queries it took to get a response from that address.
  */
 final class LaterAddresses {
   private static final int TIMEOUT_MILLIS = 20_000;
@@ -58,12 +58,13 @@ final class LaterAddresses {
   }
 
   /**
-   * The client's address is chosen so that the kernel would otherwise respond from the wrong
-   * address.
+   * Queries an address until it responds. The client address is chosen so that the kernel's default
+   * source address for the response would be wrong.
    */
   private static void resolve(NettyTransport transport, String address, int port, String client)
       throws IOException {
-    // The first query is answered only if its destination is known, which requires IPv4 on Linux.
+    // The server can answer the first query only if it can see the destination address, which
+    // requires IPv4 on Linux.
     boolean first = transport.isEpoll() && client.equals("127.0.0.1");
     for (int sent = 1; sent <= QUERIES_MAX; sent++) {
       // Use a new socket for each query, because an older one may predate the route to the address.

@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
 final class LiveConsul implements AutoCloseable {
   private final ConsulProcess consul = ConsulProcess.startDev();
 
-  /** The server's RPC port, which the {@code consul} service has in the catalog. */
+  /** The server's RPC port, which the catalog lists as the {@code consul} service's port. */
   final int serverPort = consul.serverPort();
 
   final RemoteServer dns =
@@ -98,7 +98,7 @@ final class LiveConsul implements AutoCloseable {
     return text(name) + ":" + text(value);
   }
 
-  /** Nothing in the test's catalog has to be escaped. */
+  /** Quotes a JSON string. The test catalog contains nothing that needs escaping. */
   private static String text(String value) {
     return "\"" + value + "\"";
   }

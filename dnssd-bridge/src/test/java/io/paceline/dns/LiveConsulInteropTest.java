@@ -14,12 +14,15 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.xbill.DNS.Message;
 
-/** The recorded queries, sent to a live Consul and to Paceline. */
+/**
+ * Sends the recorded queries to both a live Consul server and Paceline, and compares the responses.
+ */
 @Interop
 class LiveConsulInteropTest {
   /**
-   * The fields in which the live Consul 1.14.11 differs from the recorded 1.22.7. It returns no
-   * error for an address of the wrong length, and does not add its version to the node metadata.
+   * The fields that differ between the live server (Consul 1.14.11) and the recording (1.22.7). The
+   * older version returns no error for an address of the wrong length and doesn't add its version
+   * to the node metadata.
    */
   private static final Map<String, Set<String>> OF_1_14 =
       Map.of(

@@ -13,7 +13,7 @@ import java.net.Socket;
 import java.util.Arrays;
 import org.xbill.DNS.Message;
 
-/** Starts a server on the loopback interface and queries it by UDP and TCP. */
+/** Starts a server on the loopback interface and queries it over UDP and TCP. */
 public final class LoopbackDns {
   public static final int TIMEOUT_MILLIS = 20_000;
 
@@ -37,7 +37,8 @@ public final class LoopbackDns {
     } catch (java.net.SocketTimeoutException e) {
       return false;
     } catch (IOException e) {
-      return true; // reset: the server closed without reading
+      // The connection was reset because the server closed it with unread data.
+      return true;
     }
   }
 

@@ -12,10 +12,13 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The server in its own network namespace, where port 53 and all addresses are free. */
+/** Tests the server in its own network namespace, where port 53 and all addresses are available. */
 @Interop
 class NamespaceTest {
-  /** The private network and mount namespaces are removed when their last process exits. */
+  /**
+   * Sets up the private network and mount namespaces. They need no cleanup, because they disappear
+   * when their last process exits.
+   */
   private static final String SETUP =
       "ip link set lo up && mount --bind \"$0\" /etc/resolv.conf && exec \"$@\"";
 

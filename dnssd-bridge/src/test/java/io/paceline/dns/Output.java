@@ -16,7 +16,8 @@ public final class Output {
   public static String of(List<String> command) throws IOException {
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
     CompletableFuture<Process> end = process.onExit().orTimeout(END_SECONDS_MAX, TimeUnit.SECONDS);
-    // Kill a hung process so that the read ends. Killing it by its handle leaves the stream open.
+    // Kill a hung process to unblock the read below. Using the process handle keeps the output
+    // stream open.
     end.exceptionally(late -> kill(process));
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     if (end.isCompletedExceptionally()) {

@@ -18,7 +18,7 @@ import javax.naming.directory.InitialDirContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Clients that can be pointed at a port: the JDK's own DNS client, and {@code host}. */
+/** Tests two clients that support a custom DNS port: the JDK's DNS client and {@code host}. */
 class PlainClientsTest {
   private final UnicastServer server = start();
 
@@ -37,12 +37,13 @@ class PlainClientsTest {
     server.close();
   }
 
-  @SuppressWarnings({"BanJNDI", "JdkObsolete"}) // the client under test; its API takes a Hashtable
+  @SuppressWarnings({"BanJNDI", "JdkObsolete"}) // JNDI is under test and needs a Hashtable
   private List<String> lookup(String name, String type) throws Exception {
     Hashtable<String, String> environment = new Hashtable<>();
     environment.put(Context.INITIAL_CONTEXT_FACTORY, "com.sun.jndi.dns.DnsContextFactory");
     environment.put(Context.PROVIDER_URL, "dns://127.0.0.1:" + server.address().getPort());
-    // After the default of one second, JNDI gives up on TCP and returns the truncated response.
+    // Raise the one-second default timeout, after which JNDI gives up on TCP and returns the
+    // truncated response.
     environment.put("com.sun.jndi.dns.timeout.initial", "20000");
     InitialDirContext context = new InitialDirContext(environment);
     try {

@@ -12,8 +12,8 @@ import java.util.regex.Pattern;
 import org.awaitility.Awaitility;
 
 /**
- * Prometheus with a job whose targets come from SRV records ({@code dns_sd_configs}). It queries
- * the host's resolver, for the records and then for the addresses of their targets.
+ * Runs Prometheus with a job that discovers its targets from SRV records ({@code dns_sd_configs}).
+ * Prometheus uses the system resolver to look up the SRV records and then the target addresses.
  */
 final class PrometheusRun {
   private static final Pattern UP =
@@ -49,7 +49,7 @@ final class PrometheusRun {
       URI api = URI.create("http://" + listen + "/api/v1/targets");
       return Awaitility.await()
           .atMost(Duration.ofMinutes(2))
-          .ignoreExceptions() // it does not listen yet
+          .ignoreExceptions() // Prometheus may not be listening yet
           .until(() -> up(api), up -> !up.isEmpty());
     } finally {
       prometheus.destroyForcibly();

@@ -3,7 +3,7 @@ package io.paceline.dns;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 
-/** Builds the bytes of a query by hand, so that it can be malformed in any way. */
+/** Builds a DNS query byte by byte, so that tests can create arbitrarily malformed queries. */
 public final class RawQuery {
   int id = 0x1234;
   int flags = 0x0100;
@@ -58,7 +58,7 @@ public final class RawQuery {
     return this;
   }
 
-  /** An OPT record with this payload size and these options. */
+  /** Appends an OPT record with the given payload size and options. */
   public RawQuery opt(int payload, byte[]... options) {
     return opt(0, payload, 0, 0, options);
   }
@@ -109,7 +109,7 @@ public final class RawQuery {
     return out.toByteArray();
   }
 
-  /** Dots separate labels; nothing is escaped. */
+  /** Encodes a dot-separated name in wire format. Escape sequences are not supported. */
   public static byte[] encoded(String name) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     for (String label : name.split("\\.")) {

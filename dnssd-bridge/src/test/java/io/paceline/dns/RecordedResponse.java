@@ -20,11 +20,11 @@ import org.xbill.DNS.Section;
 import org.xbill.DNS.TXTRecord;
 import org.xbill.DNS.Type;
 
-/** A response in the form of the recorded ones, field by field. */
+/** Converts DNS responses to the recording's format for field-by-field comparison. */
 public final class RecordedResponse {
   private RecordedResponse() {}
 
-  /** The fields that are compared, in their recorded form. */
+  /** Returns the fields of a recorded response that the tests compare. */
   static Map<String, Object> of(ConsulVector vector) {
     Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("rcode", vector.rcode());
@@ -91,7 +91,7 @@ public final class RecordedResponse {
     return isTcp(query) ? exchange.tcp(wire) : exchange.udp(wire);
   }
 
-  /** Sends a query in the same notation to a remote server. */
+  /** Like the overload above, but sends the query to a remote server. */
   static Message resolve(RemoteServer server, String query) throws IOException {
     byte[] wire = message(query).toWire();
     return isTcp(query) ? server.tcp(wire) : server.udp(wire);

@@ -10,7 +10,7 @@ import java.net.Socket;
 import java.util.Arrays;
 import org.xbill.DNS.Message;
 
-/** A DNS server at an address, queried by plain sockets. */
+/** Queries the DNS server at the given address over plain sockets. */
 public record RemoteServer(InetSocketAddress address) {
   private static final int TIMEOUT_MILLIS = 20_000;
 

@@ -14,9 +14,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Runs in its own network namespace, whose resolver is 127.0.0.1. It serves DNS on port 53, and
- * looks up a service with programs that only use the system resolver configuration. {@link
- * NamespaceTest} starts it and reads its output.
+ * Serves DNS on port 53 and looks up a service using programs that rely on the system resolver
+ * configuration. {@link NamespaceTest} runs this program in its own network namespace, with
+ * 127.0.0.1 as the name server, and checks the output.
  */
 final class ResolverClients {
   private ResolverClients() {}
@@ -24,7 +24,7 @@ final class ResolverClients {
   /**
    * Runs each client's lookup, then exits.
    *
-   * @param args the path of Prometheus, and a directory for its files
+   * @param args the path to the Prometheus binary, followed by a directory for its files
    */
   public static void main(String[] args) throws Exception {
     HttpServer web =

@@ -23,9 +23,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Three nodes on real sockets register and deregister services. Meanwhile one crashes a few times
- * and restarts without its data directory; use {@code -Dpaceline.rounds=50} for 50 rounds. The
- * sidecar's {@code CatalogRestartsIT} does the same to processes.
+ * Runs three nodes on real sockets, registering and deregistering services while one node
+ * repeatedly crashes and restarts without its data directory. Use {@code -Dpaceline.rounds=50} to
+ * run 50 rounds. The sidecar's {@code CatalogRestartsIT} runs the same scenario with separate
+ * processes.
  */
 @Randomized
 final class CatalogRestartsTest {
@@ -36,7 +37,10 @@ final class CatalogRestartsTest {
   private final Random random = new Random(seed);
   private final List<GossipNode> running = new ArrayList<>();
 
-  /** What each node registered since its last start and did not deregister. */
+  /**
+   * For each node, the instance IDs that it has registered since it last started and has not
+   * deregistered.
+   */
   private final List<TreeSet<String>> wanted =
       List.of(new TreeSet<>(), new TreeSet<>(), new TreeSet<>());
 
@@ -49,7 +53,10 @@ final class CatalogRestartsTest {
     return DefaultGossipNode.start(GossipConfig.local("n" + index).bind("127.0.0.1", port).build());
   }
 
-  /** The first attempt may fail: the seed is retried until it responds. */
+  /**
+   * Joins the cluster through node 0. If the first attempt fails, the node retries until the seed
+   * responds.
+   */
   private void join(int index) {
     running.get(index).join(List.of("127.0.0.1:" + running.get(0).address().getPort()));
   }
@@ -74,13 +81,14 @@ final class CatalogRestartsTest {
   private void restart(int index) throws IOException {
     GossipNode old = running.get(index);
     int port = old.address().getPort();
-    old.abort(); // without a leave
+    // Simulate a crash by stopping without leaving the cluster.
+    old.abort();
     wanted.get(index).clear();
     running.set(index, start(index, port));
     join(index);
   }
 
-  /** A few concurrent changes at each node. */
+  /** Makes several concurrent registration changes on each of the given nodes. */
   private void load(int... nodes) {
     List<CompletableFuture<?>> changes = new ArrayList<>();
     for (int node : nodes) {

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Admission rules, tested with real nodes on loopback. */
+/** Tests the cluster admission rules with real nodes on loopback. */
 @Timeout(120)
 final class ClusterSecurityTest {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -89,7 +89,10 @@ final class ClusterSecurityTest {
     awaitMembers(stranger, "stranger");
   }
 
-  /** Streams originate from the first loopback address, regardless of the node's bind address. */
+  /**
+   * TCP connections originate from 127.0.0.1 regardless of the node's bind address, so this join
+   * comes from outside the allowed range.
+   */
   @Test
   @Interop
   void a_join_from_an_address_that_is_not_allowed_is_rejected() throws Exception {

@@ -17,7 +17,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Watches on real sockets (rule S1). */
+/** Tests crash detection through watch connections (rule S1), using real sockets. */
 class CrashWatchTest {
   private final LoopbackNodes nodes = new LoopbackNodes();
 

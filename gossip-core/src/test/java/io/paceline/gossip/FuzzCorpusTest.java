@@ -13,8 +13,8 @@ import org.junit.jupiter.api.DynamicNode;
 import org.junit.jupiter.api.TestFactory;
 
 /**
- * Replays the corpus of each fuzz target: inputs made from the test vectors, and those that exposed
- * a bug. docs/testing.md explains how to look for more.
+ * Replays each fuzz target's corpus, which consists of inputs derived from the test vectors and
+ * inputs that once exposed a bug. See docs/testing.md for how to find more.
  */
 final class FuzzCorpusTest {
   @TestFactory

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The settings of the public builder reach the node. */
+/** Verifies that the public builder's settings are applied to the node. */
 final class GossipNodeBuilderTest {
   private static final String KEY = Base64.getEncoder().encodeToString(new byte[16]);
 

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The events that listeners and watchers of real nodes receive. */
+/** Tests event delivery to listeners and watchers on real nodes. */
 @Timeout(120)
 final class GossipNodeListenersTest {
   private final LoopbackNodes nodes = new LoopbackNodes();
@@ -93,7 +93,10 @@ final class GossipNodeListenersTest {
     assertThat(names).containsExactlyInAnyOrder("a", "b");
   }
 
-  /** Listeners that block, that throw, or whose executor would run them on the engine's thread. */
+  /**
+   * Covers listeners that block, throw, or use a direct executor that would run them on the engine
+   * thread.
+   */
   @Test
   void faulty_listeners_affect_neither_the_node_nor_other_listeners() throws IOException {
     GossipNode a = nodes.start(config("a"));
@@ -105,7 +108,8 @@ final class GossipNodeListenersTest {
         .watch(
             "web",
             event -> {
-              if (!(event instanceof CatalogEvent.Current)) { // delivered on this thread
+              // Don't block on the initial event, which is delivered on the test thread.
+              if (!(event instanceof CatalogEvent.Current)) {
                 awaitQuietly(never);
               }
             },
@@ -143,7 +147,8 @@ final class GossipNodeListenersTest {
     GossipNode b = nodes.start(config("b"), a);
     BlockingQueue<CatalogEvent> events = new LinkedBlockingQueue<>();
 
-    b.catalog().ready().get(30, TimeUnit.SECONDS); // freshness changes are events too
+    // Wait until the catalog is ready, so that the watcher doesn't also receive a freshness event.
+    b.catalog().ready().get(30, TimeUnit.SECONDS);
     Subscription watch = b.catalog().watch("web", events::add, executor);
 
     assertThat(events.poll(30, TimeUnit.SECONDS)).isInstanceOf(CatalogEvent.Current.class);

@@ -64,7 +64,8 @@ final class GossipNodeTest {
   @Test
   void a_node_whose_seeds_list_only_its_own_address_is_a_cluster_of_one() throws IOException {
     GossipNode free = nodes.start(config("free"));
-    free.abort(); // its port is known, and free
+    // Stop the node to obtain a port that is known to be free.
+    free.abort();
     GossipNode gone = nodes.start(config("gone"));
     gone.abort();
 

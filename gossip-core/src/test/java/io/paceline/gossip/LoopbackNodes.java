@@ -14,7 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Starts real nodes on loopback, and waits for their members and services. */
+/** Starts real nodes on loopback, with helpers that wait for membership and catalog changes. */
 public final class LoopbackNodes {
   public static final Duration PATIENCE = Duration.ofSeconds(30);
 
@@ -58,7 +58,7 @@ public final class LoopbackNodes {
         .sum();
   }
 
-  /** Waits until peers have accepted this many watches of the node. */
+  /** Waits until peers have accepted at least {@code count} watch connections from the node. */
   public static void awaitWatches(GossipNode node, int count) {
     await("watches of " + node.name())
         .atMost(PATIENCE)

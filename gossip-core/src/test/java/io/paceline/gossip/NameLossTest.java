@@ -20,7 +20,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** A name conflict between two nodes, on real sockets. */
+/** Tests a name conflict between two nodes on real sockets. */
 class NameLossTest {
 
   private record Losses(Queue<InetSocketAddress> winners) implements MembershipListener {
@@ -33,7 +33,10 @@ class NameLossTest {
     }
   }
 
-  /** If two nodes start within a second, the one with the lower address keeps the name. */
+  /**
+   * Returns the config for a node named "twin". If two such nodes start within a second of each
+   * other, the one with the lower address keeps the name.
+   */
   private static GossipConfig.Builder twin(int port) {
     return GossipConfig.local("twin").leaveTimeout(Duration.ZERO).bind("127.0.0.1", port);
   }

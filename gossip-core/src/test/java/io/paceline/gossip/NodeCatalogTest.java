@@ -34,7 +34,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node's services as seen by a peer, over real sockets. */
+/** Tests how a node's services appear to a peer, using real sockets. */
 final class NodeCatalogTest {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
   private static final Duration OFTEN = Duration.ofMillis(100);
@@ -48,7 +48,7 @@ final class NodeCatalogTest {
 
   private GossipNode start(String name, Optional<Path> dataDirectory) throws IOException {
     GossipConfig.Builder config = GossipConfig.local(name).bind("127.0.0.1", 0);
-    // Only an agent stores its registrations.
+    // Only agents persist their registrations.
     dataDirectory.ifPresent(directory -> config.dataDir(directory).agent(true));
     GossipNode node = DefaultGossipNode.start(config.build());
     nodes.add(node);
@@ -88,8 +88,9 @@ final class NodeCatalogTest {
     try (listener) {
       awaitHealth(peer, HealthStatus.PASSING, "accepted");
     }
-    // The close resets a run that waits in the backlog. Peers then keep that output for minutes,
-    // because only a change of the status is urgent.
+    // Accept any output. Closing the listener resets any check connection still in its backlog, and
+    // peers then keep that check's output for minutes because only status changes propagate
+    // immediately.
     awaitHealth(peer, HealthStatus.CRITICAL, "");
   }
 
@@ -285,7 +286,8 @@ final class NodeCatalogTest {
           }
           return found;
         };
-    assertThat(Allocation.within(999, lookups)).isTrue(); // less than a byte each
+    // Allow less than one byte per lookup.
+    assertThat(Allocation.within(999, lookups)).isTrue();
   }
 
   @Test
@@ -350,7 +352,10 @@ final class NodeCatalogTest {
     await().until(() -> shown(node).health() == HealthStatus.PASSING);
   }
 
-  /** A directory in place of the temporary file makes every write fail, as on a full disk. */
+  /**
+   * Simulates a full disk by creating a directory at the temporary file's path, so that every write
+   * fails.
+   */
   @Test
   void a_change_that_cannot_be_stored_is_not_replicated(@TempDir Path directory) throws Exception {
     GossipNode owner = start("owner", Optional.of(directory));

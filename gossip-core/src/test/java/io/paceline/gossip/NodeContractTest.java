@@ -124,7 +124,8 @@ final class NodeContractTest {
     GossipNode a = start(config("a"));
     GossipNode peer = peerOf(a);
 
-    a.listen(event -> {}, task -> a.close()); // the event loop calls the executor
+    // The executor is invoked on the event loop, so close() runs there.
+    a.listen(event -> {}, task -> a.close());
 
     awaitLeft(peer, "a");
     await().until(() -> isStopped(a));

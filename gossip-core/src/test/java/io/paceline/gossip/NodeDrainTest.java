@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Draining with acknowledgements, over real sockets. */
+/** Tests draining and its acknowledgements over real sockets. */
 final class NodeDrainTest {
   private static final Duration MINUTE = Duration.ofMinutes(1);
   private static final ServiceInstance WEB = ServiceInstance.builder("web").port(80).build();
@@ -69,7 +69,8 @@ final class NodeDrainTest {
     DefaultGossipNode peer = peerOf(owner);
     CompletableFuture<Void> awaited = new CompletableFuture<>();
     CompletableFuture<Void> delivered = new CompletableFuture<>();
-    // Unlike a plain listener, a listener of the source can tell that it is waited for.
+    // Use a SourceListener because, unlike a plain listener, it can detect when the drain starts
+    // waiting for it.
     SourceListener listener =
         new SourceListener(
             () -> {},
@@ -110,7 +111,8 @@ final class NodeDrainTest {
     DefaultGossipNode owner = start(config("owner").leaveTimeout(MINUTE));
     DefaultGossipNode peer = peerOf(owner);
     CompletableFuture<MemberStatus> whenDrained = new CompletableFuture<>();
-    // Runs before the peer acknowledges. A plain listener is waited for only half a second.
+    // This hook runs before the peer acknowledges the drain. With a plain listener, the peer would
+    // only wait half a second.
     Supplier<CompletableFuture<Void>> beforeAck =
         () -> {
           if (drains(peer.catalog().snapshot())) {

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Queries, key operations and member operations, with real nodes on loopback. */
+/** Tests queries, keyring operations and member operations with real nodes on loopback. */
 @Timeout(120)
 final class NodeOperationsTest {
   private static final byte[] KEY = "sixteen bytes ok".getBytes(StandardCharsets.US_ASCII);
@@ -45,7 +45,7 @@ final class NodeOperationsTest {
   private final List<DefaultGossipNode> nodes = new ArrayList<>();
   private final ExecutorService executor = Executors.newCachedThreadPool();
 
-  /** Starts a node that finds failures in a third of the usual time. */
+  /** Starts a node that detects failures in a third of the usual time. */
   private DefaultGossipNode start(String name, DefaultGossipNode... seeds) throws IOException {
     return start(
         GossipConfig.local(name).probe(Duration.ofMillis(350), Duration.ofMillis(200)), seeds);
@@ -178,7 +178,10 @@ final class NodeOperationsTest {
     assertThat(firstResponse(a).from()).isEqualTo("a");
   }
 
-  /** Does not wait for the end of the query, so the timeout can be long enough for a busy host. */
+  /**
+   * Sends a query and returns the first response. Since it doesn't wait for the query to finish,
+   * the timeout can be generous enough for a busy host.
+   */
   private Responded firstResponse(DefaultGossipNode node) {
     CompletableFuture<Responded> first = new CompletableFuture<>();
     node.query(
@@ -199,7 +202,8 @@ final class NodeOperationsTest {
     a.handleQuery(
         "who",
         query -> {
-          query.respond(new byte[] {7}).join(); // on the engine's thread this would deadlock
+          // This would deadlock if the handler ran on the engine thread.
+          query.respond(new byte[] {7}).join();
           throw new IllegalStateException("thrown by the test");
         },
         Runnable::run);
@@ -214,7 +218,8 @@ final class NodeOperationsTest {
     DefaultGossipNode a = start("a");
     CompletableFuture<Finished> result =
         a.query(QueryRequest.builder("who").timeout(Duration.ofMinutes(5)).build());
-    a.coordinates().join(); // the engine has accepted the query
+    // Make a round trip to the engine to ensure that it has accepted the query.
+    a.coordinates().join();
 
     a.abort();
 
@@ -310,12 +315,13 @@ final class NodeOperationsTest {
     Instant began = Instant.now();
     DefaultGossipNode a = start("a");
     DefaultGossipNode b =
-        start(GossipConfig.local("b").bind("127.0.0.1", 0).agent(true), a); // only probes detect it
+        // Make b an agent so that only probes can detect its failure.
+        start(GossipConfig.local("b").bind("127.0.0.1", 0).agent(true), a);
     awaitMembers(2, a, b);
     b.abort();
     await().until(() -> a.member("b").orElseThrow().status() == MemberStatus.FAILED);
 
-    // On a busy machine, b may have refuted earlier suspicions.
+    // Check only the last suspicion, because b may have refuted earlier ones on a busy machine.
     List<SuspicionEvent> all = a.suspicionHistory("b").join();
     int suspected =
         all.stream().map(SuspicionEvent::kind).toList().lastIndexOf(SuspicionEvent.Kind.SUSPECTED);

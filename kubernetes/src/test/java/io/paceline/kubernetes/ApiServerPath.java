@@ -11,7 +11,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** The network between an agent and the API server: a TCP proxy that can fail. */
+/** A fault-injecting TCP proxy between an agent and the API server. */
 final class ApiServerPath implements AutoCloseable {
   private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
 
@@ -36,7 +36,7 @@ final class ApiServerPath implements AutoCloseable {
     return listener.getLocalPort();
   }
 
-  /** Closes all connections, including new ones until {@link #repair}. */
+  /** Closes all connections and rejects new ones until {@link #repair} is called. */
   void cut() throws IOException {
     admits.complete(false);
     admits = CompletableFuture.completedFuture(false);
@@ -45,7 +45,10 @@ final class ApiServerPath implements AutoCloseable {
     }
   }
 
-  /** Existing connections stay open but never carry a byte again. New ones wait for a repair. */
+  /**
+   * Permanently blackholes existing connections without closing them. New connections hang until
+   * the proxy is repaired.
+   */
   void silence() {
     admits = new CompletableFuture<>();
     epoch.incrementAndGet();

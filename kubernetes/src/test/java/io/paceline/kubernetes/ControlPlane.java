@@ -4,30 +4,30 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/** An API server on loopback, as the tests control it. The test plays the kubelet. */
+/** Controls an API server running on loopback. The test acts as the kubelet. */
 interface ControlPlane {
   int port();
 
   Path caFile();
 
-  /** Returns a token of the account {@code agent} or {@code stranger}. */
+  /** Returns a token for the {@code agent} or {@code stranger} service account. */
   String token(String account) throws IOException, InterruptedException;
 
   void create(TestPod pod) throws IOException, InterruptedException;
 
-  /** Sets the status and the annotations. */
+  /** Updates the pod's status and annotations. */
   void update(TestPod pod) throws IOException, InterruptedException;
 
   /**
-   * With a grace period, the pod stays terminating, because no kubelet confirms that it has
-   * stopped.
+   * Deletes the pod. With a nonzero grace period it stays terminating, because there is no kubelet
+   * to confirm that it has stopped.
    */
   void delete(TestPod pod, int graceSeconds) throws IOException, InterruptedException;
 
   /** Returns the reason and the message of each event on a pod. */
   List<String> events(TestPod pod) throws IOException, InterruptedException;
 
-  /** Returns the types of a pod's conditions that are true. */
+  /** Returns the type of each pod condition whose status is true. */
   List<String> conditions(TestPod pod) throws IOException, InterruptedException;
 
   void createNode(String name) throws IOException, InterruptedException;

@@ -46,8 +46,8 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * An in-memory API server for the agent's five requests, because the default suite cannot rely on
- * kube-apiserver being installed. Thread-safe.
+ * An in-memory API server that supports the five requests the agent makes. It lets the default
+ * suite run without kube-apiserver installed. Thread-safe.
  */
 final class FakeControlPlane implements ControlPlane, AutoCloseable {
   private static final JsonMapper JSON = JsonMapper.shared();
@@ -60,7 +60,7 @@ final class FakeControlPlane implements ControlPlane, AutoCloseable {
   private final Set<String> nodes = new HashSet<>();
   private final List<Consumer<JsonNode>> watches = new ArrayList<>();
 
-  /** All watch events so far. Their number is the current resource version. */
+  /** All watch events so far. The list's size serves as the current resource version. */
   private final List<JsonNode> history = new ArrayList<>();
 
   FakeControlPlane(Path directory) throws IOException {
@@ -207,7 +207,7 @@ final class FakeControlPlane implements ControlPlane, AutoCloseable {
     Consumer<JsonNode> watch =
         event -> {
           if (selects(uri, event.path("object"))) {
-            // Always queued, so that events from different threads stay in order.
+            // Always queue the write, so that events from different threads stay in order.
             loop.execute(() -> channel.writeAndFlush(new TextWebSocketFrame(event.toString())));
           }
         };

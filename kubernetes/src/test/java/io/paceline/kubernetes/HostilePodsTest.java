@@ -25,15 +25,19 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A namespace that may register only {@code web*} creates, changes and deletes random pods, which
- * are built from the names of the other namespaces, and fills the node. No answer about another
- * service may change, and another namespace must still be able to add a pod.
+ * Tests isolation from a hostile namespace that is only allowed to register {@code web*}. The
+ * namespace creates, updates and deletes random pods that reuse names from other namespaces, then
+ * fills the node with pods. Lookups of other services must be unaffected, and other namespaces must
+ * still be able to add pods.
  */
 @Randomized
 class HostilePodsTest {
   private static final int CHANGES = Suite.rounds(30, 5_000);
 
-  /** Its suffix turns the name {@code db-my} into the {@code db} service of {@code my-shop}. */
+  /**
+   * Chosen so that appending this namespace to {@code db-my} collides with the {@code db} service
+   * in {@code my-shop}.
+   */
   private static final String HOSTILE = "shop";
 
   private static final List<String> OTHER_SERVICES = List.of("db", "db-my-shop", "cache");

@@ -104,7 +104,7 @@ class KubernetesPodsTest {
         handOver);
   }
 
-  /** Starts, and waits for the first watch. */
+  /** Starts the agent and waits until its first watch is established. */
   void start() throws IOException {
     start("boot-1");
     await(() -> pods.status().outOfContact().isZero());
@@ -314,7 +314,7 @@ class KubernetesPodsTest {
 
   // In the following tests, the member under test stands in for the agent of another node.
 
-  /** Another node with one pod. A listening socket plays its kubelet. */
+  /** A second node with one pod. Its kubelet is simulated by a listening socket. */
   private final class OtherNode implements AutoCloseable {
     final String name = node + "-other";
     final String address = "127.0.0.1";
@@ -335,7 +335,8 @@ class KubernetesPodsTest {
       others.add(this);
       api.createNode(name);
       start();
-      // It serves before it joins, so that no stand-in is left over from its first start.
+      // Let the agent publish its pods before joining, so that its first startup doesn't leave a
+      // stand-in behind.
       startAgent(List.of());
       await(agentPods::hasServed);
       agent.join(seeds()).join();
@@ -509,7 +510,8 @@ class KubernetesPodsTest {
   @Test
   void an_agent_that_stops_after_its_kubelet_deregisters_the_pods() throws Exception {
     OtherNode other = new OtherNode();
-    other.kubelet.accept().close(); // the agent has seen that the kubelet runs
+    // Wait until the agent has seen the kubelet running.
+    other.kubelet.accept().close();
     other.kubelet.close();
 
     assertThat(other.agentPods.handOver()).isFalse();

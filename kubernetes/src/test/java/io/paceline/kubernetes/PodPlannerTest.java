@@ -34,7 +34,7 @@ class PodPlannerTest {
   private Set<String> registered = Set.of();
   private long now;
 
-  /** A node and its agent, which serves the node unless the test says otherwise. */
+  /** A node and its agent. By default, the agent publishes the node's pods. */
   private final class TestNode {
     final String name;
     Member.Builder agent;

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** Runs the inherited tests against a real kube-apiserver, and adds those that need its etcd. */
+/** Runs the inherited tests against a real kube-apiserver, plus tests that manipulate etcd. */
 @Execution(ExecutionMode.SAME_THREAD) // some tests freeze or compact the shared etcd
 @Extended
 @Tag("kubernetes")
@@ -64,7 +64,7 @@ class RealApiServerTest extends KubernetesPodsTest {
     try (ApiServer server =
         new ApiServer(config(Optional.empty()), times(ofSeconds(1), PATIENCE))) {
       FutureTask<String> list = new FutureTask<>(() -> server.list(node, pod -> {}));
-      // Leaves a connection open, so that the connect timeout does not matter.
+      // Warm up a connection first, so that the connect timeout can't affect the test.
       Awaitility.await().ignoreExceptions().until(() -> !server.list(node, pod -> {}).isEmpty());
 
       real.freezeStorage(true);

@@ -29,8 +29,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * A real kube-apiserver with etcd, on loopback. The test plays the kubelet. The server has no watch
- * cache, so that a compaction of etcd ends the history that a watch needs.
+ * Runs a real kube-apiserver and etcd on loopback. The test acts as the kubelet. The watch cache is
+ * disabled, so that compacting etcd discards the history a watch needs to resume.
  */
 final class RealControlPlane implements ControlPlane, AutoCloseable {
   private static final String PODS = "/api/v1/namespaces/default/pods";
@@ -50,7 +50,10 @@ final class RealControlPlane implements ControlPlane, AutoCloseable {
     http = HttpClient.newBuilder().sslContext(trusting(ca.file())).build();
   }
 
-  /** Starts the programs. The account {@code agent} gets the role that the reference shows. */
+  /**
+   * Starts etcd and kube-apiserver, and grants the {@code agent} account the RBAC role from the
+   * reference docs.
+   */
   void start() throws IOException, InterruptedException {
     TestCa.Issued tls = ca.issue("api");
     run(
@@ -161,7 +164,7 @@ final class RealControlPlane implements ControlPlane, AutoCloseable {
     send("DELETE", url("/api/v1/nodes/" + name), "", "");
   }
 
-  /** Discards the history, so that a watch from an earlier version gets 410 Gone. */
+  /** Compacts etcd, so that a watch from an older resource version fails with 410 Gone. */
   void compact() throws IOException, InterruptedException {
     JsonNode latest = post(ACCOUNTS, "metadata: {generateName: latest}");
     String revision = latest.at("/metadata/resourceVersion").asString();
@@ -169,7 +172,10 @@ final class RealControlPlane implements ControlPlane, AutoCloseable {
     assertThat(etcdctl.waitFor()).isZero();
   }
 
-  /** While etcd is frozen, the server accepts requests but does not respond. */
+  /**
+   * Suspends or resumes etcd. While etcd is suspended, the API server accepts requests but doesn't
+   * respond.
+   */
   void freezeStorage(boolean frozen) throws IOException, InterruptedException {
     String kill = "kill %s %d".formatted(frozen ? "-STOP" : "-CONT", processes.get(0).pid());
     assertThat(new ProcessBuilder("sh", "-c", kill).start().waitFor()).isZero();

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Builds the JSON of a pod. By default it is ready, and has the one port 8080. */
+/** Builds a pod's JSON. By default, the pod is ready and exposes only port 8080. */
 final class TestPod {
   private static final KubernetesSerialization SERIALIZATION = ApiServer.serialization();
 

@@ -47,7 +47,7 @@ class KeyFileTest {
     assertRefused(file, "chmod 600");
   }
 
-  /** The layout is the kubelet's, and 0644 is its default mode. */
+  /** Reproduces the kubelet's secret volume layout and its default file mode, 0644. */
   @Test
   @Interop
   @Promise("H3")

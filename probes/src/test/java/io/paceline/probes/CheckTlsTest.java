@@ -31,7 +31,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Each probe over TLS, against the JDK's HTTPS server and grpc-java's server. */
+/** Tests each probe type over TLS, against the JDK HTTPS server and a grpc-java server. */
 @Isolated("changes the trust of the JVM")
 class CheckTlsTest {
   private static final String NAME = "shop";

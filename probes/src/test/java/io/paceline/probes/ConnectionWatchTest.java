@@ -33,7 +33,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests a check's idle connection against servers that die, close it or have one thread. */
+/**
+ * Tests a health check's idle connection against servers that die, drop the connection, or are
+ * single-threaded.
+ */
 @Timeout(120)
 class ConnectionWatchTest {
   private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
@@ -75,7 +78,8 @@ class ConnectionWatchTest {
   @Test
   void a_closed_connection_is_replaced_until_the_listener_is_gone() throws IOException {
     CompletableFuture<WatchEnd> watch = watchTcp();
-    server.accept().close(); // as an idle timeout does, or the listener of a dying process
+    // Simulate an idle timeout, or a dying process that is still listening.
+    server.accept().close();
     Socket second = server.accept();
     assertThat(watch).isNotDone();
 
@@ -139,7 +143,9 @@ class ConnectionWatchTest {
   @Test
   void an_http_server_is_lost_if_its_dying_listener_accepts_without_a_response()
       throws IOException {
-    while (true) { // on a busy machine, the second response may be too late for the first test
+    // Retry, because on a busy machine the second response can miss the deadline of the watch's
+    // initial concurrency test.
+    while (true) {
       CompletableFuture<WatchEnd> watch = prober.watch(http(server.getLocalPort()), LONG);
       try (Socket held = respond(OK);
           Socket second = respond(OK)) {
@@ -155,7 +161,7 @@ class ConnectionWatchTest {
     }
   }
 
-  /** Accepts and closes a connection, unless the watch ends without making one. */
+  /** Accepts and closes one connection. Returns false if the watch completes without connecting. */
   private boolean acceptsBefore(CompletableFuture<WatchEnd> watch) throws IOException {
     server.setSoTimeout(10);
     try {
@@ -164,7 +170,7 @@ class ConnectionWatchTest {
           server.accept().close();
           return true;
         } catch (SocketTimeoutException e) {
-          // look at the watch again
+          // Check again whether the watch is done.
         }
       }
       return false;
@@ -192,7 +198,8 @@ class ConnectionWatchTest {
             .start();
     try {
       Probe probe = probe(HealthCheck.grpc("127.0.0.1", grpc.getPort(), ""));
-      assertThat(prober.run(probe, LONG).join().output()).endsWith("SERVING"); // loads the classes
+      // Warm up, so that the classes are already loaded.
+      assertThat(prober.run(probe, LONG).join().output()).endsWith("SERVING");
       CompletableFuture<WatchEnd> watch = prober.watch(probe, LONG);
       connections.acquire(3);
       assertThat(watch).isNotDone();

@@ -30,11 +30,12 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The gRPC probe against grpc-java's own server, and against non-gRPC servers. */
+/** Tests the gRPC probe against a grpc-java server and against non-gRPC servers. */
 class GrpcProbeTest {
   private static final Duration LONG = Duration.ofSeconds(20);
 
-  // Frames in hexadecimal: length, type and flags, stream, payload. Netty's first stream is 3.
+  // Hex-encoded HTTP/2 frames: length, type and flags, stream ID, payload. Netty's first stream ID
+  // is 3.
   private static final String STREAM = "00000003";
   private static final String SETTINGS = "000000" + "0400" + "00000000";
   private static final String HEADERS = "000001" + "0104" + STREAM + "88"; // :status 200
@@ -135,7 +136,7 @@ class GrpcProbeTest {
       random.nextBytes(bytes);
       if (bytes.length > 3 && random.nextBoolean()) {
         bytes[0] = 0;
-        bytes[1] = 0; // a length that is plausible
+        bytes[1] = 0; // keep the frame length plausible
         bytes[2] = (byte) random.nextInt(40);
         bytes[3] = (byte) random.nextInt(8);
       }
@@ -164,7 +165,10 @@ class GrpcProbeTest {
         .hasMessageEndingWith("the response's frames exceed 65536 bytes");
   }
 
-  /** A call to a server that sends its settings and then these bytes, and closes. */
+  /**
+   * Probes a fake server that sends a SETTINGS frame followed by the given bytes, then closes the
+   * connection.
+   */
   private static CompletableFuture<CheckResult> exchange(byte[] bytes) {
     GrpcProbe probe = new GrpcProbe(new Probe.Grpc(HostAndPort.of("a", 1), "", null), 1_000);
     EmbeddedChannel channel = new EmbeddedChannel(probe.handlers());

@@ -22,14 +22,14 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The prober's threads and sockets, while targets or the resolver hang. */
+/** Tests the prober's thread and socket usage when targets or the resolver hang. */
 @Timeout(120)
 class NettyProberTest {
   private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
   private static final Duration LONG = Duration.ofMinutes(1);
   private static final String LOOP = "paceline-hanging-probes";
 
-  /** Names that begin with "slow" are resolved once this is complete. */
+  /** Lookups of hostnames starting with "slow" block until this future completes. */
   private final CompletableFuture<Void> slowNames = new CompletableFuture<>();
 
   private final Prober prober = new NettyProber("hanging", address -> true, this::lookUp);

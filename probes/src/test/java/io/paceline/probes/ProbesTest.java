@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** TCP, UDP and HTTP probes against real sockets. */
+/** Tests the TCP, UDP and HTTP probes against real sockets. */
 class ProbesTest {
   private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
   private static final Duration LONG = Duration.ofSeconds(20);
@@ -302,7 +302,10 @@ class ProbesTest {
     return "http://127.0.0.1:" + port + path;
   }
 
-  /** A server that responds to every request with this status code. */
+  /**
+   * Starts a server that responds to every request with the given status code, and returns its
+   * port.
+   */
   private int server(int code, Map<String, String> headers) throws IOException {
     HttpServer server = HttpServer.create(new InetSocketAddress(LOOPBACK, 0), 0);
     server.createContext(
@@ -324,14 +327,14 @@ class ProbesTest {
     return server.getAddress().getPort();
   }
 
-  /** Its backlog accepts connections; they are never read. */
+  /** Opens a server socket that queues connections in its backlog but never reads from them. */
   private ServerSocket silentServer() throws IOException {
     ServerSocket server = new ServerSocket(0, 10, LOOPBACK);
     toClose.add(server);
     return server;
   }
 
-  /** A server that sends a greeting to its first client and closes. */
+  /** Starts a server that sends the greeting to each client and then closes the connection. */
   private ServerSocket server(String greeting) throws IOException {
     ServerSocket server = silentServer();
     Thread thread =
@@ -346,7 +349,7 @@ class ProbesTest {
                   }
                 }
               } catch (IOException e) {
-                // the test is over
+                // Expected when the test ends and closes the socket.
               }
             });
     thread.setDaemon(true);

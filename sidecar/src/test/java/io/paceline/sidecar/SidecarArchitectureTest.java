@@ -20,7 +20,10 @@ import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.embedded.DefaultGossipNode;
 import io.paceline.sidecar.agent.Agent;
 
-/** The agent adds only HTTP, files and signals to {@link Paceline} (docs/ARCHITECTURE.md). */
+/**
+ * Verifies that the agent adds only HTTP, file and signal handling on top of {@link Paceline}. See
+ * docs/ARCHITECTURE.md.
+ */
 @AnalyzeClasses(packages = "io.paceline.sidecar", importOptions = DoNotIncludeTests.class)
 final class SidecarArchitectureTest {
   @ArchTest
@@ -40,7 +43,10 @@ final class SidecarArchitectureTest {
                                   ConsulSource.class,
                                   NodeRegistration.class)))));
 
-  /** Endpoints read services from the agent's one catalog. */
+  /**
+   * Endpoints must read services from the agent's shared catalog, not directly from the gossip
+   * node.
+   */
   @ArchTest
   static final ArchRule onlyTheAgentTakesTheCatalogFromTheNode =
       noClasses()

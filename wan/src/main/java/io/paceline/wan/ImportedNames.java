@@ -16,8 +16,8 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
- * Tracks the names of the services that a member imports because they were queried or retained. New
- * names are always accepted. The table is still bounded, because queried names that appear in no
+ * Tracks which services this member imports on demand, after a query or a call to {@link #retain}.
+ * Although new names are never rejected, the table stays bounded: queried names that aren't in any
  * service directory are evicted, and the engine limits directory sizes. Thread-safe.
  */
 final class ImportedNames {

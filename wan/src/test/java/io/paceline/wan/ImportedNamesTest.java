@@ -90,7 +90,7 @@ final class ImportedNamesTest {
     assertThat(wanted()).isEmpty();
   }
 
-  /** What an engine would import now. */
+  /** Applies pending changes and returns the names an engine would now import. */
   private Set<String> wanted() {
     names
         .takeChanges()

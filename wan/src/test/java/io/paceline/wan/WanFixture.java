@@ -20,7 +20,7 @@ import java.util.function.BooleanSupplier;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 
-/** Starts members of several datacenters on real sockets, and stops them after each test. */
+/** Starts members in multiple datacenters on real sockets and stops them after each test. */
 abstract class WanFixture {
   static final InetSocketAddress ANY_PORT =
       new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
@@ -32,7 +32,7 @@ abstract class WanFixture {
     nodes.keySet().forEach(GossipNode::abort);
   }
 
-  /** Each pool has its own key and label. */
+  /** Returns a member configuration. Each datacenter has its own gossip key and cluster label. */
   static GossipConfig.Builder member(String datacenter, String name) {
     byte[] key = Arrays.copyOf(Bytes.utf8(datacenter).toByteArray(), 16);
     return GossipConfig.lan(name).bind(ANY_PORT).tag("dc", datacenter).key(key).cluster(datacenter);

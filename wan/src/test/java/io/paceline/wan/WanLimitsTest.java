@@ -17,7 +17,7 @@ import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A gateway whose clients are unauthorized, silent or slow. */
+/** Tests how a gateway handles unauthorized, idle and slow clients. */
 final class WanLimitsTest extends WanFixture {
   private static final byte[] PLAIN_POOL_FRAME = {'P', 0, 10, 8, 99, 0, 0, 0, 0, 0, 0, 0, 1};
 
@@ -38,7 +38,8 @@ final class WanLimitsTest extends WanFixture {
       await(() -> hasFault(gateway, "too many WAN connections"));
       assertThat(sockets.get(1).getInputStream().read()).isEqualTo(-1);
 
-      Socket newest = sockets.get(sockets.size() - 1); // only its time limit can close it
+      // The newest connection is never evicted, so only its timeout can close it.
+      Socket newest = sockets.get(sockets.size() - 1);
       newest.setSoTimeout(60_000);
       assertThat(newest.getInputStream().read()).isEqualTo(-1);
     } finally {
@@ -48,7 +49,10 @@ final class WanLimitsTest extends WanFixture {
     }
   }
 
-  /** A proxy on the gateway's host would otherwise let its clients bypass TLS. */
+  /**
+   * If any loopback address were accepted, clients could bypass TLS through a proxy on the
+   * gateway's host.
+   */
   @Test
   @Interop
   @Promise("W3")
@@ -71,7 +75,7 @@ final class WanLimitsTest extends WanFixture {
   void closes_a_link_whose_peer_does_not_read() throws Exception {
     GossipNode gateway = start(member("west", "w"), candidate().build());
     await(() -> status(gateway).isGateway());
-    // The hello of the gateway "e" in "east".
+    // This is the encoded Hello message from gateway "e" in datacenter "east".
     String hello = "570016" + "01a16501c3919201a465617374000000010190c20090";
     byte[] heartbeats = HexFormat.of().parseHex("57000c03c2d37fffffffffffffff00".repeat(10_000));
 
@@ -80,7 +84,9 @@ final class WanLimitsTest extends WanFixture {
       peer.getOutputStream().write(HexFormat.of().parseHex(hello));
       assertThatThrownBy(
               () -> {
-                while (true) { // Updates wait for buffer space, but each heartbeat is acknowledged.
+                // Send heartbeats to overflow the gateway's write buffer. It holds back updates
+                // when the buffer is full, but it acks every heartbeat.
+                while (true) {
                   peer.getOutputStream().write(heartbeats);
                 }
               })

@@ -25,7 +25,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Datacenters on real sockets. The simulator covers partitions, timeouts and routes. */
+/**
+ * Tests linked datacenters over real sockets. Partitions, timeouts and routing are covered by the
+ * simulator tests.
+ */
 final class WanTest extends WanFixture {
   @Test
   void loopback_needs_no_certificates_and_another_catalog_can_be_exported() throws Exception {
@@ -74,7 +77,10 @@ final class WanTest extends WanFixture {
     awaitProblem(east, "not the gossip port");
   }
 
-  /** Linux connects to 127.0.0.2 from 127.0.0.1, unless the client binds its own address. */
+  /**
+   * On Linux, a connection to 127.0.0.2 has source address 127.0.0.1 unless the client explicitly
+   * binds its own address.
+   */
   @ParameterizedTest
   @ValueSource(strings = {"::1", "127.0.0.2"})
   @Interop
@@ -137,7 +143,8 @@ final class WanTest extends WanFixture {
     DefaultGossipNode east = start(config, wan);
     await(() -> !linked(east).isEmpty() && !linked(west).isEmpty());
     west.abort();
-    await(() -> dir.resolve("datacenters").toFile().length() > 100); // with the gateway
+    // Wait until the file is large enough to include the remote gateway.
+    await(() -> dir.resolve("datacenters").toFile().length() > 100);
     east.abort();
 
     DefaultGossipNode again = start(config, wan);

@@ -20,7 +20,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Datacenters that are linked by mutual TLS. */
+/** Tests datacenters linked over mutual TLS. */
 final class WanTlsTest extends WanFixture {
   @Test
   @Promise("W2")
@@ -33,7 +33,8 @@ final class WanTlsTest extends WanFixture {
         start(member("east", "e1"), tls(ca, ca, "e1").join(at(origin)).build());
     DefaultGossipNode second = start(peer(first, "e2"), tls(ca, ca, "e2").build());
     DefaultGossipNode plain = start(peer(first, "e3"));
-    for (int i = 0; i < 8; i++) { // more than one frame
+    // Register enough data to span multiple frames.
+    for (int i = 0; i < 8; i++) {
       origin
           .registry()
           .register(

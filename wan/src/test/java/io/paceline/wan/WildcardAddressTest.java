@@ -15,13 +15,16 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests what nodes advertise on a host with many addresses. The host is a network namespace, which
- * ends with the last process in it.
+ * Tests which address nodes advertise on a multihomed host. The host is a network namespace that is
+ * destroyed when its last process exits.
  */
 @Timeout(180)
 @Interop
 final class WildcardAddressTest {
-  /** A container bridge comes first; the default route's link has a public address as well. */
+  /**
+   * Sets up the host's network. The first interface mimics a container bridge, and the default
+   * route's interface has both public and private addresses.
+   */
   private static final String HOST =
       """
       set -e

@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 
 /**
- * Runs nodes on the multi-address host created by {@link WildcardAddressTest}, and reports how a
- * peer sees them.
+ * Runs nodes on the multihomed host created by {@link WildcardAddressTest} and prints the address a
+ * peer sees for each.
  */
 final class WildcardNodes {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -49,7 +49,10 @@ final class WildcardNodes {
     refuse();
   }
 
-  /** One node is bound to a wildcard, a gateway and a member to the address that the host loses. */
+  /**
+   * Removes an address from the host and checks that the nodes switch to another. One node is bound
+   * to the wildcard address; a gateway and a regular member are bound to the removed address.
+   */
   private static void loseAddress(
       DefaultGossipNode peer, UnaryOperator<GossipConfig.Builder> joining, TestCa ca)
       throws IOException, InterruptedException {
@@ -75,7 +78,10 @@ final class WildcardNodes {
     }
   }
 
-  /** It needs the gateway's port at the new address, and a link from the member's new address. */
+  /**
+   * Imports a service through the gateway. This succeeds only if the gateway listens on the new
+   * address and the member connects from it.
+   */
   private static void importThrough(Wan gateway, DefaultGossipNode member, TestCa ca)
       throws IOException {
     String port = PEER + ":" + gateway.address().orElseThrow().getPort();
@@ -133,7 +139,9 @@ final class WildcardNodes {
     return node;
   }
 
-  /** Waits until the peer has acked one of the node's pings with its coordinate. */
+  /**
+   * Waits until the node has pinged the peer and received the peer's network coordinate in the ack.
+   */
   private static void awaitPings(DefaultGossipNode peer, DefaultGossipNode node) {
     await(node.name() + " has pinged the peer")
         .atMost(PATIENCE)
@@ -152,7 +160,9 @@ final class WildcardNodes {
     return "seen at " + address + ", sends from elsewhere: " + elsewhere;
   }
 
-  /** None of the allowed addresses is private. */
+  /**
+   * Tries to start a node whose allowlist contains no private address. Startup is expected to fail.
+   */
   private static void refuse() {
     UnaryOperator<GossipConfig.Builder> outsideOnly =
         config -> config.allow(List.of("203.0.113.0/24"));

@@ -117,7 +117,9 @@ class CatalogNameResolverTest {
     return results.get(results.size() - 1).getAddressesOrError().getValue();
   }
 
-  /** The channel's executor would start a thread for each of many failed connections. */
+  /**
+   * Without coalescing, the channel's executor would start a thread for every failed connection.
+   */
   @Test
   void a_burst_of_refreshes_is_one_task() {
     NameResolver resolver = start();

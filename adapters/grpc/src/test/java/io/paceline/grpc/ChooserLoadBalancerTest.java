@@ -74,7 +74,7 @@ class ChooserLoadBalancerTest {
   private final List<Runnable> closers = new ArrayList<>();
   private ManagedChannel channel = open(builder());
 
-  /** A server whose calls the test can take over. */
+  /** A server that lets the test intercept calls to inject faults. */
   private final class Backend implements ServerInterceptor {
     final Server server;
     final AtomicInteger takenOver = new AtomicInteger();
@@ -130,7 +130,8 @@ class ChooserLoadBalancerTest {
     awaitAnswers("b");
 
     nanos.addAndGet(Duration.ofSeconds(5).toNanos());
-    instance("c"); // instead of the resolver's timer, which runs in real time
+    // Trigger an update rather than wait for the resolver's timer, which runs in real time.
+    instance("c");
     awaitAnswers("a", "b", "c");
   }
 
@@ -158,7 +159,8 @@ class ChooserLoadBalancerTest {
       AtomicBoolean hasWaited = new AtomicBoolean();
       channel.notifyWhenStateChanged(ConnectivityState.READY, () -> hasWaited.set(true));
       nanos.addAndGet(Duration.ofMinutes(1).toNanos());
-      register("c", frozen.getLocalPort()); // instead of the resolver's timer
+      // Trigger an update rather than wait for the resolver's timer.
+      register("c", frozen.getLocalPort());
       Socket first = frozen.accept();
       Socket afterItsReturn = frozen.accept();
       try (first;
@@ -282,7 +284,8 @@ class ChooserLoadBalancerTest {
     assertThat(WhoService.ask(channel)).isEqualTo("a");
     assertThat(a.takenOver).hasValue(1);
 
-    nanos.addAndGet(Duration.ofHours(1).toNanos()); // the chooser forgets the error
+    // Advance the clock so that the chooser forgets the error.
+    nanos.addAndGet(Duration.ofHours(1).toNanos());
     instance("b");
     awaitAnswers("a", "b");
   }
@@ -355,7 +358,7 @@ class ChooserLoadBalancerTest {
     return backend;
   }
 
-  /** Each instance has its own zone. */
+  /** Registers an instance in a zone of its own. */
   private void register(String name, int port) {
     catalog.put(name, ServiceInstance.builder("orders").port(port).zone(name).build());
   }

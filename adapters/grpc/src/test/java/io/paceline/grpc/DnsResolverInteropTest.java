@@ -37,7 +37,7 @@ class DnsResolverInteropTest {
     }
   }
 
-  /** The name server, the instances and the client, on a host where port 53 is free. */
+  /** Runs the name server, the instances and the client on a host where port 53 is free. */
   static final class OnHost {
     private OnHost() {}
 

@@ -42,7 +42,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Disabled;
 import org.junit.jupiter.api.Test;
 
-/** Each host has a channel to its service, with that host as its authority. */
+/**
+ * Runs the adapter contract against gRPC. Each host gets its own channel, which uses the host name
+ * as its authority.
+ */
 class GrpcContractTest extends AdapterContract {
   /** Longer than in production, so that a busy machine does not eject a healthy instance. */
   private static final Duration FAILOVER_TIME = Duration.ofSeconds(4);

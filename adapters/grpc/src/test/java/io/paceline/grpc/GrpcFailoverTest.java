@@ -38,7 +38,7 @@ class GrpcFailoverTest {
   private ManagedChannel channel;
 
   private record Peer(TestNode node, Server server) {
-    /** Like kill -9: neither the node nor the server shuts down gracefully. */
+    /** Simulates kill -9 by stopping the node and the server without a graceful shutdown. */
     void kill() {
       node.crash();
       server.shutdownNow();

@@ -60,7 +60,7 @@ final class WhoService implements BindableService {
   /**
    * Returns a builder that uses the {@code paceline} policy, without registering a global resolver.
    */
-  @SuppressWarnings("deprecation") // the oldest supported gRPC has no other way
+  @SuppressWarnings("deprecation") // no alternative in the oldest supported gRPC
   static ManagedChannelBuilder<?> channelTo(
       String target, ChannelCredentials credentials, PacelineNameResolverProvider resolver) {
     return Grpc.newChannelBuilder(target, credentials)

@@ -136,7 +136,7 @@ class DiscoveryHttpClientTest {
       a.freeze();
       var call = http.sendAsync(get(), BodyHandlers.ofString());
       until(() -> a.received().size() == 1);
-      call.completeExceptionally(new TimeoutException()); // what orTimeout does
+      call.completeExceptionally(new TimeoutException()); // simulates orTimeout()
       until(a::isAbandoned);
       assertThat(http.send(get(), BodyHandlers.ofString()).body()).isEqualTo("b");
     }

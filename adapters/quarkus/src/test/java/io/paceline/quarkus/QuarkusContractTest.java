@@ -94,7 +94,7 @@ class QuarkusContractTest extends AdapterContract {
     return body;
   }
 
-  /** Vert.x sends such names only if its {@code forceSni} option is set. */
+  /** Vert.x sends an SNI name without a dot only if its {@code forceSni} option is set. */
   @Override
   protected boolean sendsServerNamesWithoutDot() {
     return false;

@@ -30,11 +30,15 @@ class QuarkusDifferentialTest extends DifferentialContract {
     super(List.of(QuarkusHost.class));
   }
 
-  /** The REST client against Stork's round robin. It registers the filter that Quarkus would. */
+  /**
+   * Runs the REST client with either Stork's round robin or Paceline. Registers Paceline's filter
+   * manually, as Quarkus would.
+   */
   public static final class QuarkusHost implements Host {
     @Override
     public Client open(Side side, Deployment deployment) throws Exception {
-      ContextManagerProvider.instance(); // as Quarkus does at startup; concurrent first calls fail
+      // Initialize eagerly, as Quarkus does at startup. Otherwise, concurrent first calls fail.
+      ContextManagerProvider.instance();
       Stork.initialize();
       deployment.closeLater(Stork::shutdown);
       var client = builder(deployment).build();

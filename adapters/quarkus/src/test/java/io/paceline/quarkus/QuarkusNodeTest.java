@@ -19,7 +19,10 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Sends the bean the events that Quarkus would. {@code QuarkusIT} tests a complete application. */
+/**
+ * Tests the bean with simulated Quarkus lifecycle events. {@code QuarkusIT} tests a complete
+ * application.
+ */
 class QuarkusNodeTest {
   private final List<QuarkusNode> nodes = new ArrayList<>();
 

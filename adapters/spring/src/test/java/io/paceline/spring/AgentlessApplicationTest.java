@@ -24,7 +24,7 @@ import org.springframework.cloud.gateway.route.RouteDefinitionLocator;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 
-/** An application with {@code paceline.consul}, against a real Consul server. */
+/** Tests an application configured with {@code paceline.consul} against a real Consul server. */
 @Interop
 class AgentlessApplicationTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);

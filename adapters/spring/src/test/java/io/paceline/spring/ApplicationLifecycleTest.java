@@ -50,7 +50,8 @@ class ApplicationLifecycleTest {
     @Bean
     ApplicationRunner warmUp(DiscoveryClient discovery, PacelineLifecycle lifecycle) {
       return arguments -> {
-        lifecycle.firstCatalog().get(); // a lookup itself waits for only a second
+        // Wait for the catalog here, because a lookup waits for only one second.
+        lifecycle.firstCatalog().get();
         offeredDuringStartUp.set(isOffered(discovery));
       };
     }
@@ -170,7 +171,8 @@ class ApplicationLifecycleTest {
                   (GenericApplicationContext it) ->
                       it.registerBean(StopsAfterTheGate.class, () -> webServer))
               .run()) {
-        // Only the drain changes this instance: the application's own is deregistered too.
+        // Observe the drain on a second instance, because shutdown also deregisters the
+        // application's own instance.
         Paceline orders = context.getBean(PacelineLifecycle.class).paceline();
         orders.register("admin", 9090);
         caller.service("admin").await(PATIENCE);
@@ -181,7 +183,8 @@ class ApplicationLifecycleTest {
               acknowledged.complete(orders.registry().drainAll().isDone());
             };
 
-        context.stop(); // unlike close(), it publishes no readiness change
+        // Unlike close(), stop() does not publish a readiness change.
+        context.stop();
       }
       assertThat(acknowledged).isCompletedWithValue(true);
       assertThat(seen).hasSize(1);
@@ -210,7 +213,7 @@ class ApplicationLifecycleTest {
       return running;
     }
 
-    /** The web server's graceful shutdown is 1,024 phases later. */
+    /** Stops 1,024 phases before the web server begins its graceful shutdown. */
     @Override
     public int getPhase() {
       return DEFAULT_PHASE - 2;

@@ -111,7 +111,8 @@ class CalledServiceTest {
       register("stock", b.port(), "near");
       WebClient client = caller.getBean("balancedWebClient", WebClient.Builder.class).build();
 
-      for (int i = 0; i < 40; i++) { // the key would route a retry to the same instance
+      // Use routing keys, which on their own would send a retry to the same instance.
+      for (int i = 0; i < 40; i++) {
         String routing = SpringContract.headerFor(Routing.key("user-" + i));
         assertThat(
                 client

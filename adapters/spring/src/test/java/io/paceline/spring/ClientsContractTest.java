@@ -145,7 +145,7 @@ class ClientsContractTest {
           .getBean("balancedWebClient", WebClient.Builder.class)
           .clone()
           .clientConnector(transport)
-          // The path is set only if the filters that follow the load balancer's filter are run.
+          // Set the path in a filter to verify that filters after the load balancer still run.
           .filter(
               (routed, next) ->
                   next.exchange(
@@ -185,7 +185,7 @@ class ClientsContractTest {
   class WebClientOnReactor extends ClientContract {
     @Override
     protected Future<String> send(Request request) {
-      // As with Spring Boot, the connector has no client before its first call.
+      // As in Spring Boot, the connector creates its client lazily on the first call.
       return post(
           request,
           new ReactorClientHttpConnector(new ReactorResourceFactory(), unused -> reactor(request)));

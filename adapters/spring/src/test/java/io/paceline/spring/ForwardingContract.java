@@ -10,7 +10,10 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 
-/** The contract for a gateway. A user sends each call to it, with a header that names the route. */
+/**
+ * The adapter contract for gateways. Every request is sent to the gateway with a header that
+ * selects the route.
+ */
 abstract class ForwardingContract extends SpringContract {
   static final String ROUTE_HEADER = "X-Route";
 

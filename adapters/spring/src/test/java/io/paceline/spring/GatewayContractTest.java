@@ -70,7 +70,8 @@ class GatewayContractTest extends ForwardingContract {
                 "--paceline.discovery.verify-instance-address=false",
                 "--server.address=127.0.0.1",
                 "--server.port=0");
-    // A gateway runs on Netty, but Spring Boot prefers the Tomcat of the other tests.
+    // Start Netty explicitly. The gateway runs on Netty, but Spring Boot would pick Tomcat, which
+    // is on the classpath for other tests.
     server =
         HttpServer.create()
             .host("127.0.0.1")
@@ -140,7 +141,7 @@ class GatewayContractTest extends ForwardingContract {
     assertThat(ejected()).isEmpty();
   }
 
-  /** Returns the ID of a route to the target, once the gateway has it. */
+  /** Adds a route to the target, waits for the gateway to load it, and returns the route ID. */
   private String route(String target, Duration timeout) {
     String id = target + "/" + timeout;
     Route route =

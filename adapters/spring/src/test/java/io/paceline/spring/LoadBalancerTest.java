@@ -78,14 +78,16 @@ import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestTemplate;
 import org.springframework.web.reactive.function.client.WebClient;
 
-/** An application calls real servers through Spring Cloud LoadBalancer. Each test has a service. */
+/**
+ * Tests calls to real servers through Spring Cloud LoadBalancer. Each test uses its own service.
+ */
 @Timeout(180)
-@SuppressWarnings("removal") // RestTemplate, on Spring Boot 4
+@SuppressWarnings("removal") // for RestTemplate on Spring Boot 4
 class LoadBalancerTest {
   private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
   private static final int PATIENCE_MILLIS = 60_000;
 
-  /** The port of each attempt, as the application's transformers see it. */
+  /** The target port of each attempt, as recorded by the application's request transformers. */
   private static final List<Integer> attempts = new CopyOnWriteArrayList<>();
 
   private static final AtomicInteger serials = new AtomicInteger();
@@ -174,7 +176,8 @@ class LoadBalancerTest {
   }
 
   /**
-   * Each client with its usual transports. All follow redirects, as with Spring Boot's defaults.
+   * Spring's HTTP clients with their common transports. All follow redirects, as they do by default
+   * in Spring Boot.
    */
   enum SpringClient {
     REST_CLIENT,
@@ -191,7 +194,7 @@ class LoadBalancerTest {
       return purpose + ordinal();
     }
 
-    /** Sends a POST, without a body if that is null. */
+    /** Sends a POST request. The body is omitted if {@code body} is null. */
     @Nullable String post(String service, @Nullable String body) {
       return send(HttpMethod.POST, service, body);
     }
@@ -267,7 +270,7 @@ class LoadBalancerTest {
                 "spring.cloud.loadbalancer.clients.weighted.configurations=weighted",
                 "spring.cloud.discovery.client.simple.instances.static[0].uri=http://localhost:2")
             .run();
-    // Warm up the client, so that class loading does not use up the five-second ejection.
+    // Warm up the clients so that a five-second ejection cannot expire while classes are loading.
     register("first", echoPort());
     for (SpringClient client : SpringClient.values()) {
       assertThat(client.post("first", "call")).isEqualTo("call");
@@ -328,7 +331,8 @@ class LoadBalancerTest {
         "/",
         exchange -> {
           exchange.getRequestBody().readAllBytes();
-          exchange.close(); // without a response, this closes the connection
+          // Closing the exchange without a response drops the connection.
+          exchange.close();
         });
     dying.start();
     try {
@@ -367,12 +371,13 @@ class LoadBalancerTest {
     registerAndAddEchoOnceChosen(service, listener.getLocalPort());
     FutureTask<?> call = inBackground(() -> client.post(service, body));
     try (Socket connection = acceptRequest(listener, call)) {
-      listener.close(); // first, so that no second connection is accepted
+      // Close the listener before responding so that the client cannot reconnect.
+      listener.close();
       connection.getOutputStream().write(response.getBytes(US_ASCII));
       connection.shutdownOutput();
       await()
           .pollInterval(Duration.ofMillis(1))
-          .until(call::isDone); // it succeeds with a client that does not follow the redirect
+          .until(call::isDone); // may succeed if the client ignores redirects
     }
     assertThat(attempts).containsExactly(listener.getLocalPort());
   }
@@ -426,7 +431,7 @@ class LoadBalancerTest {
                 "paceline.bind=127.0.0.1:0",
                 "paceline.join=127.0.0.1:" + Ports.free())
             .run()) {
-      // An instance on the application's own node would be critical until that has joined.
+      // Use an external node, because local instances are critical until the local node has joined.
       NodeEntry external = NodeEntry.builder("external", "127.0.0.1", "dc1").build();
       Paceline member = joining.getBean(PacelineLifecycle.class).paceline();
       member.register(instance("excluded", 8081).externalNode(external).build());
@@ -471,7 +476,8 @@ class LoadBalancerTest {
   }
 
   /**
-   * Sends the first attempt to the given port, then adds an echo instance that a retry could use.
+   * Registers an instance on the given port. Once it is chosen for the first attempt, registers an
+   * echo instance as a retry target.
    */
   private static void registerAndAddEchoOnceChosen(String service, int port) {
     register(service, port);

@@ -126,7 +126,7 @@ class PacelineAutoConfigurationTest {
             });
   }
 
-  /** The label keeps both out of a cluster that a developer runs on this host. */
+  /** The cluster label keeps both applications from joining a developer's cluster on this host. */
   @Test
   void two_applications_without_a_configured_address_meet_at_the_shared_port() {
     ApplicationContextRunner defaults =

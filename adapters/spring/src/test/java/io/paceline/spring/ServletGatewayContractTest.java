@@ -51,7 +51,7 @@ class ServletGatewayContractTest extends ForwardingContract {
   private static final HttpClient JDK =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).sslContext(tls()).build();
 
-  // Each call has a route of its own.
+  // The route for each call, keyed by call ID.
   private static final Map<String, HandlerFilterFunction<ServerResponse, ServerResponse>> targets =
       new ConcurrentHashMap<>();
 
@@ -97,7 +97,8 @@ class ServletGatewayContractTest extends ForwardingContract {
             .run(
                 "--spring.cloud.gateway.server.webmvc.enabled=true",
                 "--spring.autoconfigure.exclude=",
-                // The gateway leaves its connection open after a body that is too short.
+                // Disable keep-alive, because the gateway would leave the connection open after a
+                // truncated body.
                 "--server.tomcat.max-keep-alive-requests=1",
                 "--server.address=127.0.0.1",
                 "--server.port=0");
@@ -156,7 +157,10 @@ class ServletGatewayContractTest extends ForwardingContract {
     assertThat(send(request(), FilterFunctions.uri(fixed)).get()).isEqualTo("b");
   }
 
-  /** Tomcat rejects an encoded slash, and Spring gives each parameter an equals sign. */
+  /**
+   * Overridden because Tomcat rejects encoded slashes and Spring adds an equals sign to every query
+   * parameter.
+   */
   @Test
   @Override
   protected void a_request_arrives_with_its_path_and_query() throws Exception {
@@ -188,7 +192,10 @@ class ServletGatewayContractTest extends ForwardingContract {
         .isEqualTo("b");
   }
 
-  /** A request without a body, whose stream is finished only after a read, as Jetty's is. */
+  /**
+   * A request with an empty body. As in Jetty, its input stream doesn't report that it is finished
+   * until it has been read.
+   */
   private static final class UnreadRequest extends HttpServletRequestWrapper {
     private final ServletInputStream body =
         new DelegatingServletInputStream(InputStream.nullInputStream());

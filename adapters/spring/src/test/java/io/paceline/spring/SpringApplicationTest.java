@@ -227,7 +227,10 @@ class SpringApplicationTest {
         .entries();
   }
 
-  /** The probes use Netty's codecs for HTTP/1 and HTTP/2; Tomcat closes HTTP/2 connections. */
+  /**
+   * Exercises Netty's HTTP/1 and HTTP/2 codecs. The gRPC check is expected to fail because Tomcat
+   * closes HTTP/2 connections.
+   */
   @Test
   void health_checks_run_on_the_netty_of_spring_boot() {
     ConfigurableApplicationContext shop = start("shop");

@@ -121,7 +121,7 @@ abstract class SpringContract extends AdapterContract {
     return id;
   }
 
-  /** The headers that carry the request's routing and the hint. */
+  /** Returns the headers that carry the request's routing and the load balancer hint. */
   final Map<String, String> headers(Request request) {
     String id = headerFor(request.routing());
     return hint.isEmpty()

@@ -160,7 +160,10 @@ class SpringPropertiesReferenceTest {
             GeneratedPage.cell(text));
   }
 
-  /** Spring's own jars have a file of the same name. */
+  /**
+   * Returns all properties. Uses an isolated class loader because Spring's jars contain metadata
+   * files with the same name.
+   */
   private static List<Property> properties() throws IOException {
     URL[] adapter = {PacelineProperties.class.getProtectionDomain().getCodeSource().getLocation()};
     try (URLClassLoader loader = new URLClassLoader(adapter, null);
@@ -178,7 +181,10 @@ class SpringPropertiesReferenceTest {
     }
   }
 
-  /** The test also runs in the module for Spring Boot 4, which is one directory deeper. */
+  /**
+   * Resolves a path against the repository root. This test also runs from the Spring Boot 4 module,
+   * which is one directory deeper.
+   */
   private static Path inRepository(String name) {
     Path file = Path.of("../..", name);
     return Files.exists(file) ? file : Path.of("..").resolve(file);

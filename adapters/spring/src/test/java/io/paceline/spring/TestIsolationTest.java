@@ -21,7 +21,10 @@ import org.springframework.test.annotation.DirtiesContext;
 import org.springframework.test.context.DynamicPropertyRegistry;
 import org.springframework.test.context.DynamicPropertySource;
 
-/** Runs typical user tests. The arguments simulate the application's own configuration. */
+/**
+ * Verifies isolation in the kinds of tests that users typically write. The arguments stand in for
+ * the application's configuration.
+ */
 @Timeout(120)
 class TestIsolationTest {
   private static Paceline cluster;

@@ -146,7 +146,10 @@ class UnionSourceTest {
     answer(() -> List.of(instances));
   }
 
-  /** The second read begins after the result of the first one was published. */
+  /**
+   * Sets the other registry's response and waits for two reads. By the time the second read starts,
+   * the first result has been published.
+   */
   private void answer(Supplier<List<DefaultServiceInstance>> answer) {
     other.answer = answer;
     int before = other.reads.get();

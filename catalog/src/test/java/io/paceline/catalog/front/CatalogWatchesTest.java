@@ -146,7 +146,8 @@ class CatalogWatchesTest {
   void changes_of_other_services_do_not_wake_a_watch() {
     catalog.watch("web", events::add, tasks::add);
     runTasks();
-    put(entry("db", "n1", "d1", 1)); // the first change after its start wakes every watch
+    // A new watch always wakes on the first change, even to another service.
+    put(entry("db", "n1", "d1", 1));
     runTasks();
     put(entry("db", "n1", "d1", 2));
     assertThat(tasks).isEmpty();
@@ -217,7 +218,8 @@ class CatalogWatchesTest {
       assertThat(blocked.await(10, TimeUnit.SECONDS)).isTrue();
       catalog.watch("web", events::add, tasks::add);
       runTasks();
-      put(entry("web", "n1", "w1", 80)); // returns although the first listener blocks
+      // This must return even though the first listener is blocked.
+      put(entry("web", "n1", "w1", 80));
       runTasks();
       assertThat(events).hasSize(2);
     } finally {

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** A check's builder validates its settings and builds immutable checks. */
+/** Verifies that the health check builder validates its settings and builds immutable checks. */
 class HealthCheckBuilderTest {
   private static final Duration INTERVAL = Duration.ofSeconds(10);
 

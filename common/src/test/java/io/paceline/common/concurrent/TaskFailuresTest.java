@@ -18,7 +18,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 
 /** Tests what happens when a task throws an {@link Error}. */
 @Timeout(60)
-@Isolated // replaces the standard error stream, to which the tests log
+@Isolated // replaces System.err to capture log output
 class TaskFailuresTest {
   private final PrintStream original = System.err;
   private final ByteArrayOutputStream log = new ByteArrayOutputStream();

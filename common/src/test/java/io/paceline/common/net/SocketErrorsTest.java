@@ -12,7 +12,10 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import org.junit.jupiter.api.Test;
 
-/** {@code .ci/extended locale} runs these tests with translated system messages. */
+/**
+ * Tests socket error classification. {@code .ci/extended locale} also runs these tests with
+ * localized OS error messages.
+ */
 class SocketErrorsTest {
   private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
 

@@ -45,7 +45,10 @@ class ConnectionSlotsTest {
     return connection;
   }
 
-  /** Returns how many slots one address can take for busy connections. */
+  /**
+   * Opens busy connections from one address until it is refused a slot, and returns how many were
+   * accepted.
+   */
   private int takeAll(String address) throws UnknownHostException {
     InetAddress source = InetAddress.getByName(address);
     int taken = 0;

@@ -8,7 +8,10 @@ import org.junit.jupiter.api.Test;
 class TokenBucketTest {
   private static final long SECOND = 1_000_000_000;
 
-  /** The JVM's clock has an arbitrary origin and may wrap around. */
+  /**
+   * Starts just before overflow, because the JVM's clock has an arbitrary origin and may wrap
+   * around.
+   */
   private static final long START = Long.MAX_VALUE - SECOND / 2;
 
   private final TokenBucket limit = new TokenBucket(200);

@@ -14,7 +14,7 @@ import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
 
 final class PemKeyTest {
-  /** The format does not depend on the size, and a larger key takes seconds to generate. */
+  /** Kept small because larger keys take seconds to generate and use the same format. */
   private static final int RSA_BITS = 1024;
 
   /** The size of the PKCS #8 header (algorithm and lengths) that precedes an RSA key. */

@@ -111,7 +111,7 @@ final class PemTlsTest {
   }
 
   @Test
-  @Interop // symbolic links
+  @Interop // requires symbolic links
   void swap_of_a_kubernetes_secret_volume_is_followed() throws IOException {
     mount("..1", first);
     PemTls server =
@@ -212,7 +212,7 @@ final class PemTlsTest {
     return handshake(PemTls.client(ca.file()).clientEngine(), server);
   }
 
-  /** Returns the subject of the server's certificate. */
+  /** Performs a handshake and returns the subject of the server's certificate. */
   private static String handshake(SSLEngine client, PemTls tls) throws SSLException {
     client.setUseClientMode(true);
     SSLEngine server = tls.serverEngine();

@@ -6,7 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import org.junit.jupiter.api.Test;
 import org.slf4j.Logger;
 
-/** {@code tests/system/consumers/run} covers real class paths. */
+/**
+ * Unit tests for the library checks. {@code tests/system/consumers/run} tests them on real class
+ * paths.
+ */
 class RequiredLibrariesTest {
   private final RequiredLibraries libraries = RequiredLibraries.of("gossip");
 

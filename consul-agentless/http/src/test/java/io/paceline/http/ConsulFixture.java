@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The catalog that Consul's responses were recorded from. */
+/** Recreates the catalog that Consul had when its responses were recorded. */
 public final class ConsulFixture {
   public static final String SELF = "srv1";
 

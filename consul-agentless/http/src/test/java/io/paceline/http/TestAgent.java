@@ -25,14 +25,16 @@ import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/** The HTTP API of a real node on loopback, called without an HTTP server. */
+/**
+ * Runs a real node on loopback and lets tests call its HTTP API directly, without an HTTP server.
+ */
 public final class TestAgent implements AutoCloseable {
   public final DefaultGossipNode node;
   public final LocalAgent local;
   final HttpApi api;
   public Function<String, RoundTrips> roundTrips = member -> RoundTrips.UNKNOWN;
 
-  /** Answers from the node's own catalog. */
+  /** Creates an agent that serves the node's own catalog. */
   public TestAgent(String name) {
     this(name, DefaultGossipNode::catalog);
   }
@@ -70,8 +72,9 @@ public final class TestAgent implements AutoCloseable {
   }
 
   /**
-   * Returns when this agent's catalog has all of the peer's nodes, and is current again. The nodes
-   * arrive first, and list requests are rejected until the join is complete.
+   * Joins the peer and waits until this agent's catalog contains all of the peer's nodes and is
+   * current again. Waiting for the nodes isn't enough, because list requests are rejected until the
+   * join completes.
    */
   public void join(TestAgent peer) {
     Collection<NodeEntry> expected = peer.local.catalog().nodes();
@@ -92,7 +95,7 @@ public final class TestAgent implements AutoCloseable {
         .until(() -> node.catalog().snapshot().freshness().isCurrent());
   }
 
-  /** Single quotes in the body stand for double quotes. */
+  /** Builds a request. Single quotes in the body are replaced with double quotes. */
   public static HttpCall call(String method, String uri, String body) {
     QueryStringDecoder parsed = new QueryStringDecoder(uri);
     Bytes json = Bytes.utf8(body.replace('\'', '"'));

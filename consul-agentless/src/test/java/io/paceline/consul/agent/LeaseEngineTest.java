@@ -13,7 +13,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests the order of a lease's writes. {@code ThroughAgentTest} runs leases with real agents. */
+/**
+ * Tests the ordering of lease writes. {@code ThroughAgentTest} tests leases against real agents.
+ */
 final class LeaseEngineTest {
   private static final String REGISTER = "PUT /v1/paceline/lease";
   private static final String DEREGISTER = "PUT /v1/agent/service/deregister/web";

@@ -41,7 +41,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
-/** Tests how the client handles misbehaving servers, and that it takes no action on its own. */
+/**
+ * Tests how the client handles misbehaving servers, and verifies that it doesn't automatically
+ * retry or follow redirects.
+ */
 final class HttpTransportTest {
   private static final Duration LONG = Duration.ofSeconds(20);
   private static final ConsulRequest READ = ConsulRequest.get(LONG, "status", "leader");
@@ -266,7 +269,7 @@ final class HttpTransportTest {
     awaitClosedConnections();
   }
 
-  /** Responds with the compressed body, and returns its compressed length. */
+  /** Makes the server respond with the given body, gzipped. Returns the compressed length. */
   private int answerCompressed(byte[] body) throws IOException {
     ByteArrayOutputStream zipped = new ByteArrayOutputStream();
     try (OutputStream gzip = new GZIPOutputStream(zipped)) {
@@ -418,7 +421,10 @@ final class HttpTransportTest {
     assertThat(server.connections()).isEqualTo(1);
   }
 
-  /** Reads the kernel's socket table, where timer 2 is the keepalive timer, in units of 10 ms. */
+  /**
+   * Checks the keepalive timer in the kernel's socket table, which lists it as timer type 2 with a
+   * value in units of 10 ms.
+   */
   @Test
   @Interop
   void host_that_vanishes_during_a_blocking_query_is_missed_after_seconds() throws Exception {

@@ -23,8 +23,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A loopback server whose responses are scripted byte for byte, to produce faults that a real
- * Consul cannot. It uses one thread per connection.
+ * A loopback server whose responses are scripted byte for byte, to simulate faults that a real
+ * Consul server cannot produce. Uses one thread per connection.
  */
 public final class ScriptedServer implements AutoCloseable {
   /** A received request. Header names are in lower case. */

@@ -29,7 +29,7 @@ final class ServerGroupTest {
 
   private final ConsulModel consul = new ConsulModel(ConsulModel.newClock(), 1, 1);
 
-  /** Each host answers with its status; 0 stands for no answer at all. */
+  /** The HTTP status that each host returns, or 0 if it doesn't respond. */
   private final Map<String, Integer> statuses = new LinkedHashMap<>();
 
   private final List<String> asked = new ArrayList<>();
@@ -41,7 +41,8 @@ final class ServerGroupTest {
         (server, request) -> {
           asked.add(server.host());
           return Optional.of(statuses.getOrDefault(server.host(), 200))
-              .filter(status -> status != 0) // the model has no such host
+              // Status 0 falls through to the model, where the host doesn't exist.
+              .filter(status -> status != 0)
               .map(status -> VirtualDriver.error(status, server.host()));
         };
     return driver.servers();
@@ -117,7 +118,8 @@ final class ServerGroupTest {
     statuses.put("a", 0);
     statuses.put("b", 500);
     assertThat(call(servers).body()).isEqualTo("c");
-    statuses.put("b", 307); // Consul never sends this, so it is another server
+    // Consul never returns 307, so this simulates a server that isn't Consul.
+    statuses.put("b", 307);
     assertThat(call(servers).body()).isEqualTo("c");
     statuses.put("c", 429);
     asked.clear();

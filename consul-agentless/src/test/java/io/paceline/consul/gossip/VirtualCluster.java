@@ -18,8 +18,8 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * The equivalent of {@link GossipCluster} for one run of a simulated node. It must be registered
- * with the simulation to receive the node's events.
+ * The equivalent of {@link GossipCluster} for a simulated node, valid until the node stops.
+ * Register it with the simulation so that it receives the node's events.
  */
 public final class VirtualCluster implements Cluster, Checker {
   private final VirtualNode node;
@@ -28,7 +28,7 @@ public final class VirtualCluster implements Cluster, Checker {
   private final CatalogFront catalog = CatalogFront.open(published);
   private final List<Consumer<ClusterMember>> listeners = new ArrayList<>();
 
-  /** Follows a node that has just been started. */
+  /** Creates a cluster view for a newly started node. */
   public VirtualCluster(VirtualNode node) {
     this.node = node;
     this.run = node.starts();
@@ -83,7 +83,10 @@ public final class VirtualCluster implements Cluster, Checker {
     return catalog;
   }
 
-  /** The real registry has a thread. This one only lists the node's instances, without tokens. */
+  /**
+   * Returns a stub, because the real registry needs a thread. The stub only lists the node's
+   * instances, without tokens.
+   */
   @Override
   public ManagedRegistry registry() {
     return (ManagedRegistry)

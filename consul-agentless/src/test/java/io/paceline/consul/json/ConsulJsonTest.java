@@ -22,7 +22,8 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests the JSON binding rules. consul-http tests each request, and compares responses with Consul.
+ * Tests the JSON binding rules. The consul-http tests cover individual requests and compare the
+ * responses with Consul's.
  */
 class ConsulJsonTest {
   private static final NodeEntry NODE = NodeEntry.builder("n", "10.0.0.1", "dc1").build();

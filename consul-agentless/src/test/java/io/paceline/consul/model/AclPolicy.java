@@ -12,7 +12,9 @@ final class AclPolicy {
   private static final Pattern RULE =
       Pattern.compile("([a-z]+)(_prefix)?\\s*\"([^\"]*)\"\\s*\\{\\s*policy\\s*=\\s*\"(\\w+)\"");
 
-  /** The policy of the management token, and of every token while ACLs are disabled. */
+  /**
+   * Allows everything. Used for the management token, and for all tokens when ACLs are disabled.
+   */
   static final AclPolicy ALL = new AclPolicy(List.of(), true);
 
   private record Rule(String resource, boolean isPrefix, String name, String access) {

@@ -40,9 +40,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Sends the same requests to {@link ConsulModel} and to the real Consul, and compares what a client
- * can see: statuses, bodies, headers, the direction in which each index moves, and which blocking
- * queries return.
+ * Sends the same requests to {@link ConsulModel} and to a real Consul server, and compares the
+ * client-visible behavior: status codes, bodies, headers, whether each index goes up or down, and
+ * which blocking queries return.
  */
 final class ConsulContractTest {
   private static final String WEB_TOKEN = "00000000-0000-4000-8000-000000000002";
@@ -80,7 +80,8 @@ final class ConsulContractTest {
           "No cluster leader");
 
   /**
-   * Values that differ between any two clusters or that the model lacks, and the servers' service.
+   * Keys excluded from comparisons: fields that vary between clusters or aren't modeled, and the
+   * built-in "consul" service.
    */
   private static final Set<String> IGNORED_FIELDS =
       Set.of("CreateIndex", "ModifyIndex", "LockDelay", "consul");
@@ -97,10 +98,13 @@ final class ConsulContractTest {
   private final Side real = new Side(this::sendToConsul);
   private final SoftAssertions softly = new SoftAssertions();
 
-  /** The position of the server that gets all requests, in both clusters. */
+  /** The index of the server to send requests to in each cluster. */
   private int asked;
 
-  /** The model or the real Consul, with the last index of each read. */
+  /**
+   * One side of the comparison: the model or the real Consul. Tracks the last index returned for
+   * each read.
+   */
   private static final class Side {
     private final Function<ModelRequest, CompletableFuture<ModelResponse>> server;
     private final Map<String, Long> indexes = new HashMap<>();
@@ -118,7 +122,10 @@ final class ConsulContractTest {
       return server.apply(get(read + "&wait=60s&index=" + indexes.get(read)));
     }
 
-    /** Performs a read, and describes how the index has changed since the last one. */
+    /**
+     * Performs a read and describes the response, including how its index changed since the
+     * previous read.
+     */
     String observe(String read) {
       ModelResponse response = send(get(read));
       Long before = indexes.put(read, response.index());
@@ -127,7 +134,7 @@ final class ConsulContractTest {
           + (before == null ? 0 : Long.signum(response.index() - before));
     }
 
-    /** Returns a field of the first row of a read. */
+    /** Performs a read and returns the given field from the first result. */
     String first(String read, String field) {
       JsonElement body = send(get(read)).json();
       return text(
@@ -325,7 +332,10 @@ final class ConsulContractTest {
     write(side -> request);
   }
 
-  /** Applies a write. Each blocking query that it wakes in the model must also wake in Consul. */
+  /**
+   * Applies a write to both sides. Every blocking query that wakes in the model must also wake in
+   * Consul.
+   */
   private void write(Function<Side, ModelRequest> request) {
     Map<String, CompletableFuture<ModelResponse>> held = new TreeMap<>();
     READS.forEach(read -> held.put(read, modelled.hold(read)));
@@ -366,7 +376,10 @@ final class ConsulContractTest {
         .isEqualTo(describe(real.send(request)));
   }
 
-  /** The results of a transaction are not modeled, because the client ignores them. */
+  /**
+   * Describes a write response, ignoring the body on success. Transaction results aren't modeled
+   * because the client doesn't use them.
+   */
   private static String describeWrite(ModelResponse response) {
     return response.status() == 200 ? "200" : describe(response);
   }
@@ -408,7 +421,7 @@ final class ConsulContractTest {
     return text(json).matches("[0-9a-f-]{36}") ? new JsonPrimitive("an ID") : json;
   }
 
-  /** Other keys are names, such as those in the list of services. */
+  /** Returns whether the key is a field name rather than a map key, such as a service name. */
   private static boolean isField(String key) {
     return Character.isUpperCase(key.charAt(0));
   }
@@ -418,7 +431,7 @@ final class ConsulContractTest {
         || List.of("{}", "[]", "\"\"", "0", "false", "\"0s\"").contains(json.toString());
   }
 
-  // The two servers.
+  // Access to the model and the real server.
 
   private void startWithAcls() throws IOException {
     String tokens =

@@ -27,27 +27,27 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The Consul servers of one datacenter, in memory and in virtual time. Not thread-safe.
+ * An in-memory model of one datacenter's Consul servers that runs in virtual time. Not thread-safe.
  *
- * <p>The model has the parts of Consul that decide whether a client's answer is correct: the
- * indexes and blocking queries of the catalog, sessions, transactions, ACLs, and replication. Raft
- * itself is reduced to its effects. A majority of connected servers elects a leader after a delay.
- * The leader commits each write at once, and the followers apply it after their lag. {@link
- * ModelServer} injects single-server faults, and this class injects cluster-wide ones.
+ * <p>The model covers the parts of Consul that affect client correctness: catalog indexes, blocking
+ * queries, sessions, transactions, ACLs, and replication. Only Raft's observable effects are
+ * simulated. When a majority of the servers are connected, they elect a leader after a delay. The
+ * leader commits each write immediately, and each follower applies it after its replication lag.
+ * Use {@link ModelServer} to inject single-server faults, and this class for cluster-wide faults.
  *
- * <p>It behaves as Consul 1.14 does, and {@code ConsulContractTest} runs the same requests against
- * both. A request for something that the model lacks throws an {@link AssertionError}.
+ * <p>The model matches Consul 1.14, which {@code ConsulContractTest} verifies by running the same
+ * requests against both. Unsupported requests throw an {@link AssertionError}.
  */
 public final class ConsulModel {
   /** A token with full access. */
   public static final String MANAGEMENT_TOKEN = "00000000-0000-4000-8000-000000000001";
 
-  /** How long the servers are without a leader after they have lost one. */
+  /** How long it takes to elect a new leader. */
   public static final Duration ELECTION_TIME = Duration.ofSeconds(6);
 
   private static final Pattern DURATION = Pattern.compile("(\\d+)(ms|s|m|h)");
 
-  /** A snapshot of the servers' state, as {@code consul snapshot save} makes it. */
+  /** A snapshot of the servers' state, equivalent to {@code consul snapshot save}. */
   public static final class Backup {
     private final StateStore state;
 
@@ -59,10 +59,13 @@ public final class ConsulModel {
   /** Receives each write that the leader has executed, except for session renewals. */
   public Consumer<String> writeLog = line -> {};
 
-  /** Gets each write that is executed after its client has stopped waiting for it. */
+  /** Called for each write that executes after its client has disconnected. */
   public Consumer<ModelRequest> onLateWrite = request -> {};
 
-  /** The response to {@code /v1/agent/members}. The model has no gossip, so a test sets it. */
+  /**
+   * The response to {@code /v1/agent/members}. Tests set this directly because the model doesn't
+   * simulate gossip.
+   */
   public String poolMembers = "[]";
 
   private final VirtualTime time;
@@ -70,7 +73,7 @@ public final class ConsulModel {
   private final List<ModelServer> servers = new ArrayList<>();
   private final Map<String, AclPolicy> tokens = new HashMap<>();
 
-  /** When each session expires. Only the leader knows that, so an election resets it. */
+  /** Expiry times by session ID. Only the leader tracks them, so they are reset by an election. */
   private final Map<String, Long> sessionDeadlines = new HashMap<>();
 
   private StateStore committed = new StateStore();
@@ -81,7 +84,7 @@ public final class ConsulModel {
   private boolean hasSessionChecks;
   private int raftEntries;
 
-  /** Starts servers at the addresses 10.0.1.1, 10.0.1.2 and so on. They have a leader at once. */
+  /** Starts servers at 10.0.1.1, 10.0.1.2 and so on, and elects a leader immediately. */
   public ConsulModel(VirtualTime time, int serverCount, long seed) {
     this.time = time;
     this.random = new SplittableRandom(seed);
@@ -91,7 +94,10 @@ public final class ConsulModel {
     elect();
   }
 
-  /** Returns a clock for a test whose engines set their timers through it. */
+  /**
+   * Returns a virtual clock for tests in which the engines schedule their timers directly on the
+   * clock.
+   */
   public static VirtualTime newClock() {
     return new VirtualTime(0, () -> Long.MAX_VALUE, () -> {});
   }
@@ -116,8 +122,9 @@ public final class ConsulModel {
   // ACLs.
 
   /**
-   * Creates a token or replaces its rules. The first token enables ACLs that deny by default. The
-   * secret {@code anonymous} stands for requests without a token.
+   * Creates a token or replaces its rules. Creating the first token enables ACLs with a
+   * default-deny policy. Use the secret {@code anonymous} to set the rules for requests without a
+   * token.
    */
   public void setToken(String secret, String rules) {
     hasAcls = true;
@@ -143,7 +150,7 @@ public final class ConsulModel {
     return response.with("X-Consul-Default-Acl-Policy", hasAcls ? "deny" : "allow");
   }
 
-  /** Answers {@code /v1/internal/acl/authorize}. */
+  /** Handles {@code /v1/internal/acl/authorize}. */
   ModelResponse authorize(ModelRequest request) {
     if (!hasAcls) {
       throw new Refusal(401, "ACL support disabled");
@@ -159,7 +166,7 @@ public final class ConsulModel {
     return ModelResponse.of(200, questions.toString());
   }
 
-  // Faults of the whole cluster.
+  // Cluster-wide faults.
 
   public Backup backup() {
     return new Backup(committed);
@@ -253,7 +260,8 @@ public final class ConsulModel {
     JsonElement body = JsonParser.parseString(request.body());
     switch (request.endpoint()) {
       case "catalog/register" -> {
-        if (!hasSessionChecks) { // Consul 1.14 ignores the field, and keeps the check's type
+        // Consul 1.14 ignores SessionName but preserves the check type.
+        if (!hasSessionChecks) {
           array(object(body), "Checks")
               .forEach(check -> object(object(check), "Definition").remove("SessionName"));
         }
@@ -315,7 +323,7 @@ public final class ConsulModel {
     committed.sessions().forEach(this::startSessionTimer);
   }
 
-  /** Consul ends a session after twice its TTL. */
+  /** Starts or resets a session's timer. As in Consul, the session expires after twice its TTL. */
   private void startSessionTimer(JsonObject session) {
     if (leader == null || text(session, "TTL").isEmpty()) {
       return;
@@ -339,7 +347,7 @@ public final class ConsulModel {
     return time.now();
   }
 
-  /** Consul adds up to a sixteenth to the wait of a blocking query. */
+  /** Extends a blocking query's wait time by a random amount of up to 1/16, as Consul does. */
   Duration withJitter(Duration wait) {
     return wait.plusNanos(random.nextLong(wait.toNanos() / 16 + 1));
   }
@@ -358,13 +366,13 @@ public final class ConsulModel {
     };
   }
 
-  // Operator access for tests, which works regardless of the servers' state.
+  // Direct access for tests. These methods work regardless of the servers' state.
 
   /**
-   * Writes with the management token, and fails if Consul refuses.
+   * Performs a write with the management token, failing if it is rejected.
    *
-   * @param path after {@code /v1/}, such as {@code catalog/register}
-   * @param json may be lenient, with single quotes or none
+   * @param path the path relative to {@code /v1/}, such as {@code catalog/register}
+   * @param json the body as lenient JSON, in which strings may be single-quoted or unquoted
    */
   public void put(String path, String json) {
     ModelResponse response =
@@ -374,7 +382,7 @@ public final class ConsulModel {
     }
   }
 
-  /** Reads the committed state with the management token. The path follows {@code /v1/}. */
+  /** Reads the committed state with the management token. The path is relative to {@code /v1/}. */
   public JsonElement get(String path) {
     return new Reads(committed, ModelRequest.get("/v1/" + path), AclPolicy.ALL).response().json();
   }
@@ -396,7 +404,7 @@ public final class ConsulModel {
     return text(existing(node).row(), "Address");
   }
 
-  /** Returns the meta of a node, which is empty if the node does not exist. */
+  /** Returns a node's metadata, or an empty map if the node does not exist. */
   public Map<String, String> meta(String node) {
     return hasNode(node) ? texts(existing(node).row(), "Meta") : Map.of();
   }

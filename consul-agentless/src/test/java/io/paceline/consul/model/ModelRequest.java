@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * An HTTP request as it goes over the wire, so that the model shares no code with the client.
+ * A raw HTTP request. The model works at this level to avoid sharing code with the client.
  *
  * @param target the escaped path and query, such as {@code /v1/health/service/web?stale}
- * @param token the secret of an ACL token, or empty
+ * @param token the ACL token secret, or an empty string if there is none
  */
 public record ModelRequest(String method, String target, String token, String body) {
   /** Returns a GET request without a token. */

@@ -6,9 +6,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * An HTTP response of a server.
+ * An HTTP response from a server.
  *
- * @param headers by name in any letter case
+ * @param headers the response headers, with case-insensitive names
  */
 public record ModelResponse(int status, Map<String, String> headers, String body) {
   public ModelResponse {

@@ -10,11 +10,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One server of a {@link ConsulModel}, with the faults that a test can inject into it.
+ * A single server in a {@link ConsulModel}, with support for fault injection.
  *
- * <p>The server answers a {@code ?stale} read from its own copy of the state, which follows the
- * leader's after a lag, and only while the two are connected. It forwards every other request to
- * the leader. If there is none, it waits 7 s for one, and then responds with 500.
+ * <p>The server answers {@code ?stale} reads from its local replica, which lags behind the leader
+ * and is updated only while the two are connected. All other requests are forwarded to the leader.
+ * If there is no leader, the server waits up to 7 s for one before responding with 500.
  */
 public final class ModelServer {
   /** Consul's {@code rpc_hold_timeout}. */
@@ -46,7 +46,7 @@ public final class ModelServer {
   private boolean hadContact;
   private long contactLostAt;
 
-  /** Invalidates the Raft entries that were in flight when contact was lost. */
+  /** Incremented whenever contact with the leader is lost, to invalidate in-flight Raft entries. */
   private int contactsLost;
 
   ModelServer(ConsulModel cluster, String address) {
@@ -54,16 +54,18 @@ public final class ModelServer {
     this.address = address;
   }
 
-  /** Returns its IP address. */
+  /** Returns this server's IP address. */
   public String address() {
     return address;
   }
 
   /**
-   * Receives a request.
+   * Handles a request.
    *
-   * @param onEnd gets the response, or nothing if the connection is refused or reset
-   * @return closes the client's connection; a write that has arrived is still executed
+   * @param onEnd called with the response, or with an empty value if the connection is refused or
+   *     reset
+   * @return an action that closes the client's connection; a write that was already received is
+   *     still executed
    */
   public Runnable receive(ModelRequest request, Consumer<Optional<ModelResponse>> onEnd) {
     Exchange exchange = new Exchange(request, onEnd);
@@ -76,14 +78,14 @@ public final class ModelServer {
     return exchange::onClientGone;
   }
 
-  /** Returns how many requests it has not answered yet, such as blocking queries. */
+  /** Returns the number of pending requests, such as blocking queries. */
   public int openRequests() {
     return open.size();
   }
 
   // Faults.
 
-  /** Kills the process, which resets all of its connections. Its disk survives. */
+  /** Kills the process, resetting all of its connections. Data on disk is preserved. */
   public void kill() {
     running = false;
     frozen = false;
@@ -114,7 +116,10 @@ public final class ModelServer {
     cluster.onConnectivityChange();
   }
 
-  /** Sets how long it takes to apply an entry as a follower. Its headers do not reveal that. */
+  /**
+   * Sets how long this server takes to apply an entry as a follower. The lag is not reflected in
+   * response headers.
+   */
   public void setLag(Duration value) {
     lag = value;
   }
@@ -125,7 +130,7 @@ public final class ModelServer {
     return running && !frozen && !isolated;
   }
 
-  /** Reacts to a change of the leader, or of this server's connection to it. */
+  /** Called when the leader changes or when this server gains or loses contact with it. */
   void onLeadership(@Nullable ModelServer leader) {
     boolean contact = leader != null && canVote();
     if (inContact && !contact) {
@@ -157,7 +162,7 @@ public final class ModelServer {
     state = new StateStore();
   }
 
-  /** Lets the requests that this server has received react to a change of the cluster. */
+  /** Runs an action on each pending request so that it can react to a cluster change. */
   void forEachOpen(Consumer<Exchange> action) {
     for (Exchange exchange : List.copyOf(open)) {
       unlessFrozen(() -> exchange.ifOpen(() -> action.accept(exchange)));
@@ -184,7 +189,7 @@ public final class ModelServer {
     }
   }
 
-  /** One request, from its arrival at this server to its response. */
+  /** Tracks a single request until this server responds to it. */
   final class Exchange {
     private final ModelRequest request;
     private final Consumer<Optional<ModelResponse>> onEnd;
@@ -192,13 +197,17 @@ public final class ModelServer {
     /** The server that holds the blocking query; null while the request waits for a leader. */
     private @Nullable ModelServer holder;
 
-    /** The last run of the read. It is also the response when the wait ends, with its headers. */
+    /**
+     * The most recent result of the read, which is returned with its original headers when the wait
+     * times out.
+     */
     private @Nullable Reads lastRun;
 
     private boolean knewLeader;
     private Duration lastContact = Duration.ZERO;
     private long restoresSeen;
-    private boolean severed; // disconnected from the server that holds it
+    // Whether the connection to the server holding the query was lost.
+    private boolean severed;
     private boolean abandoned; // the client has disconnected
 
     private Exchange(ModelRequest request, Consumer<Optional<ModelResponse>> onEnd) {
@@ -237,7 +246,9 @@ public final class ModelServer {
       } else if (inContact && request.method().equals("GET")) {
         hold(cluster.leader().orElseThrow());
       } else if (inContact) {
-        open.remove(this); // the write wakes other requests, which must not dispatch it again
+        // Remove this exchange first so that it isn't dispatched again when the write wakes pending
+        // requests.
+        open.remove(this);
         if (abandoned) {
           cluster.onLateWrite.accept(request);
         }
@@ -277,7 +288,10 @@ public final class ModelServer {
       }
     }
 
-    /** Restoring a snapshot wakes all blocking queries, which return their previous results. */
+    /**
+     * Reruns a blocking query if the data it watches has changed. A snapshot restore wakes every
+     * blocking query with its previous result.
+     */
     void onApplied(ModelServer server) {
       if (!server.equals(holder) || lastRun == null) {
         return;
@@ -292,8 +306,8 @@ public final class ModelServer {
     }
 
     /**
-     * A forwarded query fails when the connection to the leader does, which takes a while if the
-     * leader hangs.
+     * Handles a leadership change. A forwarded query fails once the connection to the leader is
+     * closed, which takes a while if the leader is hung.
      */
     void onLeadership() {
       if (holder == null) {

@@ -16,12 +16,15 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** One run of a read against one state of a server, for one token. */
+/**
+ * Evaluates a read request against a snapshot of a server's state, applying a token's ACL policy.
+ */
 final class Reads {
   /**
-   * The result of a run.
+   * The result of a read.
    *
-   * @param watched a blocking query runs again only after this has changed (Consul: the watch set)
+   * @param watched the state that must change before a blocking query is rerun (Consul: the watch
+   *     set)
    */
   private record Result(long index, Object watched, Supplier<JsonElement> body) {}
 
@@ -52,7 +55,10 @@ final class Reads {
     return result.watched().equals(other.result.watched());
   }
 
-  /** Consul reports that results were filtered by ACLs only if the request has a token. */
+  /**
+   * Builds the response. As in Consul, the header that reports ACL filtering is set only if the
+   * request has a token.
+   */
   ModelResponse response() {
     ModelResponse response =
         ModelResponse.of(200, result.body().get().toString()).with("X-Consul-Index", index());
@@ -63,7 +69,8 @@ final class Reads {
 
   private Result run(String name) {
     return switch (request.endpoint()) {
-      // It watches only the index of its service, and so misses a change that does not raise it.
+      // This endpoint watches only the service's index, so it misses changes that don't bump that
+      // index.
       case "health/service" -> ofService(name, state.index("service/" + name), this::healthEntry);
       case "catalog/service" ->
           ofService(
@@ -188,7 +195,10 @@ final class Reads {
     return nodes().filter(node -> mayRead("node", node.name()));
   }
 
-  /** Consul 1.14 filters the services of this read by their IDs, not by their names. */
+  /**
+   * Reads a node and its services. On this endpoint, Consul 1.14 applies ACLs by service ID rather
+   * than by service name.
+   */
   private Result node(String name) {
     Node node = state.node(name);
     long own = state.index("node/" + name);
@@ -222,7 +232,7 @@ final class Reads {
     return dump;
   }
 
-  // Checks and sessions. Their reads have the index of the table, but watch only their own rows.
+  // Checks and sessions. These reads return the table-wide index but watch only the matching rows.
 
   private Result checks(Stream<Node> nodes, Predicate<JsonObject> wanted) {
     List<JsonObject> rows =

@@ -1,6 +1,8 @@
 package io.paceline.consul.model;
 
-/** Ends a request with an error status. A write that throws it changes nothing. */
+/**
+ * Thrown to fail a request with an error status. A write that throws this exception has no effect.
+ */
 final class Refusal extends RuntimeException {
   private static final long serialVersionUID = 1;
 

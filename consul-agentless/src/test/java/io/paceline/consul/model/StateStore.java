@@ -17,17 +17,18 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicated state of the servers after one Raft entry (Consul: {@code state.Store}).
+ * The servers' replicated state as of one Raft entry (Consul: {@code state.Store}).
  *
- * <p>A write makes a copy with {@link #next}, which costs nothing, and changes only that copy. So a
- * failed transaction is dropped, a lagging follower holds an older store, and a backup is a
- * reference. Rows are JSON objects in the form of the HTTP API, and are never modified once stored.
+ * <p>Each write takes a cheap copy with {@link #next} and modifies only the copy. A failed
+ * transaction therefore just discards its copy, a lagging follower holds an older store, and a
+ * backup is just a reference to a store. Rows are JSON objects in the HTTP API format and are never
+ * modified once stored.
  *
- * <p>Each table, service and node has the index of the entry that last changed it. Reads report
- * these indexes, so the methods below raise exactly those that Consul 1.14 raises.
+ * <p>Each table, service and node records the index of the entry that last changed it. Reads expose
+ * these indexes, so the methods below bump exactly the same indexes as Consul 1.14.
  */
 final class StateStore {
-  /** A node with its services and checks, each by its ID in lower case. */
+  /** A node with its services and checks, both keyed by lowercase ID. */
   record Node(
       JsonObject row,
       SortedTree<String, JsonObject> services,
@@ -55,12 +56,14 @@ final class StateStore {
   private SortedTree<String, JsonObject> sessions = SortedTree.empty();
   private SortedTree<String, Long> indexes = SortedTree.empty();
 
-  /** Returns the copy on which the next Raft entry is applied. */
+  /** Returns a copy of this store for applying the next Raft entry. */
   StateStore next() {
     return copy(raftIndex + 1, restores);
   }
 
-  /** Returns the state after the restore of a backup. Only the Raft index does not go back. */
+  /**
+   * Returns the state after restoring a backup. Everything is rolled back except the Raft index.
+   */
   StateStore restore(StateStore backup) {
     return backup.copy(Math.max(raftIndex, backup.raftIndex) + 1, restores + 1);
   }
@@ -76,7 +79,7 @@ final class StateStore {
     return copy;
   }
 
-  /** Consul matches names and IDs in any letter case. */
+  /** Normalizes a name or ID for lookup, because Consul matches them case-insensitively. */
   static String key(String name) {
     return name.toLowerCase(Locale.ROOT);
   }
@@ -105,7 +108,8 @@ final class StateStore {
   }
 
   /**
-   * A service without instances reports the index at which a service last lost its final instance.
+   * Returns the service's index. If it has no instances, returns the most recent index at which any
+   * service lost its last instance.
    */
   long serviceIndex(String service) {
     long index = index(instancesOf(service).isEmpty() ? "extinct-service" : "service/" + service);
@@ -135,7 +139,8 @@ final class StateStore {
   // Nodes.
 
   /**
-   * Removes any node with the same ID and a different name, because Consul treats that as a rename.
+   * Stores a node. An existing node with the same ID but a different name is removed, because
+   * Consul treats this as a rename.
    */
   void putNode(JsonObject row) {
     String name = text(row, "Node");
@@ -183,7 +188,10 @@ final class StateStore {
 
   // Services.
 
-  /** If the ID moves to another service, the index of the old one stays, as in Consul 1.14. */
+  /**
+   * Stores a service instance. If its ID previously belonged to another service, that service's
+   * index is not bumped, which matches Consul 1.14.
+   */
   void putService(String nodeName, JsonObject row) {
     Node node = existing(nodeName);
     String id = text(row, "ID");
@@ -308,7 +316,10 @@ final class StateStore {
     return array(session, "NodeChecks").contains(new JsonPrimitive(checkId));
   }
 
-  /** From Consul 1.20 on, a check can follow a session. Its {@code ModifyIndex} then stays. */
+  /**
+   * Sets the status of the checks linked to the session (Consul 1.20 and later), without changing
+   * their {@code ModifyIndex}.
+   */
   private void setChecksOf(JsonObject session, String status) {
     Node node = node(text(session, "Node"));
     for (JsonObject check : node == null ? List.<JsonObject>of() : node.checks().values()) {
@@ -353,7 +364,9 @@ final class StateStore {
     return stamped;
   }
 
-  /** Returns whether writing the row would change nothing. Consul then raises no index. */
+  /**
+   * Returns whether writing the row would be a no-op, in which case Consul doesn't bump any index.
+   */
   static boolean isSame(@Nullable JsonObject stored, JsonObject row) {
     return stored != null
         && row.entrySet().stream()

@@ -30,8 +30,8 @@ import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 
 /**
- * Runs the engines of one process in the virtual time of a {@link ConsulModel}, and connects them
- * to its servers. Nothing happens until the test lets that time pass. Not thread-safe.
+ * Runs one process's engines on a {@link ConsulModel}'s virtual clock and connects them to the
+ * model's servers. Nothing happens until the test advances the clock. Not thread-safe.
  */
 public final class VirtualDriver implements ConsulDriver {
   /** The state of the network between this process and all servers. */
@@ -45,7 +45,9 @@ public final class VirtualDriver implements ConsulDriver {
     SILENT
   }
 
-  /** Lets the clock wrap around after five minutes, as {@code System.nanoTime} may. */
+  /**
+   * Makes the clock overflow after five minutes, since {@code System.nanoTime} can overflow too.
+   */
   private static final long CLOCK_OFFSET = Long.MAX_VALUE - Duration.ofMinutes(5).toNanos();
 
   private static final Duration RETRANSMISSION_FIRST = Duration.ofMillis(200);
@@ -53,29 +55,29 @@ public final class VirtualDriver implements ConsulDriver {
   /** The address of a load balancer, which sends each request to a random server. */
   public static final String BALANCER = "192.0.2.1";
 
-  /** The IP addresses of host names. */
+  /** Maps host names to IP addresses. */
   public final Map<String, List<String>> dns = new HashMap<>();
 
   /** The requests that were sent, such as {@code PUT /v1/txn}. A test may clear the list. */
   public final List<String> requests = new ArrayList<>();
 
-  /** Returns a response for a request that the servers then never see. */
+  /** Intercepts requests. If it returns a response, the request never reaches the servers. */
   public Function<ConsulRequest, Optional<ConsulResponse>> refusal = request -> Optional.empty();
 
   /** Like {@link #refusal}, but also receives the server address. Delegates to it by default. */
   public BiFunction<ConsulAddress, ConsulRequest, Optional<ConsulResponse>> script =
       (server, request) -> refusal.apply(request);
 
-  /** Changes each response on its way back. */
+  /** Transforms each response before it is delivered to the client. */
   public UnaryOperator<ConsulResponse> answer = response -> response;
 
-  /** The time that a request needs to reach a server, and a response to return. */
+  /** The one-way network latency, applied to both requests and responses. */
   public Duration latency = Duration.ofMillis(1);
 
-  /** The additional time that the response to a request needs, because of its size. */
+  /** Returns the extra delay for a request's response, to simulate transferring a large body. */
   public Function<ConsulRequest, Duration> transferTime = request -> Duration.ZERO;
 
-  /** The addresses of servers that this process's requests do not reach, so they time out. */
+  /** The addresses of servers that are unreachable from this process. Requests to them time out. */
   public final Set<String> silentServers = new LinkedHashSet<>();
 
   private final ConsulModel consul;
@@ -90,7 +92,7 @@ public final class VirtualDriver implements ConsulDriver {
   private boolean closed;
   private int timers;
 
-  /** Creates the driver of a process that knows all servers and has no token. */
+  /** Creates a driver configured with all server addresses and no token. */
   public VirtualDriver(ConsulModel consul, long seed) {
     this(consul, configFor(consul).build(), seed);
   }
@@ -114,7 +116,7 @@ public final class VirtualDriver implements ConsulDriver {
     return new ConsulResponse(status, text, ConsulResponse.Headers.NONE);
   }
 
-  /** Returns the client that the engines of this process share. */
+  /** Returns the client shared by this process's engines. */
   public ServerGroup servers() {
     return servers;
   }
@@ -134,7 +136,7 @@ public final class VirtualDriver implements ConsulDriver {
     }
   }
 
-  /** Returns how many requests wait for their response. */
+  /** Returns the number of in-flight requests. */
   public int openRequests() {
     return calls.size();
   }
@@ -202,7 +204,10 @@ public final class VirtualDriver implements ConsulDriver {
     return addresses;
   }
 
-  /** Also simulates a crash: no timer runs and no response arrives afterwards. */
+  /**
+   * Closes the driver. This also simulates a crash, since no more timers fire and no more responses
+   * arrive.
+   */
   @Override
   public void close() {
     closed = true;
@@ -229,7 +234,7 @@ public final class VirtualDriver implements ConsulDriver {
       overTheLink(() -> scripted.ifPresentOrElse(this::complete, this::arrive));
     }
 
-    /** An in-flight request still arrives after its sender has aborted it. */
+    /** Delivers the request to the server, even if the client aborted it while it was in flight. */
     private void arrive() {
       if (silentServers.contains(address.destination())) {
         return;

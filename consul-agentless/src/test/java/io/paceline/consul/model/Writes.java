@@ -17,9 +17,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leader's endpoints that write. Each checks the request and the token's permissions, and
- * applies the request to the state of a new Raft entry. If it throws a {@link Refusal}, the caller
- * drops that state.
+ * The leader's write endpoints. Each one validates the request, checks the token's permissions, and
+ * applies the request to the state for a new Raft entry. If an endpoint throws a {@link Refusal},
+ * the caller discards that state.
  */
 record Writes(StateStore state, AclPolicy policy) {
   private static final int OPERATIONS_MAX = 128;
@@ -101,7 +101,10 @@ record Writes(StateStore state, AclPolicy policy) {
     }
   }
 
-  /** Write access to a node allows the removal of everything on it. */
+  /**
+   * Checks that the token may remove the row. Write access to a node is enough to remove anything
+   * on that node.
+   */
   private void requireRemoval(
       String node, @Nullable JsonObject row, String serviceField, String what) {
     if (policy.allows("node", node, "write")) {
@@ -178,7 +181,7 @@ record Writes(StateStore state, AclPolicy policy) {
         () -> state.deleteNode(name));
   }
 
-  /** A transaction of Consul 1.14 drops the tagged addresses of a service. */
+  /** Applies a service operation, dropping tagged addresses as Consul 1.14 transactions do. */
   private void applyToService(JsonObject operation) {
     JsonObject given = object(operation, "Service");
     given.remove("TaggedAddresses");
@@ -192,7 +195,7 @@ record Writes(StateStore state, AclPolicy policy) {
         () -> state.deleteService(node, text(given, "ID")));
   }
 
-  /** A transaction drops the type of a check, and its link to a session. */
+  /** Applies a check operation. Transactions drop the check's type and its session link. */
   private void applyToCheck(JsonObject operation) {
     JsonObject given = object(operation, "Check");
     given.remove("Type");
@@ -211,7 +214,10 @@ record Writes(StateStore state, AclPolicy policy) {
         () -> state.deleteCheck(node, text(given, "CheckID")));
   }
 
-  /** For compare-and-set, the index 0 means that the row must not exist yet. */
+  /**
+   * Applies a set or delete verb. For compare-and-set, index 0 means that the row must not exist
+   * yet.
+   */
   private static void applyVerb(
       JsonObject operation,
       JsonObject given,

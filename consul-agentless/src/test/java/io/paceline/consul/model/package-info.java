@@ -1,5 +1,5 @@
 /**
- * A model of the Consul servers in virtual time, for the tests of the engines. Start with {@link
+ * A virtual-time model of the Consul servers, used to test the engines. Start with {@link
  * io.paceline.consul.model.ConsulModel}.
  */
 package io.paceline.consul.model;

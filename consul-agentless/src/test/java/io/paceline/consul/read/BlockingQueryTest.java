@@ -185,7 +185,8 @@ final class BlockingQueryTest {
     answer(index(42), ONE);
     answer(index(7), ONE);
     assertThat(ask(A).isBlocking()).isFalse();
-    answer(index(7), ONE); // the confirmation
+    // The leader confirms the lower index.
+    answer(index(7), ONE);
     answer(index(0), ONE);
     answer(index(0), ONE);
     ask(A);
@@ -228,7 +229,10 @@ final class BlockingQueryTest {
     assertThat(probe(A, true, 40)).isFalse();
   }
 
-  /** The index of a new cluster soon passes that of a service that was registered early. */
+  /**
+   * A rebuilt cluster's index quickly overtakes the index of a service registered early in the old
+   * cluster, so a higher index doesn't rule out data loss.
+   */
   @Test
   void list_that_became_empty_during_a_failure_is_stale_even_with_a_higher_index()
       throws ConsulException {
@@ -241,7 +245,7 @@ final class BlockingQueryTest {
     assertThat(freshness().reason()).isEqualTo("Consul may have lost data");
   }
 
-  /** A cluster that has lost its data denies every token until the operator has restored it. */
+  /** After losing its data, a cluster rejects every token until the operator restores it. */
   @Test
   void denied_read_is_retried_as_often_as_a_probe_however_long_the_outage_was() {
     for (int i = 0; i < 20; i++) {

@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 final class ConsulNamesTest {
-  /** Keeps everything that was written. */
+  /** A store that records every write. */
   private static final class RecordingStore implements ServiceNameStore {
     final List<Set<String>> written = new ArrayList<>();
 

@@ -158,7 +158,8 @@ final class ReadEngineTest {
         12,
         () -> {
           assertThat(reader.driver.openRequests())
-              .isLessThanOrEqualTo(64 + 48 + 2); // the 48 are pipelined
+              // Of these requests, 48 are pipelined.
+              .isLessThanOrEqualTo(64 + 48 + 2);
           return names.stream().allMatch(name -> port(name) == 81);
         });
 
@@ -486,7 +487,8 @@ final class ReadEngineTest {
     assertThat(reader.requests("/service/web?consistent")).hasSize(1);
     assertThat(reader.current("new").entries()).hasSize(1);
 
-    reader.pass(75); // the follower catches up, and passes the next check
+    // Let the follower catch up and pass the next check.
+    reader.pass(75);
     reader.driver.requests.clear();
     reader.pass(120);
     assertThat(reader.driver.requests).allMatch(request -> request.contains("stale"));
@@ -605,7 +607,8 @@ final class ReadEngineTest {
     reader =
         new ReadingProcess(
             consul, ConsulToken.NONE, ConsulCatalogConfig.builder().consistency(mode).build());
-    reader.driver.silentServers.add(leader.address()); // so the reader uses a follower
+    // Force the reader to use a follower.
+    reader.driver.silentServers.add(leader.address());
     reader.catalog.retain("web", Scope.LOCAL);
     reader.pass(30);
 
@@ -674,7 +677,8 @@ final class ReadEngineTest {
   @Test
   void wait_shrinks_when_a_proxy_keeps_cutting_the_queries() {
     reader.current("web");
-    // The first minute has short waits, so its failure does not resemble the others.
+    // Queries use short waits during the first minute, so the first disconnect looks different from
+    // the later ones.
     for (int i = 0; i < 3; i++) {
       reader.pass(60);
       reader.driver.setLink(Link.REFUSED);

@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 
-/** A process that reads a {@link ConsulModel}, in virtual time. */
+/** A simulated process that reads from a {@link ConsulModel} in virtual time. */
 public final class ReadingProcess {
   public final VirtualDriver driver;
   public final ConsulFront catalog;
@@ -32,7 +32,7 @@ public final class ReadingProcess {
     this.catalog = new ConsulFront(new ConsulSource(driver.servers(), reads));
   }
 
-  /** Registers the only instance of a service, on the "ext" node. */
+  /** Registers a single-instance service on the "ext" node. */
   public static void put(ConsulModel consul, String service, int port) {
     consul.put(
         "catalog/register",
@@ -42,7 +42,7 @@ public final class ReadingProcess {
             .formatted(service, port));
   }
 
-  /** Registers an instance as the given member would, with a liveness check that passes. */
+  /** Registers an instance with a passing liveness check, as the given member would. */
   public static void putOfMember(ConsulModel consul, String member, String service) {
     consul.put(
         "catalog/register",
@@ -55,13 +55,13 @@ public final class ReadingProcess {
             .formatted(member, service));
   }
 
-  /** Looks up a service, and advances time until it is current. */
+  /** Looks up a service and advances the clock until the result is current. */
   public ServiceView current(String service) {
     within(5, () -> catalog.lookup(service).freshness().isCurrent());
     return catalog.lookup(service);
   }
 
-  /** Returns what the catalog shows of a service. It does not count as a lookup. */
+  /** Returns the catalog's view of a service without triggering a lookup. */
   public ServiceView shown(String service) {
     return catalog.snapshot().service(service);
   }
@@ -77,7 +77,7 @@ public final class ReadingProcess {
     consul.time().runFor(Duration.ofSeconds(seconds));
   }
 
-  /** Returns the requests so far that contain a text. */
+  /** Returns the recorded requests that contain the given substring. */
   public List<String> requests(String containing) {
     return driver.requests.stream().filter(request -> request.contains(containing)).toList();
   }

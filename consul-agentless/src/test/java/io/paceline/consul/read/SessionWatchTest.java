@@ -22,11 +22,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests how a reader shows a killed process when the servers do not support session checks. */
+/**
+ * Tests how a reader reports a killed process's instances when the servers don't support session
+ * checks.
+ */
 final class SessionWatchTest {
   private final ConsulModel consul = new ConsulModel(ConsulModel.newClock(), 3, 1);
 
-  /** Nothing renews the session, so it ends after twice its TTL. */
+  /** Creates a session that is never renewed, so it expires after twice its TTL. */
   private void openSession(String member, int ttlSeconds) {
     consul.put(
         "session/create",
@@ -46,7 +49,8 @@ final class SessionWatchTest {
   void instance_is_critical_while_its_node_has_no_session(boolean followAll, boolean withAcls) {
     putOfMember(consul, "a", "web");
     openSession("a", 25);
-    if (withAcls) { // without the session:read permission
+    // The token lacks the session:read permission.
+    if (withAcls) {
       consul.setToken(
           "reader",
           "node_prefix \"\" { policy = \"read\" } service_prefix \"\" { policy = \"read\" }");

@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A client without a token reads a real server whose ACLs hide the "db" service from it. */
+/** Tests a tokenless client against a real server whose ACLs hide the "db" service. */
 @ConsulOverHttp
 final class TokenlessAclInteropTest {
   private static final String ACLS =

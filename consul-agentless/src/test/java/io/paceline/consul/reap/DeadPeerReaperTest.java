@@ -29,8 +29,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Ten members and their reapers against the Consul model, in virtual time. The servers are older
- * than 1.21, so the end of a session changes no check.
+ * Runs ten members and their reapers against the Consul model in virtual time. The modeled servers
+ * predate 1.21, so checks don't change when a session ends.
  */
 final class DeadPeerReaperTest {
   private static final int MEMBERS = 10;
@@ -41,7 +41,7 @@ final class DeadPeerReaperTest {
   private final List<ClusterMember> members = new ArrayList<>();
   private boolean gossipIsCurrent = true;
 
-  /** The members register one after the other, so m0 has the oldest session. */
+  /** Registers the members in order, so m0 has the oldest session. */
   DeadPeerReaperTest() {
     for (int i = 0; i < MEMBERS; i++) {
       members.add(member("m" + i, Status.ALIVE));
@@ -79,7 +79,7 @@ final class DeadPeerReaperTest {
     return reaper;
   }
 
-  /** Gives the new reapers the current member list. */
+  /** Replaces all reapers with new ones that start from the current member list. */
   private void restartReapers() {
     reapers.values().forEach(DeadPeerReaper::close);
     reapers.replaceAll((name, old) -> reaper(name));
@@ -205,7 +205,8 @@ final class DeadPeerReaperTest {
 
   @Test
   void next_survivor_acts_when_the_first_is_dead_too() {
-    freeze("m1", "m2"); // not detected yet
+    // Gossip has not detected these two failures yet.
+    freeze("m1", "m2");
     kill("m3");
     run(Duration.ofSeconds(12));
     assertThat(liveness("m3")).isEqualTo("critical");
@@ -216,7 +217,8 @@ final class DeadPeerReaperTest {
   @Promise("A8")
   void member_that_registered_again_meanwhile_is_left_alone() {
     declareDead("m3");
-    run(Duration.ofMillis(200)); // the reapers read the old node
+    // Let the reapers read the old node.
+    run(Duration.ofMillis(200));
     register("m3");
     run(Duration.ofMillis(200));
     freeze("m3");
@@ -274,10 +276,12 @@ final class DeadPeerReaperTest {
   @Test
   void node_that_a_new_process_has_created_after_a_leave_is_left_alone() {
     emit(member("m3", Status.LEFT));
-    run(Duration.ofMillis(200)); // the reapers read the old node
+    // Let the reapers read the old node.
+    run(Duration.ofMillis(200));
     consul.put("catalog/deregister", "{\"Node\":\"paceline-m3\"}");
     register("m3");
-    run(Duration.ofMinutes(1)); // it has the same incarnation, and has not joined yet
+    // The new process has the same incarnation number and has not joined the cluster yet.
+    run(Duration.ofMinutes(1));
     assertThat(transactions()).isZero();
     assertThat(liveness("m3")).isEqualTo("passing");
   }

@@ -6,7 +6,7 @@ import io.paceline.consul.settings.RegistrationConfig;
 import io.paceline.consul.status.ConsulException;
 
 /**
- * Performs a reaper's writes against a previously read state of a peer's node, for tests with a
+ * Performs a reaper's writes based on an earlier read of a peer's node. Used in tests against a
  * real server.
  */
 public final class FencedWrites {

@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** The load that many registering processes put on the servers, in virtual time. */
+/** Tests the server load when many processes register at once. Runs in virtual time. */
 @Extended
 final class MassRegistrationTest {
   private final ConsulModel consul = new ConsulModel(ConsulModel.newClock(), 1, 1);

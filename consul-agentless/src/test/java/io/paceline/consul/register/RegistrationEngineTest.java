@@ -33,7 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A registration against the Consul model, in virtual time. */
+/** Tests registration against the Consul model in virtual time. */
 final class RegistrationEngineTest {
   private static final RegistrationConfig CONFIG =
       RegistrationConfig.builder("web-1", "10.0.0.1").expectedProcesses(1).build();
@@ -52,7 +52,7 @@ final class RegistrationEngineTest {
   private VirtualDriver driver = new VirtualDriver(consul, 0);
   private RegistrationEngine engine = start(CONFIG);
 
-  /** Kills the process, and starts another. */
+  /** Kills the current process and starts a new one. */
   private RegistrationEngine start(RegistrationConfig config) {
     driver.close();
     driver = new VirtualDriver(consul, driver.random().nextLong());
@@ -680,7 +680,8 @@ final class RegistrationEngineTest {
 
     serversRegister(POOL_ID);
     int before = consul.raftEntries();
-    run(Duration.ofSeconds(60)); // two comparisons: what the servers wrote is not foreign
+    // Wait for two catalog comparisons, which must not treat the servers' writes as foreign.
+    run(Duration.ofSeconds(60));
     assertThat(consul.services("web-1")).containsExactly("a");
     assertThat(consul.raftEntries()).as("the node's meta and the service").isEqualTo(before + 2);
     assertThat(consul.meta("web-1")).isEqualTo(Map.of("role", "db", "consul-network-segment", ""));
@@ -689,7 +690,8 @@ final class RegistrationEngineTest {
 
     consul.poolMembers = "[]";
     consul.put(
-        "catalog/deregister", "{Node:web-1}"); // as when the servers forget a member that failed
+        // Simulate the servers reaping a failed member.
+        "catalog/deregister", "{Node:web-1}");
     run(Duration.ofSeconds(60));
     assertThat(consul.hasNode("web-1")).isFalse();
     serversRegister(POOL_ID);
@@ -782,7 +784,7 @@ final class RegistrationEngineTest {
         "[{\"Name\":\"web-1\",\"Addr\":\"10.0.0.1\",\"Port\":%s,\"Status\":1}]".formatted(port);
   }
 
-  /** Registers the node as the leader does for an alive member of the pool. */
+  /** Registers the node the way the leader registers a live LAN pool member. */
   private void serversRegister(String id) {
     poolHasNameAt(8301);
     consul.put(

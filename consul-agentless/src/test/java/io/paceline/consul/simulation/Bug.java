@@ -12,19 +12,19 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * A deliberate bug, with the guarantee that it breaks. Each sits between the engines and the
- * network, where it has the same effect as the mistake in an engine that its name describes.
+ * A deliberately injected bug and the guarantee it violates. Each bug is injected between the
+ * engines and the network, where it mimics the engine defect that it is named after.
  */
 enum Bug {
   NONE(Guarantee.MEMBERS_SURVIVE, Kind.values()),
 
-  /** Treats an error, such as one for a deleted token, as an empty list. */
+  /** Treats an error response, such as the 403 for a deleted token, as an empty list. */
   ERROR_IS_EMPTY(Guarantee.NO_FALSE_NEGATIVE, Kind.TOKEN_DELETED),
 
-  /** Trusts a server that has lost the leader. */
+  /** Trusts a server that has lost contact with the leader. */
   IGNORES_LAST_CONTACT(Guarantee.NO_DEAD_INSTANCE, Kind.SERVER_ISOLATED),
 
-  /** Never marks or removes the node of a dead peer. */
+  /** Never marks a dead peer's node as critical or removes it. */
   NEVER_REAPS(Guarantee.VIEWS_BECOME_EQUAL, Kind.HOST_LOST_FOR_GOOD),
 
   /** Leaks a timer on each failed request. */
@@ -42,7 +42,10 @@ enum Bug {
 
   final Guarantee breaks;
 
-  /** The faults of a run with this bug. Those that cannot expose it would only cost time. */
+  /**
+   * The faults to inject when testing this bug. Faults that can't expose it are omitted to save
+   * time.
+   */
   @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable
   final List<Kind> faults;
 

@@ -34,7 +34,7 @@ final class ConsulFaults {
     HOST_ISOLATED
   }
 
-  /** The longest fault outlasts a session. */
+  /** The maximum fault duration, which is long enough for a session to expire. */
   static final Duration LONGEST = Duration.ofSeconds(80);
 
   private final World world;
@@ -62,7 +62,7 @@ final class ConsulFaults {
     return !active.isEmpty();
   }
 
-  /** Starts one fault, unless its target already has one. */
+  /** Injects a random fault, unless the chosen target already has an active one. */
   void inject() {
     Kind kind = world.pick(world.bug.faults);
     Duration time = world.between(1, world.random.nextBoolean() ? 20 : (int) LONGEST.toSeconds());

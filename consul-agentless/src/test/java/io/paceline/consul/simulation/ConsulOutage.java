@@ -4,8 +4,8 @@ import io.paceline.testing.VirtualTime;
 import java.time.Duration;
 
 /**
- * Records when one component was down. The checker tolerates wrong answers only because of these
- * outages.
+ * Records when a component was down. The checker tolerates a wrong answer only if a recorded outage
+ * explains it.
  */
 final class ConsulOutage {
   private final VirtualTime time;
@@ -32,17 +32,22 @@ final class ConsulOutage {
     return ongoing;
   }
 
-  /** Returns whether it has neither begun nor ended within the given time. */
+  /**
+   * Returns whether at least the given duration has passed since the outage last started or ended.
+   */
   boolean isUnchangedFor(Duration duration) {
     return time.now() - changedAt >= duration.toNanos();
   }
 
-  /** Returns whether it last began or ended at least the given time before the other one did. */
+  /**
+   * Returns whether this outage last changed state at least {@code margin} before {@code other}
+   * did.
+   */
   boolean precedes(ConsulOutage other, Duration margin) {
     return other.changedAt - changedAt >= margin.toNanos();
   }
 
-  /** Returns whether the part has worked for the given time. */
+  /** Returns whether the component has been up for at least the given duration. */
   boolean isOverFor(Duration duration) {
     return !ongoing && isUnchangedFor(duration);
   }

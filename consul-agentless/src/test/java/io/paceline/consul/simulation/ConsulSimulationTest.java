@@ -21,9 +21,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Checks the six guarantees for members that use Consul, in a {@link SimulatedRun} for each seed. A
- * failure prints the histories of the first seeds that failed. {@code -Dpaceline.seed=N} sets the
- * first seed, and {@code -Dpaceline.rounds=N} their number.
+ * Checks the six guarantees for members that use Consul, with one {@link SimulatedRun} per seed. On
+ * failure, prints the histories of the first few failing seeds. {@code -Dpaceline.seed=N} sets the
+ * first seed, and {@code -Dpaceline.rounds=N} sets the number of seeds.
  */
 final class ConsulSimulationTest {
   private static final int HISTORIES_MAX = 3;

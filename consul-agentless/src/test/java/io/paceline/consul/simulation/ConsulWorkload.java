@@ -13,7 +13,10 @@ import java.util.Optional;
 final class ConsulWorkload {
   private static final String AGENT_NODE = "consul-client";
 
-  /** How often Consul's agent repairs its node. A real one is faster after an outage. */
+  /**
+   * How often the simulated Consul agent syncs its node to the catalog. A real agent syncs sooner
+   * after an outage.
+   */
   private static final Duration AGENT_SYNC = Duration.ofSeconds(3);
 
   private final World world;
@@ -25,7 +28,7 @@ final class ConsulWorkload {
     world.every(AGENT_SYNC, this::syncAgent);
   }
 
-  /** Gives each service an instance, so that all of them are Consul's. */
+  /** Registers an instance of each service, so that every service exists in Consul. */
   void deploy() {
     World.SERVICES.forEach(service -> add(service, world.pick(world.hosts)));
     addToAgent(world.pick(World.SERVICES));
@@ -53,7 +56,9 @@ final class ConsulWorkload {
     }
   }
 
-  /** Starts a host's process again. An application may get another port, or not return at all. */
+  /**
+   * Restarts a host's process. Each application may come back on a different port, or not at all.
+   */
   void restart(Host host) {
     List<Endpoint> before = host.endpoints();
     host.start();
@@ -69,7 +74,10 @@ final class ConsulWorkload {
     }
   }
 
-  /** A host has one ID for each service, so this replaces an instance that it has already. */
+  /**
+   * Registers an instance on a new port. A host uses one ID per service, so this replaces its
+   * existing instance, if any.
+   */
   private void add(String service, Host host) {
     host.register(create(service, service + "-" + host.name, Optional.of(host)));
   }
@@ -80,7 +88,7 @@ final class ConsulWorkload {
     return endpoint;
   }
 
-  // Consul's own agent.
+  // The Consul agent.
 
   private void addToAgent(String service) {
     Endpoint endpoint = create(service, service + "-agent" + nextPort, Optional.empty());

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The ground truth for one instance on one port. Moving the instance to another port ends this
- * endpoint.
+ * The ground truth for one instance on one port. If the instance moves to another port, this
+ * endpoint is considered dead.
  */
 final class Endpoint {
   final String service;
@@ -19,7 +19,7 @@ final class Endpoint {
   /** The member that registered the instance, or empty if a Consul agent did. */
   final Optional<Host> owner;
 
-  /** Ongoing while the endpoint takes no calls, for whatever reason. */
+  /** Tracks when the endpoint is not serving requests, for any reason. */
   final ConsulOutage dead;
 
   Endpoint(VirtualTime time, String service, String id, int port, Optional<Host> owner) {

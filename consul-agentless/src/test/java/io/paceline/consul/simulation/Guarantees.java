@@ -15,12 +15,12 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Compares the members' answers with the ground truth, by the rules of
+ * Checks the members' answers against the ground truth, following the rules in
  * docs/explanation/guarantees.md.
  *
- * <p>A bound restarts only for the outages that the guarantee names. Members that gossip learn of
- * each other directly, so an outage of Consul excuses nothing for their instances. For all other
- * instances, Consul is the only path from the owner to the member that answers.
+ * <p>A guarantee's time bound is reset only by the outages listed for that guarantee. Gossiping
+ * members learn about each other directly, so a Consul outage doesn't excuse a wrong answer about
+ * their instances. All other instances reach the answering member only through Consul.
  */
 final class Guarantees {
   enum Guarantee {
@@ -32,7 +32,7 @@ final class Guarantees {
     ALWAYS_AN_ANSWER
   }
 
-  /** A run has broken a guarantee. */
+  /** Thrown when a run violates a guarantee. */
   static final class Violation extends AssertionError {
     private static final long serialVersionUID = 1;
 
@@ -54,13 +54,22 @@ final class Guarantees {
    */
   private static final Duration EMPTY_ANSWER_BOUND = ANSWER_BOUND.plusSeconds(20);
 
-  /** Without gossip, only the end of its session reveals that a member has stopped writing. */
+  /**
+   * The time allowed for a session to expire. Without gossip, expiry is the only sign that a member
+   * has stopped updating Consul.
+   */
   private static final Duration SESSION_BOUND = Duration.ofSeconds(60);
 
-  /** An owner finds what Consul has lost when it next compares its node, at most 36 s later. */
+  /**
+   * The time allowed to repair data loss in Consul. An owner notices the loss within 36 s, when it
+   * next checks its node against the catalog.
+   */
   private static final Duration REPAIR_BOUND = Duration.ofSeconds(45);
 
-  /** An unconfirmed suspicion lasts for 24 s, and is repeated once after a partition (rule M5). */
+  /**
+   * The time allowed for an unconfirmed suspicion, which lasts 24 s and is repeated once after a
+   * partition (rule M5).
+   */
   private static final Duration SUSPICION_BOUND = Duration.ofSeconds(50);
 
   /** How long a change may take to propagate when there are no faults. */
@@ -73,7 +82,7 @@ final class Guarantees {
     this.world = world;
   }
 
-  /** Checks what must hold at every moment. */
+  /** Checks the invariants that must hold at all times. */
   void checkAnswers() {
     world.recordOutages();
     world.hosts.forEach(Host::recordMeetings);
@@ -153,8 +162,8 @@ final class Guarantees {
   }
 
   /**
-   * After a partition, peers that have already declared the owner dead do not confirm a suspicion
-   * of it.
+   * Returns whether the viewer may be the only member that suspects the owner. After a partition,
+   * peers that have already declared the owner dead won't confirm the suspicion.
    */
   private static boolean maySuspectAlone(Host viewer, Host owner) {
     return !owner.gossipsFor(IN_FLIGHT)
@@ -164,7 +173,10 @@ final class Guarantees {
             owner.down.isOngoing() ? owner.down : owner.partitionedFromPeers, Duration.ZERO);
   }
 
-  /** A permanently failed owner does not count as an outage: the member must omit its instances. */
+  /**
+   * Returns whether the viewer must give a current, correct answer. A permanently failed owner
+   * doesn't count as an outage, so the viewer must still answer and omit that owner's instances.
+   */
   private boolean mustBeAnswered(Host viewer, List<Endpoint> truth) {
 
     Duration ofPath = alive(truth).isEmpty() ? EMPTY_ANSWER_BOUND : ANSWER_BOUND;
@@ -195,7 +207,7 @@ final class Guarantees {
     return world.gossip.isPresent() && endpoint.owner.isPresent();
   }
 
-  /** Checks that all members, and Consul's own catalog, show exactly the healthy instances. */
+  /** Checks that every member and the Consul catalog list exactly the healthy instances. */
   void checkEqualViews() {
     for (String service : World.SERVICES) {
       List<String> alive = alive(endpointsOf(service));
@@ -233,7 +245,7 @@ final class Guarantees {
     }
   }
 
-  /** Returns the guarantees about answers that applied at least once. */
+  /** Returns the guarantees about lookup results that were exercised at least once. */
   Set<Guarantee> examined() {
     return examined;
   }

@@ -26,7 +26,7 @@ final class Host {
   /** How long two members may need to find each other. */
   private static final Duration MEETING_TIME = Duration.ofSeconds(10);
 
-  /** The rules that docs/reference/consul.md lists for a host's token. */
+  /** The ACL rules for a host's token, as listed in docs/reference/consul.md. */
   private static final String RULES =
       """
       node_prefix "" { policy = "read" }   service_prefix "" { policy = "write" }
@@ -53,7 +53,7 @@ final class Host {
   final ConsulOutage partitionedFromPeers;
   final ConsulOutage partitionedFromConsul;
 
-  /** Touched when a server executes a write to the catalog that this host had aborted. */
+  /** Records when a server last executed a catalog write that this host had already aborted. */
   final ConsulOutage lateWrite;
 
   private final World world;
@@ -63,7 +63,10 @@ final class Host {
   private @Nullable MemberProcess process;
   private Link link = Link.UP;
 
-  /** Records, for each peer, when this run had first gossiped with it long enough to know it. */
+  /**
+   * Records when the current process met each peer, meaning that they had gossiped long enough to
+   * know each other.
+   */
   private final Map<Host, ConsulOutage> met = new LinkedHashMap<>();
 
   private long peersBeforePartition;
@@ -107,7 +110,10 @@ final class Host {
     }
   }
 
-  /** Gossip does not tell a new member about those that had failed before it joined. */
+  /**
+   * Returns whether this member met {@code other} before the event. This matters because gossip
+   * doesn't tell a new member about peers that failed before it joined.
+   */
   boolean hasMetBefore(Host other, ConsulOutage event) {
     ConsulOutage meeting = met.get(other);
     return meeting != null && meeting.precedes(event, Duration.ZERO);
@@ -120,8 +126,8 @@ final class Host {
   }
 
   /**
-   * Returns whether the last partition separated the member from its only peer, which looks like a
-   * crash of that peer.
+   * Returns whether the last partition separated the member from its only peer. To the member, such
+   * a partition looks like a peer crash.
    */
   boolean wasPartitionedFromItsOnlyPeer() {
     return peersBeforePartition <= 1;
@@ -149,12 +155,17 @@ final class Host {
     process().lookUp(service);
   }
 
-  /** Returns what is registered here, or was when the process ended. */
+  /**
+   * Returns the endpoints registered on this host. If the process has exited, returns its last
+   * registrations.
+   */
   List<Endpoint> endpoints() {
     return List.copyOf(endpoints.values());
   }
 
-  /** Registers the endpoint with its present health, in place of one that has the same ID. */
+  /**
+   * Registers the endpoint with its current health status, replacing any endpoint with the same ID.
+   */
   void register(Endpoint endpoint) {
     Endpoint replaced = endpoints.put(endpoint.id, endpoint);
     if (replaced != null && !replaced.equals(endpoint)) {
@@ -172,8 +183,8 @@ final class Host {
   }
 
   /**
-   * A name is still in memory if the member can report that it doesn't exist without asking a
-   * server.
+   * Returns the member's resource usage. A name counts as cached if the member can report that it
+   * doesn't exist without querying a server.
    */
   Resources resources() {
     long names =
@@ -232,8 +243,8 @@ final class Host {
   }
 
   /**
-   * The simulator can only heal all partitions at once, so the other hosts' partitions are
-   * reapplied.
+   * Partitions this host from its peers, or reconnects it. The simulator can only heal all
+   * partitions at once, so the other hosts' partitions are reapplied.
    */
   void setPartitionedFromPeers(boolean cut) {
     partitionedFromPeers.set(cut);

@@ -23,8 +23,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * One run of a member, with the production engines. With gossip they are connected as {@code
- * ConsulIntegration} connects them, and without it as in the documentation of the library.
+ * A simulated member process that runs the production engines. With gossip, they are wired up as in
+ * {@code ConsulIntegration}. Without gossip, the wiring follows the library documentation.
  */
 final class MemberProcess {
   /** How long a name stays in memory after its last lookup. */
@@ -116,9 +116,10 @@ final class MemberProcess {
   }
 
   /**
-   * Ends the process at once.
+   * Kills the process immediately.
    *
-   * @param hostSurvives whether its kernel still closes its connections and refuses new ones
+   * @param hostSurvives whether the host stays up, so that its kernel closes open connections and
+   *     refuses new ones
    */
   void kill(boolean hostSurvives) {
     driver.close();

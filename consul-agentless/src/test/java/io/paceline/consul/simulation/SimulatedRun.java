@@ -11,8 +11,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Simulates one seed: a fault-free start, two minutes of faults and changes, the end of the last
- * fault, and the time that the guarantees allow for recovery. The answers are checked throughout.
+ * Runs the simulation for one seed. After a fault-free start, it injects faults and changes for two
+ * minutes, waits for the last fault to end, and then allows the guaranteed recovery time. Answers
+ * are checked throughout.
  */
 final class SimulatedRun {
   private static final Duration CALM = Duration.ofSeconds(35);
@@ -33,7 +34,10 @@ final class SimulatedRun {
     guarantees = new Guarantees(world);
   }
 
-  /** Runs to the end or to the first violation. The members' log goes into the world's history. */
+  /**
+   * Runs to completion or until the first violation. The members' log output is captured in the
+   * simulation history.
+   */
   Optional<Violation> run() {
     PrintStream standardError = System.err;
     System.setErr(new Log(standardError));
@@ -44,7 +48,8 @@ final class SimulatedRun {
       world.note(violation.toString());
       return Optional.of(violation);
     } catch (RuntimeException e) {
-      e.printStackTrace(System.err); // captured in the history
+      // System.err is redirected to the simulation history.
+      e.printStackTrace(System.err);
       return Optional.of(new Violation(Guarantee.MEMBERS_SURVIVE, e.toString()));
     } finally {
       world.hosts.forEach(host -> host.kill(true));
@@ -85,13 +90,15 @@ final class SimulatedRun {
   }
 
   private void check() {
-    if (loggedError != null) { // the engines log their own exceptions and continue
+    // The engines log exceptions instead of propagating them, so treat a logged error as a
+    // violation.
+    if (loggedError != null) {
       throw new Violation(Guarantee.MEMBERS_SURVIVE, loggedError);
     }
     guarantees.checkAnswers();
   }
 
-  /** Captures the simulation thread's log lines, and passes other threads' lines through. */
+  /** Captures log lines from the simulation thread and passes all others through. */
   private final class Log extends PrintStream {
     private final Thread thread = Thread.currentThread();
     private final PrintStream others;

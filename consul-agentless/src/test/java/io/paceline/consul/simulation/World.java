@@ -14,16 +14,19 @@ import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
 /**
- * One datacenter: three servers of the model, five hosts that run a member each, and the truth
- * about their instances. The seed decides whether the members gossip, how they read, and the
- * version of Consul.
+ * A simulated datacenter with three model servers, five hosts running one member each, and the
+ * ground truth for their instances. The seed determines the Consul version, the read consistency
+ * mode, and whether the members gossip.
  */
 final class World {
   static final List<String> SERVICES = List.of("api", "cart", "db", "mail", "web");
 
   private static final int HOSTS = 5;
 
-  /** The gossip simulator has its own clock, which follows the model's in these steps. */
+  /**
+   * The gossip simulator has its own clock, which is advanced in steps of this size to keep up with
+   * the model's clock.
+   */
   private static final Duration STEP = Duration.ofMillis(50);
 
   final RandomGenerator random;
@@ -34,19 +37,19 @@ final class World {
   final ReadConsistency consistency;
   final List<Host> hosts = new ArrayList<>();
 
-  /** Every endpoint that has existed. */
+  /** All endpoints created so far, including dead ones. */
   final List<Endpoint> endpoints = new ArrayList<>();
 
-  /** Ongoing while the servers have no leader. */
+  /** Tracks when the servers have no leader. */
   final ConsulOutage consulDown = new ConsulOutage(time);
 
-  /** Touched when the servers lose their data, or go back to a backup. */
+  /** Records when the servers last lost their data or were restored from a backup. */
   final ConsulOutage dataLoss = new ConsulOutage(time);
 
-  /** Touched whenever a single server fails or returns. */
+  /** Records when an individual server last failed or recovered. */
   final ConsulOutage serverFault = new ConsulOutage(time);
 
-  /** Ongoing while no majority of the members can gossip with each other. */
+  /** Tracks when fewer than a majority of the members can gossip with each other. */
   final ConsulOutage noMajority = new ConsulOutage(time);
 
   private final List<String> history = new ArrayList<>();
@@ -84,7 +87,10 @@ final class World {
     recordOutages();
   }
 
-  /** Records the outages that follow from the faults. */
+  /**
+   * Updates the outages caused indirectly by faults: loss of the leader and loss of the gossip
+   * majority.
+   */
   void recordOutages() {
     consulDown.set(consul.leader().isEmpty());
     noMajority.set(
@@ -109,7 +115,7 @@ final class World {
     return Duration.ofMillis(random.nextLong(minSeconds * 1000L, maxSeconds * 1000L));
   }
 
-  /** Adds a line to the history, which a failed run prints. */
+  /** Appends a line to the history that is printed if the run fails. */
   void note(String event) {
     history.add(String.format(Locale.ROOT, "%7.2f s  %s", time.now() / 1e9, event));
   }

@@ -1,5 +1,6 @@
 /**
- * Runs several members with their real engines over the Consul model, injects overlapping faults,
- * and checks the guarantees. Start with {@link io.paceline.consul.simulation.ConsulSimulationTest}.
+ * Runs several members with their production engines against the Consul model, injects overlapping
+ * faults, and checks the guarantees. Start with {@link
+ * io.paceline.consul.simulation.ConsulSimulationTest}.
  */
 package io.paceline.consul.simulation;

@@ -12,7 +12,10 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Two hosts on a link with IPv4 and IPv6: one runs a peer, the other a real Avahi daemon. */
+/**
+ * A dual-stack link between two hosts. One runs a Paceline peer and the other runs a real Avahi
+ * daemon.
+ */
 final class AvahiLink implements AutoCloseable {
   static final String PEER = "10.99.0.1";
   static final String PEER_HOST = "paceline-peer.local";
@@ -34,7 +37,7 @@ final class AvahiLink implements AutoCloseable {
 
   AvahiLink() throws IOException {}
 
-  /** Starts Avahi, and an {@link MdnsPeer}. */
+  /** Starts Avahi and an {@link MdnsPeer}. */
   void open(Path peerLog) throws IOException {
     connect();
     peer =
@@ -43,7 +46,7 @@ final class AvahiLink implements AutoCloseable {
     avahi = startAvahi(avahiHost, "avahihost");
   }
 
-  /** Creates the interface {@code eth0} of both hosts. */
+  /** Connects the two hosts, creating an {@code eth0} interface on each. */
   void connect() throws IOException {
     peerHost.connect(avahiHost, "eth0");
     peerHost.ip("address add " + PEER + "/24 dev eth0");
@@ -60,7 +63,10 @@ final class AvahiLink implements AutoCloseable {
         .awaitOutput("Server startup complete");
   }
 
-  /** Kills Avahi, so that it sends no goodbye, and starts it with an empty cache. */
+  /**
+   * Restarts Avahi with an empty cache. The old process is killed so that it can't send goodbye
+   * packets.
+   */
   ChildProcess restartAvahi(String hostName) throws IOException {
     requireNonNull(avahi).kill();
     avahi = startAvahi(avahiHost, hostName);
@@ -77,7 +83,7 @@ final class AvahiLink implements AutoCloseable {
     return requireNonNull(peer().inputReader(StandardCharsets.UTF_8).readLine(), "the peer ended");
   }
 
-  /** The command line for one of Avahi's clients. */
+  /** Returns the command line for an Avahi client tool. */
   static String[] avahi(String client, String... arguments) {
     Path program = RealProgram.AVAHI_BROWSE.path().resolveSibling("avahi-" + client);
     return Stream.concat(Stream.of(program.toString()), Stream.of(arguments))

@@ -29,8 +29,8 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A Paceline peer with the real Avahi, systemd-resolved and dig on other hosts. The tests share the
- * link, because each start takes seconds; those that break something come last.
+ * Tests a Paceline peer against real Avahi, systemd-resolved and dig processes on other hosts.
+ * Setting up the link takes seconds, so all tests share it and the destructive ones run last.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -58,12 +58,18 @@ class AvahiTest {
     }
   }
 
-  /** The timeout is below every TTL, so nothing vanishes without a goodbye. */
+  /**
+   * Retries until the assertion passes. The timeout is shorter than every TTL, so a record can only
+   * disappear because of a goodbye packet.
+   */
   private static void eventually(ThrowingRunnable assertion) {
     Awaitility.await().untilAsserted(assertion);
   }
 
-  /** Waits until {@code avahi-browse -rt} has resolved instances as {@code NAME HOST PORT}. */
+  /**
+   * Waits until {@code avahi-browse -rt} resolves the given instances, each formatted as {@code
+   * NAME HOST PORT}.
+   */
   private void awaitResolved(String type, String... instances) {
     eventually(
         () ->
@@ -193,7 +199,8 @@ class AvahiTest {
       SystemdResolved resolved = SystemdResolved.start(host, "MulticastDNS=yes");
       eventually(() -> assertThat(dig(host, "10.98.0.1", PEER_HOST)).isEqualTo("10.98.0.1\n"));
       resolved.resolvectl("mdns", "eth1", "yes");
-      // Without a family, resolved reports only the one that succeeds first.
+      // Query each address family separately. Otherwise systemd-resolved reports only the first one
+      // to succeed.
       for (var family : Map.of("-4", "10.98.0.1", "-6", "fe80::").entrySet()) {
         resolved.resolvectl("flush-caches");
         eventually(

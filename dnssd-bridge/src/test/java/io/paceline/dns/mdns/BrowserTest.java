@@ -27,7 +27,9 @@ import org.xbill.DNS.Record;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
-/** A browser on a link in virtual time. dnsjava decodes the queries. */
+/**
+ * Tests the mDNS browser on a simulated link in virtual time. Its queries are decoded with dnsjava.
+ */
 class BrowserTest implements MdnsOutbox {
   private static final PacketSource DEVICE = source("10.9.0.7", 5353);
   private static final String BROWSE = "_ipp._tcp.local. PTR";
@@ -40,7 +42,10 @@ class BrowserTest implements MdnsOutbox {
   private List<LinkAddress> link = List.of(new LinkAddress(ip("10.9.0.1"), 24));
   private long now;
 
-  /** JmDNS stamps records with the real clock, so their age counts from the last response. */
+  /**
+   * The virtual time of the last response. JmDNS timestamps records with the real clock, so the
+   * test measures record age from this point.
+   */
   private long responseAt;
 
   private long responseWallMillis;

@@ -19,8 +19,8 @@ import org.xbill.DNS.Section;
 import org.xbill.DNS.WireParseException;
 
 /**
- * A hostile process on Avahi's host. After every few packets it waits for the peer's response to a
- * query, so that the kernel drops none of them.
+ * A hostile process that floods the link from Avahi's host. After each batch of packets, it queries
+ * the peer and waits for the response so that the kernel doesn't drop any packets.
  */
 final class LinkFlood {
   private static final InetSocketAddress GROUP = new InetSocketAddress("224.0.0.251", 5353);
@@ -30,10 +30,11 @@ final class LinkFlood {
   private LinkFlood() {}
 
   /**
-   * Prints {@code alive} if the peer responded until the end, else {@code dead}.
+   * Prints {@code alive} if the peer kept responding throughout the flood, or {@code dead}
+   * otherwise.
    *
-   * @param args {@code small-edns}, {@code malformed}, {@code announce} or {@code browse}; how
-   *     many; seed
+   * @param args the flood type ({@code small-edns}, {@code malformed}, {@code announce} or {@code
+   *     browse}), the packet count, and the random seed
    */
   public static void main(String[] args) throws IOException {
     int count = Integer.parseInt(args[1]);
@@ -64,7 +65,8 @@ final class LinkFlood {
   private static MulticastSocket open(int port) throws IOException {
     MulticastSocket socket = new MulticastSocket(port);
     socket.setNetworkInterface(NetworkInterface.getByName("eth0"));
-    socket.setOption(StandardSocketOptions.IP_MULTICAST_LOOP, false); // spares Avahi's cache
+    // Disable loopback to keep the flood out of the local Avahi daemon's cache.
+    socket.setOption(StandardSocketOptions.IP_MULTICAST_LOOP, false);
     socket.setSoTimeout(TIMEOUT_MILLIS);
     return socket;
   }
@@ -73,7 +75,10 @@ final class LinkFlood {
     socket.send(new DatagramPacket(packet, packet.length, GROUP));
   }
 
-  /** A query that accepts responses of 30 bytes. It shuts JmDNS's responder down. */
+  /**
+   * Returns a query with an EDNS payload size of only 30 bytes. This query shuts down the JmDNS
+   * responder.
+   */
   private static byte[] smallEdns() {
     Message query = query("_web._tcp.local. PTR", AvahiLink.PEER_HOST + ". A");
     query.addRecord(new OPTRecord(30, 0, 0), Section.ADDITIONAL);
@@ -93,8 +98,8 @@ final class LinkFlood {
   }
 
   /**
-   * A copy with up to three changed bytes, some of them compression pointers. It may also be
-   * truncated.
+   * Returns a copy with up to three bytes replaced by random values or compression pointer markers.
+   * The copy may also be truncated.
    */
   static byte[] corrupted(byte[] valid, RandomGenerator random) {
     byte[] packet = valid.clone();

@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A Paceline member with the bridge, as a process on an {@link AvahiLink}. */
+/** A Paceline member that runs the mDNS bridge in a separate process on an {@link AvahiLink}. */
 final class MdnsPeer {
   private final DefaultGossipNode node;
   private @Nullable MdnsDriver bridge;
@@ -30,7 +30,10 @@ final class MdnsPeer {
     node = DefaultGossipNode.start(GossipConfig.lan("peer").bind(loopback).build());
   }
 
-  /** Answers each line of the standard input, whose words are separated by tabs, with one line. */
+  /**
+   * Reads commands from standard input, one per line with tab-separated arguments, and prints a
+   * one-line response to each.
+   */
   public static void main(String[] args) throws IOException {
     MdnsPeer peer = new MdnsPeer();
     new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))
@@ -90,7 +93,9 @@ final class MdnsPeer {
         browsed);
   }
 
-  /** The words are the command, the name, the port and any tags. */
+  /**
+   * Parses an instance from {@code words}, which holds the command, name, port and optional tags.
+   */
   private static ServiceInstance.Builder instance(String service, List<String> words) {
     return ServiceInstance.builder(service)
         .id(words.get(1))

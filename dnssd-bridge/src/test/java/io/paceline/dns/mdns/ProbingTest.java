@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.xbill.DNS.Message;
 import org.xbill.DNS.Section;
 
-/** RFC 6762 sections 8 to 10 and 14: how names are claimed, changed and released. */
+/** Tests how names are claimed, changed and released (RFC 6762 sections 8 to 10 and 14). */
 class ProbingTest {
   private static final PacketSource OTHER = source("10.9.0.7", 5353);
   private static final String FOREIGN_SRV = "Shop._web._tcp.local. SRV 120 0 0 1 other.local.";
@@ -53,7 +53,8 @@ class ProbingTest {
     List<Sent> sent = link.run(10_000_000);
     long start = sent.get(0).time();
     assertThat(start).isLessThan(250);
-    // The echo of the first announcement takes 1 ms, and counts for the rate limit.
+    // The first announcement loops back after 1 ms and counts toward the rate limit, which delays
+    // the second one by 1 ms.
     assertThat(sent).map(s -> s.time() - start).containsExactly(0L, 250L, 500L, 750L, 1_751L);
     assertThat(sent).map(Sent::isProbe).containsExactly(true, true, true, false, false);
     assertThat(sent.get(1).section(Section.QUESTION))

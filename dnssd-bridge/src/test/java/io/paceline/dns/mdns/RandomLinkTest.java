@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.xbill.DNS.Flags;
 
-/** Responders under random input. {@code -Dpaceline.seed=N} replays a run. */
+/** Tests responders with random input. Use {@code -Dpaceline.seed=N} to replay a run. */
 @Randomized
 class RandomLinkTest {
   private static final int ROUNDS = Suite.rounds(10, 1_000);
@@ -49,7 +49,10 @@ class RandomLinkTest {
     }
   }
 
-  /** The link also checks the form and the size of every packet that is sent. */
+  /**
+   * In addition to the assertions here, the link validates the format and size of every packet
+   * sent.
+   */
   @Test
   void corrupted_and_replayed_packets_during_changes_leave_publishing_alive() {
     int malformed = 0;

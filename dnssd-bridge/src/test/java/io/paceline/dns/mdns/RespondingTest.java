@@ -30,7 +30,9 @@ import org.xbill.DNS.Record;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
-/** RFC 6762 sections 5 to 7, 11 and 18: which queries get which response, and when. */
+/**
+ * Tests the content and timing of responses to mDNS queries (RFC 6762 sections 5 to 7, 11 and 18).
+ */
 class RespondingTest {
   private static final PacketSource CLIENT = source("10.9.0.7", 5353);
   private static final PacketSource LEGACY = source("10.9.0.7", 40_000);
@@ -47,8 +49,8 @@ class RespondingTest {
   }
 
   /**
-   * Returns the only packet sent in the next two seconds, and asserts that its delay is within
-   * these limits.
+   * Asserts that exactly one packet is sent in the next two seconds, after a delay within the given
+   * range. Returns that packet.
    */
   private Sent responseAfter(long millisMin, long millisMax) {
     long start = link.now();

@@ -30,15 +30,18 @@ import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 import org.xbill.DNS.WireParseException;
 
-/** Responders on a link in virtual time. dnsjava decodes what they send. */
+/**
+ * A simulated link that connects mDNS responders in virtual time. Their packets are decoded with
+ * dnsjava.
+ */
 final class VirtualLink {
   static final int PACKET_BYTES = 1_452;
   static final int TOP_BIT = 0x8000;
 
   /**
-   * A packet of a responder.
+   * A packet sent by a responder.
    *
-   * @param to null for multicast
+   * @param to the unicast destination, or null for multicast
    */
   record Sent(long time, @Nullable PacketSource to, Bytes packet, Message message) {
     byte[] bytes() {
@@ -49,7 +52,10 @@ final class VirtualLink {
       return !message.getHeader().getFlag(Flags.QR);
     }
 
-    /** Each record as {@code NAME TYPE TTL}, with {@code flush} if that bit is set. */
+    /**
+     * Formats each record in the section as {@code NAME TYPE TTL}, followed by {@code flush} if the
+     * cache-flush bit is set.
+     */
     List<String> section(int section) {
       return message.getSection(section).stream().map(Sent::shown).toList();
     }
@@ -76,7 +82,7 @@ final class VirtualLink {
     random = new SplittableRandom(seed);
   }
 
-  /** The responder of the {@code n1} node, which publishes the {@code web} service. */
+  /** A host whose responder publishes the {@code web} service for node {@code n1}. */
   final class Host implements MdnsOutbox {
     final MdnsResponder responder = new MdnsResponder(this, random.split());
     final Set<Bytes> hostAddresses = new HashSet<>();
@@ -145,7 +151,7 @@ final class VirtualLink {
     assertThat(receive(from, message.toWire())).isTrue();
   }
 
-  /** Delivers a packet to all responders; false if it is malformed. */
+  /** Delivers a packet to all responders. Returns false if the packet is malformed. */
   boolean receive(PacketSource from, byte[] packet) {
     try {
       MdnsMessage message = MdnsMessage.parse(packet);
@@ -157,8 +163,8 @@ final class VirtualLink {
   }
 
   /**
-   * Advances time, and returns the packets since the last call. Senders also receive their own
-   * packets.
+   * Advances the clock and returns the packets sent since the last call. Multicast packets also
+   * loop back to their sender.
    */
   List<Sent> run(long millis) {
     long end = now + millis;
@@ -201,7 +207,7 @@ final class VirtualLink {
     return Name.fromConstantString(text);
   }
 
-  /** A record from {@code NAME TYPE TTL DATA}. */
+  /** Parses a record of the form {@code NAME TYPE TTL DATA}. */
   static Record record(String text) {
     String[] parts = text.split(" ", 4);
     try {
@@ -217,7 +223,7 @@ final class VirtualLink {
     }
   }
 
-  /** A query from questions of the form {@code NAME TYPE [QU]}. */
+  /** Builds a query from questions of the form {@code NAME TYPE [QU]}. */
   static Message query(String... questions) {
     Message query = new Message(0);
     for (String question : questions) {

@@ -19,7 +19,7 @@ import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
-/** Tests responses to all forms of EDNS, and truncation to the advertised size. */
+/** Tests EDNS edge cases, including truncation to the advertised payload size. */
 class EdnsEdgeCasesTest {
   private static final String WEB = "web.service.consul";
   private static final int[] CLIENT_COOKIE = {1, 2, 3, 4, 5, 6, 7, 8};
@@ -114,7 +114,8 @@ class EdnsEdgeCasesTest {
     }
     Message response = udp(RawQuery.of(WEB, Type.A).opt(1232, RawQuery.option(10, again)));
     assertThat(response.getRcode()).isEqualTo(Rcode.NOERROR);
-    assertThat(cookie(response)).isEqualTo(full); // the same second, client and secret
+    // The cookie is unchanged because the timestamp, client and secret are the same.
+    assertThat(cookie(response)).isEqualTo(full);
   }
 
   @ParameterizedTest

@@ -149,7 +149,8 @@ class QueryEdgeCasesTest {
 
   @Test
   void flags_that_mean_nothing_in_a_query_are_ignored() {
-    int noise = 0x0400 | 0x0200 | 0x0080 | 0x0040 | 0x0020 | 0x000f; // AA TC RA Z AD and a rcode
+    // Set the AA, TC, RA, Z and AD flags and a nonzero RCODE.
+    int noise = 0x0400 | 0x0200 | 0x0080 | 0x0040 | 0x0020 | 0x000f;
     Message response = udp(RawQuery.of(WEB, Type.A).flags(noise));
     assertThat(response.getRcode()).isEqualTo(Rcode.NOERROR);
     assertThat(response.getSection(Section.ANSWER)).hasSize(3);
@@ -295,7 +296,7 @@ class QueryEdgeCasesTest {
     byte[] response = bytes(query);
     assertThat(Arrays.copyOfRange(response, 12, wire.length))
         .isEqualTo(Arrays.copyOfRange(wire, 12, wire.length));
-    // the owner of the first answer points at the question
+    // The first answer's owner name is a compression pointer to the question.
     assertThat(response[wire.length]).isEqualTo((byte) 0xc0);
     assertThat(response[wire.length + 1]).isEqualTo((byte) 12);
     Message parsed = WireExchange.parse(response);

@@ -19,7 +19,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.xbill.DNS.Type;
 
-/** Verifies that a query's outcome identifies what it is waiting for. */
+/** Verifies that the outcome of a deferred query says what the query is waiting for. */
 class QueryProcessorTest {
   private final DnsConfig.Builder config = DnsConfig.builder();
 
@@ -74,7 +74,9 @@ class QueryProcessorTest {
   void exception_in_the_parser_is_counted_as_a_failure() {
     var server = new WireExchange(config.build(), new FakeSource().front());
     DnsQuery query = received(WireExchange.query("web.service.consul", Type.A));
-    query.bytes = new byte[1]; // shorter than its size, which no message can cause
+    // Make the parser throw by shrinking the buffer below the query's size. No real message can
+    // cause this.
+    query.bytes = new byte[1];
 
     assertThat(server.processor.respond(query, 0)).isInstanceOf(Dropped.class);
     assertThat(server.counters.failures.sum()).isOne();

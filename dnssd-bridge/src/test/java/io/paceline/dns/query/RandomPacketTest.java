@@ -18,8 +18,9 @@ import org.xbill.DNS.Message;
 import org.xbill.DNS.Type;
 
 /**
- * Sends random bytes and corrupted queries. Each must be dropped, or get a valid response with the
- * same ID and within the size limit. {@code -Dpaceline.seed=N} replays a run.
+ * Fuzzes the server with random bytes and corrupted queries. The server must either drop each
+ * packet or send a valid response that has the same ID and fits the size limit. Use {@code
+ * -Dpaceline.seed=N} to replay a run.
  */
 @Randomized
 class RandomPacketTest {

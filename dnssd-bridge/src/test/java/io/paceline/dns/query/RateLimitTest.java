@@ -17,7 +17,7 @@ import org.xbill.DNS.Message;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
-/** Response rate limiting against reflection attacks. */
+/** Tests response rate limiting, which defends against reflection attacks. */
 class RateLimitTest {
   private static final byte[] CLIENT_COOKIE = {1, 2, 3, 4, 5, 6, 7, 8};
 
@@ -34,7 +34,7 @@ class RateLimitTest {
     }
   }
 
-  /** The numbers of full, truncated and dropped responses to 40 queries. */
+  /** Sends the query 40 times and returns the counts of full, truncated and dropped responses. */
   private int[] resolve(String client, byte[] wire, long nowSeconds) {
     int[] full = new int[3];
     for (int i = 0; i < 40; i++) {

@@ -140,7 +140,8 @@ class ResponseCacheTest {
             .isEqualTo(server.getTarget());
       }
     }
-    // cache misses: the first query, and all for the third name, whose domain is upper case
+    // Four of the nine queries miss the cache: the very first one and all three with the uppercase
+    // domain.
     assertThat(cacheHits()).isEqualTo(5);
   }
 
@@ -168,14 +169,14 @@ class ResponseCacheTest {
       List<Record> records = response.getSection(Section.ANSWER);
       assertThat(new HashSet<>(records)).hasSize(instances);
       first.merge(((SRVRecord) records.get(0)).getPort(), 1, Integer::sum);
-      // Addresses follow the order of the answers, so the first answer's addresses are truncated
-      // last.
+      // Address records are in the same order as the answers, so truncation drops the first
+      // answer's addresses last.
       assertThat(response.getSection(Section.ADDITIONAL))
           .extracting(r -> r.getName())
           .containsExactlyElementsOf(
               records.stream().map(r -> ((SRVRecord) r).getTarget()).toList());
     }
-    // 200 expected; the standard deviation is 14
+    // Each instance should come first about 200 times, with a standard deviation of 14.
     assertThat(first.values()).hasSize(instances).allMatch(times -> times > 130 && times < 270);
   }
 
@@ -185,7 +186,8 @@ class ResponseCacheTest {
         new WireExchange(DnsConfig.builder().build(), ConsulVectorCatalog.load().front());
     for (ConsulVector vector : ConsulVector.all()) {
       if (vector.query().startsWith("many.")) {
-        continue; // truncated, so the records may differ
+        // Skip truncated responses, whose records may vary between queries.
+        continue;
       }
       Map<String, Object> made =
           RecordedResponse.of(RecordedResponse.resolve(consul, vector.query()));
@@ -203,7 +205,9 @@ class ResponseCacheTest {
     var unlimited =
         new WireExchange(
             DnsConfig.builder().recordLimit(Integer.MAX_VALUE).build(), catalog.front());
-    int instances = 600; // the last answer records are beyond 16,383 bytes
+    // Use enough instances to push the last answers past offset 16,383, the limit for compression
+    // pointers.
+    int instances = 600;
     for (int i = 0; i < instances; i++) {
       catalog.instance(at("web", i));
     }
@@ -293,7 +297,7 @@ class ResponseCacheTest {
     return query;
   }
 
-  /** Counts this thread's allocations, up to the bytes that are handed to Netty. */
+  /** Measures this thread's allocations up to the point where the response is handed to Netty. */
   @Test
   void cached_response_is_written_without_allocating_also_if_truncated() {
     for (int i = 0; i < 20; i++) {
@@ -307,13 +311,14 @@ class ResponseCacheTest {
         }
       }
     }
-    respondToAll(questions, 1_000); // fills the cache and grows the buffers
+    // Warm up to fill the cache and grow the buffers.
+    respondToAll(questions, 1_000);
 
     long before = allocatedBytes();
     respondToAll(questions, 10_000);
     long allocated = allocatedBytes() - before;
 
-    // Even one 16-byte allocation for one of the twelve queries would exceed this limit.
+    // The limit is exceeded if even one of the twelve queries allocates 16 bytes per response.
     assertThat(allocated).as("bytes for 120,000 responses").isLessThan(120_000);
   }
 

@@ -67,7 +67,7 @@ class StalenessTest {
     return server.udp(WireExchange.query(name, Type.value(type), 1_232));
   }
 
-  /** The rcode, the number of answers and the extended errors. */
+  /** Summarizes a response as its RCODE, answer count and extended errors. */
   private static String summary(Message response) {
     StringBuilder text = new StringBuilder(Rcode.string(response.getRcode()));
     text.append(' ').append(response.getSection(Section.ANSWER).size());
@@ -137,7 +137,10 @@ class StalenessTest {
     assertThat(server.counters.stale.sum()).isEqualTo(4);
   }
 
-  /** A resolver that minimizes its queries (RFC 9156) must get past these to the known names. */
+  /**
+   * A resolver that uses QNAME minimization (RFC 9156) needs answers for these names before it can
+   * reach the known names below them.
+   */
   @ParameterizedTest
   @CsvSource({
     "consul, SOA, NOERROR 1",

@@ -56,7 +56,10 @@ public final class WireExchange {
     return send(query, CLIENT, tcp, NOW_SECONDS);
   }
 
-  /** There is no resolver here, so host names outside the zones are unknown. */
+  /**
+   * Processes a query and returns the response bytes, or null if there is no response. No upstream
+   * resolver is used, so external host names stay unresolved.
+   */
   public byte @Nullable [] send(byte[] message, InetAddress from, boolean tcp, long nowSeconds) {
     query.read(Unpooled.wrappedBuffer(message), from, tcp);
     QueryOutcome outcome = processor.respond(query, 1_000 * nowSeconds);
@@ -68,7 +71,10 @@ public final class WireExchange {
         : null;
   }
 
-  /** A UDP response, valid until the next one. */
+  /**
+   * Processes a UDP query and returns the response buffer, which is only valid until the next
+   * query.
+   */
   WireBuffer respond(ByteBuf message) {
     query.read(message, CLIENT, false);
     return ((Answered) processor.respond(query, 1_000 * NOW_SECONDS)).response();
@@ -82,7 +88,7 @@ public final class WireExchange {
     return parse(send(query, true));
   }
 
-  /** A missing or unparsable response fails the test. */
+  /** Parses a response, failing the test if it is missing or malformed. */
   public static Message parse(byte @Nullable [] response) {
     if (response == null) {
       throw new AssertionError("no response");

@@ -17,7 +17,7 @@ import org.xbill.DNS.Record;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
-/** Upstream records are cached for their TTL. */
+/** Verifies that upstream records are cached until their TTL expires. */
 class HostCacheTest {
   private static final long NOW = 1_000_000;
   private static final Name ALIAS = WireExchange.name("a.example");
@@ -29,7 +29,7 @@ class HostCacheTest {
   private static Message response(long aliasTtl, long addressTtl) {
     Message response = new Message(1);
     byte[] address = {10, 0, 0, 1};
-    // a resolver may give them in any order
+    // Add the address before its CNAME, since a resolver may return records in any order.
     response.addRecord(new ARecord(HOST, DClass.IN, addressTtl, address), Section.ANSWER);
     response.addRecord(new CNAMERecord(ALIAS, DClass.IN, aliasTtl, HOST), Section.ANSWER);
     return response;

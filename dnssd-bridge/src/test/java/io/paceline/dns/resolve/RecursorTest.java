@@ -38,8 +38,8 @@ import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
 /**
- * Tests forwarding of external names. The upstream is a second Paceline server with the "example"
- * zone.
+ * Tests forwarding of queries for external names. The upstream resolver is a second Paceline server
+ * that serves the "example" zone.
  */
 class RecursorTest {
   private static final InetSocketAddress ANY_PORT =
@@ -187,7 +187,7 @@ class RecursorTest {
   @Test
   void connection_is_not_idle_while_a_recursor_is_queried() throws IOException {
     try (ServerSocket silent = new ServerSocket(0, 1, ANY_PORT.getAddress())) {
-      // The server must read the query within this time, even on a busy host.
+      // The idle timeout must be long enough for the server to read the query, even on a busy host.
       DnsConfig config =
           DnsConfig.builder()
               .bind(ANY_PORT)

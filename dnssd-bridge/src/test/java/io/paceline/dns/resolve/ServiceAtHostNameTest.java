@@ -32,8 +32,8 @@ import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
 /**
- * Verifies that responses include the resolved addresses of services registered with a host name.
- * The resolver is a second Paceline server with the "example" zone.
+ * Verifies that when a service is registered with a host name, responses include that host's
+ * addresses. The upstream resolver is a second Paceline server that serves the "example" zone.
  */
 class ServiceAtHostNameTest {
   private static final InetSocketAddress ANY_PORT =
@@ -188,7 +188,10 @@ class ServiceAtHostNameTest {
         .contains("alias.node.example. A 192.0.2.1");
   }
 
-  /** A new connection gets the file descriptor of the socket that just queried the resolver. */
+  /**
+   * Exercises file descriptor reuse: a new connection is assigned the descriptor just released by
+   * an upstream lookup.
+   */
   @Test
   void connection_that_follows_a_lookup_is_answered() throws IOException {
     for (int i = 0; i < 500; i++) {

@@ -23,13 +23,17 @@ import org.junit.jupiter.api.Test;
 import org.xbill.DNS.Type;
 
 /**
- * Tests UDP batching. {@code DnsServerTest} verifies that its responses match the other transports.
+ * Tests UDP batching. {@code DnsServerTest} verifies that the batched transport gives the same
+ * responses as the others.
  */
 @Interop
 class BatchedUdpHandlerTest {
   private static final int TIMEOUT_MILLIS = 20_000;
 
-  /** Otherwise the tests of all transports would silently skip this one. */
+  /**
+   * If batching were unavailable, the per-transport tests would silently skip the batched
+   * transport.
+   */
   @Test
   void batching_is_used_if_jna_is_present() {
     assertThat(NettyTransport.best().isBatched()).isTrue();

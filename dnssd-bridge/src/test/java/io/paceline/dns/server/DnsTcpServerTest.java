@@ -169,7 +169,7 @@ class DnsTcpServerTest {
       greedy.connect(server.address());
       Thread writer = new Thread(() -> sendMany(greedy, query, queries));
       writer.start();
-      // another client is served meanwhile
+      // The server keeps serving other clients in the meantime.
       assertThat(udp(server, query).getHeader().getFlag(Flags.TC)).isTrue();
       assertStalls(server);
       assertThat(server.counters().tcpQueries.sum()).isLessThan(queries);
@@ -180,7 +180,7 @@ class DnsTcpServerTest {
     }
   }
 
-  /** Asserts that the server stops answering although the client has sent more queries. */
+  /** Asserts that the server stops answering even though more queries are pending. */
   private static void assertStalls(UnicastServer server) {
     long[] last = {-1};
     org.awaitility.Awaitility.await()
@@ -220,7 +220,7 @@ class DnsTcpServerTest {
         socket.getOutputStream().write(framed(query));
       }
     } catch (IOException e) {
-      // The reader will notice the missing responses.
+      // Ignored, because the test thread will fail on the missing responses.
     }
   }
 }

@@ -29,6 +29,7 @@ class ServerLoopTest {
 
     assertThat(registration.cause()).isNull();
     assertThat(socket.isOpen()).isFalse();
-    loop.shutdown(Duration.ZERO); // idempotent
+    // Shutting down twice is harmless.
+    loop.shutdown(Duration.ZERO);
   }
 }

@@ -42,11 +42,11 @@ class SocketEdgeCasesTest {
   private UnicastServer server;
 
   /**
-   * A received message and how it is answered.
+   * A test case consisting of a message and the expected response.
    *
-   * @param rcode NOTHING for no response
-   * @param overUdp the record count over UDP
-   * @param overTcp the record count over TCP
+   * @param rcode the expected response code, or {@code NOTHING} if no response is expected
+   * @param overUdp the expected answer count over UDP
+   * @param overTcp the expected answer count over TCP
    */
   private record Row(String received, RawQuery query, int rcode, int overUdp, int overTcp) {
     Row(String received, RawQuery query, int rcode) {
@@ -161,7 +161,7 @@ class SocketEdgeCasesTest {
     assertThat(check(row, exchangeTcp(server, row.query.build(), next()))).isEqualTo(row.overTcp);
   }
 
-  /** Returns the number of answer records. */
+  /** Checks the response ID and code, and returns the number of answer records. */
   private static int check(Row row, Message response) {
     if (row.rcode == NOTHING) {
       assertSilent(response);
@@ -172,7 +172,10 @@ class SocketEdgeCasesTest {
     return response.getSection(Section.ANSWER).size();
   }
 
-  /** Asserts that a message was ignored: the first response belongs to the next query. */
+  /**
+   * Asserts that a message was ignored by checking that the first response is for the follow-up
+   * query.
+   */
   private static void assertSilent(Message response) {
     assertThat(response.getHeader().getID()).isEqualTo(NEXT_ID);
   }

@@ -12,7 +12,7 @@ class ServerCookiesTest {
   private static final byte[] CLIENT = HexFormat.of().parseHex("2464c4abcf10c957");
   private static final byte[] ADDRESS = {(byte) 198, 51, 100, 100};
 
-  /** The key of the paper's test vectors: bytes 0 to 15. */
+  /** Uses the test vector from the SipHash paper, where the key is the bytes 0 through 15. */
   @Test
   void siphash_gives_the_papers_result() {
     byte[] message = new byte[15];
@@ -23,7 +23,7 @@ class ServerCookiesTest {
         .isEqualTo(0xa129ca6149be45e5L);
   }
 
-  /** RFC 9018, appendix A.1. */
+  /** Uses the test vector from RFC 9018, appendix A.1. */
   @Test
   void cookie_is_the_one_of_the_rfcs_example() {
     RandomGenerator secret = secret("e5e973e5a6b2a43f48e7dc849e37bfcf");

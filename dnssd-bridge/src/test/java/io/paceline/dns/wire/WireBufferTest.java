@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** Tests that the buffer grows beyond its initial array. */
+/** Tests that the buffer grows beyond its initial capacity. */
 class WireBufferTest {
   @Test
   void every_kind_of_write_can_grow_the_buffer() {

@@ -32,8 +32,8 @@ import org.xbill.DNS.SimpleResolver;
 import org.xbill.DNS.Type;
 
 /**
- * Tests responses with linked datacenters. One server answers all queries, so its cache is tested
- * too.
+ * Tests responses with linked datacenters. Each test sends all its queries to the same server,
+ * which also exercises the response cache.
  */
 class DatacenterFailoverTest {
   private final FakeDatacenters world = new FakeDatacenters();
@@ -83,7 +83,7 @@ class DatacenterFailoverTest {
         .containsExactly("_web._tcp.service.dc2.consul.");
   }
 
-  /** Lists the instances of the web service, and returns the SRV record of each. */
+  /** Browses for instances of the web service and returns their SRV records. */
   private List<String> browse(String domain) {
     return data(resolve("_web._tcp." + domain, Type.PTR)).stream()
         .flatMap(instance -> srv(instance.replace(".consul.", "")).stream())

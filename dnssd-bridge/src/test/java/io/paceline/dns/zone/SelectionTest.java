@@ -31,7 +31,7 @@ import org.xbill.DNS.SRVRecord;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
-/** Tests which instances are returned, with which weight, and how often each comes first. */
+/** Tests which instances are returned, their weights, and how often each is listed first. */
 class SelectionTest {
   private static final String CONSUL = "web.service.consul";
   private static final String BROWSED = "_web._tcp.dnssd.consul";
@@ -49,7 +49,7 @@ class SelectionTest {
         settings.apply(DnsConfig.builder().node("n9")).build(), catalog.front());
   }
 
-  /** Instance number n lives on node n and listens on port n. */
+  /** Returns a builder for instance N, which runs on node N and listens on port N. */
   private static ServiceInstance.Builder web(int number) {
     return ServiceInstance.builder("web").id("i" + number).node("n" + number).port(number);
   }
@@ -126,11 +126,12 @@ class SelectionTest {
     catalog.instance(web(1).drainingUntil(Instant.ofEpochMilli(1_000 * (NOW + 10))));
     catalog.instance(web(2).drainingUntil(Instant.ofEpochMilli(1_000 * (NOW + 20))));
     assertThat(ports()).containsExactly(1, 2);
-    nowSeconds = NOW + 10; // the catalog is the same
+    // Advance the clock without changing the catalog.
+    nowSeconds = NOW + 10;
     assertThat(ports()).containsExactly(2);
     nowSeconds = NOW + 20;
     assertThat(resolve(CONSUL, Type.SRV).getRcode()).isEqualTo(Rcode.NXDOMAIN);
-    // The name exists, because the instance names are below it.
+    // The name still exists as an empty non-terminal above the instance names.
     assertThat(resolve(BROWSED, Type.PTR).getRcode()).isEqualTo(Rcode.NOERROR);
     assertThat(listed()).isZero();
   }
@@ -143,7 +144,8 @@ class SelectionTest {
             .weights(Weights.of(10, 1))
             .warmUp(Duration.ofSeconds(20))
             .startedAt(Instant.ofEpochMilli(1_000 * NOW)));
-    assertThat(weights()).isEqualTo(Map.of(1, 65_535, 2, 3_277)); // one of 20 steps
+    // Instance 2 is on the first of 20 warm-up steps.
+    assertThat(weights()).isEqualTo(Map.of(1, 65_535, 2, 3_277));
     nowSeconds = NOW + 9;
     assertThat(weights()).isEqualTo(Map.of(1, 65_535, 2, 32_768));
     nowSeconds = NOW + 20;
@@ -190,7 +192,7 @@ class SelectionTest {
         assertThat(answers).hasSize(2);
         first.merge(answers.get(0).rdataToString(), 1, Integer::sum);
       }
-      // 500 and 1,500 expected; the standard deviation is 19
+      // The expected counts are 500 and 1,500, with a standard deviation of 19.
       assertThat(new TreeSet<>(first.values()))
           .as(Type.string(type) + " " + first)
           .hasSize(2)
@@ -212,7 +214,10 @@ class SelectionTest {
     assertThat(given.stream().filter("10.9.0.1"::equals).count()).isBetween(223L, 227L);
   }
 
-  /** Each member is 1 ms from itself and 50 ms from the others. */
+  /**
+   * Makes the server prefer nearby instances. Each member has a round-trip time of 1 ms to itself
+   * and 50 ms to the others.
+   */
   private void preferShortRoundTrips() {
     server =
         server(
@@ -224,7 +229,8 @@ class SelectionTest {
   void query_source_is_the_member_with_the_senders_address() {
     catalog.instance(web(1)).instance(web(2)).instance(web(9));
     preferShortRoundTrips();
-    for (int i = 0; i < 2; i++) { // not cached across clients
+    // Run twice to verify that one client's cached response is never served to another.
+    for (int i = 0; i < 2; i++) {
       assertThat(portsFor("10.0.0.1")).containsExactly(1);
       assertThat(portsFor("10.0.0.2")).containsExactly(2);
       assertThat(portsFor("127.0.0.1")).containsExactly(9);
@@ -237,7 +243,8 @@ class SelectionTest {
     Message query = query(CONSUL, Type.SRV);
     var subnet = new ClientSubnetOption(bits, InetAddress.getByName(address));
     query.addRecord(new OPTRecord(1_232, 0, 0, 0, List.<EDNSOption>of(subnet)), Section.ADDITIONAL);
-    return resolve(query, "127.0.0.1"); // by a forwarder on this host
+    // Send from loopback, as a forwarder on this host would.
+    return resolve(query, "127.0.0.1");
   }
 
   private static int scope(Message response) {

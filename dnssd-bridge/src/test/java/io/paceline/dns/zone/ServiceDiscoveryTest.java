@@ -30,7 +30,7 @@ import org.xbill.DNS.Section;
 import org.xbill.DNS.TXTRecord;
 import org.xbill.DNS.Type;
 
-/** DNS service discovery by unicast (RFC 6763). */
+/** Tests unicast DNS service discovery (RFC 6763). */
 class ServiceDiscoveryTest {
   private final FakeSource catalog =
       new FakeSource()
@@ -89,7 +89,8 @@ class ServiceDiscoveryTest {
     assertThat(only(resolve(instance, Type.SRV)).rdataToString())
         .isEqualToIgnoringCase("0 1 8080 n1.node.dc1.consul.");
     assertThat(only(resolve(instance, Type.TXT)).rdataToString()).isEqualTo("path=/");
-    // A resolver that minimizes query names stops at an NXDOMAIN (RFC 9156).
+    // The intermediate names must exist, because a resolver that uses QNAME minimization (RFC 9156)
+    // stops at the first NXDOMAIN.
     assertThat(List.of("_udp.", "_dns-sd._udp.", "_tcp.", "_sub._web._tcp."))
         .allMatch(name -> resolve(name + domain, Type.A).getRcode() == Rcode.NOERROR);
     assertThat(resolve("b@n1." + type, Type.SRV).getRcode()).isEqualTo(Rcode.NXDOMAIN);

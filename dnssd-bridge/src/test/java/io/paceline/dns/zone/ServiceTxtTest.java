@@ -33,7 +33,7 @@ import org.xbill.DNS.Section;
 import org.xbill.DNS.TXTRecord;
 import org.xbill.DNS.Type;
 
-/** TXT at the name of a service describes the instances of its SRV records. */
+/** Verifies that a TXT query for a service describes the same instances as an SRV query. */
 class ServiceTxtTest {
   private static final String WEB = "_web._tcp.service.consul";
   private static final String TARGET = "srv-target=n1.node.dc1.consul.";
@@ -231,7 +231,7 @@ class ServiceTxtTest {
   @Test
   void each_client_of_a_large_service_gets_the_instances_of_its_srv_records() throws IOException {
     for (int i = 0; i < 300; i++) {
-      // 50 of the ports have a second instance, and some instances have weight 0
+      // Give 50 of the ports a second instance, and give some instances a weight of 0.
       catalog.instance(
           web(i % 250).id("i" + i).attributes(path("/" + i)).weights(Weights.of(i % 7, 0)));
     }
@@ -312,7 +312,7 @@ class ServiceTxtTest {
     return txt(server.tcp(WireExchange.query(name, Type.TXT)));
   }
 
-  /** The strings of each TXT record, with one character for each byte. */
+  /** Returns the strings in each TXT record, decoded as one character per byte. */
   private static List<List<String>> txt(Message response) {
     return answers(response, TXTRecord.class).stream()
         .map(

@@ -24,7 +24,7 @@ import java.util.concurrent.TimeUnit;
 final class Intents {
   /**
    * How long a peer may remain in the leaving status. The SWIM leave message normally follows the
-   * intent within the 5 s broadcast timeout.
+   * intent within Serf's 5 s broadcast timeout.
    */
   private static final long LEAVING_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
 

@@ -264,7 +264,7 @@ public final class SerfProtocol {
     return directory.refreshLocal(swim.local()).view();
   }
 
-  /** Returns the number of alive members, including this one. */
+  /** Returns the number of alive or leaving members, including this one. */
   public int membersUp() {
     return directory.up();
   }

@@ -53,24 +53,24 @@ class ClusterSearchTest {
     assertThat(a.freshness().isCurrent()).isTrue();
   }
 
-  // ---- a node that is alone ----
+  // ---- a lone node ----
 
   @ParameterizedTest
   @CsvSource({
-    // It is a seed itself, so members would dial it.
+    // The node is itself a seed, so any other members would connect to it.
     "UNKNOWN, local refusing, true",
     "UNKNOWN, nat, true",
     "UNKNOWN, nat refusing, true",
     "UNKNOWN, local+refusing, true",
-    // This may be a restart during a partition.
+    // The node may have restarted during a network partition.
     "UNKNOWN, local silent, false",
     "UNKNOWN, local unresolved, false",
     "UNKNOWN, local+silent, false",
     "UNKNOWN, local proxy, false",
-    // The cluster may run without its seed, and would not dial this node.
+    // The cluster may be running without its seed, and its members would not connect to this node.
     "UNKNOWN, refusing, false",
     "UNKNOWN, unresolved, false",
-    // It was the last member.
+    // The node was the cluster's last member in its previous run.
     "MEMBER, silent, true",
     "LEFT, unresolved, true",
   })
@@ -112,7 +112,8 @@ class ClusterSearchTest {
   @Promise("F3")
   void a_node_is_the_cluster_when_the_hosts_of_all_former_peers_refuse_connections() {
     DialingEngine a = start(new PreviousRun(Kind.MEMBER, formerPeers(100)), "silent");
-    a.pass(Duration.ofMinutes(1)); // its network comes up late
+    // Simulate a network that takes a minute to come up.
+    a.pass(Duration.ofMinutes(1));
     formerPeers(100).forEach(peer -> a.refuses(peer.address()));
     a.pass(Duration.ofSeconds(45));
     assertThat(a.freshness().isCurrent()).isTrue();
@@ -172,7 +173,10 @@ class ClusterSearchTest {
         .toList();
   }
 
-  /** Each seed is named after what is at its addresses; {@code a+b} has two addresses. */
+  /**
+   * Starts an engine with the given space-separated seeds. Each seed's name describes how its
+   * address behaves, and a name like {@code a+b} resolves to two addresses.
+   */
   private static DialingEngine start(PreviousRun previous, String seeds) {
     Map<String, PeerAddress> hosts =
         Map.of(

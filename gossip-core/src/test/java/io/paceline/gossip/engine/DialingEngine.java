@@ -29,30 +29,30 @@ import java.util.Set;
 import java.util.SplittableRandom;
 
 /**
- * An engine in virtual time that records the addresses it dials to join. By default, a dial hangs
- * until it times out. It fails immediately if the host {@link #refuses}, and succeeds once a
- * process {@link #appears} there, which also acks pings for its name. Host names resolve from a
- * list that the test can change.
+ * Runs an engine in virtual time and records the addresses it dials when joining. By default, a
+ * dial hangs until it times out. Call {@link #refuses} to make it fail immediately, or {@link
+ * #appears} to simulate a process that accepts the dial and acks pings addressed to it. Host names
+ * are resolved from a table that the test can modify.
  */
 final class DialingEngine implements Outbox {
   private static final Duration HANGS = Duration.ofSeconds(10);
 
-  /** A dial, with its time in milliseconds since the start. */
+  /** A connection attempt, timestamped in milliseconds since startup. */
   record Dial(long atMillis, PeerAddress to) {}
 
   final List<Dial> dials = new ArrayList<>();
 
-  /** The pings sent over TCP, in addition to those sent over UDP. */
+  /** The TCP pings that the engine sent in addition to its UDP pings. */
   final List<Dial> pings = new ArrayList<>();
 
   final List<EngineEvent> emitted = new ArrayList<>();
   final Map<String, List<PeerAddress>> dns = new HashMap<>();
   private final Map<PeerAddress, String> up = new HashMap<>();
 
-  /** The other members that each process reports. */
+  /** The member list reported by the process at each address. */
   private final Map<PeerAddress, List<PushPullNode>> shown = new HashMap<>();
 
-  /** When names were looked up, in milliseconds. */
+  /** The time of each DNS lookup, in milliseconds. */
   final List<Long> lookups = new ArrayList<>();
 
   private final Set<PeerAddress> refusing = new HashSet<>();
@@ -95,12 +95,15 @@ final class DialingEngine implements Outbox {
     engine.onCommand(time.now(), command);
   }
 
-  /** The host is reachable, but the port is not open yet. */
+  /** Simulates a reachable host that refuses connections because the port is not open yet. */
   void refuses(PeerAddress address) {
     refusing.add(address);
   }
 
-  /** Starts a member at this address. It may report other members, which exist only as names. */
+  /**
+   * Simulates a member at this address. Its member list also includes {@code others}, which have no
+   * running process.
+   */
   void appears(String name, PeerAddress address, String... others) {
     up.put(address, name);
     List<PushPullNode> nodes = new ArrayList<>(List.of(node(name, address)));
@@ -110,7 +113,7 @@ final class DialingEngine implements Outbox {
     shown.put(address, nodes);
   }
 
-  /** Lets that many members join the engine, one after the other. */
+  /** Makes the given number of members join the engine, one at a time. */
   void isJoinedBy(int members) {
     for (int i = 0; i < members; i++) {
       appears("m" + i, address(1, i));
@@ -119,13 +122,16 @@ final class DialingEngine implements Outbox {
     }
   }
 
-  /** A NAT or a load balancer leads from this address back to the engine's own process. */
+  /** Simulates a NAT or load balancer that routes this address back to the engine itself. */
   void leadsBack(PeerAddress address) {
     up.put(address, "a");
     shown.put(address, List.of(node("a", address(1))));
   }
 
-  /** The process at one address also responds at another, which it does not advertise. */
+  /**
+   * Makes the process at {@code advertised} also reachable at {@code alias}, an address it does not
+   * advertise.
+   */
   void leadsTo(PeerAddress alias, PeerAddress advertised) {
     up.put(alias, up.get(advertised));
     shown.put(alias, shown.get(advertised));

@@ -57,9 +57,10 @@ final class EngineNet {
   }
 
   /**
-   * Starts a process whose name may already be in use.
+   * Starts a process whose node name may already be in use.
    *
-   * @param host its host name as a seed; addresses are assigned in order of first use
+   * @param host the host name that other nodes use as a seed; hosts are assigned addresses in order
+   *     of first use
    */
   Node startAt(String host, String name, String... seeds) {
     return start(host, name, WireOptions.plain(), seeds);
@@ -73,7 +74,7 @@ final class EngineNet {
     return node;
   }
 
-  /** Disconnects a node and stops it, as a crash does. */
+  /** Simulates a crash by disconnecting and stopping a node. */
   void crash(Node node) {
     nodes.values().remove(node);
   }
@@ -128,7 +129,7 @@ final class EngineNet {
     return null;
   }
 
-  /** One engine and its part of the network. */
+  /** An engine and its simulated network endpoint. */
   final class Node implements Outbox {
     final String name;
     PeerAddress address;
@@ -137,7 +138,7 @@ final class EngineNet {
     final List<String> faults = new ArrayList<>();
     int packetsSent;
 
-    /** Packets and streams that this node could not read. */
+    /** The number of packets and streams that this node failed to decode. */
     int refused;
 
     private final PacketCodec packets;

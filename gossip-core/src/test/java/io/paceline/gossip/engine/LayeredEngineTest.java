@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Tests the user-visible behavior of three complete engines together. */
+/** Tests the user-visible behavior of a cluster of three complete engines. */
 class LayeredEngineTest {
   private final EngineNet net = new EngineNet();
   private final EngineNet.Node a = net.start("a");

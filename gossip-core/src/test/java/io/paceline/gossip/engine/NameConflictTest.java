@@ -13,13 +13,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Two processes with one name: exactly one of them keeps it, within 30 seconds. */
+/**
+ * Tests that when two processes claim the same name, exactly one keeps it and the conflict is
+ * resolved within 30 seconds.
+ */
 class NameConflictTest {
   private static final int SECONDS_MAX = 30;
 
   private final EngineNet net = new EngineNet();
 
-  /** The address of the process that a node has lost its name to. */
+  /** Returns the winner's address if the given node has lost a name conflict. */
   private static Optional<PeerAddress> winner(Node node) {
     return node.emitted.stream()
         .filter(EngineEvent.NameLost.class::isInstance)
@@ -27,7 +30,10 @@ class NameConflictTest {
         .findFirst();
   }
 
-  /** The driver stops an engine that has lost its name. */
+  /**
+   * Waits for the loser to give up the name and stops it, as the driver would. Then asserts that
+   * the winner keeps the name.
+   */
   private void endOf(Node loser, Node winner) {
     net.until(() -> winner(loser).isPresent(), SECONDS_MAX);
     assertThat(winner(loser)).contains(winner.address);
@@ -55,7 +61,8 @@ class NameConflictTest {
 
   @Test
   void the_first_process_keeps_the_name_whatever_its_address_is() {
-    net.crash(net.startAt("two", "former")); // this host has the lower address
+    // Reserve the lower address for host "two".
+    net.crash(net.startAt("two", "former"));
     Node first = net.startAt("one", "n");
     net.run(5);
     Node second = net.startAt("two", "n", "one");
@@ -82,7 +89,7 @@ class NameConflictTest {
     assertThat(List.of(a.sees("n"), b.sees("n"))).containsOnly(MemberStatus.ALIVE);
   }
 
-  /** It waited for its seed, and is older than the member. */
+  /** The late process is older than the existing member, but cannot join until its seed starts. */
   @Test
   void a_process_that_joins_later_loses_even_if_it_started_first() {
     Node late = net.startAt("late", "n", "a");
@@ -102,7 +109,8 @@ class NameConflictTest {
     Node two = net.startAt("two", "n", "b");
     net.run(10);
     a.command(new Command.Join(List.of("b")));
-    // The conflict shows in a push/pull with the other half, and their partners are random.
+    // Allow extra time. The conflict is only detected in a push/pull between the two clusters, and
+    // push/pull partners are chosen at random.
     net.until(() -> winner(one).isPresent() || winner(two).isPresent(), 10 * SECONDS_MAX);
     Node loser = winner(one).isPresent() ? one : two;
     Node winner = loser == one ? two : one;

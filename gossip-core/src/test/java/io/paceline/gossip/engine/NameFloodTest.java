@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 final class NameFloodTest {
   private static final int NODES = 8;
   private static final int NAMES_PER_TICK = 50;
-  private static final long TICK_NANOS = 10_000_000; // 5,000 names per second and node
+  private static final long TICK_NANOS = 10_000_000; // 5,000 names per second per node
 
   private int names;
 
@@ -37,7 +37,8 @@ final class NameFloodTest {
     List<EngineNet.Node> nodes = cluster(net);
     if (flood) {
       net.every(TICK_NANOS, () -> nodes.forEach(this::flood));
-      net.run(10); // the flood has been going on for a while
+      // Let the flood build up before the crash.
+      net.run(10);
     }
     EngineNet.Node victim = nodes.remove(NODES - 1);
     net.crash(victim);

@@ -127,7 +127,7 @@ class SeedJoinerTest {
     assertThat(a.knows("b")).isTrue();
   }
 
-  // ---- names that are incomplete, and addresses that are gone ----
+  // ---- incomplete DNS results and stale addresses ----
 
   @Test
   void a_name_that_lists_only_the_local_address_is_resolved_until_it_lists_others() {
@@ -188,7 +188,8 @@ class SeedJoinerTest {
     a.dns.put("seed", List.of(address(1)));
     a.command(new Command.Join(List.of("seed")));
     a.pass(Duration.ofMinutes(10));
-    assertThat(a.lookups).hasSizeBetween(9, 11); // every 60 s, and the next tick
+    // Expect one lookup every 60 s, rounded up to the next tick.
+    assertThat(a.lookups).hasSizeBetween(9, 11);
   }
 
   @Test
@@ -239,12 +240,9 @@ class SeedJoinerTest {
         .allMatch(gap -> gap >= 14_000);
   }
 
-  // ---- a seed's address at which a member failed ----
+  // ---- failed members at a seed address ----
 
-  /**
-   * Returns an engine that joined a member through the seed, after which that member failed
-   * permanently.
-   */
+  /** Returns an engine whose seed member failed after a successful join and has stayed down. */
   private static DialingEngine lost(String seed) {
     DialingEngine a = new DialingEngine(1);
     a.appears("b", SEED);
@@ -315,7 +313,10 @@ class SeedJoinerTest {
     assertThat(a.knows("successor")).isTrue();
   }
 
-  /** With a key, a member binds all addresses and advertises that of its host, here 10.0.0.1. */
+  /**
+   * A member with an encryption key binds the wildcard address and advertises its host's address,
+   * which is 10.0.0.1 here.
+   */
   @ParameterizedTest
   @ValueSource(strings = {"127.0.0.1", "10.0.0.1"})
   void a_seed_on_loopback_that_restarts_under_another_name_is_joined_within_a_second(String ip)

@@ -131,13 +131,15 @@ class SerfLayerTest {
     net.until(() -> a.sees("b") == MemberStatus.ALIVE && c.sees("b") == MemberStatus.ALIVE, 5);
     net.until(() -> back.engine.members().size() == 3, 5);
     net.crash(back);
-    net.until(() -> a.sees("b") == MemberStatus.FAILED, 30); // its old leave no longer counts
+    // The earlier leave no longer applies, so the crash is reported as a failure.
+    net.until(() -> a.sees("b") == MemberStatus.FAILED, 30);
   }
 
   @Test
   void events_from_before_its_join_are_not_delivered_to_a_new_member() {
     a.command(new Command.FireEvent("before", Bytes.EMPTY, false));
-    // Wait for b too. Otherwise its own event would get the same Lamport time as this one.
+    // Wait until b has received the event too. Otherwise b would fire its own event with the same
+    // Lamport time.
     net.until(() -> all.stream().allMatch(n -> eventsOf(n).contains("before")), 5);
     EngineNet.Node late = net.start("late", "a");
     net.until(() -> late.engine.members().size() == 4, 5);

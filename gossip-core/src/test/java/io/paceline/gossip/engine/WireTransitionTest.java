@@ -16,8 +16,9 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 /**
- * A running cluster rotates its keys or enables encryption, node by node. No packet is rejected and
- * no member is suspected. Time is virtual, so a slow machine cannot cause a suspicion.
+ * Tests that a running cluster can rotate keys or enable encryption one node at a time without
+ * rejecting packets or suspecting members. Uses virtual time so that a slow machine cannot cause
+ * false suspicions.
  */
 final class WireTransitionTest {
   private static final Bytes OLD = key(16, 1);
@@ -38,7 +39,7 @@ final class WireTransitionTest {
     return WireOptions.plain().withKeyring(Keyring.of(List.of(NEW))).withVerify(incoming, outgoing);
   }
 
-  // ---- from plain to encrypted ----
+  // ---- enabling encryption ----
 
   @Test
   @Promise("G5")
@@ -77,7 +78,7 @@ final class WireTransitionTest {
     }
   }
 
-  // ---- from one key to another ----
+  // ---- key rotation ----
 
   @Test
   @Promise("G2")
@@ -124,7 +125,7 @@ final class WireTransitionTest {
     return rings;
   }
 
-  // ---- the cluster ----
+  // ---- helpers ----
 
   private void start(String name, WireOptions options) {
     String[] seeds = nodes.keySet().stream().filter(n -> !n.equals(name)).toArray(String[]::new);
@@ -171,7 +172,10 @@ final class WireTransitionTest {
     return all.stream().flatMap(node -> node.emitted.stream()).filter(this::isSuspicion).toList();
   }
 
-  /** Checking suspicions is enough, because one always precedes a death. */
+  /**
+   * Returns whether the event marks a member as suspect. This also covers deaths, because a member
+   * is always suspected first.
+   */
   private boolean isSuspicion(EngineEvent emitted) {
     return emitted instanceof EngineEvent.Membership membership
         && membership.event() instanceof MembershipEvent.SuspicionChanged suspicion

@@ -12,7 +12,7 @@ import java.net.Socket;
 import java.net.UnknownHostException;
 import org.junit.jupiter.api.Test;
 
-/** Selection among a host's own addresses. */
+/** Tests how a local address is selected. */
 final class LocalAddressTest {
   private static InetAddress ip(String text) throws UnknownHostException {
     return InetAddress.getByName(text);
@@ -53,7 +53,7 @@ final class LocalAddressTest {
     assertThat(LocalAddress.parse("[::1]:2", 1)).isEqualTo(new InetSocketAddress(ip("::1"), 2));
   }
 
-  /** This includes both IPv4 and IPv6, if the kernel supports them. */
+  /** The socket accepts both IPv4 and IPv6 connections if the kernel supports them. */
   @Test
   void a_port_alone_is_every_address_of_this_host() throws Exception {
     try (ServerSocket server = new ServerSocket()) {

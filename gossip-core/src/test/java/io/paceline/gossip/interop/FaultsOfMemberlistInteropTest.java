@@ -77,7 +77,7 @@ final class FaultsOfMemberlistInteropTest {
     return new Alive(incarnation, name, at, SerfCodec.encodeTags(Map.of()), Versions.SERF);
   }
 
-  /** Two agents and a node that know each other. */
+  /** A cluster of two Serf agents and one Paceline node. */
   private record Trio(SerfAgent agent, SerfAgent victim, GossipNode node) {
     static Trio start(MixedCluster cluster) throws IOException {
       SerfAgent agent = cluster.agent("agent");
@@ -106,14 +106,15 @@ final class FaultsOfMemberlistInteropTest {
       send(trio.address("node"), new Dead(LAST, "victim", "agent"));
       send(trio.address("agent"), new Dead(LAST, "victim", "agent"));
 
-      trio.agent.awaitStatus("victim", "failed"); // it has gossiped this to the node as well
+      // The agent accepts the forged death and also gossips it to the node.
+      trio.agent.awaitStatus("victim", "failed");
       assertThat(trio.node.member("victim").orElseThrow().status()).isEqualTo(MemberStatus.ALIVE);
     }
   }
 
   /**
-   * Tests both versions in one cluster, because the test has to wait 15 seconds for agents to
-   * forget a dead member.
+   * Runs both Serf versions in one cluster to save time, because agents take 15 seconds to purge a
+   * dead member.
    */
   @Test
   void a_node_that_agents_declared_dead_irrefutably_is_back_after_their_purge() throws Exception {
@@ -192,20 +193,26 @@ final class FaultsOfMemberlistInteropTest {
         send(to, alive(incarnation + 1, "victim", home));
       }
 
-      trio.agent.awaitStatus("victim", "alive"); // and it gossips that to the node
+      // The agent accepts the stale alive message and gossips it to the node.
+      trio.agent.awaitStatus("victim", "alive");
       awaitProcessed(both);
       assertThat(trio.node.member("victim").orElseThrow().status()).isEqualTo(MemberStatus.FAILED);
     }
   }
 
-  /** A peer that acks a ping has read the packets before it. */
+  /**
+   * Pings each peer and waits for the ack, which shows that the peer has read all earlier packets.
+   */
   private void awaitProcessed(List<PeerAddress> peers) throws Exception {
     for (PeerAddress peer : peers) {
       ping(peer, List.of());
     }
   }
 
-  /** The old version miscounts from 128 parts on, so it never sees the ping in such a packet. */
+  /**
+   * The old Serf version miscounts compound messages with 128 or more parts and misses the ping, so
+   * those cases are skipped for it.
+   */
   @ParameterizedTest
   @EnumSource(names = {"SERF", "SERF_OLD"})
   void compounds_are_read_to_their_last_part_however_many_there_are(RealProgram serf)
@@ -224,7 +231,7 @@ final class FaultsOfMemberlistInteropTest {
     }
   }
 
-  /** Sends a ping after other messages in one packet, and waits for its ack. */
+  /** Sends a packet containing the given messages followed by a ping, and waits for the ack. */
   private void ping(PeerAddress to, List<Message> before) throws Exception {
     long seqNo = 1_000_000L + before.size();
     List<Message> parts = new ArrayList<>(before);
@@ -234,7 +241,7 @@ final class FaultsOfMemberlistInteropTest {
     DatagramPacket packet = new DatagramPacket(buffer, buffer.length);
     do {
       packet.setLength(buffer.length);
-      stranger.receive(packet); // times out
+      stranger.receive(packet); // throws on timeout
     } while (!packet.getSocketAddress().equals(to.toSocketAddress()) || !isAck(packet, seqNo));
   }
 

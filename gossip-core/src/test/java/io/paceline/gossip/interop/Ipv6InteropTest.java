@@ -27,9 +27,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Paceline nodes and real {@code serf} agents over IPv6, and in clusters of both families. There,
- * each member listens on {@code [::]}, which takes IPv4 as well, and advertises one address of
- * either family: memberlist has one address per member, and addresses are not translated.
+ * Tests Paceline nodes against real {@code serf} agents in IPv6-only and mixed IPv4/IPv6 clusters.
+ * In a mixed cluster, each member listens on {@code [::]}, which also accepts IPv4. It advertises
+ * either an IPv4 or an IPv6 address, because memberlist stores one address per member and addresses
+ * are not translated.
  */
 @Timeout(180)
 @Interop
@@ -130,7 +131,7 @@ final class Ipv6InteropTest {
     assertThat(PeerAddress.of(four.member("node6").orElseThrow().address()))
         .hasToString(seed("[::1]", six));
     assertThat(PeerAddress.of(six.member("serf4").orElseThrow().address())).hasToString(seed);
-    // each has probed each of the others directly
+    // Wait until both nodes have directly probed all three of their peers.
     await().until(() -> rtts(four) == 3 && rtts(six) == 3);
     for (DefaultGossipNode node : List.of(four, six)) {
       assertThat(count(node, "faults", "member advertises an address that it does not send from"))
@@ -141,7 +142,10 @@ final class Ipv6InteropTest {
     assertThat(v6.warningsAbout("node")).isEmpty();
   }
 
-  /** Returns the number of peers with known coordinates, which only direct acks carry. */
+  /**
+   * Returns the number of peers with known coordinates. Coordinates are only learned from direct
+   * acks.
+   */
   private static int rtts(DefaultGossipNode node) {
     return node.coordinates().join().size() - 1;
   }

@@ -156,7 +156,7 @@ final class LabelInteropTest {
     assertAlone(after);
   }
 
-  /** This is memberlist's default configuration. */
+  /** By default, memberlist runs without a delegate protocol. */
   @Test
   @Promise("G6")
   void a_peer_without_a_delegate_protocol_is_rejected_with_a_reason() throws Exception {

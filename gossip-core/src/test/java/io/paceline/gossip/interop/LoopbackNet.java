@@ -3,8 +3,8 @@ package io.paceline.gossip.interop;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * A part of 127.0.0.0/8 that no other test uses: every member gets its own address and can listen
- * on the default port.
+ * A range within 127.0.0.0/8 that no other test uses. Each member gets its own address, so they can
+ * all listen on the default port.
  */
 final class LoopbackNet {
   private final String prefix =

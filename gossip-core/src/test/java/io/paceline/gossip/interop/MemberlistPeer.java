@@ -29,7 +29,10 @@ final class MemberlistPeer implements AutoCloseable {
     this.process = process;
   }
 
-  /** Starts one on port 7946 of an address, and waits until it listens and has tried to join. */
+  /**
+   * Starts a peer on port 7946 of the given address and waits until it is listening and has
+   * attempted to join.
+   */
   static MemberlistPeer start(String name, String ip, Path folder, List<String> options)
       throws IOException {
     List<String> command = new ArrayList<>(List.of(RealProgram.MEMBERLIST.path().toString()));
@@ -52,7 +55,7 @@ final class MemberlistPeer implements AutoCloseable {
     await(part, () -> logLines().stream().anyMatch(line -> line.contains(part)));
   }
 
-  /** Waits until its member list equals these names, in order. */
+  /** Waits until the peer's member list contains exactly the given names, in order. */
   void awaitMembers(String... names) {
     String wanted = MEMBERS + String.join(" ", names);
     await(

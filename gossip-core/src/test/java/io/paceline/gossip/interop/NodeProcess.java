@@ -38,7 +38,7 @@ final class NodeProcess implements AutoCloseable {
             .start());
   }
 
-  /** Runs a node until the process is killed: {@code NAME IP SEED}. */
+  /** Runs a node until the process is killed. The arguments are {@code NAME IP SEED}. */
   public static void main(String[] arguments) throws Exception {
     GossipNode node =
         DefaultGossipNode.start(
@@ -47,7 +47,8 @@ final class NodeProcess implements AutoCloseable {
                 .join(arguments[2])
                 .tag("kind", "process")
                 .build());
-    Thread.currentThread().join(); // until it is killed
+    // Block until the process is killed.
+    Thread.currentThread().join();
     node.abort();
   }
 

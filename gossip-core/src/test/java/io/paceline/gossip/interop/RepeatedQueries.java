@@ -19,13 +19,15 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Sends the {@code who} query from a Serf agent or a node until its targets respond.
+ * Sends the {@code who} query from a Serf agent or a Paceline node, retrying until all targets
+ * respond.
  *
- * <p>Anti-entropy does not repair a missed query. In this profile a member transmits a query twice.
- * If the originator sends both copies to one peer, and that peer sends both back, the third member
- * never receives it. This also happens to Serf agents, more often on a busy machine. So the query
- * is retried, as Serf's users must do. A response from a member that was not addressed fails
- * immediately.
+ * <p>Retries are needed because anti-entropy does not recover missed queries. With the test
+ * profile, each member transmits a query twice. If the originator sends both copies to one peer and
+ * that peer sends both back, the third member never receives the query. Serf agents have the same
+ * problem, especially on a busy machine, so Serf users have to retry too.
+ *
+ * <p>A response from a member that is not a target fails the test immediately.
  */
 final class RepeatedQueries {
   private final SerfAgent agent;

@@ -40,7 +40,9 @@ final class SerfAgent implements AutoCloseable {
     this.process = process;
   }
 
-  /** Starts an agent on port 7946 of its own address, and waits until it answers the CLI. */
+  /**
+   * Starts an agent on port 7946 of the given address and waits until it responds to CLI commands.
+   */
   static SerfAgent start(
       RealProgram program, String name, String ip, Path folder, String... options)
       throws IOException {
@@ -123,7 +125,9 @@ final class SerfAgent implements AutoCloseable {
     return members().stream().filter(row -> row.name().equals(member)).findFirst();
   }
 
-  /** Waits until this agent shows a member in a status: alive, leaving, left or failed. */
+  /**
+   * Waits until this agent reports the given status for a member: alive, leaving, left or failed.
+   */
   void awaitStatus(String member, String status) {
     await(member + " is " + status + " at " + name)
         .atMost(Duration.ofSeconds(60))
@@ -154,7 +158,7 @@ final class SerfAgent implements AutoCloseable {
     await().atMost(PATIENCE).until(() -> !process.isAlive());
   }
 
-  /** Returns whether the process runs. */
+  /** Returns whether the process is still running. */
   boolean isRunning() {
     return process.isAlive();
   }

@@ -55,7 +55,7 @@ final class SerfInteropTest {
           cluster.node("node", config -> config.tag("role", "web").tag("dc", "dc1"));
 
       assertThat(node.join(List.of(agent.seed())).join()).isEqualTo(1);
-      // Serf agents have no catalog.
+      // The catalog must become ready even though Serf agents have no catalog to sync from.
       assertThat(node.catalog().ready()).succeedsWithin(Duration.ofSeconds(20));
 
       agent.awaitStatus("node", "alive");
@@ -101,7 +101,8 @@ final class SerfInteropTest {
   }
 
   /**
-   * The node checks which process has the seed's address now, by a push/pull that names no member.
+   * The node finds out which process now owns the seed's address by sending a push/pull with an
+   * empty member list.
    */
   @ParameterizedTest
   @EnumSource(names = "SERF")
@@ -175,7 +176,8 @@ final class SerfInteropTest {
       awaitStatus(leaving, "leaves", MemberStatus.ALIVE);
       awaitStatus(node, "leaves", MemberStatus.ALIVE);
       awaitStatus(
-          node, "leaving", MemberStatus.ALIVE); // a missed broadcast arrives with a push/pull
+          // If the broadcast was missed, the next push/pull delivers the update.
+          node, "leaving", MemberStatus.ALIVE);
 
       leaves.leave();
       awaitStatus(node, "leaves", MemberStatus.LEFT);
@@ -187,7 +189,7 @@ final class SerfInteropTest {
     }
   }
 
-  /** One agent and one node are killed, and another of each leaves. */
+  /** One agent and one node are killed, while a second agent and a second node leave gracefully. */
   @ParameterizedTest
   @EnumSource(names = {"SERF", "SERF_OLD"})
   void three_agents_and_three_nodes_agree_on_failed_and_left_members(RealProgram serf)
@@ -207,7 +209,8 @@ final class SerfInteropTest {
       awaitAll(stays, nodeStays, "alive");
       awaitAll(killed, nodeKilled, "alive");
 
-      // Leave before the kills, because Serf agents waste transmissions on dead members.
+      // Leave before killing any members, because Serf agents waste their retransmissions on dead
+      // members.
       leaves.leave();
       expect(stays, nodeStays, "agent-3", "left");
 
@@ -291,7 +294,7 @@ final class SerfInteropTest {
     }
   }
 
-  /** Keeps the user events of a node. */
+  /** Records the user events that a node receives. */
   private static final class Events implements MembershipListener, AutoCloseable {
     final BlockingQueue<UserEvent> received = new LinkedBlockingQueue<>();
     final ExecutorService executor = Executors.newSingleThreadExecutor();
@@ -327,7 +330,10 @@ final class SerfInteropTest {
     }
   }
 
-  /** The agent loses its own vote, so a node that gave up the name would leave no process. */
+  /**
+   * The agent loses its own conflict vote and exits. If the node also gave up the name, neither
+   * process would survive.
+   */
   @ParameterizedTest
   @EnumSource(names = {"SERF", "SERF_OLD"})
   void a_node_keeps_its_name_against_a_lone_agent_because_that_exits(RealProgram serf)

@@ -22,8 +22,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Checks what real {@code serf} agents log about Paceline nodes. This includes the periodic
- * push/pull, which takes a minute, and services, which must only be sent to Paceline nodes.
+ * Checks what real {@code serf} agents log about Paceline nodes. The test covers service updates,
+ * which must only be sent to Paceline nodes. It also waits for a periodic push/pull, which takes a
+ * minute.
  */
 @Timeout(300)
 @Extended
@@ -87,7 +88,10 @@ final class SerfLogsInteropTest {
             });
   }
 
-  /** The old version logs the address, the new one the name as well. */
+  /**
+   * Returns whether the agent has logged a push/pull with any of the nodes. Matches by address
+   * because the old Serf version does not log the name.
+   */
   private static boolean pushedTo(SerfAgent agent, List<GossipNode> nodes) throws IOException {
     return agent.logLines().stream()
         .filter(line -> line.contains("Initiating push/pull sync with: "))

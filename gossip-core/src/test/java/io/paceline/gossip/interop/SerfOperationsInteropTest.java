@@ -56,9 +56,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 @ParameterizedClass
 @EnumSource(names = {"SERF", "SERF_OLD"})
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@TestMethodOrder(OrderAnnotation.class) // failures last: they use up transmissions
+// Tests that kill members run last, because dead members use up retransmissions.
+@TestMethodOrder(OrderAnnotation.class)
 @Timeout(300)
-@SuppressWarnings("NullAway.Init") // every run begins with start()
+@SuppressWarnings("NullAway.Init") // fields are initialized in start()
 @Interop
 final class SerfOperationsInteropTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -66,7 +67,8 @@ final class SerfOperationsInteropTest {
   private static final String KEY_TEXT = Base64.getEncoder().encodeToString(KEY);
   private static final Set<String> ALL = Set.of("agent", "other", "node");
 
-  @SuppressWarnings("UnusedVariable") // start() gets it too, but a class has to take its parameter
+  // Only start() uses the value, but a parameterized class must declare its parameter.
+  @SuppressWarnings("UnusedVariable")
   @Parameter
   private RealProgram serf;
 
@@ -106,7 +108,7 @@ final class SerfOperationsInteropTest {
             "-event-handler=user:deploy=echo \"$(cat)\" >> " + eventsOf(name)));
   }
 
-  /** Starts a node, and retries its seed until it responds. */
+  /** Starts a node that keeps trying to join until the seed responds. */
   private DefaultGossipNode node(String name) throws IOException {
     return cluster.node(name, config -> config.key(KEY).tag("role", "web").join(other.seed()));
   }
@@ -180,7 +182,7 @@ final class SerfOperationsInteropTest {
       agent.runSuccessfully("event", "-coalesce=true", "fold", "v" + i);
     }
     await().until(() -> received.stream().anyMatch(isFold("v4")));
-    // an event that arrives by push/pull has no coalesce flag
+    // Count only events with the coalesce flag, because events that arrive by push/pull lose it.
     assertThat(received).filteredOn(UserEvent::coalesce).as("folded").hasSizeLessThan(4);
     listening.close();
 
@@ -237,7 +239,10 @@ final class SerfOperationsInteropTest {
     assertThat(untilAllRespond(() -> node.listKeys()).keyCounts()).containsOnlyKeys(KEY_TEXT);
   }
 
-  /** Key operations are queries, and are safe to retry. */
+  /**
+   * Runs a key operation until it succeeds with the expected output. Key operations are sent as
+   * queries and are safe to retry.
+   */
   private String keys(String operation, String expected) {
     Pattern pattern = Pattern.compile(expected);
     return await()
@@ -286,8 +291,8 @@ final class SerfOperationsInteropTest {
     node.forceLeave("second", false).join();
     agent.awaitStatus("second", "left");
 
-    // Retry until it takes effect: nothing repairs a lost prune, and agents waste transmissions on
-    // the dead.
+    // Retry until the prune takes effect. A lost prune message is never recovered, and agents waste
+    // retransmissions on dead members.
     await()
         .pollInterval(Duration.ofSeconds(1))
         .until(

@@ -1,4 +1,7 @@
-/** Paceline nodes in one cluster with real {@code serf} agents, an old and a new version. */
+/**
+ * Interop tests that run Paceline nodes in a cluster with old and new versions of the real {@code
+ * serf} agent.
+ */
 @NullMarked
 package io.paceline.gossip.interop;
 

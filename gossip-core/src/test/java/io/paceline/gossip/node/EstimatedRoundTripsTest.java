@@ -30,8 +30,8 @@ final class EstimatedRoundTripsTest {
   private static final Duration EAGER = Duration.ofMillis(400);
 
   /**
-   * The far member's own probes would bypass the proxy. No coordinates fit a distance that is long
-   * in one direction and short in the other: all three members would keep moving.
+   * A probe interval that effectively disables the far member's probes. They would bypass the proxy
+   * and make the RTT asymmetric, so the three members' coordinates would never converge.
    */
   private static final Duration RARE = Duration.ofHours(1);
 
@@ -86,9 +86,9 @@ final class EstimatedRoundTripsTest {
   }
 
   @Test
-  @Interop // the proxy needs other loopback addresses
+  @Interop // the proxy needs additional loopback addresses
   void a_chooser_prefers_the_instance_with_the_lower_rtt() throws Exception {
-    // Far more than a busy machine adds to a round trip.
+    // Use a delay far greater than any latency that a busy machine might add.
     DelayingUdpProxy proxy = new DelayingUdpProxy(Duration.ofMillis(200));
     open.add(proxy);
     DefaultGossipNode a =
@@ -101,8 +101,8 @@ final class EstimatedRoundTripsTest {
                 .bind(DelayingUdpProxy.END, proxy.port())
                 .advertise(DelayingUdpProxy.BEGIN, proxy.port())
                 .probe(RARE, PROBE_TIMEOUT));
-    // If the near member joined first, the far one could end up exactly between the two others,
-    // which is a local minimum of Vivaldi.
+    // Join the far member first. Otherwise its coordinate could settle exactly between the other
+    // two, which is a local minimum for Vivaldi.
     joinAndRegister(far, a);
     await().until(() -> a.roundTrips("a").seconds("far") > 0.1);
     joinAndRegister(near, a);
@@ -113,7 +113,8 @@ final class EstimatedRoundTripsTest {
 
     RoundTrips roundTrips = a.roundTrips("a");
     RoundTrips fromFar = a.roundTrips("far");
-    // On a busy machine, delayed pings distort coordinates and can cause false failures.
+    // Retry the assertions, because delayed pings on a busy machine distort coordinates and can
+    // cause false failures.
     await()
         .untilAsserted(
             () -> {
@@ -134,7 +135,10 @@ final class EstimatedRoundTripsTest {
     await().until(() -> nodes(web.selection().entries()).equals(List.of("far")));
   }
 
-  /** Member a at the origin, and b this many milliseconds away. */
+  /**
+   * Returns coordinates that place member a at the origin and member b the given number of
+   * milliseconds away.
+   */
   private static Map<String, Coordinate> at(int millis) {
     double[] b = new double[8];
     b[0] = millis / 1e3;

@@ -74,7 +74,10 @@ final class ListenerFeedTest {
             Joined.of(member("b", 1)), Updated.of(member("b", 2)), Failed.of(member("b", 2)));
   }
 
-  /** A member that is new to the listener stays new; one that failed is not shown as joined. */
+  /**
+   * After coalescing, a new member is still reported as joined, and a member that has since failed
+   * ends up reported as failed.
+   */
   @Test
   void events_for_a_blocked_listener_are_coalesced_by_member() {
     feed.offer(Joined.of(member("b", 0)));

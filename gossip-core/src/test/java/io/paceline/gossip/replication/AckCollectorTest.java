@@ -56,7 +56,8 @@ final class AckCollectorTest {
   @Test
   void an_ack_of_an_earlier_change_does_not_count_for_a_later_one() {
     Node owner = ownerAmong(3);
-    cluster.kill(cluster.node("n3")); // keeps the first wait open
+    // Kill n3 so that the first wait stays pending.
+    cluster.kill(cluster.node("n3"));
     owner.register("web", "a");
     CompletableFuture<Acknowledgements> first = await(owner);
     cluster.runFor(SHORT);
@@ -113,6 +114,7 @@ final class AckCollectorTest {
     List<CompletableFuture<Acknowledgements>> all = List.of(await(owner), await(owner));
 
     all.forEach(outcome -> assertThat(within(SHORT, outcome).received()).isEqualTo(199));
-    assertThat(owner.packetsSent - before).isBetween(199L, 205L); // and a digest or so
+    // Allow a few extra packets for digests.
+    assertThat(owner.packetsSent - before).isBetween(199L, 205L);
   }
 }

@@ -19,15 +19,21 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Storage limits per owner and in total: the owner gets an error, and peers count rejections. */
+/**
+ * Tests the per-owner and total storage limits. An owner that exceeds a limit gets an error, and
+ * peers count the updates that they reject.
+ */
 class CatalogBoundsTest {
   private static final Duration SETTLED = Duration.ofSeconds(30);
   private static final int ENOUGH = 10_000;
 
-  /** Three records of {@link #padded} fit, and a fourth does not. */
+  /** A byte limit with room for three 6,000-byte {@link #padded} records, but not four. */
   private static final int THREE = 20_000;
 
-  /** One owner can have three such records in memory, but not beside two of another owner. */
+  /**
+   * A heap limit with room for three 6,000-byte records from one owner, but not if another owner
+   * already has two.
+   */
   private static final int HEAP_FOR_THREE = 84_000;
 
   private final VirtualCatalogs cluster = new VirtualCatalogs(7);
@@ -191,7 +197,8 @@ class CatalogBoundsTest {
     registerBig(node("n1"), 10);
     cluster.runFor(SETTLED);
     cluster.streamBytesMax = THREE;
-    node("n1").register("web", "w1"); // an unchanged log is not requested at all
+    // Modify the log, because an unchanged log would not be requested again.
+    node("n1").register("web", "w1");
     cluster.runFor(SETTLED);
 
     long before = node("n1").streamsSent;
@@ -413,8 +420,8 @@ class CatalogBoundsTest {
   }
 
   /**
-   * Returns a peer that shows the owner's service web, and is at its memory limit for further
-   * changes.
+   * Returns a peer that has replicated the owner's {@code web} service and then reached its memory
+   * limit.
    */
   private Node fullPeerOf(Node owner) {
     Node full = cluster.start("full", 0, true, limited(ENOUGH, 16 << 20, HEAP_FOR_THREE));

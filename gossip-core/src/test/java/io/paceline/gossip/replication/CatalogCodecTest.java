@@ -170,7 +170,7 @@ class CatalogCodecTest {
     }
   }
 
-  /** The example of docs/reference/wire.md, byte by byte. */
+  /** Checks the encoding byte for byte against the example in docs/reference/wire.md. */
   @Test
   void the_documented_example_is_what_is_sent() throws WireFormatException {
     ServiceInstance web =
@@ -194,7 +194,7 @@ class CatalogCodecTest {
     return log;
   }
 
-  /** A message with one block of one record with this body. */
+  /** Returns an encoded message whose only block holds a single record with the given body. */
   private static Bytes record(Bytes body) {
     CatalogRecord record = new CatalogRecord("w1", 1, body, null);
     LogBlock block = new LogBlock("n1", LOG_ID, 0, 0, 1, false, List.of(record));

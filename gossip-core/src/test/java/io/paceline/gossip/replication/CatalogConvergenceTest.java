@@ -19,8 +19,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Random histories on lossy networks. Run one again with {@code -Dpaceline.seed=SEED}; the seed is
- * part of each test's name and of each failure.
+ * Tests convergence after random operations on a lossy network. To reproduce a run, pass {@code
+ * -Dpaceline.seed=SEED}. The seed appears in each test name and failure message.
  */
 @Randomized
 class CatalogConvergenceTest {

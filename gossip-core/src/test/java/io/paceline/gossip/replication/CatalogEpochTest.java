@@ -89,7 +89,8 @@ class CatalogEpochTest {
     assertThat(again.epochs).containsExactly(1L);
     cluster.loss = 0;
     cluster.runFor(SETTLED);
-    // a run with the higher boot id may never learn of the previous one, and need not
+    // Either outcome is valid. If the new process has the higher boot ID, it needs no new epoch and
+    // may never learn of its predecessor.
     assertThat(again.epochs).as("seed %s", seed).isIn(List.of(1L), List.of(1L, 2L));
     cluster
         .running()

@@ -15,7 +15,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** One member gets a forged block in the name of n1, which it does not pass on. */
+/**
+ * Tests recovery after one member receives a forged block that claims to come from n1. The member
+ * does not rebroadcast the block.
+ */
 class CatalogForgeryTest {
   private static final Duration HEALING = Duration.ofMinutes(1);
   private static final long FAR_VERSION = 1L << 40;

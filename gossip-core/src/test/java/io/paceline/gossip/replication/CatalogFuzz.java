@@ -6,7 +6,7 @@ import io.paceline.testing.FuzzRules;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Fuzz target: a message of the catalog, and a service record. */
+/** Fuzz target for decoding catalog messages and service records. */
 public final class CatalogFuzz {
   private CatalogFuzz() {}
 

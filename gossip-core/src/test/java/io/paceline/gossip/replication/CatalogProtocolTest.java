@@ -234,7 +234,8 @@ class CatalogProtocolTest {
     node("n1").register("web", "w1");
     cluster.runFor(SETTLED);
     cluster.kill(node("n1"));
-    Node again = cluster.start("n1", 0); // learns its previous epoch from its peers
+    // Restart without a stored epoch, so the node has to learn it from its peers.
+    Node again = cluster.start("n1", 0);
     cluster.announce(again);
     cluster.runFor(SETTLED);
     assertThat(node("n2").shown()).isEmpty();
@@ -305,7 +306,8 @@ class CatalogProtocolTest {
     Node late = cluster.start("late", 0);
     late.register("web", "w1");
     cluster.notifyUp(late, node("n1"), false);
-    cluster.runFor(Duration.ofMillis(1_200)); // n1 does not answer a non-member
+    // Wait for the new node to time out and publish, because n1 does not respond to non-members.
+    cluster.runFor(Duration.ofMillis(1_200));
     assertThat(late.epochs).containsExactly(1L);
     assertThat(node("n1").shown()).isEmpty();
     cluster.notifyUp(node("n1"), late, false);
@@ -328,7 +330,8 @@ class CatalogProtocolTest {
             List.of(new CatalogRecord("w1", 1, body, null)));
     cluster.inject(
         node("n2"), node("n1").address, CatalogCodec.encode(new Blocks(List.of(block), true)));
-    cluster.runFor(Duration.ofMillis(10)); // before n1 receives the forged record and refutes it
+    // Run only briefly, so that n1 has no time to receive the forged record and refute it.
+    cluster.runFor(Duration.ofMillis(10));
     assertThat(node("n3").shown()).containsExactly("web/n1/w1:31");
     assertThat(hex(node("n3").received)).contains(HexFormat.of().formatHex(body.toByteArray()));
   }

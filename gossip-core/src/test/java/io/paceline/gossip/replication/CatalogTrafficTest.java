@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Measures catalog traffic in bytes and propagation in virtual time. An unlucky seed could exceed
- * the required bounds, so the seed is fixed, and a failure always indicates a code change. Try
+ * Measures catalog traffic in bytes and propagation delay in virtual time. The seed is fixed
+ * because an unlucky one could exceed the bounds, so a failure always points to a code change. Try
  * other seeds with {@code -Dpaceline.seed=SEED}.
  */
 class CatalogTrafficTest {
@@ -84,7 +84,8 @@ class CatalogTrafficTest {
     cluster.runFor(Duration.ofSeconds(30));
     Node joiner = cluster.start("joiner", 0);
     cluster.announce(joiner);
-    joiner.catalog.catchUp(cluster.now()); // as the engine does when it joins
+    // Start catching up, as the engine would after a join.
+    joiner.catalog.catchUp(cluster.now());
     Duration took = cluster.runUntil(c -> joiner.showing() == 10_000, Duration.ofSeconds(3));
     log.info("a joiner shows 10,000 services of 10 owners after {}", took);
     assertThat(took).isLessThan(Duration.ofMillis(100));

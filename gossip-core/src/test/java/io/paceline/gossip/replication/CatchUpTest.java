@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** A member joins a catalog in which each owner's log fills a page. */
+/** Tests how a new member catches up on a catalog when each owner's log fills a whole page. */
 class CatchUpTest {
   private static final int OWNERS = 4;
   private static final int INSTANCES_EACH = 20;
@@ -39,7 +39,8 @@ class CatchUpTest {
   @Test
   void a_peer_that_is_still_partial_does_not_interrupt_the_pages_of_another() {
     Node joiner = join();
-    cluster.kill(cluster.node("n1")); // the test responds in its place
+    // Kill n1 so that the test can fake its responses.
+    cluster.kill(cluster.node("n1"));
     Bytes partial =
         CatalogCodec.encode(new Summary("n1", List.of(), List.of(), Completeness.PARTIAL));
     cluster.inject(joiner, cluster.node("n1").address, partial);
@@ -161,7 +162,8 @@ class CatchUpTest {
     }
     cluster.running().forEach(cluster::announce);
     cluster.runFor(Duration.ofSeconds(10));
-    cluster.streamDelay = Duration.ofMillis(20); // so that a test can act between two pages
+    // Delay streams so that tests can intervene between pages.
+    cluster.streamDelay = Duration.ofMillis(20);
     Node joiner = cluster.start("joiner", 0);
     cluster.announce(joiner);
     joiner.catalog.catchUp(cluster.now());

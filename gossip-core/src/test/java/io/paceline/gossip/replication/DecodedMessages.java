@@ -5,7 +5,10 @@ import io.paceline.gossip.replication.CatalogMessage.Blocks;
 import io.paceline.gossip.wire.WireFormatException;
 import org.jspecify.annotations.Nullable;
 
-/** Decodes as a member to which all records are new. The codec alone leaves them encoded. */
+/**
+ * Decodes messages along with their records, as a member does when it sees the records for the
+ * first time. The codec itself leaves records encoded.
+ */
 final class DecodedMessages {
   private DecodedMessages() {}
 

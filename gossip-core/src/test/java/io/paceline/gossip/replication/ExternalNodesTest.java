@@ -16,7 +16,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests external nodes, which members register but which do not gossip. */
+/** Tests external nodes, which are registered by a member and do not gossip themselves. */
 class ExternalNodesTest {
   private static final Duration SETTLED = Duration.ofSeconds(30);
 

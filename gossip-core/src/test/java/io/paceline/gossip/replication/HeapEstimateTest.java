@@ -64,7 +64,10 @@ class HeapEstimateTest {
     assertThat(each).isLessThan(750);
   }
 
-  /** Fills a log and a catalog, and returns the charge for each instance. */
+  /**
+   * Fills a log and a catalog and checks the size estimate against measured heap usage. Returns the
+   * estimated bytes per instance.
+   */
   private static long assertEstimate(
       @Nullable RecordPool pool, long bytes, IntFunction<ServiceInstance> instances) {
     SnapshotBuilder catalog = new SnapshotBuilder();
@@ -84,7 +87,8 @@ class HeapEstimateTest {
 
     double measured = usedBytes() - before;
     assertThat(measured / charged).isBetween(0.5, 1.1);
-    assertThat(catalog.snapshot().services()).isNotEmpty(); // and keeps the catalog reachable
+    // This assertion also keeps the catalog reachable during the measurement.
+    assertThat(catalog.snapshot().services()).isNotEmpty();
     return charged / log.size();
   }
 
@@ -92,7 +96,10 @@ class HeapEstimateTest {
     return ServiceInstance.builder("web").port(0);
   }
 
-  /** The serial collector leaves some garbage in place, except in each fourth collection. */
+  /**
+   * Returns the heap usage after four GCs, because the serial collector only reclaims all garbage
+   * on every fourth collection.
+   */
   private static long usedBytes() {
     for (int i = 0; i < 4; i++) {
       System.gc();

@@ -29,7 +29,7 @@ class MixedVersionsTest {
   private static final int SERVICES = 20;
   private static final Duration BOUND = Duration.ofSeconds(20);
 
-  /** The key "new" with a nested value. */
+  /** An encoded map entry with the unknown key "new" and a nested value. */
   private static final Bytes UNKNOWN_FIELD =
       new MsgpackWriter()
           .string("new")
@@ -85,8 +85,8 @@ class MixedVersionsTest {
   }
 
   /**
-   * Restarts one member with a different version. Its peers must keep showing all other services
-   * meanwhile.
+   * Restarts a member with the given version and asserts that its peers keep listing all other
+   * members' services throughout.
    */
   private static void roll(VirtualCatalogs cluster, String name, int version, boolean dataKept) {
     Node old = cluster.node(name);
@@ -127,7 +127,7 @@ class MixedVersionsTest {
     return node.shown().stream().filter(shown -> shown.contains("/" + node.name + "/")).toList();
   }
 
-  // The later version.
+  // ---- simulated future version ----
 
   private static void useVersion(VirtualCatalogs cluster, Node node, int version) {
     node.protocol = version;

@@ -263,7 +263,7 @@ class OwnerLogTest {
     return log.upTo() + " " + log.floor() + " " + state(log);
   }
 
-  /** Everything that replicas must agree on. */
+  /** Returns the log state that all replicas must agree on. */
   private static Map<String, String> state(OwnerLog log) {
     Map<String, String> state = new TreeMap<>();
     for (CatalogRecord record : log.records()) {

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 
-/** Services with random content in every field. */
+/** Generates service instances with random values in every field. */
 final class RandomServices {
   private final Random random;
 

@@ -13,7 +13,8 @@ class RecordPoolTest {
   private final RecordPool pool = new RecordPool();
 
   /**
-   * Returns one of ten instances of a service. Its address and one of ten meta pairs are unique.
+   * Returns a typical pod instance, with ten instances per service. Each instance has a unique
+   * address and ten metadata entries, only one of which is unique.
    */
   static ServiceInstance pod(int number) {
     Map<String, String> meta = new LinkedHashMap<>();

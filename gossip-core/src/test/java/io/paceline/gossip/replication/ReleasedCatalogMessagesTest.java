@@ -40,7 +40,10 @@ class ReleasedCatalogMessagesTest {
         body -> RecordCodec.decode("n1", "w1", body));
   }
 
-  /** The samples have computed hashes, because members of different releases compare these. */
+  /**
+   * The samples use real computed hashes, because members running different releases must agree on
+   * them.
+   */
   @Test
   void decodes_the_messages_of_every_release() throws Exception {
     OwnerLog log = new OwnerLog("n1", LOG_ID);

@@ -75,7 +75,8 @@ class ReturnedOwnersTest {
   @Test
   void a_peer_with_a_complete_catalog_confirms_the_log_of_an_owner_that_does_not_respond() {
     reader.catalog.onMemberDown(cluster.now(), "n1");
-    owner.catalog.onMemberDown(cluster.now(), "n2"); // it drops the reader's requests
+    // Make the owner drop the reader's requests.
+    owner.catalog.onMemberDown(cluster.now(), "n2");
     owner.deregister("w1");
     cluster.runFor(SETTLED);
     cluster.notifyUp(reader, owner, false);
@@ -236,7 +237,10 @@ class ReturnedOwnersTest {
     assertThat(view("web").freshness().isStale()).isTrue();
   }
 
-  /** Starts a member whose peers are the reader and a returned owner that responds to neither. */
+  /**
+   * Starts a new member with two peers: the reader, and an owner that has rejoined but ignores them
+   * both.
+   */
   private Node joinWhileTheOwnerIsSilent() {
     cluster.notifyDown("n1");
     owner.catalog.onMemberDown(cluster.now(), "n2");

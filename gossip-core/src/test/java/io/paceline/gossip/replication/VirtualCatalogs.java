@@ -70,7 +70,7 @@ final class VirtualCatalogs {
               name, config, timers, new Random(random.nextLong()), new Wire(this), heap);
     }
 
-    /** Queues a body on this node's link, and returns when it will have arrived. */
+    /** Queues a message on this node's inbound link and returns the delay until it arrives. */
     private Duration download(Bytes body) {
       bytesReceived += body.size();
       linkFreeNanos = Math.max(linkFreeNanos, now()) + body.size() * nanosPerByte;
@@ -92,7 +92,7 @@ final class VirtualCatalogs {
           null);
     }
 
-    /** A member that has a name but no running node. */
+    /** Returns a peer with the given name that is not backed by a running node. */
     CatalogPeer peerNamed(String other) {
       NodeEntry entry = NodeEntry.builder(other, address.toString(), "dc1").build();
       return new CatalogPeer(other, address, entry, 1, Suspicion.NONE, null);
@@ -123,7 +123,7 @@ final class VirtualCatalogs {
       return catalog.records();
     }
 
-    /** Its own services, as its readers see them. */
+    /** Returns this node's own instances as they appear in its catalog snapshot. */
     List<ServiceInstance> registrations() {
       return catalog.snapshot().services().stream()
           .flatMap(view -> view.entries().stream())
@@ -132,12 +132,14 @@ final class VirtualCatalogs {
           .toList();
     }
 
-    /** Returns how many services it shows. */
+    /** Returns the number of instances in this node's catalog snapshot. */
     int showing() {
       return snapshot().services().stream().mapToInt(view -> view.entries().size()).sum();
     }
 
-    /** All services that it shows, as text. */
+    /**
+     * Returns every instance in this node's catalog snapshot, formatted as service/node/id:port.
+     */
     List<String> shown() {
       List<String> shown = new ArrayList<>();
       for (ServiceView view : snapshot().services()) {
@@ -258,12 +260,15 @@ final class VirtualCatalogs {
 
   Duration roundTrip = Duration.ZERO;
 
-  /** The inverse of the bandwidth with which a node receives streams. */
+  /** The time it takes a node to receive one byte of a stream. */
   long nanosPerByte;
 
   Duration streamDelay = Duration.ofMillis(2);
 
-  /** A larger message is dropped, as by a receiver with a small heap. */
+  /**
+   * The maximum stream message size. Larger messages are dropped to simulate a receiver with a
+   * small heap.
+   */
   int streamBytesMax = Integer.MAX_VALUE;
 
   private final VirtualTime time = new VirtualTime(1_000, this::nextDeadline, this::runDeadlines);
@@ -362,7 +367,10 @@ final class VirtualCatalogs {
     }
   }
 
-  /** Runs until a condition holds, for a bounded virtual time; returns how long that took. */
+  /**
+   * Runs until the condition holds and returns the elapsed virtual time. Fails if the bound is
+   * reached first.
+   */
   Duration runUntil(Predicate<VirtualCatalogs> condition, Duration bound) {
     long start = now();
     while (!condition.test(this)) {
@@ -381,7 +389,10 @@ final class VirtualCatalogs {
     time.after(delay, action);
   }
 
-  /** Delivers a body as if it came from this address; null means that it came over a stream. */
+  /**
+   * Delivers a message as if it came from the given address, or over a stream if the address is
+   * null.
+   */
   void inject(Node to, @Nullable PeerAddress from, Bytes body) {
     to.catalog.onMessage(now(), from, body);
   }
@@ -401,7 +412,9 @@ final class VirtualCatalogs {
             assertThat(receiver.capable).as("%s sent to %s", from.name, receiver.name).isTrue();
             receiver.received.add(body);
             receiver.catalog.onMessage(now(), source, body);
-            receiver.snapshot(); // as an engine does after each input: readers see every state
+            // Take a snapshot after each input, as the engine does, so that readers see every
+            // intermediate state.
+            receiver.snapshot();
           }
         });
   }

@@ -20,7 +20,7 @@ import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A fake SWIM layer: a member table that the test controls, and a record of the Serf layer's calls.
+ * A fake SWIM layer that lets tests control the member table and records calls from the Serf layer.
  */
 final class FakeSwim implements SwimView {
   record Dialed(PeerAddress peer, boolean join) {}
@@ -30,7 +30,7 @@ final class FakeSwim implements SwimView {
   final List<Dialed> dialed = new ArrayList<>();
   final List<Sent> sent = new ArrayList<>();
 
-  /** Pings by name, and the names that do not ack them. */
+  /** The pings sent so far. Members listed in {@code silent} do not ack them. */
   final List<String> pinged = new ArrayList<>();
 
   final Set<String> silent = new HashSet<>();
@@ -90,7 +90,9 @@ final class FakeSwim implements SwimView {
     delegate().onDown(nowNanos, member);
   }
 
-  /** The local incarnation rises without notifying the delegate, as in a refutation. */
+  /**
+   * Simulates a refutation by incrementing the local incarnation without notifying the delegate.
+   */
   void refute() {
     SwimMember local = local();
     members.put(localName, moved(local, local.meta(), local.state(), local.stateSinceNanos()));

@@ -218,7 +218,9 @@ class IntentsTest {
 
   @Test
   void a_leave_intent_in_a_peers_state_is_refuted() {
-    a.merge(state(12, Map.of("a", 9L)), false); // leaving members are not told apart from others
+    // Push/pull state does not mark members as leaving, so the intent only shows up as a newer
+    // status time.
+    a.merge(state(12, Map.of("a", 9L)), false);
     assertThat(a.spread()).containsExactly(new JoinIntent(12, "a"));
     a.merge(state(13, Map.of("a", 12L)), false);
     assertThat(a.spread()).isEmpty();
@@ -282,11 +284,12 @@ class IntentsTest {
     assertThat(a.status("b")).isEqualTo(MemberStatus.ALIVE);
   }
 
-  /** Nothing else repairs a lost prune. */
+  /** Repeating the command is the only way to recover from a lost prune message. */
   @Test
   void a_prune_can_be_repeated_for_a_locally_removed_member() {
     a.serf.forceLeave(a.nowNanos, "b", true);
-    a.receive(new LeaveIntent(1, "b", false)); // older, or an echo of the same intent
+    // This could be an older intent or an echo of the one just sent.
+    a.receive(new LeaveIntent(1, "b", false));
     assertThat(a.spread()).containsExactly(new LeaveIntent(1, "b", true));
     a.up("b");
     assertThat(a.status("b")).isEqualTo(MemberStatus.ALIVE);
@@ -321,7 +324,8 @@ class IntentsTest {
   void a_failed_member_is_dialed_at_its_old_address_without_announcing_a_join() {
     a.knows("b");
     a.swim.down(a.nowNanos, "b", SwimState.DEAD);
-    a.pass(Duration.ofSeconds(31)); // the only peer has failed, so the probability is 1
+    // The only peer has failed, so the first reconnect tick is certain to dial it.
+    a.pass(Duration.ofSeconds(31));
     assertThat(a.swim.dialed).containsExactly(new FakeSwim.Dialed(TestSerf.B, true));
     a.swim.lastPushPull.accept(a.nowNanos, Optional.empty());
     assertThat(a.spread()).isEmpty();
@@ -341,7 +345,8 @@ class IntentsTest {
   void failed_members_are_dialed_in_proportion_to_those_that_are_alive() {
     a.knows("b", "c", "d", "e");
     a.swim.down(a.nowNanos, "b", SwimState.DEAD);
-    a.pass(Duration.ofMinutes(500)); // 1 failed, 4 up: a quarter of the ticks
+    // With 1 failed and 4 live members, about a quarter of the reconnect ticks should dial.
+    a.pass(Duration.ofMinutes(500));
     assertThat(a.swim.dialed).hasSizeBetween(200, 300);
   }
 

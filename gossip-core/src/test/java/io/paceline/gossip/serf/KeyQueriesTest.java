@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class KeyQueriesTest {
   private static final KeyResponse DONE = new KeyResponse(true, "", List.of(), "");
 
-  /** Keys in a list, the primary first. */
+  /** An in-memory key manager that keeps the primary key at the front of its list. */
   private static final class ListedKeys implements KeyManager {
     final List<Bytes> keys = new ArrayList<>();
     long changeTime;
@@ -146,7 +146,7 @@ class KeyQueriesTest {
     assertThat(response.primaryKey()).isEqualTo(base64(key(0)));
   }
 
-  // ---- the operator's side ----
+  // ---- initiating key operations ----
 
   private final List<KeyringReport> reports = new ArrayList<>();
 
@@ -213,7 +213,8 @@ class KeyQueriesTest {
   @Promise("G11")
   void a_change_from_before_the_join_is_rejected_as_a_replay() {
     a.merge(queryClock(7), true);
-    a.merge(queryClock(8), false); // it has overtaken the query of time 7
+    // Simulate a push/pull that arrives ahead of the query with Lamport time 7.
+    a.merge(queryClock(8), false);
 
     assertThat(install(a, 6).message()).contains("replay");
     assertThat(keys.keys).containsExactly(key(0));

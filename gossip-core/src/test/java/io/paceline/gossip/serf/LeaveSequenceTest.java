@@ -62,7 +62,8 @@ class LeaveSequenceTest {
   @Test
   void without_peers_a_leave_finishes_immediately() {
     TestSerf alone = new TestSerf();
-    alone.swim.leaveSpread = true; // there is no peer to receive it
+    // With no peers, the leave counts as already broadcast.
+    alone.swim.leaveSpread = true;
     alone.serf.leave(alone.nowNanos);
     alone.pass(Duration.ofMillis(1));
     assertThat(alone.events.leavesFinished).isEqualTo(1);

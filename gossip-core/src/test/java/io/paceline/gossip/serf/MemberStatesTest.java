@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** The table of member states, row by row. */
+/** Tests each row of the member state transition table. */
 class MemberStatesTest {
   private final TestSerf a = new TestSerf();
 

@@ -55,7 +55,7 @@ class QueriesTest {
     return new QueryResponse(query.lTime(), query.id(), from, flags, ack ? Bytes.EMPTY : ANSWER);
   }
 
-  // ---- answering ----
+  // ---- responding to queries ----
 
   @Test
   void a_query_is_handed_to_the_application_and_its_response_to_the_originator() {
@@ -215,7 +215,7 @@ class QueriesTest {
     assertThat(a.swim.sent).containsExactly(new FakeSwim.Sent(TestSerf.B, body));
   }
 
-  // ---- asking ----
+  // ---- sending queries ----
 
   private QueryMessage ask(QueryRequest request) {
     a.serf.ask(a.nowNanos, 42, request);
@@ -241,7 +241,8 @@ class QueriesTest {
   void the_default_timeout_gives_gossip_the_time_to_reach_all_members() {
     assertThat(ask(request("load")).timeoutNanos()).isEqualTo(Duration.ofMillis(3200).toNanos());
     for (char name = 'd'; name < 'k'; name++) {
-      a.up(String.valueOf(name)); // ten members
+      // Grow the cluster to ten members.
+      a.up(String.valueOf(name));
     }
     a.events.progress.clear();
     a.serf.ask(a.nowNanos, 43, request("load"));

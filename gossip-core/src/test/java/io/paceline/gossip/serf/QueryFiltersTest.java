@@ -79,7 +79,9 @@ class QueryFiltersTest {
     assertThat(QueryFilters.pass(Collections.nCopies(most + 1, filter), "a", Map.of())).isFalse();
   }
 
-  /** Without the estimate it takes gigabytes to compile. */
+  /**
+   * Compiling this expression would take gigabytes if the cost estimate did not reject it first.
+   */
   @Test
   void an_expression_that_needs_too_much_memory_matches_no_member() {
     assertThat(passes(new Tag("role", "((a{100}){100}){100}"))).isFalse();

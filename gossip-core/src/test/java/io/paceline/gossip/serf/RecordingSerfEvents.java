@@ -41,7 +41,9 @@ final class RecordingSerfEvents implements SerfEvents {
     leavesFinished++;
   }
 
-  /** The names of the membership events so far, such as {@code "Failed b"}. */
+  /**
+   * Returns the type and member name of each membership event so far, such as {@code "Failed b"}.
+   */
   List<String> membershipTypes() {
     return membership.stream()
         .map(event -> event.getClass().getSimpleName() + " " + event.member().name())

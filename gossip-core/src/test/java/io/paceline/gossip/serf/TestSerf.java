@@ -26,8 +26,8 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The Serf layer of a member named {@code a}, over a {@link FakeSwim}, with virtual time. Peers
- * have one-letter names; the address of each follows from its letter.
+ * Runs the Serf layer for a member named {@code a} on top of a {@link FakeSwim}, in virtual time.
+ * Each peer has a one-letter name that determines its address.
  */
 final class TestSerf {
   static final PeerAddress A = address("a");
@@ -90,7 +90,7 @@ final class TestSerf {
     }
   }
 
-  /** Adds alive peers, and clears the output recorded so far. */
+  /** Adds live peers and clears the membership events recorded so far. */
   TestSerf knows(String... names) {
     for (String name : names) {
       up(name);
@@ -119,7 +119,7 @@ final class TestSerf {
     return (SerfState) decode(serf.localState(nowNanos));
   }
 
-  /** Advances time, running every deadline at its own time. */
+  /** Advances the clock, firing each timer at its scheduled time. */
   void pass(Duration time) {
     long end = nowNanos + time.toNanos();
     while (swim.timers().next() <= end) {

@@ -41,7 +41,7 @@ class VivaldiTest {
     assertThat(start.height()).isEqualTo(1e-5);
   }
 
-  /** The numbers come from a second implementation, written in another language. */
+  /** The expected values come from a separate implementation in another language. */
   @Test
   void measurements_move_the_coordinate_by_the_formulas() {
     vivaldi.update("b", PEER, millis(100));
@@ -156,7 +156,10 @@ class VivaldiTest {
     assertThat(Vivaldi.distanceSeconds(near, shrinking)).isCloseTo(0.2, EXACT);
   }
 
-  /** Members on a plane, each behind an access link of its own; each measures all its peers. */
+  /**
+   * Places members on a plane, each with its own access link latency, and has them measure RTTs to
+   * one another.
+   */
   @Test
   void coordinates_converge_to_the_rtts_of_a_mesh() {
     long seed = 7;

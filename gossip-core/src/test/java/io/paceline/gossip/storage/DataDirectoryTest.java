@@ -185,7 +185,7 @@ final class DataDirectoryTest {
     return PosixFilePermissions.toString(Files.getPosixFilePermissions(path));
   }
 
-  /** A flipped byte loses at most the lines that it touches, and never prevents a start. */
+  /** Corrupting a byte loses only the affected lines and never prevents startup. */
   @Test
   void a_corrupt_byte_loses_only_the_affected_lines() throws IOException {
     List<StoredService> all = List.of(instance("one"), instance("two"), instance("three"));
@@ -234,9 +234,9 @@ final class DataDirectoryTest {
     }
   }
 
-  /** A sparse 10 GB file must fill neither the memory nor the disk. */
+  /** Reading a sparse 10 GB file must not exhaust memory or disk space. */
   @Test
-  @Interop // sparse files
+  @Interop // requires sparse file support
   void a_huge_file_does_not_prevent_a_start_and_its_intact_part_is_used() throws IOException {
     try (DataDirectory directory = DataDirectory.open(path())) {
       directory.writeEpoch(3);

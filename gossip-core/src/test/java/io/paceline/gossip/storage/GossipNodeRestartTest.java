@@ -58,7 +58,10 @@ final class GossipNodeRestartTest {
                     .anyMatch(entry -> entry.instance().port() == 81));
   }
 
-  /** The node was down during a key rotation, and its operator has configured the new key since. */
+  /**
+   * Simulates a node that was down during a key rotation and has since been reconfigured with the
+   * new key.
+   */
   @Test
   void a_newly_configured_key_takes_effect_though_another_one_is_stored(@TempDir Path folder)
       throws IOException {

@@ -106,7 +106,10 @@ class ReleasedDataDirectoryTest {
     copy(fresh, Files.createDirectories(released));
   }
 
-  /** Makes the copies private, which the keyring requires and Git does not preserve. */
+  /**
+   * Copies the files with owner-only permissions. The keyring requires these permissions, but Git
+   * does not preserve them.
+   */
   private static void copy(Path from, Path to) throws IOException {
     try (Stream<Path> files = Files.list(from)) {
       for (Path file : files.toList()) {

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests which keyring a node starts with, if the configured keys and the stored ones differ. */
+/** Tests which keyring a node starts with when its configured and stored keys differ. */
 final class StoredKeysTest {
   private static final Bytes OLD = key('o');
   private static final Bytes NEW = key('n');
@@ -150,7 +150,7 @@ final class StoredKeysTest {
   @Test
   @Promise("G3")
   void a_fingerprint_is_that_of_the_keys_text() {
-    // printf %s "$(printf 'o%.0s' {1..32} | base64)" | sha256sum | cut -c1-12
+    // Computed with: printf %s "$(printf 'o%.0s' {1..32} | base64)" | sha256sum | cut -c1-12
     assertThat(KeyFingerprint.of(OLD)).isEqualTo("d363cb5937af");
     assertThat(KeyFingerprint.of(NEW)).isNotEqualTo(KeyFingerprint.of(OLD));
   }

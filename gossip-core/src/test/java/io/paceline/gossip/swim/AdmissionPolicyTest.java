@@ -15,7 +15,7 @@ import io.paceline.gossip.message.Versions;
 import io.paceline.testing.Promise;
 import org.junit.jupiter.api.Test;
 
-/** Tests when the policy is consulted, and the effects of a rejection. */
+/** Tests when the admission policy is consulted and what happens when it rejects a claim. */
 class AdmissionPolicyTest {
   private static final PeerAddress ELSEWHERE = TestEngine.address("z");
 

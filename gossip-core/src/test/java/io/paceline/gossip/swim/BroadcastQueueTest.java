@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** The order and retransmit limit of broadcasts (wire reference, section 6.6). */
+/** Tests broadcast ordering and the retransmit limit (wire reference, section 6.6). */
 class BroadcastQueueTest {
   private final MessageSizer sizer = new TestEngine.TestSizer();
   private final BroadcastQueue queue = new BroadcastQueue(sizer, 100);
@@ -108,7 +108,8 @@ class BroadcastQueueTest {
 
   /** A naive reference implementation of the queue's selection rule. */
   private List<Message> walk(List<Waiting> waiting, int transmitsMax) {
-    List<Waiting> order = new ArrayList<>(waiting); // a stable sort keeps the newest first
+    // The sort is stable, so ties stay in newest-first order.
+    List<Waiting> order = new ArrayList<>(waiting);
     order.sort(
         Comparator.comparingInt(Waiting::transmits)
             .thenComparing(Comparator.comparingInt(Waiting::bytes).reversed()));

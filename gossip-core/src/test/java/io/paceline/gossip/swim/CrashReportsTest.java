@@ -20,7 +20,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Watches and crash reports at one of four members, which watches all others; LAN timing. */
+/**
+ * Tests watch connections and crash reports in a four-member cluster with LAN timing. The member
+ * under test watches all three peers.
+ */
 class CrashReportsTest {
   private final TestEngine a = new TestEngine();
 
@@ -33,7 +36,8 @@ class CrashReportsTest {
 
   private static void join(TestEngine a, String... peers) {
     a.delegate.kind = MemberKind.EMBEDDED;
-    a.swim.updateMeta(0, Bytes.EMPTY); // puts the local member on the ring
+    // Update the metadata to add the local member to the watch ring.
+    a.swim.updateMeta(0, Bytes.EMPTY);
     a.knows(peers).pass(1);
   }
 
@@ -146,7 +150,7 @@ class CrashReportsTest {
     assertThat(a.member("b").crashed()).isFalse();
   }
 
-  /** A member that has measured no round trip gets two reports about b. */
+  /** Returns a member that has no RTT samples yet and has received two crash reports about b. */
   private static TestEngine reportedToANewMember() {
     TestEngine fresh = new TestEngine();
     join(fresh, "b", "c", "d");
@@ -155,7 +159,10 @@ class CrashReportsTest {
     return fresh;
   }
 
-  /** The handshake of b's watch takes 150 ms per round trip, and the next ping as long as given. */
+  /**
+   * Records two RTT samples for b: 150 ms from the watch handshake, then {@code secondMillis} from
+   * the next ping.
+   */
   private void measureB(long secondMillis) {
     a.receive(B, TestEngine.alive(2, "b"));
     a.pass(300);
@@ -196,7 +203,7 @@ class CrashReportsTest {
     assertThat(a.member("b").crashed()).isTrue();
   }
 
-  /** Reopens b's watch, which yields one sample of the round trip. */
+  /** Records one RTT sample for b by reopening its watch connection. */
   private void sampleB(long incarnation, long millis) {
     a.receive(B, TestEngine.alive(incarnation, "b"));
     a.pass(2 * millis);

@@ -75,7 +75,10 @@ class DisseminationTest {
     assertThat(sent).isEqualTo(SwimMath.retransmitLimit(4, 2));
   }
 
-  /** Each broadcast takes two rounds of three turns, but is sent only four times. */
+  /**
+   * Each broadcast spans two gossip rounds of three peers each but is sent only four times, so two
+   * peers are skipped.
+   */
   @Test
   @Promise("M19")
   void successive_broadcasts_do_not_all_leave_out_the_same_peers() {
@@ -112,7 +115,7 @@ class DisseminationTest {
     assertThat(a.out.packets).noneMatch(p -> p.to().equals(C));
   }
 
-  /** Its address may have been given to a member of another cluster. */
+  /** The member's address may have been reassigned to a node in another cluster. */
   @Test
   @Promise("M12")
   void a_suspect_or_dead_member_receives_only_its_own_state() {
@@ -151,7 +154,10 @@ class DisseminationTest {
     assertThat(a.out.messagesTo(C, Message.class)).hasOnlyElementsOfType(Ack.class);
   }
 
-  /** With two of three peers dead, two transmissions would often reach no alive member. */
+  /**
+   * Two of the three peers are dead. If gossip to them counted, two transmissions would often miss
+   * the only live peer.
+   */
   @Test
   void gossip_to_dead_members_does_not_count_as_a_transmission() {
     a.knows("b", "c", "d");

@@ -4,7 +4,10 @@ import io.paceline.gossip.message.Message.Alive;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Admits the members that a test specifies, and records those that it was consulted about. */
+/**
+ * A fake policy that admits or rejects claims as the test directs and records every claim it
+ * checks.
+ */
 final class FakeAdmissionPolicy implements AdmissionPolicy {
   final List<Alive> askedAbout = new ArrayList<>();
   boolean admits = true;

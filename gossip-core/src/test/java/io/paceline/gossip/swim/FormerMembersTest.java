@@ -15,11 +15,14 @@ import io.paceline.testing.Promise;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Members that have failed or left do not count as cluster size. */
+/** Tests that failed and left members do not count toward the cluster size. */
 class FormerMembersTest {
   private static final int FORMER = 3_000;
 
-  /** Fewer than {@link #FORMER}, because the suspicion of each one searches the member table. */
+  /**
+   * Smaller than {@link #FORMER} because each failure starts a suspicion that scans the member
+   * table.
+   */
   private static final int FAILED = 500;
 
   private final TestEngine a = new TestEngine();
@@ -31,7 +34,8 @@ class FormerMembersTest {
       a.receive(B, alive(1, name));
       a.receive(B, new Dead(1, name, by.isEmpty() ? name : by));
     }
-    a.passAcking(1_000); // gives them time to refute
+    // Wait out the period in which they could refute.
+    a.passAcking(1_000);
   }
 
   @Test
@@ -72,7 +76,8 @@ class FormerMembersTest {
   void alive_members_receive_a_broadcast_immediately_after_a_mass_failure() {
     a.knows("b", "c");
     comeAndGo(FAILED, "b");
-    a.passAcking(25_000); // the dead are still gossiped to
+    // Stay within the period in which dead members still receive gossip.
+    a.passAcking(25_000);
     a.out.clear();
     a.receive(B, alive(1, "d"));
     a.passAcking(300);

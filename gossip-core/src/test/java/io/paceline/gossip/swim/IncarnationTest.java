@@ -17,7 +17,9 @@ import io.paceline.gossip.message.Versions;
 import io.paceline.testing.Promise;
 import org.junit.jupiter.api.Test;
 
-/** Precedence by incarnation, up to the maximum. */
+/**
+ * Tests how incarnation numbers determine message precedence, including at the maximum incarnation.
+ */
 class IncarnationTest {
   private static final PeerAddress ELSEWHERE = TestEngine.address("z");
 
@@ -103,7 +105,10 @@ class IncarnationTest {
         .containsExactly(withMeta(1, "other"), alive(1, "b"));
   }
 
-  /** The fixture's {@code receive} would ack the ping. */
+  /**
+   * Calls {@code onMessage} directly because the fixture's {@code receive} would ack the
+   * verification ping.
+   */
   @Test
   @Promise({"G7", "G11"})
   void a_recorded_alive_message_does_not_bring_back_a_member_that_left() {
@@ -118,7 +123,10 @@ class IncarnationTest {
     assertThat(a.swim.member("b")).isNull();
   }
 
-  /** Suspicions from peers no longer count against it; only a failed local probe does. */
+  /**
+   * At the maximum incarnation, suspicions from peers are ignored, so only a failed local probe can
+   * mark the member dead.
+   */
   @Test
   void a_member_at_the_last_incarnation_can_be_declared_dead_and_rejoin_after_the_purge() {
     a.knows("b");
@@ -142,7 +150,10 @@ class IncarnationTest {
     assertThat(a.stateOf("b")).isEqualTo(SwimState.ALIVE);
   }
 
-  /** memberlist keeps incarnation 1 here, and alive(2) revives the member. */
+  /**
+   * This differs from memberlist, which would stay at incarnation 1 and let alive(2) revive the
+   * member.
+   */
   @Test
   void messages_about_a_dead_member_still_count_against_a_stale_alive() {
     a.knows("b", "d");
@@ -170,7 +181,10 @@ class IncarnationTest {
     assertThat(a.stateOf("b")).isEqualTo(SwimState.ALIVE);
   }
 
-  /** The member refuted in the meantime and we missed it, so it gets the full timeout again. */
+  /**
+   * The higher incarnation means that we missed a refutation, so the member gets the full suspicion
+   * timeout again.
+   */
   @Test
   void a_suspect_message_with_a_later_incarnation_restarts_the_suspicion() {
     a.knows("b", "c", "d", "e");
@@ -206,7 +220,10 @@ class IncarnationTest {
     assertThat(a.delegate.callbacks).containsExactly("joined b");
   }
 
-  /** It restarted at incarnation 1. When it learns of incarnation 5, it refutes with 6. */
+  /**
+   * The member restarts at incarnation 1. It needs to learn that it was at incarnation 5 so that it
+   * can refute with 6.
+   */
   @Test
   void a_member_that_returns_at_another_address_learns_its_previous_incarnation() {
     a.knows("b", "c");

@@ -50,7 +50,8 @@ class JoinBurstsTest {
       a.receive(B, alive(1, "x" + i));
       a.passAcking(100);
     }
-    int first = 6; // 1.2, 2.4, … seconds apart
+    // Allow for the initial push/pulls, which back off from 1.2 s to 2.4 s and so on.
+    int first = 6;
     assertThat(exchanges()).isBetween((long) intervals / 2, 2L * intervals + first);
   }
 

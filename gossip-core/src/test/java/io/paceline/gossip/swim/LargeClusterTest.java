@@ -126,7 +126,8 @@ class LargeClusterTest {
     assertThat(engine.out.opened.size()).isBetween(64, 256);
 
     assertThat(engine.swim.blockedPeers(Transport.TCP)).hasSize(1_000);
-    engine.passAcking(600_000); // the firewall is open
+    // Open the firewall by acking over TCP as well.
+    engine.passAcking(600_000);
     assertThat(engine.swim.blockedPeers(Transport.TCP)).hasSizeLessThan(1_000 - 3 * 64);
   }
 
@@ -149,7 +150,8 @@ class LargeClusterTest {
   @Promise("M18")
   void the_push_pull_after_a_burst_of_joins_waits_until_the_backlog_is_sent() {
     join(200);
-    engine.passAcking(30_000); // past the first regular push/pull
+    // Advance past the first periodic push/pull.
+    engine.passAcking(30_000);
     engine.knows("c", "d", "e", "f", "g", "h", "i", "j");
     update(200);
 

@@ -241,13 +241,14 @@ class MembershipTest {
     a.receive(C, alive(5, "b"));
     a.passAcking(30_000);
     assertThat(a.stateOf("b")).isEqualTo(SwimState.LEFT);
-    a.passAcking(10_000); // until the ring rotates
+    // Wait for the probe ring to wrap around and purge the member.
+    a.passAcking(10_000);
     assertThat(a.swim.member("b")).isNull();
     a.receive(B, alive(1, "b"));
     assertThat(a.stateOf("b")).isEqualTo(SwimState.ALIVE);
   }
 
-  // ---- back from the dead ----
+  // ---- dead members rejoining ----
 
   @Test
   void a_member_that_was_declared_dead_is_alive_again_only_after_it_acked_a_ping() {

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Limits on the work and memory that a non-member can cause. */
+/** Tests the limits on how much work and memory a non-member can make a node spend. */
 class NonMemberLimitsTest {
   private static final PeerAddress NON_MEMBER = address("s");
   private static final PeerAddress VICTIM = address("v");
@@ -40,7 +40,8 @@ class NonMemberLimitsTest {
   }
 
   private void queueBroadcast() {
-    a.receive(B, alive(5, "b")); // a broadcast to piggyback
+    // This queues a broadcast that could be piggybacked on later packets.
+    a.receive(B, alive(5, "b"));
   }
 
   // ---- acks ----
@@ -133,7 +134,7 @@ class NonMemberLimitsTest {
     assertThat(a.swim.counters().count(SwimCounter.INDIRECT_PINGS_REFUSED)).isEqualTo(1);
   }
 
-  // ---- the table ----
+  // ---- member table ----
 
   @Test
   @Promise("L2")

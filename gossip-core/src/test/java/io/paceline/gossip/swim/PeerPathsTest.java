@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A firewall between the local member and a peer. */
+/** Tests behavior when a firewall blocks UDP or TCP between the local member and a peer. */
 class PeerPathsTest {
   private static final int MINUTE = 60_000;
   private static final Bytes BODY = Bytes.utf8("body");
@@ -75,7 +75,8 @@ class PeerPathsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {2_000, MINUTE}) // during the first check, and long after it
+  // The address changes either during the first firewall check or long after it.
+  @ValueSource(ints = {2_000, MINUTE})
   void acks_to_a_lost_local_address_are_not_taken_for_a_firewall(int millisUntilMove) {
     a.passAcking(millisUntilMove, false, true);
     a.swim.moveTo(a.nowNanos, TestEngine.address("z"));

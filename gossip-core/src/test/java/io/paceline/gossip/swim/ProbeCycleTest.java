@@ -18,7 +18,7 @@ import io.paceline.gossip.message.SwimState;
 import io.paceline.testing.Promise;
 import org.junit.jupiter.api.Test;
 
-/** The failure detector's round (wire reference, section 6.3), with LAN timing. */
+/** Tests the failure detector's probe cycle (wire reference, section 6.3) with LAN timing. */
 class ProbeCycleTest {
   private final TestEngine a = new TestEngine();
 
@@ -160,7 +160,8 @@ class ProbeCycleTest {
   void a_ping_to_a_suspect_carries_the_suspicion() {
     a.knows("b");
     a.receive(C, new Suspect(1, "b", "c"));
-    a.pass(2_000); // the suspicion itself has been gossiped
+    // Let regular gossip finish broadcasting the suspicion.
+    a.pass(2_000);
     a.out.clear();
     Ping ping = a.passUntilPing();
     RecordingOutbox.Packet packet =

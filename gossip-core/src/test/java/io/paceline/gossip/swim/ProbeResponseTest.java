@@ -69,7 +69,8 @@ class ProbeResponseTest {
     a.knows("b");
     a.receive(B, new IndirectPing(77, C, "c", true, "b", B));
     a.receive(B, new IndirectPing(78, C, "c", false, "b", B));
-    a.pass(400); // early enough for a round that ends 500 ms after the request
+    // The nack must arrive before the requester's probe round ends, 500 ms after the request.
+    a.pass(400);
     assertThat(a.out.messagesTo(B, Nack.class)).containsExactly(new Nack(77));
   }
 

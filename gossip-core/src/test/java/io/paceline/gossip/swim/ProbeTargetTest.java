@@ -24,13 +24,14 @@ import org.junit.jupiter.api.Test;
 class ProbeTargetTest {
   private final TestEngine a = new TestEngine();
 
-  /** Returns the next probe targets, each of which acks. */
+  /** Runs and acks the given number of probes, and returns their targets. */
   private static List<String> probed(TestEngine by, int count) {
     List<String> probed = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       Ping ping = by.passUntilPing();
       by.ack(ping);
-      // An unanswered push/pull starts a firewall check, whose pings would be mistaken for probes.
+      // Answer any push/pulls. An unanswered one would start a firewall check, and its pings would
+      // be mistaken for probes.
       by.out.opened.forEach(
           opened ->
               by.swim.onStream(
@@ -71,9 +72,11 @@ class ProbeTargetTest {
   }
 
   /**
-   * Returns how many of the next eight probes go to the member that has been silent for longest.
+   * Runs eight warm-up probes, then returns how many of the next eight target the member that has
+   * been silent the longest.
    *
-   * @param before runs before each probe with the candidates, the longest silent first
+   * @param before called before each counted probe with the member names, least recently heard from
+   *     first
    */
   private int probesOfTheMostSilent(Consumer<List<String>> before) {
     List<String> bySilence = new ArrayList<>();
@@ -101,7 +104,8 @@ class ProbeTargetTest {
               a.receive(address(next), new Ping(7, "a", next, null));
               bySilence.add(next);
             });
-    assertThat(found).isGreaterThanOrEqualTo(6); // one in four is round-robin
+    // Allow two misses, because every fourth probe picks its target by round robin.
+    assertThat(found).isGreaterThanOrEqualTo(6);
   }
 
   @Test
@@ -152,7 +156,8 @@ class ProbeTargetTest {
   void a_member_that_a_peer_suspects_is_probed_before_its_turn() {
     a.knows("b", "c", "d", "e", "f");
     Ping first = a.passUntilPing();
-    a.ack(first); // it was just probed
+    // This member was just probed, so it would not normally be next.
+    a.ack(first);
     a.receive(C, new Suspect(1, first.node(), "x"));
     assertThat(a.passUntilPing().node()).isEqualTo(first.node());
   }

@@ -35,7 +35,8 @@ class StaleSuspicionRepliesTest {
     a.knows("c");
     a.receive(C, new Suspect(1, "a", "d"));
     assertThat(a.out.messagesTo(C, Alive.class)).extracting(Alive::incarnation).containsExactly(2L);
-    a.receive(C, new Suspect(1, "a", "d")); // c missed the refutation
+    // Repeat the suspicion, as if c had missed the refutation.
+    a.receive(C, new Suspect(1, "a", "d"));
     assertThat(a.out.messagesTo(C, Alive.class))
         .extracting(Alive::incarnation)
         .containsExactly(2L, 2L);
@@ -51,7 +52,7 @@ class StaleSuspicionRepliesTest {
     assertThat(a.out.messagesTo(C, Alive.class)).containsExactly(alive(2, "a"));
   }
 
-  /** Its address may have been given to a member of another cluster. */
+  /** The dead peer's address may have been reassigned to a node in another cluster. */
   @Test
   void the_address_of_a_dead_peer_gets_no_other_reply() {
     a.knows("b", "c");
@@ -89,7 +90,8 @@ class StaleSuspicionRepliesTest {
     a.knows("b", "c", "d", "e");
     a.receive(C, new Suspect(1, "b", "c"));
     a.receive(C, new Suspect(1, "b", "d"));
-    a.receive(C, new Suspect(1, "b", "e")); // the 4 s count from the first suspicion
+    // This confirmation cuts the timeout to 4 s, measured from the first suspicion.
+    a.receive(C, new Suspect(1, "b", "e"));
     a.passAcking(1_950);
     a.out.clear();
     a.passAcking(2_000);
@@ -118,7 +120,8 @@ class StaleSuspicionRepliesTest {
     a.receive(C, new Suspect(1, "b", "c"));
     a.passAcking(8_000);
     a.receive(C, new Suspect(1, "b", "d"));
-    a.receive(C, new Suspect(1, "b", "e")); // 4 s have passed since the first suspicion
+    // This confirmation cuts the timeout to 4 s, and more time than that has already passed.
+    a.receive(C, new Suspect(1, "b", "e"));
     assertThat(a.stateOf("b")).isEqualTo(SwimState.SUSPECT);
     a.passAcking(900);
     assertThat(a.stateOf("b")).isEqualTo(SwimState.SUSPECT);

@@ -12,7 +12,7 @@ import io.paceline.gossip.message.SwimState;
 import io.paceline.testing.Promise;
 import org.junit.jupiter.api.Test;
 
-/** Tests how long a suspect may take to refute (wire reference, section 6.5), LAN timing. */
+/** Tests how long a suspect has to refute (wire reference, section 6.5), with LAN timing. */
 class SuspicionTimerTest {
   private final TestEngine a = new TestEngine();
 
@@ -176,7 +176,8 @@ class SuspicionTimerTest {
   void a_member_whose_probes_go_unanswered_does_not_broadcast_a_death() {
     suspectAndMissAProbe();
     a.pass(21_400);
-    a.receive(C, alive(9, "c")); // at least one peer gets broadcasts
+    // Keep c alive so that at least one peer can receive broadcasts.
+    a.receive(C, alive(9, "c"));
     a.receive(C, new Suspect(1, "b", "d"));
     a.pass(2_000);
     assertThat(a.stateOf("b")).isEqualTo(SwimState.DEAD);
@@ -196,7 +197,10 @@ class SuspicionTimerTest {
     assertThat(a.stateOf(suspect)).isEqualTo(SwimState.DEAD);
   }
 
-  /** The suspicion is the local member's own, so that its probes do not confirm it. */
+  /**
+   * Marks b as suspect and lets a probe fail. The suspicion is attributed to the local member so
+   * that its own failed probes do not count as confirmations.
+   */
   private void suspectAndMissAProbe() {
     a.knows("b", "c", "d");
     a.receive(C, new Suspect(1, "b", "a"));

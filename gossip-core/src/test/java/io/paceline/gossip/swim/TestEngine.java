@@ -18,8 +18,8 @@ import java.util.Objects;
 import java.util.SplittableRandom;
 
 /**
- * An engine, mostly named {@code a}, with virtual time and recorded output. Peers have one-letter
- * names; the address of each follows from its letter.
+ * A SWIM engine that runs in virtual time and records its output. It is named {@code a} by default.
+ * Each peer has a one-letter name that determines its address.
  */
 final class TestEngine {
   static final PeerAddress A = address("a");
@@ -100,7 +100,10 @@ final class TestEngine {
     return this;
   }
 
-  /** With a key, a new member acks the ping that verifies it at once; that ping is not recorded. */
+  /**
+   * Delivers a message. If gossip is encrypted and the message announces a new member, the
+   * verification ping is acked immediately and omitted from the recorded output.
+   */
   void receive(PeerAddress from, Message message) {
     boolean joins =
         admission.authenticated
@@ -116,7 +119,10 @@ final class TestEngine {
     }
   }
 
-  /** A peer declares a member dead, which does not refute it. Clears the recorded output. */
+  /**
+   * Has a peer declare the member dead, lets the refutation period expire, and clears the recorded
+   * output.
+   */
   void learnsOfDeath(long incarnation, String name) {
     receive(address("z"), new Dead(incarnation, name, "z"));
     passAcking(1_000);
@@ -124,7 +130,7 @@ final class TestEngine {
     delegate.callbacks.clear();
   }
 
-  /** Advances time, running every deadline at its own time. */
+  /** Advances the clock, firing each timer at its scheduled time. */
   void pass(long millis) {
     swim.afterInput(nowNanos);
     long end = nowNanos + millis * 1_000_000;
@@ -148,7 +154,7 @@ final class TestEngine {
     throw new AssertionError("no ping in 100 s");
   }
 
-  /** Advances time while every peer acks its pings at once. */
+  /** Advances time while peers immediately ack every ping. */
   void passAcking(long millis) {
     passAcking(millis, true, true);
   }
@@ -175,7 +181,7 @@ final class TestEngine {
     }
   }
 
-  /** Starts a push/pull, whose outcome is recorded with the delegate's calls. */
+  /** Starts a push/pull and records its outcome in the delegate's callback list. */
   void pushPull(PeerAddress peer, boolean join) {
     swim.pushPull(
         nowNanos,
@@ -193,13 +199,13 @@ final class TestEngine {
     receive(address(ping.node()), new Ack(ping.seqNo(), Bytes.EMPTY));
   }
 
-  /** The member acks the last ping that it was sent. */
+  /** Acks the last ping sent to the named member. */
   void ackLastPingTo(String name) {
     List<Ping> pings = out.messagesTo(address(name), Ping.class);
     ack(pings.get(pings.size() - 1));
   }
 
-  /** The process at an address acks the last ping that it was sent. */
+  /** Acks the last ping sent to the given address. */
   void ackLastPingAt(PeerAddress address) {
     List<Ping> pings = out.messagesTo(address, Ping.class);
     receive(address, new Ack(pings.get(pings.size() - 1).seqNo(), Bytes.EMPTY));

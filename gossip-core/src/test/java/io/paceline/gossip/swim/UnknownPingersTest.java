@@ -15,15 +15,19 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests how a node reacts to pings from members that it does not know. */
+/** Tests how a node handles pings from unknown members. */
 class UnknownPingersTest {
   private static final PeerAddress X = address("x");
   private static final long GRACE_MILLIS = 1_000; // five gossip intervals on a LAN
-  private static final long BROADCAST_MILLIS = 2_000; // until nothing is piggybacked on acks
+  // Long enough for pending broadcasts to drain, so that none are piggybacked on acks.
+  private static final long BROADCAST_MILLIS = 2_000;
 
   private final TestEngine a = new TestEngine();
 
-  /** A member that joined a while ago; a burst of joins would itself trigger a push/pull. */
+  /**
+   * Adds a member and waits, so that later joins do not count as a burst and trigger an unrelated
+   * push/pull.
+   */
   @BeforeEach
   void add_a_known_member() {
     a.knows("b");
@@ -34,7 +38,7 @@ class UnknownPingersTest {
     a.receive(address(name), new Ping(7, "a", name, address(name)));
   }
 
-  /** The peers of all push/pulls so far. */
+  /** Returns the target address of each push/pull so far. */
   private List<PeerAddress> asked() {
     return a.out.opened.stream()
         .filter(opened -> opened.first() instanceof PushPull)
@@ -77,7 +81,8 @@ class UnknownPingersTest {
       probedBy("x");
       a.passAcking(100);
     }
-    int first = 5; // 1, 2, 4, 8 and 16 seconds apart
+    // Allow for the initial push/pulls, which are 1, 2, 4, 8 and 16 seconds apart.
+    int first = 5;
     assertThat(asked()).hasSizeBetween(intervals + first, 2 * intervals + first);
   }
 

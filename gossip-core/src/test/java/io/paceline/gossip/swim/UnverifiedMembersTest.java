@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Verification of new members in an unencrypted cluster. */
+/** Tests how new members are verified in an unencrypted cluster. */
 class UnverifiedMembersTest {
   private static final PeerAddress NOWHERE = address("z");
 
@@ -51,7 +51,7 @@ class UnverifiedMembersTest {
     a.delegate.callbacks.clear();
   }
 
-  /** Advances time while only b acks its pings at once. */
+  /** Advances time while b acks its pings immediately and all other pings go unanswered. */
   private void passWithB(long millis) {
     int seen = a.out.packets.size();
     for (long i = 0; i < millis; i++) {
@@ -159,7 +159,8 @@ class UnverifiedMembersTest {
     assertThat(a.out.messages(Ping.class)).hasSize(200);
     assertThat(a.swim.counters().count(SwimCounter.UNVERIFIED_MEMBERS_REFUSED)).isEqualTo(1);
 
-    a.nowNanos += 1_000_000_000; // deadlines do not run, so no ping is retried
+    // Advance the clock without running timers, so that no pings are retried.
+    a.nowNanos += 1_000_000_000;
     flood(201, 402);
     assertThat(a.out.messages(Ping.class)).hasSize(400);
     assertThat(a.swim.counters().count(SwimCounter.UNVERIFIED_MEMBERS_REFUSED)).isEqualTo(2);
@@ -197,7 +198,8 @@ class UnverifiedMembersTest {
         new SwimConfig.Probe(Duration.ofMinutes(10), Duration.ofMinutes(5), 3, 8);
     TestEngine patient = new TestEngine(lan.withProbe(slow), 1).withoutKey();
     for (int i = 0; i < 5_000; i++) {
-      patient.nowNanos += 5_000_000; // as fast as the rate allows
+      // Send claims as fast as the rate limit allows.
+      patient.nowNanos += 5_000_000;
       patient.receive(NOWHERE, claim("fake-" + i, NOWHERE));
     }
     assertThat(patient.out.messages(Ping.class)).hasSize(SwimLimits.UNVERIFIED_MEMBERS_MAX);
@@ -209,7 +211,8 @@ class UnverifiedMembersTest {
     letIn("b");
     flood(0, 200);
     a.out.clear();
-    a.receive(B, new Dead(8, "a", "b")); // something to gossip about
+    // Trigger a refutation so that there is something to gossip.
+    a.receive(B, new Dead(8, "a", "b"));
     passWithB(2_500);
 
     assertThat(a.swim.size()).isEqualTo(2);
@@ -224,7 +227,8 @@ class UnverifiedMembersTest {
     a.receive(B, alive(1, "b"));
     long number = pingTo(B).seqNo();
     a.receive(B, new Ack(number + 1, Bytes.EMPTY));
-    a.receive(B, new Ack(1, Bytes.EMPTY)); // guesses a sequential number
+    // Simulate an attacker guessing that sequence numbers count up from 1.
+    a.receive(B, new Ack(1, Bytes.EMPTY));
     assertThat(a.swim.member("b")).isNull();
   }
 
@@ -238,7 +242,8 @@ class UnverifiedMembersTest {
         .containsExactly(new IndirectPing(number, B, "b", false, "a", A));
     assertThat(a.out.opened.get(0).to()).isEqualTo(B);
 
-    a.receive(C, new Ack(number, Bytes.EMPTY)); // as the helper forwards it
+    // Member c relays the ack for the indirect ping.
+    a.receive(C, new Ack(number, Bytes.EMPTY));
 
     assertThat(a.stateOf("b")).isEqualTo(SwimState.ALIVE);
     assertThat(a.out.closed).contains(a.out.opened.get(0).stream());
@@ -309,7 +314,8 @@ class UnverifiedMembersTest {
     letIn("b");
     a.learnsOfDeath(1, "b");
     a.receive(C, claim("b", NOWHERE));
-    a.pass(500); // no ack from the old address
+    // Let the ping to the old address time out.
+    a.pass(500);
     assertThat(a.stateOf("b")).isEqualTo(SwimState.DEAD);
 
     a.ack(pingTo(NOWHERE));

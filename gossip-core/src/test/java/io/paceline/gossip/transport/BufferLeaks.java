@@ -34,16 +34,19 @@ final class BufferLeaks implements AutoCloseable {
     }
   }
 
-  /** Buffers that were collected without having been released. */
+  /** Returns a report for each buffer that was garbage collected without being released. */
   List<String> found() {
-    for (int i = 0; i < 2; i++) { // collected buffers are reported in no particular order
+    // Run twice, because a leaked buffer may be enqueued after the GC canary.
+    for (int i = 0; i < 2; i++) {
       collectGarbage();
       touch();
     }
     return leaks;
   }
 
-  /** Waits until the collection of an unreachable object has been reported. */
+  /**
+   * Runs the garbage collector until a weakly referenced canary has been collected and enqueued.
+   */
   private static void collectGarbage() {
     ReferenceQueue<Object> collected = new ReferenceQueue<>();
     WeakReference<Object> canary = new WeakReference<>(new Object(), collected);

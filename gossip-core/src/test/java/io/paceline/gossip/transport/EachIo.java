@@ -7,7 +7,7 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A test that runs with NIO, and also with epoll where the platform has it. */
+/** Runs the annotated test with NIO and, if available, with epoll. */
 @ParameterizedTest
 @MethodSource("io.paceline.gossip.transport.RunningDriver#kindsOfIo")
 @Retention(RetentionPolicy.RUNTIME)

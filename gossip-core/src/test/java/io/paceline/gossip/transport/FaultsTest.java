@@ -74,7 +74,10 @@ final class FaultsTest {
     assertThat(reported(kind, 1, start + 10_000_000_000L)).isEqualTo(6);
   }
 
-  /** Counts more faults of this kind, and returns the count that is then reported. */
+  /**
+   * Records {@code more} additional faults and returns the count that would be logged at the given
+   * time.
+   */
   private static long reported(Faults.Kind kind, int more, long nowNanos) {
     for (int i = 0; i < more; i++) {
       kind.increment();

@@ -176,7 +176,10 @@ final class HostileTrafficTest {
     node.assertBackToWhereItWas();
   }
 
-  /** A sealed block, a text, a map and an array of 4 GiB, and a push/pull of 2^31 members. */
+  /**
+   * The inputs claim to hold a 4 GiB encrypted block, string, map or array, or a push/pull with
+   * 2^31 members.
+   */
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -204,11 +207,11 @@ final class HostileTrafficTest {
     try {
       socket.getOutputStream().write(bytes);
     } catch (SocketException closed) {
-      // refused before the last byte
+      // The node rejected the stream before all bytes were written.
     }
   }
 
-  // ---- bombs ----
+  // ---- decompression bombs ----
 
   @Test
   void a_stream_that_decompresses_beyond_the_limit_is_rejected() throws IOException {
@@ -265,7 +268,7 @@ final class HostileTrafficTest {
     return new Ping(1, "node", "", null);
   }
 
-  /** The header of a user message, without the message. */
+  /** Returns a user message header that declares the given length, without the payload. */
   private static byte[] promiseOfUserMessage(int bytes) {
     byte[] whole =
         new StreamCodec(WireOptions.plain().withCompress(false))

@@ -168,13 +168,17 @@ final class NettyDriverTest {
     driver.awaitFault("odd nack");
   }
 
-  /** A paused process must not suspect members whose acks wait in its socket. */
+  /**
+   * After a process pause, a node must not suspect members whose acks are still in its socket
+   * buffer.
+   */
   @EachIo
   void after_a_stall_all_waiting_packets_are_read_before_the_deadline(EventLoops.Io io)
       throws Exception {
     RunningDriver driver = driver(io);
     DatagramSocket peer = peer();
-    int packets = 300; // several passes of the loop
+    // Send enough packets to take several event loop iterations to read.
+    int packets = 300;
     CountDownLatch stalled = new CountDownLatch(1);
     CountDownLatch sent = new CountDownLatch(1);
     driver.engine.onCommand =
@@ -308,7 +312,8 @@ final class NettyDriverTest {
             .driver
             .command(new Command.Leave(), () -> null)
             .thenApply(done -> driver.driver.isLoopThread());
-    chained.countDown(); // the command was still running when the callback was attached
+    // Let the command finish only after the callback is attached.
+    chained.countDown();
 
     assertThat(onEngineThread.join()).isFalse();
   }

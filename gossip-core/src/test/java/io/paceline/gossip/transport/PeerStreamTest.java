@@ -178,12 +178,14 @@ final class PeerStreamTest {
           replied.complete(null);
           merged.join();
         };
-    Socket malformed = connect(driver); // now, because the engine's thread accepts it
+    // Connect before the engine thread blocks, because that thread also accepts connections.
+    Socket malformed = connect(driver);
     Socket socket = connect(driver);
     socket.getOutputStream().write(new StreamCodec(WireOptions.plain()).encode(ping(3), true));
     replied.join();
     try {
-      // The stream loop answers this by itself, after all writes that were queued before.
+      // Use a malformed request as a barrier. The stream event loop answers it without the engine,
+      // but only after all previously queued writes.
 
       malformed
           .getOutputStream()
@@ -244,7 +246,7 @@ final class PeerStreamTest {
 
   @Test
   void a_stream_that_makes_progress_outlasts_the_timeout() {
-    // An embedded channel has a virtual clock.
+    // Use an EmbeddedChannel so that the test can control the clock.
     StreamCodec codec = new StreamCodec(WireOptions.plain().withCompress(false));
     StreamLimits limits =
         new StreamLimits(ip -> true, new HeapBudget().open(HeapShare.GOSSIP_STREAMS));

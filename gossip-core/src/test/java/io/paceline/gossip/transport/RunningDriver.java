@@ -29,7 +29,7 @@ final class RunningDriver implements AutoCloseable {
   /** The events emitted to the owner. */
   final List<Object> emitted = new CopyOnWriteArrayList<>();
 
-  /** Runs in the owner, after each event. */
+  /** A hook that the engine owner runs after each event. */
   volatile Runnable afterEvent = () -> {};
 
   static Stream<EventLoops.Io> kindsOfIo() {
@@ -75,13 +75,13 @@ final class RunningDriver implements AutoCloseable {
     return PeerAddress.of(driver.address());
   }
 
-  /** Runs an action on the engine's thread, as an input would. */
+  /** Runs an action on the engine thread as part of handling a dummy command. */
   void act(Runnable action) {
     engine.onCommand = command -> action.run();
     driver.command(new io.paceline.gossip.engine.Command.Leave(), () -> null).join();
   }
 
-  /** Waits for an input of the engine. */
+  /** Waits until the engine receives a matching input. */
   void awaitInput(Predicate<Object> wanted) {
     await().atMost(PATIENCE).until(() -> engine.inputs.stream().anyMatch(wanted));
   }

@@ -81,7 +81,7 @@ final class RunningEngine implements AutoCloseable {
     await("an ack").atMost(PATIENCE).pollDelay(Duration.ZERO).until(() -> answers(ping));
   }
 
-  /** Returns whether the node sends no response to a packet. */
+  /** Sends a packet and returns true if the node does not respond. */
   boolean isSilentOn(byte[] packet) throws IOException {
     send(packet);
     try {

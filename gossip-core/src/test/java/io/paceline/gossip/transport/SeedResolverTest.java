@@ -96,7 +96,7 @@ class SeedResolverTest {
           return List.of("127.0.0.1");
         };
     try (SeedResolver resolver = resolver(Duration.ofMillis(100), slow)) {
-      // On a busy host, the limit may pass before a call begins.
+      // Retry, because on a busy host the time limit may expire before the provider is even called.
       await()
           .until(
               () ->
@@ -118,7 +118,7 @@ class SeedResolverTest {
   }
 
   @Test
-  @SuppressWarnings("AddressSelection") // the test is about both families
+  @SuppressWarnings("AddressSelection") // the test covers both IPv4 and IPv6
   void a_member_bound_to_one_address_family_ignores_the_other_one_of_a_name() throws Exception {
     InetAddress ipv4 = InetAddress.getByName("127.0.0.1");
     InetAddress ipv6 = InetAddress.getByName("::1");

@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** The memory that all streams share. */
+/** Tests the memory budget shared by all streams. */
 final class StreamMemoryTest {
   private static final int SHARED = 100_000;
   private static final PeerAddress PEER = new PeerAddress(InetAddress.getLoopbackAddress(), 1);

@@ -29,7 +29,7 @@ final class ByteMutations {
       case 1 -> set(bytes, at, bytes[at] ^ (1 << random.nextInt(8)));
       case 2 -> set(bytes, at, random.nextInt(256));
       case 3 -> set(bytes, at, GREEDY[random.nextInt(GREEDY.length)]);
-      case 4 -> replace(bytes, at, at, copy(bytes)); // insert a piece of itself
+      case 4 -> replace(bytes, at, at, copy(bytes)); // insert a random slice of the input
       case 5 -> replace(bytes, at, Math.min(bytes.length, at + 1 + random.nextInt(8)), copy(bytes));
       default ->
           replace(bytes, at, Math.min(bytes.length, at + 1 + random.nextInt(8)), new byte[0]);

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Compound messages, and the limits on nested and compressed parts. */
+/** Tests compound messages and the limits on nested and compressed parts. */
 class CompoundPacketTest {
 
   private final Packets packets = new Packets();
@@ -122,7 +122,7 @@ class CompoundPacketTest {
             Reason.UNKNOWN_TYPE);
   }
 
-  // --- nesting and what it costs
+  // --- nesting and size limits
 
   @Test
   @Promise("L4")
@@ -161,7 +161,8 @@ class CompoundPacketTest {
   void a_packet_has_1024_parts_in_all_and_the_others_are_reported_once() throws Exception {
     byte[] full = compound(Collections.nCopies(255, nack(1)).toArray(byte[][]::new));
     assertThat(packets.decode(PLAIN, compound(full, full, full, full, full, nack(2))))
-        .hasSize(WireLimits.DATAGRAM_PARTS - 4); // the four compounds count too
+        // The four nested compound messages also count toward the limit.
+        .hasSize(WireLimits.DATAGRAM_PARTS - 4);
     assertThat(packets.reasons()).containsExactly(Reason.TOO_LARGE);
   }
 

@@ -8,7 +8,10 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Decodes conflict responses as a Serf agent does. Paceline only sends them. */
+/**
+ * Decodes name conflict responses the way a Serf agent does. Paceline only sends these responses,
+ * so it has no decoder of its own.
+ */
 public final class ConflictResponses {
   private ConflictResponses() {}
 
@@ -23,7 +26,7 @@ public final class ConflictResponses {
     int port = 0;
     Map<String, String> tags = Map.of();
     int status = 0;
-    int[] versions = new int[6]; // in the order of Versions
+    int[] versions = new int[6]; // in Versions constructor order
     for (int entries = in.mapHeader(); entries > 0; entries--) {
       switch (in.fieldName()) {
         case "Name" -> name = MemberNames.read(in);

@@ -10,7 +10,9 @@ public final class HostileCorpus {
   private final int perVector;
 
   /**
-   * @param perVector how often each test vector is damaged
+   * Creates a corpus from the given random seed.
+   *
+   * @param perVector the number of corrupted copies to make of each test vector
    */
   public HostileCorpus(long seed, int perVector) {
     this.mutations = new ByteMutations(new Random(seed));
@@ -47,7 +49,7 @@ public final class HostileCorpus {
     return out.toBytes().toByteArray();
   }
 
-  /** One packet with as many bombs as fit. */
+  /** Returns a packet filled with as many decompression bombs as will fit. */
   public static byte[] packetOfBombs() {
     byte[] bomb = bomb(WireLimits.DATAGRAM_DECOMPRESSED_BYTES + 1);
     int count = Math.min(WireLimits.COMPOUND_PARTS, 60_000 / bomb.length);

@@ -4,12 +4,13 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * A committed list of the vectors that do not re-encode to their original bytes, with the reasons.
+ * Loads a checked-in list of test vectors that do not re-encode to their original bytes, along with
+ * the reason for each.
  */
 final class KnownDifferences {
   private KnownDifferences() {}
 
-  /** Lines of {@code name: reason}; those that start with a hash are comments. */
+  /** Parses a resource of {@code name: reason} lines. Lines starting with # are ignored. */
   static Map<String, String> of(String resource) {
     Map<String, String> reasons = new LinkedHashMap<>();
     TestResources.lines(resource)

@@ -3,7 +3,7 @@ package io.paceline.gossip.wire;
 import io.paceline.catalog.Bytes;
 import io.paceline.testing.FuzzRules;
 
-/** Fuzz target: compressed bytes, and bytes to compress. */
+/** Fuzz target that feeds its input to both the LZW decoder and the encoder. */
 public final class LzwFuzz {
   private static final int LIMIT = WireLimits.DATAGRAM_DECOMPRESSED_BYTES;
 

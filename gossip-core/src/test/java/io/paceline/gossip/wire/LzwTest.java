@@ -87,7 +87,8 @@ class LzwTest {
 
   @Test
   void a_full_table_takes_no_more_strings_until_it_is_cleared() throws Exception {
-    // An encoder that never clears: literals only, far beyond the last code of 12 bits.
+    // Simulate an encoder that emits only literals and never clears the table, even long after the
+    // 12-bit codes run out.
     byte[] plain = random(new Random(7), 10_000, 256);
     byte[] compressed = literals(plain);
     assertThat(decoder.decode(compressed, 0, compressed.length, plain.length)).isEqualTo(plain);
@@ -132,7 +133,8 @@ class LzwTest {
   void a_string_may_be_used_while_it_is_made() throws Exception {
     BitWriter out = new BitWriter();
     out.put('a', 9);
-    out.put(258, 9); // "aa", which this very code completes
+    // Code 258 ("aa") is used in the same step that adds it to the table.
+    out.put(258, 9);
     out.put(259, 9); // "aaa"
     out.put(Lzw.END, 9);
     byte[] compressed = out.toByteArray();

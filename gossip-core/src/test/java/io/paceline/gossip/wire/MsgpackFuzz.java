@@ -3,7 +3,7 @@ package io.paceline.gossip.wire;
 import io.paceline.testing.FuzzRules;
 import org.jspecify.annotations.Nullable;
 
-/** Fuzz target: one msgpack value, read as each type, skipped, and scanned byte by byte. */
+/** Fuzz target that reads a msgpack value as each type, skips it, and scans it byte by byte. */
 public final class MsgpackFuzz {
   private MsgpackFuzz() {}
 
@@ -30,7 +30,7 @@ public final class MsgpackFuzz {
     rewrite(in);
   }
 
-  /** Feeds the scanner incrementally. It must find the same end as the reader. */
+  /** Feeds the scanner one byte at a time and returns the offset where the value ends. */
   private static int scannedEnd(byte[] in) {
     MsgpackScanner scanner = new MsgpackScanner();
     scanner.await(1, 0);

@@ -5,7 +5,7 @@ import io.paceline.gossip.message.Message;
 import io.paceline.testing.FuzzRules;
 import java.util.List;
 
-/** Fuzz target: a datagram, to a node without a key, with one, and with a label. */
+/** Fuzz target that decodes a datagram with a plain, an encrypting and a labeled codec. */
 public final class PacketFuzz {
   private static final PacketCodec PLAIN = new PacketCodec(WireOptions.plain());
   private static final PacketCodec REWRITING =
@@ -20,7 +20,8 @@ public final class PacketFuzz {
 
   public static void fuzzerTestOneInput(byte[] packet) {
     if (packet.length > WireLimits.DATAGRAM_BYTES) {
-      return; // no socket delivers it
+      // A socket never delivers a datagram this large.
+      return;
     }
     decode(LABELLED, packet);
     decode(KEYED, packet);

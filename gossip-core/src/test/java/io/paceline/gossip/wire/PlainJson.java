@@ -17,15 +17,15 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@code decoded} form of a vector as plain maps, lists, texts and numbers, without the
- * differences that our messages do not tell:
+ * Converts a vector's {@code decoded} form to plain maps, lists, strings and numbers, normalizing
+ * differences that our messages don't preserve:
  *
  * <ul>
- *   <li>empty bytes are the same as nil;
- *   <li>nil slots of Serf's ring of events are left out;
- *   <li>a bare role (a meta that holds no tags) is read as UTF-8, as Serf does, where the tool that
- *       wrote the vectors took Latin-1;
- *   <li>there is more than one way to write an IPv6 address.
+ *   <li>empty byte strings are treated as nil;
+ *   <li>nil slots in Serf's event buffer are omitted;
+ *   <li>a bare role (metadata without tags) is decoded as UTF-8, as in Serf, although the vector
+ *       generator used Latin-1;
+ *   <li>IPv6 addresses are converted to a single notation.
  * </ul>
  */
 final class PlainJson {

@@ -34,7 +34,7 @@ import java.util.Random;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Makes valid messages of all kinds, biased towards the boundary values of each field. */
+/** Generates valid messages of every type, biased toward each field's boundary values. */
 final class RandomMessages {
   private static final String[] ALPHABET = {"a", "Z", "-", " ", "é", "€", "😀"};
 

@@ -14,8 +14,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * The part of {@link ReleasedData} with the fields that Paceline adds to memberlist's messages.
- * {@link VectorDecodeTest} covers memberlist's own.
+ * Checks the fields that Paceline adds to memberlist messages against {@link ReleasedData}. {@link
+ * VectorDecodeTest} covers the standard memberlist fields.
  */
 class ReleasedPacketsTest {
   @Test

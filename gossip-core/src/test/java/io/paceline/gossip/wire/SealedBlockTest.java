@@ -100,12 +100,12 @@ class SealedBlockTest {
   @Test
   void bad_padding_is_rejected() throws Exception {
     byte[] plain = new byte[32];
-    assertUndecryptable(sealPadded(plain), LABEL, key(16, 1)); // length 0
-    plain[31] = 17; // longer than a block
+    assertUndecryptable(sealPadded(plain), LABEL, key(16, 1)); // padding length 0
+    plain[31] = 17; // padding longer than a block
     assertUndecryptable(sealPadded(plain), LABEL, key(16, 1));
     plain[31] = -1;
     assertUndecryptable(sealPadded(plain), LABEL, key(16, 1));
-    plain[31] = 2; // the byte before it differs
+    plain[31] = 2; // inconsistent padding bytes
     assertUndecryptable(sealPadded(plain), LABEL, key(16, 1));
     plain[30] = 2;
     assertThat(open(sealPadded(plain), LABEL, key(16, 1))).isEqualTo(new byte[30]);

@@ -145,7 +145,7 @@ class SerfCodecTest {
         .isEqualTo(new SerfState(9, times, List.of("b"), 8, List.of(), 7));
   }
 
-  // --- the rest
+  // --- miscellaneous
 
   @ParameterizedTest
   @ValueSource(ints = {6, 7, 8, 10, 0xc0, 0xff})

@@ -7,7 +7,7 @@ import io.paceline.gossip.message.SerfMessage.QueryResponse;
 import io.paceline.testing.FuzzRules;
 import java.util.function.Function;
 
-/** Fuzz target: a message of the Serf layer, and each payload that one may carry. */
+/** Fuzz target that decodes its input as a Serf message and as each Serf payload type. */
 public final class SerfFuzz {
   private SerfFuzz() {}
 

@@ -183,13 +183,13 @@ class StreamDecoderTest {
   @Test
   @Promise("L4")
   void a_length_above_the_limit_is_rejected_before_its_bytes_come() {
-    byte[] header = HexFormat.of().parseHex("0a01400001"); // 20 MiB and one
+    byte[] header = HexFormat.of().parseHex("0a01400001"); // 20 MiB + 1
     assertRefused(Reason.TOO_LARGE, PLAIN.withKeyring(RING), header);
     assertRefused(Reason.TOO_LARGE, "0881aa557365724d73674c656ece01400001");
     assertRefused(Reason.TOO_LARGE, "0681ac5573657253746174654c656ece01400001");
-    assertRefused(Reason.TOO_LARGE, "0681a54e6f646573ce000186a1"); // 100,001
+    assertRefused(Reason.TOO_LARGE, "0681a54e6f646573ce000186a1"); // 100,001 nodes
     assertRefused(Reason.TOO_LARGE, "0681a54e6f646573ceffffffff");
-    assertRefused(Reason.MALFORMED, "0681a54e6f646573ff"); // -1
+    assertRefused(Reason.MALFORMED, "0681a54e6f646573ff"); // -1 nodes
   }
 
   @Test
@@ -219,7 +219,8 @@ class StreamDecoderTest {
   @Test
   @Promise("L4")
   void a_stream_decompresses_to_40_MiB_and_no_more() throws Exception {
-    // A user message longer than the limit: 20 MiB of body are allowed, so padding fills the rest.
+    // Build a user message that reaches the decompression limit. The body is capped at 20 MiB, so
+    // pad the message with a filler field instead.
     MsgpackWriter out = new MsgpackWriter();
     out.rawByte(8).mapHeader(2).string("UserMsgLen").uint64(1).string("Filler");
     byte[] filler = new byte[WireLimits.STREAM_DECOMPRESSED_BYTES - out.size() - 5 - 1];

@@ -8,8 +8,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fuzz target: one side of a stream, decoded both whole and in fragments. Decompression is limited
- * to one megabyte instead of forty, so that the allocation check is meaningful.
+ * Fuzz target that decodes one direction of a stream, both whole and in fragments. Decompression is
+ * limited to 1 MiB instead of 40, so that the allocation check is meaningful.
  */
 public final class StreamFuzz {
   private static final long DECOMPRESSED = 1 << 20;

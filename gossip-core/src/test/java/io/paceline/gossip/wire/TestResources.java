@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/** Reads the resource files of these tests. */
+/** Reads test resources from the classpath. */
 final class TestResources {
   private TestResources() {}
 

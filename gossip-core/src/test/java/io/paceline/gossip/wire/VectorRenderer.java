@@ -14,8 +14,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes a vector apart layer by layer, with the same classes that the codecs use, and describes
- * each layer in the vectors' own form.
+ * Decodes a vector layer by layer, using the same classes as the codecs, and renders each layer in
+ * the test vector format.
  */
 final class VectorRenderer {
   private static final Map<Integer, String> TYPES =
@@ -116,7 +116,7 @@ final class VectorRenderer {
     return plain;
   }
 
-  /** What an envelope holds, read without {@link Compression}. */
+  /** Extracts the compressed payload from an envelope without using {@link Compression}. */
   static byte[] compressed(byte[] envelope) throws WireFormatException {
     MsgpackReader in = new MsgpackReader(envelope, 1, envelope.length - 1);
     in.mapHeader();

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 class WireMutationTest {
   private static final int ROUNDS = Suite.rounds(150, 5_000);
 
-  /** What a decoder may allocate for each byte that it is given or decompresses. */
+  /** The number of bytes a decoder may allocate per input or decompressed byte. */
   private static final int ALLOCATED_PER_BYTE = 48;
 
   /** A fixed allowance for the exception and the initial buffers. */
@@ -168,7 +168,8 @@ class WireMutationTest {
         attack(
             vector,
             stream,
-            vector.inner().length, // corruption cannot expand it much
+            // Corruption can't increase the decompressed size by much.
+            vector.inner().length,
             () -> {
               StreamDecoder decoder = codec.decoder(!vector.json().has("aad_label"));
               @Nullable Message found = null;

@@ -34,16 +34,17 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Sends the same requests with the same tokens to Consul's agent and to Paceline's. Both are called
- * {@code srv1}, and have the services {@code web} and {@code vault}. Paceline's own token has the
- * least permissions that a host needs, and Consul's ACLs deny by default.
+ * Compares ACL enforcement by sending the same requests and tokens to a Consul agent and a Paceline
+ * agent. Both are named {@code srv1} and host the {@code web} and {@code vault} services.
+ * Paceline's own token has the minimum permissions a host needs, and Consul's default ACL policy is
+ * deny.
  */
 @Timeout(180)
 @Interop
 class AclParityInteropTest {
   private static final String ROOT = UUID.randomUUID().toString();
 
-  /** Paceline's node has a prefix, so the rules name both nodes. */
+  /** Paceline registers its node under a prefixed name, so the rules cover both node names. */
   private static final String HOST_RULES =
       """
       service_prefix "" { policy = "read" }   node_prefix "" { policy = "read" }
@@ -55,7 +56,8 @@ class AclParityInteropTest {
       List.of(
           "GET agent/self",
           "GET agent/host",
-          // In its first seconds, Consul may fail to write its metrics as JSON (consul#15061).
+          // Use the Prometheus format, because JSON metrics can fail just after Consul starts
+          // (consul#15061).
           "GET agent/metrics?format=prometheus",
           "GET agent/monitor",
           "GET agent/members",
@@ -83,7 +85,7 @@ class AclParityInteropTest {
           "PUT agent/join/127.0.0.1:1",
           "PUT event/fire/deploy");
 
-  /** The names whose visibility is compared. */
+  /** The names to look for when comparing the two agents' responses. */
   private static final List<String> NAMES = List.of("\"web\"", "\"vault\"", "\"deploy\"", "srv1");
 
   private static final Map<String, String> TOKENS = new LinkedHashMap<>();
@@ -207,7 +209,10 @@ class AclParityInteropTest {
     assertThat(send(paceline(), owner, "GET agent/services", "").body()).contains("vault");
   }
 
-  /** The bodies of errors, and of the agents' reports about themselves, differ. */
+  /**
+   * Summarizes a response as its status and the names it contains. Bodies are ignored for errors
+   * and for the self, metrics and host endpoints, because they differ between the agents.
+   */
   private static String describe(String address, String caller, String request) throws IOException {
     Answer answer = send(address, token(caller), request, "");
     boolean comparable =

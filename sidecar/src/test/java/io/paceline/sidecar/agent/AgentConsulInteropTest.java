@@ -23,7 +23,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Agents between gossip and a real Consul server that also has its own service. */
+/**
+ * Tests agents that use both gossip and a real Consul server. One service is registered only in
+ * Consul.
+ */
 @Interop
 class AgentConsulInteropTest {
 
@@ -92,7 +95,7 @@ class AgentConsulInteropTest {
       try (Agent gossip = Agents.start("gossip", join);
           Agent only =
               Agents.start("only", join + " --catalog-source consul --consul " + consul.http())) {
-        register(gossip, "peer", 81); // has no access to Consul
+        register(gossip, "peer", 81); // this agent has no access to Consul
         register(both, "ours", 82);
 
         awaitTrue(() -> dig(both, "peer").contains(" 81 "));

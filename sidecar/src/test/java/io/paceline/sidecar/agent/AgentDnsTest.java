@@ -125,7 +125,7 @@ class AgentDnsTest {
     Agents.put(agent, "service/register", json);
   }
 
-  /** The lines of the answer section: name, TTL, type, data. */
+  /** Runs dig and returns each record in the answer section as "name TTL type data". */
   private static List<String> answers(Agent agent, String... question) throws IOException {
     List<String> words = new ArrayList<>(List.of(RealProgram.DIG.path().toString(), "@127.0.0.1"));
     words.addAll(List.of("-p", Integer.toString(agent.dnsAddress().getPort())));

@@ -12,7 +12,10 @@ import java.net.BindException;
 import org.junit.jupiter.api.Test;
 
 class AgentStartOrderTest {
-  /** Reads the log: the first write has a random delay, so Consul would see it only sometimes. */
+  /**
+   * Checks the log instead of Consul, because the first write is randomly delayed and wouldn't
+   * always arrive.
+   */
   @Test
   void only_an_agent_that_has_bound_its_ports_registers_in_consul() throws Exception {
     ListAppender<ILoggingEvent> log = new ListAppender<>();
@@ -36,7 +39,7 @@ class AgentStartOrderTest {
 
   @Test
   void agents_that_join_loopback_take_the_next_free_ports() throws Exception {
-    // The label keeps the agents out of any cluster that runs on this machine.
+    // Use a distinct cluster name so that the agents can't join another cluster on this machine.
     String flags = "--cluster ports-test --join 127.0.0.1:1 --node ";
     try (Agent first = Agent.start(Agents.options(flags + "first"));
         Agent second = Agent.start(Agents.options(flags + "second"))) {

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class AgentTokensTest {
-  /** The first pattern that matches a route says which permission it must have. */
+  /** Maps route patterns to the permission they should require. The first match wins. */
   private static final List<Map.Entry<String, Permission>> POLICY =
       List.of(
           Map.entry("GET /(|ui/?|healthz|readyz|v1/paceline/owner-token)", Permission.NONE),
@@ -40,7 +40,7 @@ class AgentTokensTest {
           Map.entry(
               "PUT /v1/(agent/(service/|check/|maintenance)|catalog/|paceline/(drain|lease|ack)).*",
               Permission.REGISTER),
-          // These answer 501, or are passed through: see ForwardedPermissionsTest.
+          // These routes return 501 or are forwarded to Consul. See ForwardedPermissionsTest.
           Map.entry(
               "\\* /v1/(kv/|session/|txn|query/?|acl/|agent/(token|connect)/|operator/|snapshot"
                   + "|coordinate/datacenters|connect/|config/?|discovery-chain/|peering(/|s)"
@@ -143,7 +143,10 @@ class AgentTokensTest {
     return Secrets.write(directory.resolve("tokens"), lines);
   }
 
-  /** A token whose secret is the text of its permissions. */
+  /**
+   * Returns a token file line that grants the given permissions and uses the same string as its
+   * secret.
+   */
   private static String line(String permissions) {
     return HttpTokens.line(
         permissions.replaceAll("\\W", ""), permissions, Permissions.parse(permissions));

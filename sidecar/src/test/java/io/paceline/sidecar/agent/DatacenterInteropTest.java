@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Agents beside a real Consul server whose datacenter does not have the default name. */
+/** Tests agents against a real Consul server with a non-default datacenter name. */
 @Interop
 class DatacenterInteropTest {
   private static ConsulProcess consul;

@@ -128,7 +128,7 @@ class HttpApiReferenceTest {
     try (Agent peer = Agents.start("b", "--join 127.0.0.1:" + agent.gossipAddress().getPort())) {
       Agents.put(peer, "service/register", "{'Name':'db','Port':5432}");
       awaitResponse("GET /services", "", "\"db\"");
-    } // without leaving, so that it is declared dead
+    } // the peer stops without leaving, so it is declared dead
     awaitResponse("GET /why/{member}", "b", "declared_dead");
     awaitResponse("GET /overview", "", "Since");
     call(200, "GET /members", "", "");
@@ -144,7 +144,7 @@ class HttpApiReferenceTest {
     call(500, "GET /services", "?dc=unknown", "");
   }
 
-  /** Checks the events of the current state, which end with {@code ready}. */
+  /** Validates the change stream's initial events, up to the {@code ready} event. */
   private void checkChanges() throws Exception {
     Map<String, String> schemaOfEvent =
         Map.of(
@@ -175,10 +175,10 @@ class HttpApiReferenceTest {
   }
 
   /**
-   * Sends a request, checks the response against the description, and returns its body.
+   * Sends a request, validates the response against the OpenAPI spec, and returns the body.
    *
-   * @param operation the method, and the described path below {@code /v1/paceline}
-   * @param rest the value of the path's parameter, and the query
+   * @param operation the HTTP method and the path template, relative to {@code /v1/paceline}
+   * @param rest the path parameter value, followed by the query string
    */
   private String call(int status, String operation, String rest, String body) throws Exception {
     String method = operation.split(" ")[0];
@@ -214,7 +214,10 @@ class HttpApiReferenceTest {
         .isEmpty();
   }
 
-  /** Clients must tolerate fields that are not described, but the agent must not send any. */
+  /**
+   * Returns schemas that reject undocumented fields. Clients must tolerate such fields, but the
+   * agent must not send any.
+   */
   private static SchemaRegistry strictSchemas(JsonNode document) {
     JsonNode strict = document.deepCopy();
     closeObjects(strict);
@@ -260,7 +263,7 @@ class HttpApiReferenceTest {
     return Permission.valueOf(name.toUpperCase(Locale.ROOT));
   }
 
-  /** A key as part of a JSON pointer (RFC 6901). */
+  /** Escapes a key for use in a JSON pointer (RFC 6901). */
   private static String escape(String key) {
     return key.replace("/", "~1");
   }

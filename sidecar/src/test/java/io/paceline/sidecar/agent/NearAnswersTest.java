@@ -29,9 +29,12 @@ import org.xbill.DNS.Section;
 import org.xbill.DNS.SimpleResolver;
 import org.xbill.DNS.Type;
 
-/** An agent and two members, one of them 40 ms away, over real sockets. */
+/**
+ * Tests proximity-based DNS answers over real sockets, with an agent, a nearby member, and a member
+ * 40 ms away.
+ */
 @Timeout(60)
-@Interop // the proxy needs other loopback addresses
+@Interop // the proxy needs extra loopback addresses
 final class NearAnswersTest {
 
   private final List<AutoCloseable> open = new ArrayList<>();
@@ -66,7 +69,9 @@ final class NearAnswersTest {
     return closeable;
   }
 
-  /** Probes often, so that its coordinate converges quickly. */
+  /**
+   * Starts a member with a short probe interval, so that its network coordinate converges quickly.
+   */
   private void start(GossipConfig.Builder config, String seed, int port) throws IOException {
     config.profile(GossipProfile.LOCAL).probe(Duration.ofMillis(120), Duration.ofMillis(100));
     GossipNode node = DefaultGossipNode.start(config.join(seed).build());
@@ -74,7 +79,7 @@ final class NearAnswersTest {
     node.registry().register(ServiceInstance.builder("web").port(port).build()).join();
   }
 
-  /** The ports in the response to a client at that address. */
+  /** Returns the SRV ports that the agent serves to a client at the given address. */
   private static List<Integer> ports(Agent agent, String client) throws IOException {
     SimpleResolver resolver = new SimpleResolver(agent.dnsAddress());
     resolver.setEDNS(

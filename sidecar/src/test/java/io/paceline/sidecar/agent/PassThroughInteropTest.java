@@ -40,8 +40,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * An agent in front of a real Consul with ACLs. The agent's own token and the server's default
- * token may do everything.
+ * Tests an agent that forwards requests to a real Consul server with ACLs enabled. Both the agent's
+ * token and the server's default token have full permissions.
  */
 @Timeout(120)
 @Interop
@@ -150,7 +150,9 @@ class PassThroughInteropTest {
     assertThat(asRoot("GET", "query/" + query + "/execute", "").body()).contains("10.9.9.9");
   }
 
-  /** The secret of a new token that may read all nodes, and write the services of these names. */
+  /**
+   * Creates a token that can read all nodes and write the given services, and returns its secret.
+   */
   private static String tokenFor(String... services) throws Exception {
     String policy = "p" + UUID.randomUUID();
     StringBuilder rules = new StringBuilder("node_prefix \"\" {policy=\"read\"}");
@@ -331,7 +333,8 @@ class PassThroughInteropTest {
   }
 
   /**
-   * Writes through a new agent, which neither reads nor registers, and so knows no ACL policy yet.
+   * Writes a key through a fresh agent. The agent doesn't read from or register with Consul, so it
+   * hasn't learned the ACL policy yet.
    */
   private static HttpResponse<String> writeKeyAsWeb(ConsulProcess server, Path directory)
       throws Exception {

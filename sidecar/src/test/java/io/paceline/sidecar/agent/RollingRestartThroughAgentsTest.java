@@ -24,9 +24,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Restarts three agents and the two instances of a service in turn, while a third application calls
- * it. No application is a member. A call has no retry: it fails if the chooser has no instance, or
- * returns one that had stopped before.
+ * Performs a rolling restart of three agents and two service instances while a client keeps calling
+ * the service. None of the applications is a cluster member. Calls aren't retried, so a call fails
+ * if the chooser returns no instance or an already stopped instance.
  */
 @Extended
 final class RollingRestartThroughAgentsTest {
@@ -79,11 +79,14 @@ final class RollingRestartThroughAgentsTest {
         failures.add("called the stopped instance " + chosen.get().entry().port());
       }
       calls.incrementAndGet();
-      LockSupport.parkNanos(100_000); // paces the load
+      LockSupport.parkNanos(100_000); // throttle the calls
     }
   }
 
-  /** Restarts the agent, with or without leaving the cluster, as the two shutdown signals do. */
+  /**
+   * Restarts an agent. Like the two shutdown signals, this either leaves the cluster or announces a
+   * restart.
+   */
   private void restartAgent(int index, boolean leaves) throws IOException, InterruptedException {
     Agent old = agents.get(index);
     String addresses =

@@ -20,7 +20,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The scripts hang by stopping themselves, because the default suite has no {@code sleep}. */
+/**
+ * Tests script checks. To simulate a hang, scripts send themselves SIGSTOP, because {@code sleep}
+ * isn't available in the default suite.
+ */
 @Timeout(120)
 @DisabledOnOs(OS.WINDOWS)
 class ScriptCheckTest {
@@ -50,7 +53,8 @@ class ScriptCheckTest {
     ProcessHandle child =
         ProcessHandle.of(Long.parseLong(Files.readString(pid).strip())).orElseThrow();
     run.cancel(true);
-    await().until(() -> child.info().command().isEmpty()); // A zombie would still count as alive.
+    // Check the command rather than isAlive(), which is still true for a zombie process.
+    await().until(() -> child.info().command().isEmpty());
   }
 
   @Test

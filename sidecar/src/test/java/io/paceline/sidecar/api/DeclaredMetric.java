@@ -10,12 +10,12 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * A constant of the type {@link MetricFamily}, with the name and type that a scrape gives it.
+ * A {@link MetricFamily} constant, with its name and type as they appear in a Prometheus scrape.
  *
- * @param name as in the scrape's {@code TYPE} line
+ * @param name the name in the scrape's {@code TYPE} line
  */
 record DeclaredMetric(String name, String type, MetricFamily family) {
-  /** The metrics of all classes whose name ends in {@code Metrics}, ordered by name. */
+  /** All metrics declared in classes whose names end in {@code Metrics}, sorted by name. */
   static final List<DeclaredMetric> ALL = find();
 
   private static List<DeclaredMetric> find() {
@@ -41,11 +41,15 @@ record DeclaredMetric(String name, String type, MetricFamily family) {
     }
   }
 
-  /** Scrapes a sample, so that the rules for Prometheus' names exist only in the product. */
+  /**
+   * Derives the name and type from a sample scrape, to avoid duplicating the Prometheus naming
+   * rules in test code.
+   */
   private static DeclaredMetric of(MetricFamily family) {
     String[] tags =
         family.tags().values().stream()
-            .map(values -> values.isEmpty() ? "+Inf" : values.get(0)) // also a valid bucket
+            // +Inf is also valid as a bucket bound.
+            .map(values -> values.isEmpty() ? "+Inf" : values.get(0))
             .toArray(String[]::new);
     List<Metric> sample = List.of(family.of(1, tags));
     String scrape = PrometheusScrape.reply("n", sample).body().utf8();
@@ -53,7 +57,7 @@ record DeclaredMetric(String name, String type, MetricFamily family) {
     return new DeclaredMetric(typeLine[2], typeLine[3], family);
   }
 
-  /** The names that a query can select. */
+  /** Returns the series names that PromQL queries can use for this metric. */
   List<String> series() {
     return type.equals("histogram")
         ? List.of(name + "_bucket", name + "_count", name + "_sum")

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class MemberDiagnosisTest {
-  /** An event is its kind, the member that reported it, and its detail. */
+  /** Each event is written as kind/reporting member/detail. */
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',

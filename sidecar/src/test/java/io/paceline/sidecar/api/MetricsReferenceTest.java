@@ -23,7 +23,10 @@ import org.junit.jupiter.api.Test;
 
 /** Generates the tables of {@code docs/reference/metrics.md} from the declarations in the code. */
 class MetricsReferenceTest {
-  /** The metrics whose names match {@code prefixes}, a regular expression. */
+  /**
+   * A section of the page. It lists the metrics whose name prefix matches the {@code prefixes}
+   * regex.
+   */
   private record Section(String title, String prefixes, String introduction) {
     List<DeclaredMetric> metrics() {
       return DeclaredMetric.ALL.stream()
@@ -52,7 +55,7 @@ class MetricsReferenceTest {
           new Section("Kubernetes", "paceline_kubernetes", ""),
           new Section("The agent", "process|target|paceline_agent|paceline_http|paceline_tls", ""));
 
-  /** Tables for the metrics whose only label has values that need an explanation. */
+  /** Tables that explain the label values of some single-label metrics, keyed by metric name. */
   private static final Map<String, String> VALUES =
       Map.of(
           "paceline_gossip_swim_total", rows(SwimCounter.values(), SwimCounter::description),
@@ -70,7 +73,7 @@ class MetricsReferenceTest {
     GeneratedPage.assertCurrent(Path.of("../docs/reference/metrics.md"), "metrics", tables);
   }
 
-  /** The page states this rule, and has no column for the type. */
+  /** The reference page documents this naming rule instead of listing each metric's type. */
   @Test
   void the_name_and_the_labels_tell_the_type() {
     for (DeclaredMetric metric : DeclaredMetric.ALL) {

@@ -115,7 +115,7 @@ class MonitoringFilesTest {
     assertThat(known).containsAll(groups(PLACEHOLDER, expression.template()));
   }
 
-  /** The labels of a series with their values, which are empty if any value is possible. */
+  /** Maps each label of a series to its allowed values. An empty list allows any value. */
   private static Map<String, List<String>> labelsOf(String series) {
     Map<String, List<String>> labels =
         new HashMap<>(Map.of("job", List.of(), "instance", List.of())); // added by Prometheus
@@ -131,7 +131,7 @@ class MonitoringFilesTest {
     return labels;
   }
 
-  /** The queries of the panels, and those that list the values of a variable. */
+  /** Returns the dashboard's panel queries and variable queries. */
   private static List<Expression> dashboardExpressions() throws IOException {
     JsonElement dashboard =
         JsonParser.parseString(Files.readString(FOLDER.resolve("dashboard.json")));
@@ -162,7 +162,7 @@ class MonitoringFilesTest {
     return new Gson().toJsonTree(new Yaml().load(Files.readString(FOLDER.resolve(file))));
   }
 
-  /** All objects with this key, at any depth. */
+  /** Recursively finds all objects that contain the given key. */
   private static List<JsonObject> objectsWith(String key, JsonElement tree) {
     if (tree instanceof JsonObject object && object.has(key)) {
       return List.of(object);

@@ -58,7 +58,7 @@ class PageApiTest {
                     .containsEntry("Content-Type", "text/css; charset=utf-8"));
   }
 
-  /** The page's regular expression has the same meaning in Java. */
+  /** Runs the page's JavaScript regex in Java, where it has the same meaning. */
   @Test
   @Promise("H2")
   void page_replaces_the_characters_that_terminal_and_log_replace() {

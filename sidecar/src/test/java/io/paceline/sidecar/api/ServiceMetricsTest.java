@@ -81,7 +81,7 @@ class ServiceMetricsTest {
     return ServiceEntry.of(ServiceInstance.builder(service).port(1).putCheck(check).build(), node);
   }
 
-  /** The value that each agent reports, if it reports one. */
+  /** Returns the metric's value from every agent that reports it. */
   private List<Long> reported(String service, String status) {
     return agents.stream()
         .flatMap(agent -> ServiceMetrics.of(agent, agents, history, catalog).stream())

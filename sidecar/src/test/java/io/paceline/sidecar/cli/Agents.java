@@ -26,7 +26,7 @@ public final class Agents {
 
   private Agents() {}
 
-  /** The flags alone, before {@link AgentOptions#read}. */
+  /** Parses the flags without calling {@link AgentOptions#read}. */
   public static AgentOptions flags(String... words) {
     return CommandLine.populateCommand(new Parsed(), words).options;
   }
@@ -41,17 +41,17 @@ public final class Agents {
     return options;
   }
 
-  /** The configurations that these options result in. */
+  /** Returns the member configuration for the given command line. */
   public static MemberConfig member(String line) throws IOException {
     return options(line).member();
   }
 
-  /** The flag of every option. */
+  /** Returns the names of all agent flags. */
   public static List<String> allFlags() {
     return AgentSettings.all().stream().map(Setting::flag).toList();
   }
 
-  /** Returns the one-line error from {@code validate}, and asserts its exit status. */
+  /** Runs {@code validate}, asserts its exit status, and returns its one-line error message. */
   public static String error(int status, String line) {
     StringWriter err = new StringWriter();
     CommandLine paceline = PacelineCommand.commandLine().setErr(new PrintWriter(err));
@@ -70,8 +70,8 @@ public final class Agents {
   }
 
   /**
-   * Sends a PUT under {@code /v1/agent/} that must succeed. Single quotes in the body become double
-   * quotes.
+   * Sends a PUT to a path under {@code /v1/agent/} and asserts that it succeeds. Single quotes in
+   * the body are replaced with double quotes.
    */
   public static void put(Agent agent, String path, String body) throws Exception {
     String url = "http://127.0.0.1:" + agent.httpAddress().getPort() + "/v1/agent/" + path;

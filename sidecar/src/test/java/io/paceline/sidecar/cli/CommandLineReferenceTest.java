@@ -21,11 +21,14 @@ import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** Generates the reference of commands, options and exit codes from picocli's model. */
+/** Generates the command, option and exit code reference pages from the picocli model. */
 class CommandLineReferenceTest {
   private static final Path REFERENCE = Path.of("../docs/reference");
 
-  /** Text in single quotes, a flag, an environment variable, or a seed's form. */
+  /**
+   * Matches help text to format as code: single-quoted text, flags, environment variables and seed
+   * syntax.
+   */
   private static final Pattern LITERAL =
       Pattern.compile(
           "(?<!\\w)'(.+?)'(?!\\w)" + "|(--[a-z-]+|\\$[A-Z_]+|HOST\\[:PORT]|[a-z]+:[A-Z]+|mdns)");
@@ -106,7 +109,9 @@ class CommandLineReferenceTest {
     return argument.isMultiValue() ? form + "..." : form;
   }
 
-  /** Returns a command's arguments, options first, except those that all commands share. */
+  /**
+   * Returns a command's options and then its positional parameters, omitting the common options.
+   */
   private List<ArgSpec> ownArguments(CommandSpec command) {
     List<String> shared =
         callsAgent(command)
@@ -141,7 +146,10 @@ class CommandLineReferenceTest {
         cell(sentences(setting.help())));
   }
 
-  /** Joins the lines of a help text, and makes a sentence of the first, which is a summary. */
+  /**
+   * Joins the lines of a help text, capitalizing the first (summary) line and ending it with a
+   * period.
+   */
   private static String sentences(List<String> help) {
     String summary = help.get(0).replaceFirst("\\.?$", ".");
     List<String> sentences = new ArrayList<>(help);
@@ -168,7 +176,9 @@ class CommandLineReferenceTest {
     return CommandSpec.forAnnotatedObject(new AgentConnection()).options();
   }
 
-  /** The first line is what the list of commands shows. */
+  /**
+   * Returns the command's description lines. The first is the summary shown in the command list.
+   */
   private static List<String> description(CommandSpec command) {
     return Stream.of(command.usageMessage().header(), command.usageMessage().description())
         .flatMap(Arrays::stream)
@@ -190,8 +200,8 @@ class CommandLineReferenceTest {
   }
 
   /**
-   * Markdown renderers disagree about a pipe inside code in a table, so put it between two code
-   * spans.
+   * Formats text as code for a table cell. Pipes are placed outside the code spans, because
+   * Markdown renderers handle them inconsistently inside.
    */
   private static String code(String text) {
     return "`" + text.replace("|", "` \\| `") + "`";

@@ -40,7 +40,7 @@ class DiagnosisCommandsTest {
               .doesNotContain("b-1");
           await().until(() -> run(a, "members --status alive").out().contains("\nc "));
           assertThat(run(a, "force-leave " + c.name()).out()).contains("c is alive");
-        } // without leaving
+        } // d stops without leaving the cluster
         await().until(() -> run(a, "members --status failed").out().contains("\nd "));
         await().until(() -> run(a, "why billing").out().contains("d failed: "));
 

@@ -35,7 +35,7 @@ class DrainCommandTest {
           .until(
               () -> get(peer, "/readyz").equals("ready\n") && get(peer, PASSING).contains("web"));
 
-      // A drain waits only for the members that its agent has admitted.
+      // Wait until the owner knows about b, because a drain only waits for known members.
       await().until(() -> get(owner, "/v1/agent/members").contains("\"Name\":\"b\""));
 
       assertThat(run(owner, "drain web --linger 1ms")).isZero();

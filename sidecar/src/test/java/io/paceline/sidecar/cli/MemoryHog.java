@@ -12,7 +12,8 @@ final class MemoryHog {
   private MemoryHog() {}
 
   public static void main(String[] args) {
-    // As in an agent, the log has been written before. On JDK 25, the first write needs memory.
+    // Log once before filling the heap, as a real agent would. On JDK 25, the first log write
+    // allocates memory.
     AgentLog.writeInBackground();
     OutOfMemoryExit.install();
     LoggerFactory.getLogger(MemoryHog.class).info("started");

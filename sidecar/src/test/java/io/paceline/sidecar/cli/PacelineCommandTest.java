@@ -153,7 +153,7 @@ class PacelineCommandTest {
             ExitCode.OK, // not a failure
             ExitCode.FAILED,
             ExitCode.UNAVAILABLE,
-            ExitCode.AGENT_UNREACHABLE, // used by other commands
+            ExitCode.AGENT_UNREACHABLE, // not used by the agent itself
             ExitCode.REFUSED,
             ExitCode.UNACKNOWLEDGED,
             ExitCode.UNHEALTHY);

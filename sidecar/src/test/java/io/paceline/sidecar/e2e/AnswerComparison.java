@@ -13,7 +13,8 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Collects the fields in which responses differ from Consul's, and which differences are listed.
+ * Compares our responses with Consul's field by field, tracking both known and unexpected
+ * differences.
  */
 final class AnswerComparison {
   private static final JsonElement ABSENT = new JsonPrimitive("(absent)");
@@ -108,7 +109,10 @@ final class AnswerComparison {
     }
   }
 
-  /** Known differences of the local node must not hide differences of other nodes. */
+  /**
+   * Returns the path segment for an array element. The local node has its own segment, so that its
+   * known differences can't mask differences in other nodes.
+   */
   private static String place(JsonElement element) {
     boolean own = element instanceof JsonObject object && SELF.equals(object.get("Node"));
     return own ? "[srv1]" : "[]";

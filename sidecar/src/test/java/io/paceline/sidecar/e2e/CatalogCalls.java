@@ -53,7 +53,8 @@ final class CatalogCalls {
   private static String send(RunningAgent agent, String method, String path, String body) {
     try {
       HttpResponse<String> response = Http.send(method, agent.url(path), body);
-      // An assertion, so that untilAsserted keeps waiting while the catalog is unknown.
+      // Fail with an AssertionError, so that untilAsserted keeps retrying until the catalog is
+      // available.
       assertThat(response.statusCode()).as("%s: %s", response, response.body()).isEqualTo(200);
       return response.body();
     } catch (IOException e) {

@@ -35,7 +35,7 @@ final class CatalogRestartsIT {
   private final CatalogCalls api = new CatalogCalls();
   private final List<RunningAgent> agents = new ArrayList<>();
 
-  /** The registrations of each process since its last start: port by ID. */
+  /** For each process, the instances registered since it last started, as a map from ID to port. */
   private final List<TreeMap<String, Integer>> wanted =
       List.of(new TreeMap<>(), new TreeMap<>(), new TreeMap<>());
 

@@ -99,7 +99,7 @@ class ChecksRestartIT {
         shop.register(agent, "10000h");
         shop.register(agent, "10000h");
         put(agent, "reload", "");
-        agent.awaitLog("reload: "); // the log has all earlier lines now
+        agent.awaitLog("reload: "); // all earlier log lines have been written by now
         assertThat(agent.log()).containsOnlyOnce("registered service shop");
         agent.kill();
       }

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Each failure prints one explanatory line and exits with the documented code. */
+/** Verifies that each failure prints a one-line explanation and exits with the documented code. */
 class CliErrorsIT {
   private static final String[] FREE_PORTS = {
     "--bind", "127.0.0.1:0", "--dns", "127.0.0.1:0", "--http", "127.0.0.1:0"
@@ -53,7 +53,10 @@ class CliErrorsIT {
     }
   }
 
-  /** The process owns no capability in its network namespace, even if root runs the test. */
+  /**
+   * Uses unshare so that the agent has no capabilities in its network namespace, even when the test
+   * runs as root.
+   */
   @Test
   @Interop
   void privileged_port_is_3_and_names_the_capability() {

@@ -32,8 +32,8 @@ import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
 /**
- * Tests the packaged agent end to end. All tests share two agents, and a test that stops an agent
- * starts a third.
+ * Tests the packaged agent end to end. All tests share two agents. Tests that need to stop an agent
+ * start a third one.
  */
 class ClusterIT {
   private static final int ALIVE = 1; // Serf status codes
@@ -58,7 +58,10 @@ class ClusterIT {
     c.close();
   }
 
-  /** If several were killed, the two shared agents could suspect their own network. */
+  /**
+   * Shuts the third agent down gracefully. If several of their peers were killed, the two shared
+   * agents might conclude that their own network is faulty.
+   */
   @AfterEach
   void letThirdLeave() {
     if (third != null) {
@@ -68,7 +71,7 @@ class ClusterIT {
     }
   }
 
-  /** A third agent that the two others know. */
+  /** Starts a third agent and waits until both shared agents see it as alive. */
   private RunningAgent third(String name) {
     RunningAgent agent = RunningAgent.start(directory, name, "--join", a.gossip()).awaitReady();
     third = agent;

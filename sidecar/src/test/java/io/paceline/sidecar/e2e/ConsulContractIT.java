@@ -25,7 +25,7 @@ class ConsulContractIT {
   private static final Duration PATIENCE = Duration.ofSeconds(10);
   private static final int REQUESTS = 145;
 
-  /** The parts of the recorded catalog that the replayed requests do not register. */
+  /** Catalog entries that the recording depends on but doesn't register itself. */
   private static final List<String> CATALOG =
       List.of(
           """
@@ -96,7 +96,10 @@ class ConsulContractIT {
     }
   }
 
-  /** Consul would do this at a random time after 15 s, and only then sort by {@code ?near}. */
+  /**
+   * Stores the server's network coordinate so that {@code ?near} sorting works. Consul would
+   * otherwise store it at a random time after the first 15 s.
+   */
   private static void storeCoordinate(ConsulProcess consul) throws IOException {
     consul.put(
         "/v1/coordinate/update",
@@ -106,7 +109,10 @@ class ConsulContractIT {
     await().until(() -> consul.get("/v1/coordinate/nodes").contains("srv1"));
   }
 
-  /** A Consul agent syncs its state to the catalog with a short delay. */
+  /**
+   * Compares the two responses. A mismatched GET is retried against Consul, because its agent syncs
+   * to the catalog with a short delay.
+   */
   private static void compare(
       AnswerComparison comparison, HttpExchange exchange, String consul, String agent)
       throws IOException {

@@ -117,7 +117,7 @@ final class ConsulDifferences {
 
   private static final String NO_COORDINATE = "Consul stores its own coordinate only after 15 s";
 
-  /** The recorded Consul had just started. */
+  /** Differences that arise because the recording was made just after Consul started. */
   static final List<Difference> OF_RECORDING =
       List.of(
           difference(".*/coordinate/nodes", "$ size", NO_COORDINATE),
@@ -125,7 +125,10 @@ final class ConsulDifferences {
 
   private static final String NEWER = "a field of newer versions";
 
-  /** How the live Consul 1.14.11 differs from the recorded 1.22.7, which the agent follows. */
+  /**
+   * Differences between the live Consul 1.14.11 and the recorded 1.22.7. The agent emulates the
+   * latter.
+   */
   static final List<Difference> OF_1_14 =
       List.of(
           difference("PUT /v1/agent/.*", "header Content-Type", "none without a body"),

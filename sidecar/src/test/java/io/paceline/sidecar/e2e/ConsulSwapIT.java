@@ -26,9 +26,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Replaces a real Consul client with Paceline and back, with one configuration directory, and
- * compares what the server's catalog and DNS say. ACLs deny by default, and the agent token is a
- * node identity.
+ * Swaps a real Consul client agent for Paceline and back, using the same config directory, and
+ * compares the server's catalog and DNS responses at each step. The default ACL policy is deny, and
+ * the agent token has a node identity.
  */
 @Interop
 class ConsulSwapIT {
@@ -41,7 +41,7 @@ class ConsulSwapIT {
 
   @BeforeEach
   void startServer() throws IOException {
-    // The default token lets the test read and write without one.
+    // Set a default token so that the test's own requests don't need to send one.
     server =
         ConsulProcess.startDev(
             "-datacenter=prod",
@@ -68,7 +68,8 @@ class ConsulSwapIT {
     String original = host.view();
     assertThat(original).contains("rack=r1", "198.51.100.1", "web-1.node.prod.consul");
 
-    // Paceline does not touch the node while the Consul agent runs, even from other ports.
+    // Paceline must not modify the node while the Consul agent is running, even when started on
+    // different ports.
     String untouched = server.get("/v1/catalog/node/web-1");
     ChildProcess early =
         host.startPaceline("--bind=127.0.0.1:0", "--http=127.0.0.1:0", "--dns=127.0.0.1:0");
@@ -77,7 +78,8 @@ class ConsulSwapIT {
     assertThat(server.get("/v1/catalog/node/web-1")).isEqualTo(untouched);
     assertThat(host.view()).isEqualTo(original);
 
-    // Parts of the node are erased, so that the comparison cannot pass before Paceline has written.
+    // Erase some of the node's data, so that the comparison only passes once Paceline has rewritten
+    // it.
     consul.kill();
     server.put("/v1/catalog/register", withoutMeta(untouched));
     server.put("/v1/catalog/deregister", "{\"Node\":\"web-1\",\"ServiceID\":\"db-1\"}");
@@ -93,7 +95,7 @@ class ConsulSwapIT {
     host.awaitView(original.replace("\"r1\"", "\"r2\"").replace("rack=r1", "rack=r2"));
     Files.delete(moved);
 
-    // No other Paceline process runs.
+    // The failure must be detected even though no other Paceline process is running.
     paceline.kill();
     await().until(() -> answer(server.dnsPort(), "web.service.consul", "SRV").isEmpty());
     assertThat(server.get("/v1/health/state/critical")).contains("serfHealth");
@@ -108,7 +110,7 @@ class ConsulSwapIT {
   void hosts_of_a_fleet_find_each_other_before_and_after_one_returns_to_consul() throws Exception {
     List<Host> fleet = List.of(new Host("a"), new Host("b"), new Host("c"));
     for (Host host : fleet) {
-      // A retry_join that names every host leads to such a list of servers.
+      // List the other hosts as Consul servers, as happens when retry_join names every host.
       host.startPaceline(
           fleet.stream()
               .filter(other -> !other.equals(host))
@@ -135,7 +137,7 @@ class ConsulSwapIT {
     return dig.answer(new String[] {"127.0.0.1", Integer.toString(port)}, name, type);
   }
 
-  /** Returns a request that removes the metadata and the tagged addresses of a node. */
+  /** Builds a registration body that clears the node's metadata and tagged addresses. */
   private static String withoutMeta(String response) {
     JsonObject node = JsonParser.parseString(response).getAsJsonObject().getAsJsonObject("Node");
     node.keySet().retainAll(List.of("ID", "Node", "Address"));
@@ -147,7 +149,7 @@ class ConsulSwapIT {
     return JsonParser.parseString(created).getAsJsonObject().get("SecretID").getAsString();
   }
 
-  /** A configuration directory, which either program can run. */
+  /** A host whose config directory can be used by either Consul or Paceline. */
   private final class Host {
     final String name;
     final Path config;
@@ -212,7 +214,10 @@ class ConsulSwapIT {
               RealProgram.CONSUL.path().toString(), "agent", "-config-dir=" + config));
     }
 
-    /** The server's HTTP address has to be given, because its port is not the default. */
+    /**
+     * Starts Paceline, passing the server's HTTP address explicitly because it uses a non-default
+     * port.
+     */
     ChildProcess startPaceline(String... options) throws IOException {
       List<String> words =
           new ArrayList<>(
@@ -244,7 +249,10 @@ class ConsulSwapIT {
       await().untilAsserted(() -> assertThat(view()).isEqualTo(expected));
     }
 
-    /** Returns all that the server says about this host, except Raft indexes and check outputs. */
+    /**
+     * Returns the server's catalog, health and DNS data for this host, excluding Raft indexes and
+     * check output.
+     */
     String view() throws IOException {
       List<String> lines = new ArrayList<>();
       for (String api : List.of("catalog", "health")) {

@@ -12,10 +12,10 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The real consul-template renders a file from an agent's catalog; no Consul runs. */
+/** Runs the real consul-template against an agent's catalog, without a Consul server. */
 @Interop
 class ConsulTemplateIT {
-  /** Lines of a load balancer's configuration. */
+  /** Renders the server lines of a load balancer config. */
   private static final String TEMPLATE =
       """
       {{ range services }}{{ if ne .Name "consul" }}{{ range service .Name }}server {{ .ID }} {{ .Address }}:{{ .Port }} {{ .Tags | join "," }}
@@ -70,7 +70,7 @@ class ConsulTemplateIT {
 
   private static void awaitText(Path file, String text) {
     await()
-        .atMost(Duration.ofSeconds(30)) // before its blocking query times out
+        .atMost(Duration.ofSeconds(30)) // shorter than the blocking query timeout
         .ignoreExceptionsInstanceOf(IOException.class)
         .until(() -> Files.readString(file), text::equals);
   }

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.xbill.DNS.Type;
 
-/** The owner of a service is killed while clients ask for it. */
+/** Kills an agent that hosts a service instance while DNS clients are querying that service. */
 class CrashIT {
   private static final Duration CHANGED_MAX = Duration.ofSeconds(90);
   private static final String QUESTION = "web.service.consul";
@@ -51,7 +51,7 @@ class CrashIT {
     assertThat(agent.cli("register", "--name", "web", "--port", port).exitCode()).isZero();
   }
 
-  /** Queries in a loop, and returns the time of the first answer without b. */
+  /** Polls until b's instance disappears from the answer, and returns the time at which it did. */
   private static long changed(DnsClient client, RunningAgent agent) {
     await()
         .atMost(CHANGED_MAX)

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs the commands of the guide that links datacenters with the packaged jar, one agent for each
+ * Runs the commands from the datacenter linking guide against the packaged jar, with one agent per
  * datacenter.
  */
 @Interop
@@ -50,7 +50,7 @@ class DatacenterGuideIT {
 
     berlin.terminate();
     berlin.awaitEnd();
-    // A join address is set, so only the datacenter list can keep the two apart.
+    // Pass a join address, so that only the datacenter list prevents the gateways from linking.
     String remove = linkGuide.block("Add, remove or rename a datacenter", "sh");
     RunningAgent refusing = start("b", remove + " --wan-join " + paris.wan());
     awaitListed(refusing, list, "\\A(?!.*paris +(linked|stale)).*problem.*does not list paris");
@@ -87,7 +87,7 @@ class DatacenterGuideIT {
     return agent.cli(words(command.replace("paceline ", ""))).out();
   }
 
-  /** Splits a command without quotes, whose lines may be continued by a backslash. */
+  /** Splits a command into words. Handles backslash line continuations, but not quoting. */
   private static String[] words(String command) {
     return command.replace("\\\n", " ").strip().split("\\s+");
   }

@@ -22,7 +22,10 @@ import org.xbill.DNS.Message;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
-/** Datacenters of real processes, each with its own gossip key, linked by mutual TLS. */
+/**
+ * Tests datacenters linked over mutual TLS, using real processes and a separate gossip key per
+ * datacenter.
+ */
 class DatacentersIT {
   @TempDir Path directory;
 
@@ -96,7 +99,8 @@ class DatacentersIT {
       awaitSrv(moved, "legacy.service", "2 1 1 0a000001.addr.dc1.consul.");
       awaitSrv(old, "web.service", "2 1 2 moved.node.dc2.consul.");
 
-      api.register(old, "{\"Name\": \"later\"}"); // shows that the sync has run since the import
+      // Once this service shows up in Consul, we know that a sync has run since the import.
+      api.register(old, "{\"Name\": \"later\"}");
       await().until(() -> consul.get("/v1/catalog/services").contains("later"));
       assertThat(consul.get("/v1/catalog/services")).doesNotContain("web");
       assertThat(srv(moved, "web.service.dc1")).isEmpty();

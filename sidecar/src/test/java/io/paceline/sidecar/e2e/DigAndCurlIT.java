@@ -26,8 +26,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Real {@code dig} and {@code curl} get the same instances from one agent while its catalog changes
- * at random, except those that DNS omits on purpose. {@code -Dpaceline.seed=N} replays a run.
+ * Verifies that {@code dig} and {@code curl} see the same instances on an agent as its catalog
+ * changes randomly, apart from instances that DNS deliberately omits. {@code -Dpaceline.seed=N}
+ * replays a run.
  */
 @Interop
 class DigAndCurlIT {
@@ -37,7 +38,10 @@ class DigAndCurlIT {
   private static final List<String> TAGS = List.of("blue", "green");
   private static final List<String> STATES = List.of("passing", "passing", "warning", "critical");
 
-  /** Where instances of some services are registered: at an agent, or in a catalog. */
+  /**
+   * An endpoint for registering instances of the given services, through either the agent API or
+   * the catalog API.
+   */
   private record Source(String http, boolean agent, List<String> services) {}
 
   /** A registered instance, identified by its unique port. */
@@ -130,7 +134,10 @@ class DigAndCurlIT {
         .containsExactlyInAnyOrderElementsOf(served(curl(agent, "consul")));
   }
 
-  /** Waits only for HTTP. Once HTTP shows the change, DNS must agree. */
+  /**
+   * Waits for the HTTP API to show the expected instances, then asserts that DNS agrees
+   * immediately.
+   */
   private void compareService(RunningAgent agent, String service) {
     List<Instance> expected =
         registered.keySet().stream().filter(one -> one.service().equals(service)).toList();
@@ -147,7 +154,10 @@ class DigAndCurlIT {
         .containsExactlyInAnyOrderElementsOf(served(curl(agent, service + "?tag=" + tag)));
   }
 
-  /** DNS omits critical instances, and draining ones unless no other is left. */
+  /**
+   * Returns the addresses that DNS should serve. Critical instances are omitted, and draining
+   * instances are included only if there are no others.
+   */
   private static List<String> served(List<Instance> all) {
     List<Instance> healthy = all.stream().filter(one -> !one.status().equals("critical")).toList();
     boolean allDrain = healthy.stream().allMatch(Instance::draining);

@@ -13,7 +13,7 @@ import org.xbill.DNS.Record;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.SimpleResolver;
 
-/** Queries an agent with dnsjava. A query without a response throws. */
+/** Queries an agent using dnsjava. Queries throw an exception if the agent doesn't respond. */
 enum DnsClient {
   UDP,
   TCP;
@@ -34,7 +34,7 @@ enum DnsClient {
     }
   }
 
-  /** The data of the answer's records as text, sorted. */
+  /** Returns the RDATA of each answer record as a sorted list of strings. */
   List<String> answer(RunningAgent agent, String name, int type) {
     return query(agent, name, type).getSection(Section.ANSWER).stream()
         .map(Record::rdataToString)

@@ -20,8 +20,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The client library that Spring Cloud Consul 4 and many others are built on, and the calls that
- * Spring Cloud makes: register with a TTL check, heartbeat, watch the catalog, look up, deregister.
+ * Tests the agent with the Ecwid Consul client, which Spring Cloud Consul 4 and many other projects
+ * use. It makes the same calls as Spring Cloud: register with a TTL check, heartbeat, watch the
+ * catalog, look up and deregister.
  */
 class EcwidClientIT {
   @TempDir Path directory;

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests what a new user tries with agents on one host. */
+/** Tests the first things a new user is likely to try, with all agents on one host. */
 class FirstStepsIT {
 
   @TempDir static Path directory;
@@ -20,8 +20,8 @@ class FirstStepsIT {
 
   @BeforeAll
   static void start() {
-    // Use the profile that a new user gets. With "local", two cold JVMs would have one second for a
-    // join.
+    // Use the default profile, as a new user would. The "local" profile would give two cold JVMs
+    // only one second to join.
     agent = RunningAgent.start(directory, "laptop", "--profile", "lan");
   }
 

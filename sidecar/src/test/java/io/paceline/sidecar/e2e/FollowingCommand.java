@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** A long-running command of the packaged jar, which is stopped on close. */
+/** Runs a long-lived command from the packaged jar, and kills it on close. */
 final class FollowingCommand implements AutoCloseable {
   private final Process process;
   private final Path out;

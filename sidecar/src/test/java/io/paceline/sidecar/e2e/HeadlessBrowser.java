@@ -24,7 +24,9 @@ import org.openqa.selenium.logging.LogEntry;
 import org.openqa.selenium.logging.LogType;
 import org.openqa.selenium.logging.LoggingPreferences;
 
-/** A headless Chromium that shows the page of an agent. It contacts no other host. */
+/**
+ * A headless Chromium instance for testing an agent's web UI. It doesn't contact any other host.
+ */
 final class HeadlessBrowser implements AutoCloseable {
   private static final Duration SEEN_MAX = Duration.ofSeconds(60);
 
@@ -66,7 +68,7 @@ final class HeadlessBrowser implements AutoCloseable {
     run("location.hash = arguments[0]", hash);
   }
 
-  /** Types into whatever has the focus. */
+  /** Sends keystrokes to the focused element. */
   void type(CharSequence... keys) {
     chromium.switchTo().activeElement().sendKeys(keys);
   }
@@ -111,7 +113,7 @@ final class HeadlessBrowser implements AutoCloseable {
     chromium.executeCdpCommand("Emulation.setEmulatedMedia", Map.of("features", features));
   }
 
-  /** The accessibility violations that axe finds, as rule and element. */
+  /** Runs axe and returns each accessibility violation as a rule ID and the offending element. */
   @Nullable Object barriers() {
     run(AxeCore.SOURCE);
     return chromium.executeAsyncScript(
@@ -122,7 +124,7 @@ final class HeadlessBrowser implements AutoCloseable {
         """);
   }
 
-  /** The browser's errors since the last call, such as security policy violations. */
+  /** Returns the console warnings and errors logged since the last call, such as CSP violations. */
   List<String> consoleErrors() {
     return chromium.manage().logs().get(LogType.BROWSER).getAll().stream()
         .filter(entry -> entry.getLevel().intValue() >= Level.WARNING.intValue())

@@ -54,7 +54,7 @@ import org.xbill.DNS.Name;
 import org.xbill.DNS.Record;
 import org.xbill.DNS.Type;
 
-/** Overloads an agent that has 128 MiB of heap, through all of its inputs at once. */
+/** Overloads every input of an agent at once, with its heap limited to 128 MiB. */
 @Extended
 final class HeapLimitsIT {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
@@ -122,7 +122,10 @@ final class HeapLimitsIT {
     assertThat(accepted).isBetween(10, 100);
   }
 
-  /** Each owner gets at most half of what the others have left. */
+  /**
+   * Fills the replica memory budget. This takes several peers, because each may use at most half of
+   * the space left by the others.
+   */
   private void fillReplicas() throws IOException {
     for (int owner = 0; owner < 5; owner++) {
       String name = "owner-" + owner;
@@ -154,7 +157,10 @@ final class HeapLimitsIT {
     awaitLog("could not import");
   }
 
-  /** Each read has an index, and each name a cached response. */
+  /**
+   * Fills the caches. Each distinct HTTP query stores an index, and each distinct DNS name caches a
+   * response.
+   */
   private void fillCaches() throws IOException {
     String padding = "x".repeat(7_000);
     for (int i = 0; i < 400; i++) {
@@ -164,14 +170,15 @@ final class HeapLimitsIT {
       for (int i = 0; i < 20_000; i++) {
         byte[] query = query("t" + i + ".web.service.consul.");
         socket.send(new DatagramPacket(query, query.length, address(dnsAddress())));
-        if (i % 200 == 0) { // waits until the agent has read the datagrams before
+        // Wait for one response to let the agent catch up on the earlier datagrams.
+        if (i % 200 == 0) {
           DnsClient.UDP.query(agent, "web.service.consul", Type.A);
         }
       }
     }
   }
 
-  /** Announces members whose tags take 30 times their encoded size. */
+  /** Announces members whose tags are 30 times larger in memory than on the wire. */
   private void fillMembers() throws IOException {
     byte[] key = Base64.getDecoder().decode(keyring.replaceAll("[\\[\\]\"\\s]", ""));
     PacketCodec codec =
@@ -193,7 +200,10 @@ final class HeapLimitsIT {
     awaitLog("member limit reached");
   }
 
-  /** A name becomes a member only after an ack. Returns when the agent stops pinging. */
+  /**
+   * Acks pings until the agent stops sending them. The agent only admits an announced member after
+   * an ack.
+   */
   private static void ackPings(DatagramSocket socket, PacketCodec codec) throws IOException {
     byte[] buffer = new byte[65_536];
     while (true) {
@@ -214,7 +224,10 @@ final class HeapLimitsIT {
     }
   }
 
-  /** Reads none of six responses of about 1 MB on each connection; a socket takes up to 4 MiB. */
+  /**
+   * Requests six responses of about 1 MB per connection and never reads them. This overflows the
+   * socket buffer, which holds up to 4 MiB.
+   */
   private void fillResponses() throws IOException {
     String path = "/v1/agent/services?pretty";
     String request = "GET " + path + " HTTP/1.1\r\nHost: localhost\r\n\r\n";
@@ -261,7 +274,7 @@ final class HeapLimitsIT {
     try {
       socket.getOutputStream().write(bytes);
     } catch (IOException e) {
-      socket.close(); // the agent has refused it
+      socket.close(); // the agent rejected the connection
     }
   }
 
@@ -280,7 +293,8 @@ final class HeapLimitsIT {
   private static void offer(DefaultGossipNode node, int services) {
     for (int i = 0; i < services; i++) {
       List<String> tags = new ArrayList<>(TAGS);
-      tags.set(0, node.name() + i); // equal lists would be stored once
+      // Make each list unique, because equal lists are deduplicated.
+      tags.set(0, node.name() + i);
       node.registry()
           .register(ServiceInstance.builder(node.name() + i).port(0).tags(tags).build())
           .join();

@@ -19,8 +19,8 @@ import java.util.stream.Stream;
 /**
  * A request and its response.
  *
- * @param request method and path, as {@code GET /v1/agent/self}
- * @param content JSON or plain text
+ * @param request the method and path, such as {@code GET /v1/agent/self}
+ * @param content the response body, as JSON or plain text
  */
 record HttpExchange(
     String request, String body, int status, Map<String, String> headers, JsonElement content) {
@@ -39,7 +39,10 @@ record HttpExchange(
     }
   }
 
-  /** The recorded TTL would expire during a slow replay. No response shows it. */
+  /**
+   * Extends the recorded TTL so that it can't expire during a slow replay. The TTL doesn't appear
+   * in any response.
+   */
   private static String withLongTtl(String line) {
     return line.replace("\"TTL\":\"15s\"", "\"TTL\":\"1h\"");
   }

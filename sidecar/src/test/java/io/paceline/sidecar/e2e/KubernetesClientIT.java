@@ -14,7 +14,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The Kubernetes client is a separate jar, which only the container image has. */
+/**
+ * Tests the agent with and without the Kubernetes client, a separate jar that ships only in the
+ * container image.
+ */
 class KubernetesClientIT {
   @ParameterizedTest
   @ValueSource(strings = {"agent", "validate"})

@@ -12,7 +12,7 @@ import java.util.List;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
-/** The packaged agent publishes its services by multicast DNS. */
+/** Verifies that the packaged agent publishes its services over multicast DNS. */
 @Interop
 class MdnsIT {
   @Test

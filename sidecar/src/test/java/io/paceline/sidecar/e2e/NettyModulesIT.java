@@ -18,15 +18,15 @@ import java.util.zip.ZipFile;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** The agent's jar has the Netty modules that Paceline uses, and no others. */
+/** Verifies that the agent jar contains exactly the Netty modules that Paceline uses. */
 @JvmOnly
 class NettyModulesIT {
   private static final Pattern NETTY_CLASS = Pattern.compile("io/netty/[a-z0-9_/]+/[A-Z][\\w$]*");
 
-  /** Netty uses OpenSSL and its generator of test certificates only if they are present. */
+  /** Netty's optional dependencies: the OpenSSL bindings and the test certificate generator. */
   private static final String OPTIONAL = "io/netty/(internal/tcnative|pkitesting)/.*";
 
-  /** The packages of the modules that are used, without the prefix {@code io/netty/}. */
+  /** Package patterns for the Netty modules we use, relative to {@code io/netty/}. */
   private static final List<String> USED_PACKAGES =
       List.of(
           "bootstrap|buffer.*|resolver|util.*",

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.xbill.DNS.Type;
 
-/** The agent overrides some of Netty's settings, and an operator may set them back. */
+/** Verifies that the agent still works if an operator reverts its overrides of Netty's settings. */
 @JvmOnly
 class NettySettingsIT {
   @TempDir Path directory;

@@ -21,7 +21,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.xbill.DNS.Type;
 
-/** A real Nomad, which places a job with a service only on a node with Consul 1.7.0 or later. */
+/**
+ * Tests the agent with a real Nomad. Nomad schedules jobs that define a service only on nodes that
+ * report Consul 1.7.0 or later.
+ */
 @Interop
 class NomadIT {
   private static final String CONFIG =
@@ -45,7 +48,7 @@ class NomadIT {
       plugin "raw_exec" { config { enabled = true no_cgroups = true } }
       """;
 
-  /** Durations are nanoseconds. */
+  /** The Nomad job spec. Durations are in nanoseconds. */
   private static final String JOB =
       """
       {"Job": {"ID": "web", "Datacenters": ["dc1"], "Type": "service", "TaskGroups": [{
@@ -58,7 +61,8 @@ class NomadIT {
                    "Resources": {"CPU": 20, "MemoryMB": 32}}]}]}}
       """;
 
-  private static final int BACKLOG = 1_000; // the checks' connections are never accepted
+  // Health check connections are never accepted, so they pile up.
+  private static final int BACKLOG = 1_000;
 
   @TempDir Path directory;
 
@@ -112,7 +116,10 @@ class NomadIT {
         .start();
   }
 
-  /** {@code unshare} ends after all processes of the namespace, so none still writes files. */
+  /**
+   * Kills Nomad and waits for {@code unshare} to exit. By then, every process in the namespace is
+   * gone, so nothing is still writing files.
+   */
   private static void stop(Process unshare) {
     if (unshare.children().filter(ProcessHandle::destroyForcibly).findAny().isEmpty()) {
       unshare.destroyForcibly();

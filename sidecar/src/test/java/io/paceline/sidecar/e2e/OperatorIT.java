@@ -28,7 +28,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Operator commands and third-party tools against two packaged agents with encrypted gossip. */
+/**
+ * Tests operator commands and third-party tools against two packaged agents with encrypted gossip.
+ */
 class OperatorIT {
   private static final String KEY = "cg8StVXbQJ0gPvMd9o7yrg==";
   private static final String NEXT = "AAECAwQFBgcICQoLDA0ODw==";
@@ -43,7 +45,8 @@ class OperatorIT {
     String keys = secret("keys", "[\"" + KEY + "\"]").toString();
     a = RunningAgent.start(directory, "a", "--key-file", keys, "--diagnostics");
     b = RunningAgent.start(directory, "b", "--key-file", keys, "--join", a.gossip()).awaitReady();
-    eventually(() -> get(a, "/v1/paceline/rtt/b").statusCode() == 200); // both have answered a ping
+    // Wait until both agents have answered a ping.
+    eventually(() -> get(a, "/v1/paceline/rtt/b").statusCode() == 200);
   }
 
   @AfterAll
@@ -121,7 +124,7 @@ class OperatorIT {
     try (FollowingCommand text = follow("monitor", "--log-level", "trace");
         FollowingCommand programs = follow("monitor", "--json")) {
       AtomicInteger times = new AtomicInteger();
-      eventually( // wait until both are streaming
+      eventually( // retry until both monitors are streaming
           () -> {
             String tag = "times=" + times.incrementAndGet();
             succeed(b.cli("tags", "--set", tag));
@@ -171,7 +174,7 @@ class OperatorIT {
   @Promise({"G3", "T3", "T7"})
   void key_is_replaced_on_all_members_and_never_shown() throws Exception {
     String next = secret("next", NEXT + "\n").toString();
-    String old = directory.resolve("keys").toString(); // the file that --key-file names
+    String old = directory.resolve("keys").toString(); // the file passed to --key-file
     for (String[] step : new String[][] {{"install", next}, {"use", next}, {"remove", old}}) {
       assertThat(succeed(a.cli("keys", step[0], step[1]))).startsWith("done: " + step[0] + " key ");
     }
@@ -212,7 +215,7 @@ class OperatorIT {
             directory.resolve("keys").toString(),
             "--join",
             a.gossip())) {
-      // b lists c only after c has acked its ping
+      // Wait for b too, because it only lists c once c has acked its ping.
       eventually(() -> status(a, "c") == 1 && status(b, "c") == 1);
       c.kill();
     }
@@ -228,7 +231,9 @@ class OperatorIT {
     assertThat(a.cli("force-leave", "c").exitCode()).isEqualTo(6);
   }
 
-  /** These commands write JSON themselves, for which the native agent needs metadata. */
+  /**
+   * These commands serialize JSON themselves, so they need metadata to work in the native image.
+   */
   @Test
   void status_and_why_print_json() {
     assertThat(a.cli("status", "--json").out()).contains("\"Problems\"");

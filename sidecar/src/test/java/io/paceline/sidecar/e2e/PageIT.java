@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
 
-/** The page at {@code /ui/} in a real browser, with the packaged jar behind it. */
+/** Tests the packaged agent's web UI at {@code /ui/} in a real browser. */
 @Tag("stable-network")
 @Interop
 class PageIT {
@@ -68,7 +68,7 @@ class PageIT {
     browser.awaitText("main", text -> text.contains("Lost with its") && text.contains("1 of 2"));
     assertThat(browser.text(".names")).doesNotContain("undefined");
     browser.awaitText("#connection", text -> text.endsWith("a in dc1"));
-    // Announced to screen readers.
+    // The failure is also announced to screen readers.
     browser.awaitText("#announcements", text -> text.contains("b failed"));
     browser.go("#/");
     browser.awaitText(".troubles", text -> text.startsWith("b failed; 1 service has lost an"));
@@ -93,7 +93,7 @@ class PageIT {
                 directory, "near", "--wan-datacenters=dc2", "--wan-join", far.wan())) {
       CatalogCalls api = new CatalogCalls();
       api.register(far, "web-far", 80);
-      // Before the import, the browser would log a 500.
+      // Wait for the service to be imported, or the browser would log a 500 error.
       await()
           .untilAsserted(
               () -> assertThat(api.get(near, "/v1/paceline/choose/web")).contains("web-far"));
@@ -107,7 +107,8 @@ class PageIT {
       far.kill();
       browser.go("#/");
       browser.awaitText(".troubles", text -> text.contains("dc2 is stale"));
-      browser.open("about:blank"); // before its agent stops
+      // Leave the page before its agent stops.
+      browser.open("about:blank");
     }
   }
 
@@ -201,7 +202,7 @@ class PageIT {
     assertThat(browser.text(".names")).contains("_db._tcp.service.lab", "v2.db.service.lab");
     browser.click(".copy");
     browser.type("/");
-    browser.press(Keys.SHIFT, Keys.INSERT); // pastes
+    browser.press(Keys.SHIFT, Keys.INSERT); // paste
     assertThat(browser.run("return document.activeElement.value")).isEqualTo("db.service.lab");
     api.deregister(agent, "db");
   }
@@ -224,7 +225,7 @@ class PageIT {
     browser.type("/");
     browser.type("web 8080");
     browser.awaitText("h1", "1 match"::equals);
-    browser.press(Keys.TAB); // the first search result
+    browser.press(Keys.TAB); // focus the first search result
     browser.press(Keys.ENTER);
     browser.awaitText("h1", text -> text.startsWith("web"));
   }
@@ -258,12 +259,14 @@ class PageIT {
       browser.awaitText("h1", "No problems"::equals);
       assertThat(String.valueOf(browser.run("return location.href"))).doesNotContain(TOKEN);
       assertThat(browser.consoleErrors()).allMatch(refused -> refused.contains("403"));
-      browser.open("about:blank"); // before its agent is gone
+      // Leave the page before its agent stops.
+      browser.open("about:blank");
     }
   }
 
   private static void open(String view) {
-    browser.open("about:blank"); // a change of the fragment alone would not load the page again
+    // Force a reload, because changing only the URL fragment doesn't trigger one.
+    browser.open("about:blank");
     browser.open("http://" + agent.http() + "/ui/" + view);
   }
 }

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests a real Prometheus that discovers its targets through an agent, and scrapes the agent. */
 @Interop
 class PrometheusIT {
-  /** A host that no other test uses, so that the port is free. */
+  /** No other test uses this loopback address, so the fixed port is free. */
   private static final String ADDRESS = "127.0.9.90:19090";
 
   private static final String CONFIG =
@@ -65,7 +65,7 @@ class PrometheusIT {
         .start();
   }
 
-  /** Job, id and health of each target. */
+  /** Returns the job, ID and health of each active target. */
   private static List<String> scraped() throws IOException {
     String response = Http.get("http://" + ADDRESS + "/api/v1/targets?state=active");
     List<String> found = new ArrayList<>();

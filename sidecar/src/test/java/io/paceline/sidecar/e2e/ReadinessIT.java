@@ -15,12 +15,18 @@ import org.junit.jupiter.api.io.TempDir;
 import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Type;
 
-/** Being ready is separate from being allowed to say that a service doesn't exist (rule F3). */
-@Interop // POSIX permissions, and 20 s of real time
+/**
+ * Verifies that an agent can be ready before it is allowed to report that a service doesn't exist
+ * (rule F3).
+ */
+@Interop // needs POSIX permissions and takes 20 s
 class ReadinessIT {
   @TempDir Path directory;
 
-  /** The rejected agent starts first, so its search has timed out when the other one is ready. */
+  /**
+   * The rejected agent is started first, so that its peer search has already timed out by the time
+   * the isolated agent is ready.
+   */
   @Test
   void an_agent_without_peers_serves_what_it_has_but_a_rejected_one_stays_unready()
       throws Exception {

@@ -33,8 +33,8 @@ class RestartIT {
           RunningAgent.start(directory, "a", "--join", peer.gossip(), "--data-dir", data)) {
         agent.cli("register", "--name", "web", "--id", "w1", "--port", "80", "--attr", "k=v");
         eventually(() -> peer.cli("services").out().contains("w1"));
-        // Registrations are stored before they are confirmed. Peers are stored shortly after they
-        // join.
+        // Wait for the peers file. Registrations are persisted before the request returns, but
+        // peers only shortly after they join.
         Path peers = Path.of(data, "peers");
         eventually(() -> Files.exists(peers) && Files.readString(peers).contains(peer.gossip()));
         agent.kill();
@@ -43,7 +43,7 @@ class RestartIT {
       try (RunningAgent again =
           RunningAgent.start(directory, "a", "--data-dir", data).awaitReady()) {
         assertThat(again.cli("services").out()).contains("w1").contains("k=v");
-        eventually(() -> peer.cli("services").out().contains("w1")); // found without --join
+        eventually(() -> peer.cli("services").out().contains("w1")); // rejoined without --join
         assertThat(again.cli("deregister", "w1").exitCode()).isZero();
         eventually(() -> !peer.cli("services").out().contains("w1"));
       }
@@ -51,7 +51,7 @@ class RestartIT {
   }
 
   @Test
-  @Interop // SIGHUP and POSIX permissions
+  @Interop // needs SIGHUP and POSIX permissions
   void services_follow_the_files_of_the_service_directory() throws IOException {
     String data = directory.resolve("data").toString();
     Path files = Files.createDirectory(directory.resolve("services"));
@@ -118,7 +118,10 @@ class RestartIT {
     await().atMost(Duration.ofSeconds(90)).pollInterval(Duration.ofMillis(100)).until(condition);
   }
 
-  /** A shell script that starts a program with an ampersand makes it ignore SIGINT. */
+  /**
+   * Programs that a shell script starts in the background have SIGINT ignored. The agent must still
+   * handle it.
+   */
   @Test
   @Interop
   void an_agent_obeys_a_signal_that_its_parent_ignores() {

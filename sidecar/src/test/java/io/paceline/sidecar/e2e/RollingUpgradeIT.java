@@ -16,10 +16,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Processes are restarted one by one, as in an upgrade. {@code -Dpaceline.members=10} sets their
- * number.
+ * Restarts agents one at a time, as in a rolling upgrade. Set the cluster size with, for example,
+ * {@code -Dpaceline.members=10}.
  */
-@Interop // SIGTERM
+@Interop // needs SIGTERM
 final class RollingUpgradeIT {
   private static final int MEMBERS = Integer.getInteger("paceline.members", 3);
   private static final int SERVICES = 20;
@@ -46,7 +46,7 @@ final class RollingUpgradeIT {
     }
   }
 
-  /** The number of logged failures of members other than this one. */
+  /** Counts the member failures in all agents' logs, ignoring failures of the given member. */
   private long failuresOfOthers(int index) {
     return agents.stream()
         .flatMap(agent -> agent.log().lines())
@@ -54,7 +54,10 @@ final class RollingUpgradeIT {
         .count();
   }
 
-  /** Starts all agents, and returns the instances that they all show. */
+  /**
+   * Starts all agents, registers their instances, and returns those instances once every agent
+   * lists them.
+   */
   private Set<String> startAll() {
     Set<String> all = new TreeSet<>();
     for (int i = 0; i < MEMBERS; i++) {

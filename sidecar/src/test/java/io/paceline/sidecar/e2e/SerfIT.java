@@ -18,7 +18,7 @@ import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two sidecars and a real Serf agent in one encrypted cluster. */
+/** Tests two Paceline agents and a real Serf agent in the same encrypted cluster. */
 @Interop
 class SerfIT {
   private static final String KEY = "cg8StVXbQJ0gPvMd9o7yrg==";
@@ -39,7 +39,7 @@ class SerfIT {
                 "-bind=" + bind,
                 "-rpc-addr=" + rpc,
                 "-encrypt=" + KEY,
-                "-profile=lan") // local allows a starting JVM only 1 s for its join
+                "-profile=lan") // the local profile gives a cold JVM only 1 s to join
             .redirectErrorStream(true)
             .redirectOutput(directory.resolve("serf.log").toFile())
             .start();
@@ -67,7 +67,7 @@ class SerfIT {
         directory, name, "--profile", "lan", "--join", seed, "--key-file", keys, "--tag", "x=y");
   }
 
-  /** Serf's warnings about our nodes while they were alive. The failure of b is expected. */
+  /** Returns Serf's warnings and errors, excluding the expected ones caused by killing b. */
   private List<String> serfLog() throws IOException {
     return Files.readAllLines(directory.resolve("serf.log")).stream()
         .filter(line -> line.contains("[WARN]") || line.contains("[ERR]"))

@@ -20,7 +20,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A real Traefik, which drops a route as soon as a list of services lacks it. */
+/**
+ * Tests the agent with a real Traefik, which drops a route as soon as its service is missing from
+ * the service list.
+ */
 @Interop
 class TraefikIT {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
@@ -73,7 +76,7 @@ class TraefikIT {
           .atMost(PATIENCE)
           .ignoreExceptionsInstanceOf(IOException.class)
           .until(() -> status() == BACKEND_STATUS);
-    } // kills the agent before its peer, so it never sees the service disappear
+    } // the agent is killed before its peer, so it never sees the service disappear
 
     int logged = log().length();
     try (RunningAgent restarted = RunningAgent.start(directory, "agent", options)) {

@@ -35,7 +35,8 @@ class BackgroundOutputTest {
     for (String line : List.of("one\n", "two\n", "three\n", "four\n")) {
       output.write(line.getBytes(UTF_8));
     }
-    output.awaitWritten(1); // shutdown does not wait indefinitely either
+    // Simulate shutdown, which must not block on the stalled reader either.
+    output.awaitWritten(1);
     assertThat(output.dropped()).isEqualTo(2);
 
     reader.release(100);

@@ -33,13 +33,16 @@ import picocli.CommandLine.Model.CommandSpec;
 
 class AgentOptionsTest {
 
-  /** These defaults are defined in the libraries, and the descriptions duplicate them as text. */
+  /**
+   * The option descriptions repeat defaults that are defined in the libraries, so check that the
+   * two agree.
+   */
   @Test
   void a_described_default_changes_nothing_when_it_is_given() throws IOException {
     List<String> given =
         Settings.all().stream()
             .filter(one -> one.defaultText().matches("(?!off)\\S+"))
-            // The library stores this one only if it is set.
+            // Skip this setting, because the library only stores it when it is set explicitly.
             .filter(one -> !one.equals(Settings.RECONNECT_TIMEOUT))
             .map(one -> one.flag() + " " + one.defaultText())
             .toList();

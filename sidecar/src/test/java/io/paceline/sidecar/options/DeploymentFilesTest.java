@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DeploymentFilesTest {
   private static final Path DEPLOY = Path.of("..", "deploy");
 
-  /** An element of the agent's arguments. */
+  /** Matches a flag name in the agent container's argument list. */
   private static final Pattern OPTION = Pattern.compile("(?<=- \"?)--[a-z][a-z-]+(?==)");
 
   @TempDir Path directory;

@@ -79,7 +79,8 @@ class OwnerTokenTest {
       Path cleaned = owner.publish(AGENT);
       Files.delete(cleaned);
       Files.delete(cleaned.getParent());
-      Files.createDirectory(cleaned.getParent()); // as another user could
+      // Simulate another user recreating the directory.
+      Files.createDirectory(cleaned.getParent());
       file = owner.publish(AGENT);
       assertThat(file).isNotEqualTo(cleaned);
       assertThat(OwnerToken.read(file, AGENT)).isPresent();

@@ -75,7 +75,10 @@ class TestClusterTest {
     assertThat(owners(shop)).containsExactly("orders-1");
   }
 
-  /** A peer that still acked over TCP would never be declared dead. */
+  /**
+   * Seeing the peer fail shows that TCP is blocked too, because a peer that still acked over TCP
+   * would never be declared dead.
+   */
   @Test
   void a_partition_cuts_packets_and_streams_but_not_stubs_and_heals(TestCluster cluster)
       throws IOException {

@@ -65,7 +65,8 @@ class ArchitectureTest {
     List<Path> outputs =
         modules.stream()
             .filter(module -> Files.exists(module.resolve("src/main/java")))
-            .filter(module -> !module.getFileName().toString().contains("benchmark")) // not built
+            // Benchmarks aren't built.
+            .filter(module -> !module.getFileName().toString().contains("benchmark"))
             .map(module -> module.resolve("target/classes"))
             .toList();
     assertThat(outputs).as("build the whole project first").allMatch(Files::exists);
@@ -105,7 +106,10 @@ class ArchitectureTest {
     }
   }
 
-  /** Three entry points and their unexported implementations must know each other (ADR 60). */
+  /**
+   * The only exceptions are three entry points that have circular dependencies with their
+   * unexported implementations (ADR 60).
+   */
   @Test
   void packages_have_no_cycle() {
     slices()
@@ -181,7 +185,10 @@ class ArchitectureTest {
         .containsAll(exportedPackages());
   }
 
-  /** The compiler misses this, because we let the modules read its class path for AutoValue. */
+  /**
+   * The compiler doesn't catch a missing {@code requires} directive, because our modules are
+   * allowed to read the classpath for AutoValue.
+   */
   @Test
   void descriptors_require_the_libraries_that_their_classes_use() throws IOException {
     Map<String, ModuleDescriptor> byName = new HashMap<>();
@@ -219,8 +226,8 @@ class ArchitectureTest {
   }
 
   /**
-   * The compiler checks this only for a module with a descriptor. The others would fail on the
-   * module path, and so would their Javadoc in a release.
+   * The compiler only checks this for modules that have a descriptor. In the other modules, a
+   * violation would cause failures on the module path and break the release Javadoc.
    */
   @Test
   void published_jars_use_only_packages_that_are_exported_to_them() throws IOException {
@@ -253,7 +260,7 @@ class ArchitectureTest {
     assertThat(violations).isEmpty();
   }
 
-  /** A new component changes a record's constructor, and so breaks its callers. */
+  /** Adding a component to a record changes its constructor, which would break callers. */
   @Test
   void no_exported_type_is_a_record() {
     Set<String> exported = exportedPackages();
@@ -264,7 +271,7 @@ class ArchitectureTest {
         .noneMatch(JavaClass::isRecord);
   }
 
-  /** On fewer than three cores, the default executor starts a thread for each task. */
+  /** With fewer than three cores, the default executor starts a new thread for every task. */
   @Test
   void futures_do_not_use_the_default_executor() {
     noClasses()
@@ -278,7 +285,7 @@ class ArchitectureTest {
         .check(classes);
   }
 
-  /** The JDK's scheduled executors hide what a task throws. */
+  /** The JDK's scheduled executors silently swallow exceptions thrown by tasks. */
   @Test
   void scheduled_executors_log_failures() {
     noClasses()
@@ -314,7 +321,8 @@ class ArchitectureTest {
   }
 
   /**
-   * Examples, tools and the tests' helpers may use every module, so the diagram leaves them out.
+   * Returns the actual dependencies between top-level directories. Like the diagram, this omits
+   * examples, tools and test helpers, which may use any module.
    */
   private static Set<Arrow> dependencies() {
     return classes.stream()
@@ -341,7 +349,10 @@ class ArchitectureTest {
     return Path.of(type.getSource().orElseThrow().getUri());
   }
 
-  /** Adds the adapters and the test kit, whose API is the package that has their module's name. */
+  /**
+   * Returns the exported packages, plus the API packages of the adapters and the test kit, which
+   * are named after their modules.
+   */
   private static Set<String> apiPackages() throws IOException {
     Set<String> packages = exportedPackages();
     for (Path module : modules) {
@@ -373,7 +384,10 @@ class ArchitectureTest {
         .toList();
   }
 
-  /** A member type of a package-private interface is public, but inaccessible. */
+  /**
+   * Returns whether the type and all its enclosing types are public. A type nested in a
+   * package-private interface is implicitly public, but still inaccessible.
+   */
   private static boolean isAccessible(JavaClass type) {
     return type.getModifiers().contains(JavaModifier.PUBLIC)
         && type.getEnclosingClass().map(ArchitectureTest::isAccessible).orElse(true);
@@ -383,7 +397,7 @@ class ArchitectureTest {
     return Pattern.compile(pattern).matcher(Files.readString(ROOT.resolve(file))).results();
   }
 
-  /** A package and its sub-package are two slices. */
+  /** Treats every package, including each subpackage, as a separate slice. */
   private static final class EachPackage implements SliceAssignment {
     @Override
     public SliceIdentifier getIdentifierOf(JavaClass type) {

@@ -24,7 +24,9 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
-/** The protocol engines are deterministic, and only the transports use sockets. */
+/**
+ * Verifies that the protocol engines are deterministic and that only the transports use sockets.
+ */
 @AnalyzeClasses(
     packages = {"io.paceline.gossip", "io.paceline.wan"},
     importOptions = DoNotIncludeTests.class)
@@ -110,7 +112,10 @@ final class EngineArchitectureTest {
                       call(Collections.class, "shuffle")
                           .and(DescribedPredicate.not(withParameters(2)))));
 
-  /** Their iteration order differs between JVM runs, unless they have only one element. */
+  /**
+   * The JDK's immutable sets and maps are banned because their iteration order varies between JVM
+   * runs. Single-element collections are fine.
+   */
   @ArchTest
   static final ArchRule engineHasNoCollectionOfUnrepeatableOrder =
       noClasses()

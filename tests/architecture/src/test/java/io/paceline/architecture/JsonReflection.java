@@ -9,11 +9,11 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Generates GraalVM's {@code reflect-config.json} for the types that Gson binds. It accepts any
- * object, so it lists all records of the packages that read or write JSON.
+ * Generates the GraalVM {@code reflect-config.json} for the types that Gson binds. Since Gson
+ * accepts any object, the config lists every record in the packages that read or write JSON.
  */
 final class JsonReflection {
-  /** For each module, a pattern for the names of the classes that may be bound. */
+  /** Maps each module to a regex matching the classes that Gson may bind. */
   static final Map<String, String> MODULES =
       Map.of(
           "consul-agentless",

@@ -19,21 +19,21 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /**
- * Compares the rules of the specification and the security promises with the tests that carry their
- * numbers. Whether a test proves its promise is for a reviewer to judge.
+ * Cross-checks the numbered specification rules and security promises against the tests annotated
+ * with those numbers. It's up to reviewers to judge whether a test actually proves its promise.
  */
 class PromisesTest {
   private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
   private static final Path SPECIFICATION = ROOT.resolve("docs/specification.md");
   private static final Path SECURITY = ROOT.resolve("docs/explanation/security.md");
 
-  /** The names of the test classes, by the number in their annotations. */
+  /** Maps each promise number to the names of the test classes that cover it. */
   private static final Map<String, Set<String>> TESTS = new TreeMap<>();
 
-  /** The numbers that comments cite, as in "rule M3" and "rules M3 and M4". */
+  /** The rule numbers cited in comments, such as "rule M3" or "rules M3 and M4". */
   private static final Set<String> CITED = new TreeSet<>();
 
-  /** Reads the sources, so that the other modules need not be built. */
+  /** Scans source files rather than classes, so that the other modules don't have to be built. */
   @BeforeAll
   static void readSources() throws IOException {
     for (String module : find("<module>(.*)</module>", Files.readString(ROOT.resolve("pom.xml")))) {

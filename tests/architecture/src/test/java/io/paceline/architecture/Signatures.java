@@ -13,7 +13,10 @@ import java.util.spi.ToolProvider;
 final class Signatures {
   private Signatures() {}
 
-  /** Returns each class with its members, which are sorted so that moving one changes nothing. */
+  /**
+   * Lists each class and its members. Members are sorted, so reordering them in the source doesn't
+   * change the output.
+   */
   static String of(List<Path> classFiles) {
     StringBuilder text = new StringBuilder();
     List<String> members = new ArrayList<>();
@@ -31,7 +34,10 @@ final class Signatures {
     return text.toString().strip();
   }
 
-  /** Paceline's class names are unique, and the JDK's are well known. */
+  /**
+   * Strips the package from Paceline class names, which are unique, and from JDK class names, which
+   * are well known.
+   */
   private static String withoutPackages(String member) {
     return member.replaceAll("\\b(java|io\\.paceline)(\\.[a-z]\\w*)*\\.(?=[A-Z])", "");
   }

@@ -6,7 +6,10 @@ import io.paceline.testing.Extended;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Injects each fault that the default modes allow. The output has the timeline of a violation. */
+/**
+ * Injects every fault that the default modes allow. If a guarantee is violated, the output includes
+ * a timeline.
+ */
 @Extended
 @Tag("faults")
 class FaultInjectionIT {

@@ -15,17 +15,20 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Checks all six guarantees in the simulator, with the checker of the real runs. A seed selects the
- * size of the cluster, its round trips and its faults. {@code -Dpaceline.seed=N} sets the first
- * seed, and {@code -Dpaceline.rounds=N} the number of seeds. Every build runs one seed of each
- * size, and the extended suite a thousand. They are fixed, so only a change of the code can fail a
- * build.
+ * Checks all six guarantees in the simulator, using the same checker as the real runs. Each seed
+ * determines the cluster size, the round-trip times and the faults. {@code -Dpaceline.seed=N} sets
+ * the first seed, and {@code -Dpaceline.rounds=N} sets the number of seeds. A regular build runs
+ * one seed per cluster size; the extended suite runs 1,000 seeds. The seeds are fixed, so only a
+ * code change can break the build.
  */
 @Randomized
 class SimulatedGuaranteesTest {
   private static final long FIRST_SEED = 100_000;
 
-  /** The sizes of consecutive seeds. Large clusters are rarer, because they cost far more. */
+  /**
+   * The cluster sizes that consecutive seeds cycle through. Large clusters appear less often
+   * because they are much slower to simulate.
+   */
   private static final List<Integer> SIZES =
       List.of(
           2, 3, 12, 30, 100, 2, 3, 12, 3, 12, 2, 3, 12, 30, 3, 2, 3, 12, 3, 12, 2, 3, 12, 30, 3);
@@ -59,13 +62,14 @@ class SimulatedGuaranteesTest {
     assertThat(verdict.timelines()).as(situation).isEmpty();
   }
 
-  /** Runs a seed, and prints its first violation if it fails. */
+  /** Runs the simulation for one seed, printing the first violation if it fails. */
   private static boolean passes(long seed) {
     int members = SIZES.get(Math.floorMod(seed, SIZES.size()));
     Distances distances = Distances.values()[Math.floorMod(seed, Distances.values().length)];
     List<Fact> history = new SimulatedHistory(seed, members, distances).facts();
     Verdict answers = Verdict.ofAnswers(history);
-    // A seed may restart every member, so that it cannot show a leak. That is not a failure.
+    // Count only actual violations. If a seed restarts every member, the leak check is
+    // inconclusive, which shouldn't fail the test.
     List<String> ofProcesses = Verdict.ofProcesses(history).timelines();
     if (answers.passed() && ofProcesses.isEmpty()) {
       return true;

@@ -40,9 +40,9 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Records the history of one gossip cluster in the simulator, for the checker that also judges the
- * real runs. The members are the production engines. As in a real run, the faults come in pairs
- * that overlap, and each member is queried every second.
+ * Simulates a gossip cluster and records its history, to be verified by the same checker as the
+ * real runs. The members run the production engine. As in a real run, faults are injected in
+ * overlapping pairs and each member is queried once a second.
  */
 final class SimulatedHistory {
   private static final String DATACENTER = "paris";
@@ -52,16 +52,22 @@ final class SimulatedHistory {
   private static final Duration CHURN_PAUSE = Duration.ofSeconds(13);
   private static final Duration RECOVERY = Duration.ofMillis(Bounds.RECOVERY_MILLIS).plusSeconds(8);
 
-  /** The number of seed members. They own the shared service, and are the targets of faults. */
+  /**
+   * The number of seed members. These members host the shared service and are the targets for fault
+   * injection.
+   */
   private static final int SEEDS = 6;
 
-  /** Up to this size, each query covers all services, and no group can be a minority. */
+  /**
+   * The largest cluster that counts as small. Small clusters are queried for every service and have
+   * too few members to partition off a minority group.
+   */
   private static final int SMALL = 3;
 
-  /** The round trip of {@link NetworkOptions#calm}, to which the distances are added. */
+  /** The round-trip time of {@link NetworkOptions#calm}, before per-member latency is added. */
   private static final int BASE_ROUND_TRIP_MILLIS = 2;
 
-  /** The latencies that a member can add to its round trips, in milliseconds. */
+  /** The possible values for each member's extra round-trip latency, in milliseconds. */
   enum Distances {
     NONE(0),
     REGION(0, 1, 5, 20),
@@ -94,16 +100,19 @@ final class SimulatedHistory {
   private final List<VirtualNode> nodes = new ArrayList<>();
   private final List<String> services = new ArrayList<>(List.of(SHARED_SERVICE, "nothing"));
 
-  /** What each member registers whenever it starts. */
+  /** Maps each instance to its owner, which re-registers it on every restart. */
   private final Map<Instance, VirtualNode> instances = new LinkedHashMap<>();
 
   /** The active network fault of each affected member. */
   private final Map<VirtualNode, Kind> networkFaults = new HashMap<>();
 
-  /** The groups whose members reach only each other. */
+  /** The currently partitioned groups. Members of a group can only reach each other. */
   private final List<List<VirtualNode>> partitioned = new ArrayList<>();
 
-  /** A separate generator, so that a seed's faults do not depend on the answers. */
+  /**
+   * A separate generator for sampling, so that query results don't affect which faults a seed
+   * produces.
+   */
   private final SeededRandom sampling;
 
   private final Map<VirtualNode, Duration> silentUntil = new HashMap<>();
@@ -131,7 +140,7 @@ final class SimulatedHistory {
     }
   }
 
-  /** Runs the seed, and returns what happened. */
+  /** Runs the simulation and returns the recorded history. */
   List<Fact> facts() {
     try {
       play();
@@ -168,7 +177,10 @@ final class SimulatedHistory {
     nodes.forEach(this::measure);
   }
 
-  /** An engine has timers in place of threads, and connections are its only descriptors. */
+  /**
+   * Records a node's resource usage. In the simulator, timers stand in for threads and open
+   * connections for file descriptors.
+   */
   private void measure(VirtualNode node) {
     recorder.add(
         new Measured(
@@ -223,7 +235,7 @@ final class SimulatedHistory {
           case LEAVE ->
               stop(node, () -> node.command(new Command.Leave()), Outage.Kind.UNREACHABLE);
           case PAUSE -> pause(node);
-          // Neither member of a pair is the majority, so a partition isolates both.
+          // In a two-member cluster neither side has a majority, so both count as partitioned.
           case PARTITION, DEAF, MUTE ->
               disrupt(
                   node,
@@ -244,7 +256,10 @@ final class SimulatedHistory {
     simulation.schedule(time, repair);
   }
 
-  /** A member of a pair that starts while the other one is silent has no majority (rule F3). */
+  /**
+   * Records an outage if a member of a two-member cluster starts while its peer is unresponsive,
+   * since it can't reach a majority (rule F3).
+   */
   private void recordLoneStart(VirtualNode node) {
     VirtualNode peer = nodes.get(1 - node.index());
     long untilMillis = silentUntil.getOrDefault(peer, Duration.ZERO).toMillis();
@@ -259,7 +274,8 @@ final class SimulatedHistory {
     end.run();
     Runnable endDown = node.isUp() ? () -> {} : recorder.begin(node.name(), Outage.Kind.DOWN)::end;
     return () -> {
-      if (node.isUp()) { // its leave is still under way
+      // The node hasn't finished leaving yet.
+      if (node.isUp()) {
         node.crash(true);
       }
       endDown.run();
@@ -378,7 +394,10 @@ final class SimulatedHistory {
     recorder.add(new Changed(recorder.nowMillis(), instance, state, Notice.AT_ONCE, cause));
   }
 
-  /** Queries a member. Large clusters use a sample, which includes an absent service if any. */
+  /**
+   * Queries a member. In large clusters, queries only a sample of the services, preferring any that
+   * the member reports as absent.
+   */
   private void query(VirtualNode node) {
     if (nodes.size() <= SMALL) {
       query(node, services);

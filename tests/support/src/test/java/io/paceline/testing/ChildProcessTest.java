@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ChildProcessTest {
   @TempDir Path directory;
 
-  /** Prints a line on each stream, and ends when its input is closed. */
+  /** Prints one line each to stdout and stderr, then exits when stdin is closed. */
   static final class Talker {
     private Talker() {}
 

@@ -38,7 +38,9 @@ import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
-/** Verifies that each checker detects its own violation and raises no false alarms. */
+/**
+ * Verifies that each checker detects the violation it is designed for and raises no false alarms.
+ */
 class CheckersTest {
   private final FakeWorld world = new FakeWorld(NetworkOptions.calm());
 
@@ -82,7 +84,8 @@ class CheckersTest {
   void a_death_after_too_short_a_suspicion_is_detected() {
     watch(DeathNeedsSuspicion::new);
     log(MembershipEvent.SuspicionChanged.of(b(ALIVE, true, 1)));
-    world.simulation.run(Duration.ofMillis(3_999)); // the LAN profile's least is 4 s
+    // The LAN profile's minimum suspicion timeout is 4 s.
+    world.simulation.run(Duration.ofMillis(3_999));
     broken(() -> log(MembershipEvent.Failed.of(b(FAILED, false, 1))), "at least 4000 ms");
   }
 
@@ -108,7 +111,8 @@ class CheckersTest {
   void an_unrequested_leave_is_detected() {
     watch(DeathNeedsSuspicion::new);
     broken(() -> log(MembershipEvent.Left.of(b(LEFT, false, 1))), "which it did not");
-    world.act("b", out -> {}); // the fake is told to leave
+    // As a side effect, act() sends b a Leave command.
+    world.act("b", out -> {});
     fine(() -> log(MembershipEvent.Left.of(b(LEFT, false, 1))));
   }
 
@@ -122,8 +126,11 @@ class CheckersTest {
   void a_broadcast_that_is_sent_too_often_is_detected() {
     watch(BroadcastsStop::new);
     Dead broadcast = new Dead(1, "b", "a");
-    sendTimes(8, broadcast); // the LAN profile's multiplier among two members, for living and dead
-    fine(() -> send(new Dead(1, "b", "a"))); // equal, but another broadcast
+    // In a two-member cluster, the LAN profile allows 4 transmissions to live members and 4 more to
+    // dead ones.
+    sendTimes(8, broadcast);
+    // An equal but distinct object counts as a separate broadcast.
+    fine(() -> send(new Dead(1, "b", "a")));
     broken(() -> send(broadcast), "for the 9th time");
   }
 
@@ -131,7 +138,9 @@ class CheckersTest {
   void a_returned_broadcast_may_be_sent_again_after_its_member_changed_state() {
     watch(BroadcastsStop::new);
     Dead broadcast =
-        new Dead(1, "b", "a"); // records travel as they are: a peer returns our own object
+        // The simulator passes messages by reference, so a peer can gossip this same object back to
+        // us.
+        new Dead(1, "b", "a");
     sendTimes(8, broadcast);
     log(MembershipEvent.Joined.of(b(ALIVE, false, 1)));
     fine(() -> sendTimes(7, broadcast));
@@ -163,7 +172,8 @@ class CheckersTest {
   void a_membership_change_without_an_event_is_detected() {
     watch(EventsMatchMembers::new);
     log(MembershipEvent.Joined.of(b(ALIVE, false, 1)));
-    world.engine("a").members = List.of(b(ALIVE, false, 2)); // a higher incarnation is no event
+    // An incarnation bump alone doesn't require an event.
+    world.engine("a").members = List.of(b(ALIVE, false, 2));
     fine(() -> world.simulation.run(Duration.ofSeconds(1)));
     world.engine("a").members = List.of(b(FAILED, false, 2));
     broken(() -> world.simulation.run(Duration.ofSeconds(1)), "while its events reported");
@@ -235,7 +245,8 @@ class CheckersTest {
   void a_storm_of_packets_is_detected() {
     watch(TrafficIsBounded::new);
     for (int second = 0; second < 3; second++) {
-      sendTimes(2_100, user(1)); // 2,000 and 50 for each of two nodes
+      // The per-second limit is 2,000 packets plus 50 for each of the two nodes.
+      sendTimes(2_100, user(1));
       world.simulation.run(Duration.ofSeconds(1));
     }
     sendTimes(2_100, user(1));

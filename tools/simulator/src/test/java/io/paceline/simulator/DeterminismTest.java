@@ -16,8 +16,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /**
- * Verifies that a seed produces the same run in separate JVMs. Only this test catches a dependency
- * on {@code Set.of} order or identity hash codes.
+ * Verifies that a seed produces the same run in separate JVMs. This is the only test that catches a
+ * dependency on {@code Set.of} iteration order or identity hash codes.
  */
 class DeterminismTest {
   private static final Path THIS_JAVA = Path.of(System.getProperty("java.home"), "bin", "java");

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** A simulation whose engines are fakes: for tests of the network, the nodes and the checkers. */
+/** A simulation with fake engines, for testing the network, nodes and checkers. */
 final class FakeWorld {
   final Simulation simulation;
   private final Map<String, FakeEngine> engines = new LinkedHashMap<>();
@@ -28,14 +28,14 @@ final class FakeWorld {
             });
   }
 
-  /** A node that is up. */
+  /** Adds a node and starts it. */
   VirtualNode up(String name) {
     VirtualNode node = simulation.addNode(name);
     node.start(List.of());
     return node;
   }
 
-  /** The engine of the node's latest run. */
+  /** Returns the engine created when the node last started. */
   FakeEngine engine(String name) {
     FakeEngine engine = engines.get(name);
     if (engine == null) {

@@ -28,7 +28,8 @@ class VirtualNetworkTest {
     pair(new NetworkOptions(Duration.ofMillis(1), Duration.ofMillis(1), 0.3, 0.1, 0, 0));
     send("a", "b", PACKETS);
     world.simulation.run(Duration.ofSeconds(1));
-    assertThat(received("b") / (double) PACKETS).isBetween(0.75, 0.79); // 0.7 × 1.1
+    // 70% of the packets get through, and 10% of those are duplicated: 0.7 × 1.1 = 0.77.
+    assertThat(received("b") / (double) PACKETS).isBetween(0.75, 0.79);
   }
 
   @Test

@@ -16,8 +16,8 @@ import java.util.Map;
  * @param isGateway whether this node serves as a gateway
  * @param links this node's links to local and remote gateways
  * @param subscribers the number of other members that import through this node
- * @param lag how far the imports lag behind each remote datacenter: half the round-trip time, or
- *     their age if they are stale
+ * @param lag the replication lag for each remote datacenter: half the round-trip time, or the age
+ *     of the imported data if it is stale
  * @param limitsReached how many times a limit has kept a datacenter, service or instance from being
  *     forwarded
  * @param problems the log messages for problems seen in the last minute, such as a failed join or a

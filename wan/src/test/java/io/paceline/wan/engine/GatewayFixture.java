@@ -28,13 +28,16 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SplittableRandom;
 
-/** The only gateway of the "east" datacenter, which imports "web". The test plays its peers. */
+/**
+ * Runs the only gateway in the "east" datacenter, configured to import "web". Tests act as the
+ * gateway's peers.
+ */
 final class GatewayFixture implements WanOutbox {
   static final TopicName WEB = topic("west", "web", "east");
 
   static final TopicName DIRECTORY = TopicName.directory("west", "east");
 
-  /** The import memory limit for one peer. */
+  /** The per-peer memory limit for imports. */
   static final int PEER_BYTES = (32 << 20) / 100 * 29 / 2;
 
   final HeapBudget heap;
@@ -88,7 +91,7 @@ final class GatewayFixture implements WanOutbox {
     return new TopicName(datacenter, Optional.of(service), reader, Purpose.LOOKUP);
   }
 
-  /** Returns the entry of a directory. */
+  /** Returns a directory entry that lists the given service. */
   static Map<String, Bytes> listed(String service) {
     return Map.of(service, EntryCodec.service(service, List.of()).encoded());
   }
@@ -114,7 +117,8 @@ final class GatewayFixture implements WanOutbox {
   Peer linkTo(String datacenter) {
     Peer peer = open(datacenter, true);
     peer.deliver(route(datacenter, List.of(new Hop(ids, datacenter))));
-    advance(Duration.ofMillis(50)); // subscriptions follow the route in the next round
+    // After receiving a route, the gateway doesn't subscribe until its next round.
+    advance(Duration.ofMillis(50));
     return peer;
   }
 
@@ -148,7 +152,7 @@ final class GatewayFixture implements WanOutbox {
       engine.onMessage(nowNanos, this, WanCodec.encode(message));
     }
 
-    /** Responds to the last request for a topic. */
+    /** Sends an update in response to the most recent subscription to the topic. */
     void update(TopicName topic, boolean more, Map<String, Bytes> entries, String... removed) {
       Subscribe last =
           received(Subscribe.class).stream()

@@ -12,7 +12,10 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Measures the heap of imports, as {@code HeapEstimateTest} does for the local catalog. */
+/**
+ * Measures the heap usage of imported instances, as {@code HeapEstimateTest} does for the local
+ * catalog.
+ */
 @Extended
 class ImportFootprintTest {
   private static final int INSTANCES = 20_000;
@@ -52,7 +55,10 @@ class ImportFootprintTest {
         .build();
   }
 
-  /** The serial collector leaves some garbage in place, except in each fourth collection. */
+  /**
+   * Returns the heap usage after four GCs, since the serial collector fully compacts the heap only
+   * on every fourth collection.
+   */
   private static long usedBytes() {
     for (int i = 0; i < 4; i++) {
       System.gc();

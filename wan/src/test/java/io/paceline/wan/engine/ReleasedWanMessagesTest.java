@@ -33,7 +33,10 @@ import java.util.OptionalLong;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** The part of {@link ReleasedData} that gateways exchange and store. */
+/**
+ * Verifies that gateways can still read the messages and stored state of every release in {@link
+ * ReleasedData}.
+ */
 class ReleasedWanMessagesTest {
   private static final TopicName WEB = GatewayFixture.topic("west", "web", "east");
   private static final Gateway GATEWAY =

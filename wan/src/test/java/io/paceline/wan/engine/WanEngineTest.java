@@ -170,7 +170,7 @@ final class WanEngineTest {
     assertThat(west.received(Update.class).get(updates).removed()).containsExactly("s7");
   }
 
-  /** Records the services that are looked up. */
+  /** A snapshot wrapper that records which services are looked up. */
   private record RecordingSnapshot(CatalogSnapshot catalog, List<String> read)
       implements CatalogSnapshot {
     @Override
@@ -448,7 +448,8 @@ final class WanEngineTest {
   @Test
   @Promise("L8")
   void imports_are_charged_by_their_decoded_size() {
-    for (int i = 0; i < 10; i++) { // 300 kB on the wire
+    // These updates total only 300 kB on the wire but are much larger once decoded.
+    for (int i = 0; i < 10; i++) {
       List<String> tags = Collections.nCopies(15_000 + i, "a");
       west.update(WEB, true, encoded(ServiceInstance.builder("web").id("i" + i).tags(tags)));
     }
@@ -564,7 +565,7 @@ final class WanEngineTest {
     }
   }
 
-  /** Advances time while bytes arrive from the west, but no message. */
+  /** Advances time while bytes trickle in from "west" without ever completing a message. */
   private void trickle(int seconds) {
     for (int second = 0; second < seconds; second++) {
       gateway.engine.onProgress(gateway.nowNanos, west);
@@ -576,7 +577,10 @@ final class WanEngineTest {
     return new TopicName("west", Optional.of(service), "east", Purpose.SCAN);
   }
 
-  /** Returns an instance of 40 kB that shares nothing with those of other numbers. */
+  /**
+   * Returns an encoded 40 kB instance. Its metadata is unique to {@code number}, so it can't be
+   * shared between instances.
+   */
   private static Map<String, Bytes> large(String service, int number) {
     return encoded(
         ServiceInstance.builder(service)

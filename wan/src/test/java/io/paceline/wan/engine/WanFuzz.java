@@ -7,7 +7,10 @@ import io.paceline.testing.FuzzRules;
 import io.paceline.wan.engine.WanMessage.Update;
 import java.time.Duration;
 
-/** Fuzz target: a message of a link, what an engine does with it, and an imported entry. */
+/**
+ * Fuzz target for WAN message decoding, the engine's message handling, and the decoding of imported
+ * entries.
+ */
 public final class WanFuzz {
   private WanFuzz() {}
 

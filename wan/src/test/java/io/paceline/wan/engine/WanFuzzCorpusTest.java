@@ -5,7 +5,7 @@ import java.io.IOException;
 import org.junit.jupiter.api.DynamicNode;
 import org.junit.jupiter.api.TestFactory;
 
-/** Replays the corpus of {@link WanFuzz}. */
+/** Replays the {@link WanFuzz} corpus. */
 final class WanFuzzCorpusTest {
   @TestFactory
   DynamicNode every_input_is_read_or_refused() throws IOException {

@@ -9,7 +9,10 @@ import org.junit.jupiter.api.Test;
 
 class WanMemoryTest {
 
-  /** The heap's share bounds the file, which is read up to that size. */
+  /**
+   * Reading the file is capped at the size of the heap budget, so anything that fits in that budget
+   * must also fit in the file.
+   */
   @Test
   void stores_all_names_in_less_space_than_they_are_charged_in_the_heap() {
     Copy directory = Copy.EMPTY;

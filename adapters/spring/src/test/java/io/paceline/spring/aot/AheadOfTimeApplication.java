@@ -13,7 +13,10 @@ import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.reactive.function.client.WebClient;
 
-/** Calls itself by name. Like a user's application, it is outside the adapter's package. */
+/**
+ * An application that calls itself by service name. Like user code, it lives outside the adapter's
+ * package.
+ */
 @EnableAutoConfiguration
 @RestController
 public class AheadOfTimeApplication {
@@ -32,7 +35,10 @@ public class AheadOfTimeApplication {
   @GetMapping("/")
   void order() {}
 
-  /** Spring's own balancer would fail every second request, at the instance that is down. */
+  /**
+   * Sends requests while one instance is down. With Spring's default load balancer, every other
+   * request would fail.
+   */
   public static void main(String[] args) {
     try (var context = SpringApplication.run(AheadOfTimeApplication.class, args)) {
       context

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.UnaryOperator;
 
-/** Instances of the "web" service, one on each node. */
+/** Creates test instances of the "web" service, one per node. */
 public final class Instances {
   private Instances() {}
 

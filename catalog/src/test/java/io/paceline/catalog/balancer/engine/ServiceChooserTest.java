@@ -52,7 +52,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ServiceChooserTest {
   private static final long START_MILLIS = 1_700_000_000_000L;
 
-  /** A catalog that the test changes. */
+  /** A mutable test catalog. */
   private static final class Catalog {
     private final SnapshotBuilder builder = new SnapshotBuilder();
     private final MemorySource source = new MemorySource();
@@ -64,7 +64,7 @@ class ServiceChooserTest {
       source.publish(builder.snapshot());
     }
 
-    /** Removes a node with all its services, as when it is declared dead. */
+    /** Removes a node and all its services, as if the node had been declared dead. */
     void fail(String node) {
       builder.removeNode(node);
       builder.remove("web", node, "web");
@@ -170,7 +170,7 @@ class ServiceChooserTest {
     assertThat(choicesOf(chooser, "b")).isEqualTo(500);
   }
 
-  /** Calls arrive in bursts, as they do after a pause of the caller, and never time out. */
+  /** Calls arrive in bursts, as they would after a client-side pause. They never time out. */
   @ParameterizedTest
   @CsvSource({"1, 1", "1, 200", "20, 1", "20, 500", "500, 1"})
   void a_hung_instance_of_four_gets_at_most_one_percent_of_1000_calls_a_second(
@@ -413,7 +413,8 @@ class ServiceChooserTest {
       call(chooser, "b", Duration.ofMillis(millis), fault);
     }
     shareOfB(chooser, 2, 20, SUCCESS, 5);
-    call(chooser, "b", Duration.ofMillis(5), SUCCESS); // as in a burst, or with a key
+    // Call b directly, as might happen in a burst or with key-based routing.
+    call(chooser, "b", Duration.ofMillis(5), SUCCESS);
     shareOfB(chooser, 2, 10, SUCCESS, 5);
 
     assertThat(shareOfB(chooser, 2, 9, SUCCESS, 5)).isBetween(0.3, 0.37);
@@ -426,7 +427,10 @@ class ServiceChooserTest {
     assertThat(shareOfB(chooser, 2, 600, SUCCESS, 500)).isLessThan(0.03);
   }
 
-  /** Makes calls one after the other. Those to the other instances succeed in 5 ms. */
+  /**
+   * Makes sequential calls and returns the fraction sent to "b". Calls to other instances succeed
+   * in 5 ms.
+   */
   private double shareOfB(
       ServiceChooser chooser, int rate, int seconds, CallOutcome atB, int millisAtB) {
     List<String> called = new ArrayList<>();
@@ -487,7 +491,9 @@ class ServiceChooserTest {
     assertThat(chosenNodes(chooser, equal)).containsExactly("a", "b", "c");
   }
 
-  /** Makes 1,000 calls, 20 ms apart. Those to "a" take 2 ms. */
+  /**
+   * Makes 1,000 calls, 20 ms apart, and returns how many were sent to "b". Calls to "a" take 2 ms.
+   */
   private int callsToB(ServiceChooser chooser, Duration atB) {
     int count = 0;
     for (int i = 0; i < 1_000; i++) {
@@ -715,7 +721,7 @@ class ServiceChooserTest {
   void retries_are_limited_to_ten_a_second_and_a_fifth_of_the_calls() {
     ServiceChooser chooser = chooserOf("a", "b");
     int retries = 0;
-    for (int i = 0; i < 10_000; i++) { // 100 s
+    for (int i = 0; i < 10_000; i++) { // 100 s of simulated time
       CallAttempt first = Balancer.of(chooser).choose().orElseThrow().begin();
       first.end(CONNECT_FAILURE);
       Optional<CallAttempt> second = first.retry();

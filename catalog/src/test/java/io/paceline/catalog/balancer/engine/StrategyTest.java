@@ -49,7 +49,7 @@ class StrategyTest {
       for (int k = 0; k < 3; k++) {
         assertThat((double) count[k])
             .as("choice %s, seed %s", i, seed)
-            // 3.4 is the worst case over all starting offsets.
+            // The worst-case deviation across all starting offsets is 3.4.
             .isEqualTo(selection.share(k) * i, offset(3.5));
       }
     }

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** A catalog with room for {@value #ROOM} services, and a disk. */
+/** A fake owner with a simulated disk and a catalog that holds at most {@value #ROOM} services. */
 final class FakeRegistryOwner implements RegistryOwner {
   static final int ROOM = 20;
 

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 class HealthChecksTest {
   private static final Duration INTERVAL = Duration.ofSeconds(10);
 
-  /** A restored check runs at once. */
+  /** Restored state for a TCP check, which makes the check run immediately. */
   private static final Map<String, CheckTimes> RESTORED_TCP =
       Map.of("tcp", new CheckTimes(0, 60_000, 0));
 

@@ -47,7 +47,7 @@ class LocalRegistryTest {
 
   private VirtualTimer timer = new VirtualTimer();
 
-  /** The wall clock time, minus the current process's clock. */
+  /** The wall clock time at which the simulated process started. */
   private long wallMillis = 1_800_000_000_000L;
 
   private CompletableFuture<CheckResult> probed =
@@ -202,7 +202,7 @@ class LocalRegistryTest {
       watches.getLast().complete(WatchEnd.UNSUITABLE);
       timer.pass(INTERVAL);
     }
-    assertThat(watches).hasSize(4); // at runs 1, 2, 6 and 22
+    assertThat(watches).hasSize(4); // connects on runs 1, 2, 6 and 22
   }
 
   @Test
@@ -216,7 +216,7 @@ class LocalRegistryTest {
     assertThat(watches).singleElement().matches(CompletableFuture::isCancelled);
   }
 
-  // Drains until a restart.
+  // Draining until a restart.
 
   private void drainUntilRestart() {
     changeNode(draft -> draft.drainUntilRestart("web", TTL));
@@ -240,7 +240,8 @@ class LocalRegistryTest {
   void a_drain_for_a_restart_ends_after_its_time_and_is_not_stored() {
     register("web");
     drainUntilRestart();
-    done(registry.register(shown("web").toBuilder().tags("v2").build())); // keeps the drain
+    // Re-registering does not end the drain.
+    done(registry.register(shown("web").toBuilder().tags("v2").build()));
     timer.pass(TTL);
     assertThat(shown("web").drainingUntil()).isEmpty();
 
@@ -366,7 +367,7 @@ class LocalRegistryTest {
         .containsOnly(HealthStatus.CRITICAL);
   }
 
-  // Outputs.
+  // Check output.
 
   private static String output(ServiceInstance instance) {
     return instance.checks().get(0).output();
@@ -402,7 +403,7 @@ class LocalRegistryTest {
     assertThat(health("web")).isEqualTo(HealthStatus.PASSING);
   }
 
-  // All or nothing.
+  // Atomicity.
 
   @Test
   @SuppressWarnings("NullAway")
@@ -753,7 +754,7 @@ class LocalRegistryTest {
         HealthCheck.callback(
                 () -> {
                   running.countDown();
-                  new CountDownLatch(1).await(); // until the registry closes
+                  new CountDownLatch(1).await(); // blocks until the registry closes
                   return CheckResult.PASSING;
                 })
             .interval(Duration.ofMillis(100))
@@ -799,7 +800,7 @@ class LocalRegistryTest {
     return ServiceInstance.builder(service).id("x").port(0).build();
   }
 
-  /** Gives the ID x all the state that a registration can have. */
+  /** Registers instance "x" with every kind of state that a registration can have. */
   private void occupyX(Origin origin) {
     done(
         change(
@@ -840,7 +841,7 @@ class LocalRegistryTest {
   void the_same_origin_continues_its_registration_after_a_restart() {
     Origin origin = new Origin(Origin.Kind.HTTP, "one");
     occupyX(origin);
-    timer.pass(Duration.ofSeconds(1)); // the result is stored
+    timer.pass(Duration.ofSeconds(1)); // wait for the result to be stored
     restart();
 
     done(change(origin, draft -> draft.register(instanceX("WEB"), List.of(ttl("up")))));

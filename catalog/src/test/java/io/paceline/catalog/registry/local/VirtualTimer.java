@@ -47,12 +47,12 @@ final class VirtualTimer implements CheckTimer {
     now = end;
   }
 
-  /** The process is paused: the time passes, but no task runs. */
+  /** Simulates a process pause by advancing the clock without running any tasks. */
   void pause(Duration time) {
     now += time.toNanos();
   }
 
-  /** The number of scheduled tasks that are not canceled. */
+  /** Returns the number of scheduled tasks that have not been canceled. */
   long waiting() {
     return tasks.stream().filter(task -> !task.cancelled).count();
   }

@@ -30,7 +30,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Tests the library against a real Consul with ACLs. One of the configured servers is down. */
+/**
+ * Tests the library against a real Consul server with ACLs enabled. One of the configured servers
+ * is down.
+ */
 @Timeout(120)
 @ConsulOverHttp
 final class AgentlessConsulInteropTest {
@@ -119,7 +122,10 @@ final class AgentlessConsulInteropTest {
     assertThat(server.get("/v1/catalog/nodes")).doesNotContain("paceline-named");
   }
 
-  /** The library has no fields for an alias, but it sends those of a subclass. */
+  /**
+   * Adds the alias fields that the Ecwid client lacks. This works because the client also
+   * serializes subclass fields.
+   */
   static final class Alias extends NewService.Check {
     @SerializedName("AliasNode")
     final String node;
@@ -151,7 +157,7 @@ final class AgentlessConsulInteropTest {
     awaitInstances(client, "proxy", true, 0);
   }
 
-  /** An application that never closes its client. */
+  /** Simulates an application that exits without closing its client. */
   public static void main(String[] address) throws IOException {
     ConsulClient client = AgentlessConsul.client(config(address[0]));
     client.agentServiceRegister(service("twin", "twin-2"));

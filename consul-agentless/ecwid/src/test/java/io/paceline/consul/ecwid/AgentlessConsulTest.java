@@ -29,15 +29,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Tests which calls leave the process, and in what form, with a server that records its requests.
- * {@link AgentlessConsulInteropTest} tests their effects on a real Consul.
+ * Uses a recording server to verify which calls are forwarded and what the requests look like.
+ * {@link AgentlessConsulInteropTest} tests their effects on a real Consul server.
  */
 @Timeout(120)
 final class AgentlessConsulTest {
   private static final String HEALTH = "/v1/health/service/web";
   private static final String LOCK = "/v1/kv/lock";
 
-  /** The server denies every other request. */
+  /** Canned responses. Any request not listed here is denied. */
   private static final Map<String, String> RESPONSES =
       Map.ofEntries(
           Map.entry("GET " + HEALTH, "[]"),

@@ -29,8 +29,9 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Tests the {@link ManagedRegistry} contract against every implementation. Only this module can see
- * them all. Every registry must meet the contract without reaching a Consul server.
+ * Runs the {@link ManagedRegistry} contract against every implementation. The test lives here
+ * because no other module can access them all. Each registry must satisfy the contract even when no
+ * Consul server is reachable.
  */
 @ParameterizedClass
 @EnumSource(RegistryContractTest.Implementation.class)

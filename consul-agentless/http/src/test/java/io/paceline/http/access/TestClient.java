@@ -6,7 +6,7 @@ import io.paceline.http.routing.HttpCaller;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** A client with a token. It records its audit log lines. */
+/** A token-authenticated test client that records the audit log entries for its requests. */
 public final class TestClient implements AuditLog {
   public final List<String> audited = new CopyOnWriteArrayList<>();
   private final Identity identity;
@@ -19,7 +19,7 @@ public final class TestClient implements AuditLog {
     identity = Identity.ofToken(name, Permissions.parse(permissions));
   }
 
-  /** See {@link TestAgent#call}. */
+  /** Like {@link TestAgent#call}, but authenticated as this client. */
   public HttpCall call(String method, String uri, String body) {
     HttpCall call = TestAgent.call(method, uri, body);
     HttpCaller caller = new HttpCaller(name -> null, token -> false, identity, this);

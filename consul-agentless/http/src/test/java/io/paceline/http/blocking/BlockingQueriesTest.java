@@ -28,7 +28,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Notifications run on the test's thread, so a query that is still held after one was not woken.
+ * Tests blocking queries. Notifications run synchronously on the test thread, so a test can check
+ * right after a change whether it woke a query.
  */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class BlockingQueriesTest {

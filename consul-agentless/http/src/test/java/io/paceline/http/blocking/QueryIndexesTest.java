@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class QueryIndexesTest {
-  /** Exceeds the number of reads that the agent tracks. */
+  /** More distinct reads than the agent can track. */
   private static final int MANY = 30_000;
 
   private final QueryIndexes indexes = new QueryIndexes(new HeapBudget());

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** HTTP reads with linked datacenters. */
+/** Tests HTTP reads across linked datacenters. */
 @Timeout(60)
 class LinkedReadsTest {
   private final FakeDatacenters world = new FakeDatacenters();

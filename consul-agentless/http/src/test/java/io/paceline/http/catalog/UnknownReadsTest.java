@@ -134,7 +134,8 @@ class UnknownReadsTest {
         .doesNotContainKey("X-Paceline-Stale");
     for (Freshness freshness : new Freshness[] {UNKNOWN, STALE}) {
       catalog.freshness(freshness);
-      get("health/service/web"); // must not be cached with its age
+      // Prime the cache to verify that the age is not cached with the response.
+      get("health/service/web");
       long age = freshness.age().toMillis();
       HttpReply reply = get("health/service/web");
       assertThat(reply.body().utf8()).contains("10.0.0.1");

@@ -75,7 +75,8 @@ class ChangeFeedTest implements ChangeFeed.Source {
   void changes_are_coalesced_for_a_slow_client() {
     ChangeFeed feed = new ChangeFeed(this, EnumSet.of(Topic.SERVICES), "", stream);
     changes(feed);
-    while (stream.offer(Bytes.utf8("x".repeat(1_000)))) {} // the client does not read
+    // Fill the buffer to simulate a client that isn't reading.
+    while (stream.offer(Bytes.utf8("x".repeat(1_000)))) {}
     put("web", "w1", 80);
     assertThat(feed.offerChanges()).isTrue();
     put("web", "w2", 80);

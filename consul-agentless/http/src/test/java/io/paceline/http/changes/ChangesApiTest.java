@@ -15,7 +15,10 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-/** Notifications run on the test's thread, so nothing here can come from a timer. */
+/**
+ * Tests the change stream. Only tasks submitted from the test thread are run, so a timer cannot
+ * produce any of the events.
+ */
 class ChangesApiTest {
   private final FakeSource catalog = ConsulFixture.catalog();
   @AutoClose private final TestAgent agent = new TestAgent("srv1", node -> catalog.front());

@@ -24,7 +24,8 @@ class CoordinateWatchTest {
         HttpReply next = a.send("GET", NODES + "?wait=10m&index=" + index, "").get();
         assertThat(next.status()).isEqualTo(200);
         if (!index.equals(next.headers().get(QueryIndexes.HEADER))) {
-          seen = next; // a watch ignores a response with the index that it has seen
+          // Like a real watch, accept a response only if its index has changed.
+          seen = next;
         }
       }
     }

@@ -20,10 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests requests that are decided without asking a Consul server. The agent's tests use a real
- * server.
- */
+/** Tests ACL decisions that don't require a Consul server. The agent's tests use a real server. */
 class ConsulAclsTest {
   private static final String SECRET = "5f1c0de5-3ec2-4e7a-9d55-0b6a7f3c1e42";
 

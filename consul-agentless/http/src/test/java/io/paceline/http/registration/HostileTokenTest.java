@@ -20,9 +20,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * A token that may register only {@code web*} sends random requests, built from the IDs and names
- * of the other services, and fills the agent until it is refused. Responses about the other
- * services must not change, and their token must still be able to do everything it could before.
+ * Verifies that a token limited to {@code web*} cannot interfere with other services. A hostile
+ * client sends random requests that use those services' IDs and names, and registers instances
+ * until the agent rejects them. Responses about the other services must not change, and their owner
+ * must still be able to do everything it could before.
  */
 @Randomized
 class HostileTokenTest {
@@ -39,7 +40,10 @@ class HostileTokenTest {
           "/v1/agent/health/service/name/db",
           "/v1/paceline/services?service=db&service=cache");
 
-  /** A path below {@code /v1/} and a body, with the placeholders of {@link #VALUES}. */
+  /**
+   * Request templates, each a path relative to {@code /v1/} followed by a body. Placeholders are
+   * filled in from {@link #VALUES}.
+   */
   private static final List<String> TEMPLATES =
       """
       agent/service/register {'Name': '@name', 'ID': '@id'}
@@ -135,7 +139,8 @@ class HostileTokenTest {
   void a_token_above_its_share_can_still_enter_maintenance_and_register_again() {
     ok(db, registration("db-1"));
     fillUntilRefused(db, "db");
-    fillUntilRefused(); // so db now holds more than remains free
+    // This pushes db over its share, because it now uses more space than is left free.
+    fillUntilRefused();
 
     ok(db, registration("db-1"));
     ok(db, "agent/service/maintenance/db-1?enable=true {}");

@@ -6,7 +6,7 @@ import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.Router;
 import java.util.concurrent.CompletableFuture;
 
-/** Helpers for the error that a client gets when its request cannot be parsed. */
+/** Captures the error response that a client receives when its request cannot be parsed. */
 final class Rejections {
   private Rejections() {}
 

@@ -22,7 +22,10 @@ class ScopedRegistryTest {
   private static final String NODE_ID = "'ID': '40e4a748-2192-161a-0510-9bf59fe950b5'";
   private static final String RDS = "'Node': 'rds', 'Address': '10.0.0.9', " + NODE_ID;
 
-  /** A path below {@code /v1/} and a body. Each changes the service db or a whole node. */
+  /**
+   * Requests that modify the "db" service or an entire node. Each line is a path relative to {@code
+   * /v1/} followed by a body.
+   */
   private static final List<String> FOREIGN_CHANGES =
       """
       agent/service/register {'Name': 'db', 'ID': 'db-2'}
@@ -160,7 +163,7 @@ class ScopedRegistryTest {
   void a_token_changes_its_own_services_and_each_change_is_audited() {
     ok(web, "agent/service/register " + service("web"));
     ok(web, "agent/check/pass/web-ttl?note=secret {}");
-    ok(web, "agent/check/pass/web-ttl {}"); // only a heartbeat
+    ok(web, "agent/check/pass/web-ttl {}"); // a heartbeat, so not audited
     ok(web, "agent/service/maintenance/web-1?enable=true {}");
     ok(web, "catalog/register {" + RDS + ", 'Service': {'Service': 'web'}}");
     ok(web, "agent/service/deregister/web-1 {}");

@@ -13,7 +13,10 @@ import java.net.InetSocketAddress;
 import org.junit.jupiter.api.Test;
 
 class ClientAuditLogTest {
-  /** {@link Faults} logs the first of each kind at once. */
+  /**
+   * The two refusals must be counted separately, because {@link Faults} immediately logs the first
+   * occurrence of each kind.
+   */
   @Test
   @Promise("T7")
   void a_flood_without_a_token_does_not_hide_the_refusal_of_a_token() {

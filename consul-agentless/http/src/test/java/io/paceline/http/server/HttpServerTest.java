@@ -34,7 +34,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests protocol handling below the handlers, by sending raw bytes over loopback sockets. */
+/** Tests low-level HTTP handling by sending raw bytes over loopback sockets. */
 class HttpServerTest {
   private static final Duration SHORT = Duration.ofMillis(200);
   private static final Duration LONG = Duration.ofSeconds(60);
@@ -193,7 +193,7 @@ class HttpServerTest {
     }
   }
 
-  /** The data buffered for such a client is limited to the socket buffers, a few MiB. */
+  /** Unread responses can fill only the socket buffers, which hold a few MiB. */
   @Test
   @Promise("L7")
   void client_that_does_not_read_its_replies_gets_no_further_ones() throws IOException {
@@ -317,7 +317,7 @@ class HttpServerTest {
   @Test
   @Promise("L7")
   void more_than_100_headers_are_431() throws IOException {
-    String headers = "a:b\r\n".repeat(98); // plus Host and Connection
+    String headers = "a:b\r\n".repeat(98); // 100 including Host and Connection
     assertThat(exchange(with(headers.strip()))).startsWith("HTTP/1.1 200 ");
     assertThat(exchange(with(headers + "a:b"))).startsWith("HTTP/1.1 431 ");
   }
@@ -348,7 +348,7 @@ class HttpServerTest {
   @Promise("L7")
   void slow_request_is_aborted() throws IOException {
     server.close();
-    // The server must read the first bytes within this time, even on a busy host.
+    // The deadline must be long enough for the server to read the first bytes, even on a busy host.
     server = start(Duration.ofSeconds(3), LONG);
     try (Socket silent = connect(server)) {
       assertThat(exchange("GET /x HTTP/1.1\r\nHost: loc")).isEmpty();
@@ -363,7 +363,7 @@ class HttpServerTest {
   void idle_connection_is_closed_after_its_response() throws IOException {
     server.close();
     server = start(LONG, SHORT);
-    assertThat(exchange(GET)).startsWith("HTTP/1.1 200 "); // without "Connection: close"
+    assertThat(exchange(GET)).startsWith("HTTP/1.1 200 "); // a keep-alive request
   }
 
   @Test
@@ -408,7 +408,7 @@ class HttpServerTest {
         + "x".repeat(bytes);
   }
 
-  /** Sends, then reads until the server closes. */
+  /** Sends the request and reads the response until the server closes the connection. */
   private String exchange(String request) throws IOException {
     try (Socket client = connect(server)) {
       try {

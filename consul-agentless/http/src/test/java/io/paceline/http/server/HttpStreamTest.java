@@ -23,7 +23,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Streaming responses over real loopback sockets. */
+/** Tests streaming responses over real loopback sockets. */
 class HttpStreamTest {
   private static final int WAIT_MILLIS_MAX = 20_000;
   private static final String GET = "GET /x?token=s HTTP/1.1\r\nHost: localhost\r\n\r\n";
@@ -74,11 +74,13 @@ class HttpStreamTest {
   void slow_reader_has_a_bounded_buffer_and_gets_every_accepted_part() throws IOException {
     try (Socket client = connect()) {
       BufferedReader in = reader(client);
-      readUntil(in, ""); // the headers have arrived, so the stream accepts chunks
+      // Wait for the headers, after which the stream accepts chunks.
+      readUntil(in, "");
       String filler = "x".repeat(8 << 10);
       int taken = 0;
       int refused = 0;
-      while (refused < 100) { // the sockets' own buffers fill first
+      // Keep offering after a refusal, because the socket buffers have to fill up first.
+      while (refused < 100) {
         if (stream.offer(Bytes.utf8(taken + filler + "\n"))) {
           taken++;
         } else {

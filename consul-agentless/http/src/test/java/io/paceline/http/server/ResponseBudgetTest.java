@@ -33,7 +33,7 @@ class ResponseBudgetTest {
       new ResponseBudget(
           new HeapBudget().open(HeapShare.HTTP_RESPONSES, 2 * ROOM), () -> nowNanos, faults);
 
-  /** A connection whose socket takes a message only when the client reads one. */
+  /** A connection whose writes stay pending until the test makes the client read them. */
   private final class Client extends EmbeddedChannel {
     private String host = "127.0.0.1";
     private int wanted;

@@ -20,7 +20,10 @@ import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** The tests are ordered, because they check what one test leaves behind for the next. */
+/**
+ * These tests run in a fixed order, because they check which state carries over from one test to
+ * the next.
+ */
 @Timeout(120)
 @SpringBootTest(args = "--paceline.join=127.0.0.1:1")
 @WithTestCluster

@@ -169,7 +169,10 @@ final class CatalogFrontTest {
     assertThat(own).filteredOn(CatalogEvent.Registered.class::isInstance).hasSize(2);
   }
 
-  /** The linked datacenters change on gossip's event loop, and Consul's services elsewhere. */
+  /**
+   * In production, linked datacenters are updated on the gossip event loop and Consul services on a
+   * different thread.
+   */
   @Test
   void a_listener_that_blocks_the_thread_of_one_source_does_not_block_the_other() {
     FakeDatacenters world = new FakeDatacenters();

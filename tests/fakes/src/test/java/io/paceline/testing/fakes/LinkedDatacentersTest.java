@@ -145,7 +145,8 @@ class LinkedDatacentersTest {
         };
     lookUpAndWatch.run();
 
-    // It runs again when the source has the change, and has not yet passed it on.
+    // Repeat the lookup and watch after the source has applied the change, but before it notifies
+    // the catalog.
     beforeTheCatalog.set(lookUpAndWatch);
     local.publish(new SnapshotBuilder().snapshot());
 

@@ -28,7 +28,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests which failures are safe to retry. The first attempt goes to the zone of node a. */
+/**
+ * Tests which failures are safe to retry. The chooser prefers node a's zone, so the first attempt
+ * goes there.
+ */
 @Timeout(60)
 class UnsentCallTest {
   private final FakeSource catalog = new FakeSource();
@@ -113,7 +116,8 @@ class UnsentCallTest {
   void an_idempotent_call_that_cannot_reconnect_is_retried() throws Exception {
     register("a");
     register("b");
-    var reconnect = new ConnectException(); // as OkHttp reports a killed instance
+    // Mimic the exception that OkHttp throws when an instance is killed.
+    var reconnect = new ConnectException();
     reconnect.addSuppressed(new IOException("unexpected end of stream"));
 
     assertThat(failingAtA(reconnect).get()).isEqualTo("b");

@@ -27,7 +27,9 @@ import org.junit.jupiter.api.Test;
 class AlwaysAnAnswerTest {
   private final Guarantee guarantee = new AlwaysAnAnswer();
 
-  /** Paris has the members owner, peer and third. The last two are its gateways. */
+  /**
+   * The Paris datacenter has three members: "owner", "peer" and "third". The last two are gateways.
+   */
   private final HandMadeHistory history =
       new HandMadeHistory()
           .add(new Watching(0, OWNER, List.of("web")))

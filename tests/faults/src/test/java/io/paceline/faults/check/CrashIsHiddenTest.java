@@ -17,7 +17,10 @@ import org.junit.jupiter.api.Test;
 class CrashIsHiddenTest {
   private static final Guarantee GUARANTEE = new CrashIsHidden();
 
-  /** The owner is down from 60 to 70 s. Only an embedded member has a Java client. */
+  /**
+   * Returns a history in which the owner is down from 60 s to 70 s. Passing the Java API marks the
+   * owner as an embedded member.
+   */
   private static HandMadeHistory killed(Observer.Api atOwner) {
     return new HandMadeHistory()
         .add(new Watching(0, new Observer("owner", "paris", atOwner), List.of("web")))

@@ -16,8 +16,8 @@ import io.paceline.faults.history.Reply.Endpoint;
 import java.util.List;
 
 /**
- * A history in whole seconds. At first, the host "owner" has one healthy instance of "web", and the
- * system is settled after a second.
+ * Builds a test history with times given in whole seconds. Initially, host "owner" has one healthy
+ * "web" instance, and the system settles after one second.
  */
 final class HandMadeHistory {
   static final Instance WEB = new Instance("web", 80, "owner", "owner", "paris");
@@ -76,7 +76,7 @@ final class HandMadeHistory {
     return guarantee.check(new GroundTruth(facts()));
   }
 
-  /** The seconds at which the guarantee is violated. */
+  /** Returns the time of each violation of the guarantee, in seconds. */
   List<Integer> violations(Guarantee guarantee) {
     return check(guarantee).violations().stream()
         .map(violation -> (int) (violation.evidence().atMillis() / 1000))

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 class VerdictTest {
   private static final Instance OLD = new Instance("web", 79, "owner", "owner", "paris");
 
-  /** A history that passes as soon as answers are added. */
+  /** A valid history that only needs more answers to pass the checker. */
   private final HandMadeHistory history =
       new HandMadeHistory()
           .add(new Measured(1_000, "peer", 10_000, 30, 50))

@@ -10,7 +10,10 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A Spring application with both Consul's starter and Paceline's, and a real Consul. */
+/**
+ * Runs a Spring application with both the Consul and Paceline starters against a real Consul
+ * server.
+ */
 @Extended
 @Tag("applications")
 class BesideConsulIT {
@@ -38,7 +41,8 @@ class BesideConsulIT {
         assertThat(calls.failures()).isEmpty();
       }
 
-      old.process().kill(); // no registry reports this
+      // Neither registry will report this crash.
+      old.process().kill();
       // A load-balanced RestTemplate retries a refused GET, but not a POST.
       for (int i = 0; i < 10; i++) {
         assertThat(moved.get("/read/orders")).asInt().isEqualTo(moved.port());

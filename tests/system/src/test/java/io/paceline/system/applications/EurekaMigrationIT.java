@@ -16,9 +16,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Follows docs/how-to/move-from-eureka.md with a real Eureka server. Three services of two
- * instances call each other in a ring, with POSTs and without Spring Retry. Eureka's caches are
- * shortened, so that a step takes seconds and not minutes.
+ * Follows docs/how-to/move-from-eureka.md against a real Eureka server. Three services with two
+ * instances each call one another in a ring, using POST requests and no Spring Retry. Eureka's
+ * cache intervals are shortened so that each step takes seconds rather than minutes.
  */
 @Extended
 @Tag("applications")
@@ -42,14 +42,17 @@ class EurekaMigrationIT {
   private final List<String> gossip =
       Stream.generate(() -> "127.0.0.1:" + Ports.free()).limit(SLOTS).toList();
 
-  /** The instance in each slot. The slots 0 and 3 have the first service, and so on. */
+  /** The running instances, indexed by slot. Slots 0 and 3 run the first service, and so on. */
   private final List<Instance> running = new ArrayList<>();
 
   private final List<Instance> history = new ArrayList<>();
 
   EurekaMigrationIT() throws IOException {}
 
-  /** A build in the middle of the migration would compete with the applications for CPU time. */
+  /**
+   * Builds the applications up front so that the builds don't compete with them for CPU during the
+   * migration.
+   */
   @BeforeAll
   static void build() {
     Stream.of(EUREKA, BOTH, PACELINE).map(SampleApp::spring).forEach(SampleApp::build);
@@ -67,11 +70,14 @@ class EurekaMigrationIT {
       replace(slot, BOTH);
     }
 
-    replace(1, EUREKA); // roll back while its callers use Paceline
+    // Roll back one instance while its callers are using Paceline.
+    replace(1, EUREKA);
     replace(1, BOTH);
 
     eureka.process().kill();
-    replace(2, PACELINE); // its callers keep Eureka's last list, which has the old process
+    // This instance's callers keep their last list from Eureka, which still includes the old
+    // process.
+    replace(2, PACELINE);
     for (int slot = 0; slot < SERVICES.size(); slot++) {
       assertBalanced(slot);
     }
@@ -100,14 +106,19 @@ class EurekaMigrationIT {
     }
   }
 
-  /** Half of the slots keep their port, as on a virtual machine. The others get a new one. */
+  /**
+   * Replaces the instance in a slot. Half of the slots reuse their port, as they would on a VM; the
+   * rest get a new one.
+   */
   private void replace(int slot, String starters) throws Exception {
     Instance old = at(slot);
     if (!callersOf(slot).stream().allMatch(Instance::hasMoved) || !old.hasMoved()) {
-      old.app.setStatus("OUT_OF_SERVICE"); // Eureka has no drain
+      // Eureka doesn't drain instances, so take this one out of service manually.
+      old.app.setStatus("OUT_OF_SERVICE");
       for (Instance caller : callersOf(slot)) {
         caller.app.awaitInstances(service(slot), at(slot + 3).app);
-        caller.calls.next(1); // the in-flight call
+        // Wait for the in-flight call to finish.
+        caller.calls.next(1);
       }
     }
     old.calls.close();
@@ -117,7 +128,10 @@ class EurekaMigrationIT {
     assertBalanced(slot);
   }
 
-  /** Twice the share of two instances would be every call, so the bound is 1.5 times the share. */
+  /**
+   * Asserts that the instance receives 0.5 to 1.5 times its fair share of calls. With only two
+   * instances, a limit of twice the fair share could never be exceeded.
+   */
   private void assertBalanced(int slot) {
     List<Integer> ports = new ArrayList<>();
     for (Instance caller : callersOf(slot)) {

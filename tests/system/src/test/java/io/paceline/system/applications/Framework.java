@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * The applications that use Consul through their framework and do not depend on Paceline, and the
- * properties that point each at an agent.
+ * Sample applications that use their framework's Consul integration and don't depend on Paceline.
+ * Each constant supplies the properties that point its application at an agent.
  */
 enum Framework {
   SPRING_BOOT_3("spring", "boot-3,consul-caller"),
@@ -22,7 +22,7 @@ enum Framework {
     this.profiles = profiles;
   }
 
-  /** The name of its service. */
+  /** Returns the application's service name. */
   String service() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
@@ -49,7 +49,10 @@ enum Framework {
     };
   }
 
-  /** Stork is configured for each service that it is to find. */
+  /**
+   * Returns the Quarkus properties. Stork needs separate configuration for each service it
+   * discovers.
+   */
   private static List<String> stork(int port, int agentPort) {
     String registrar = "quarkus.stork.quarkus.service-registrar.";
     List<String> properties =

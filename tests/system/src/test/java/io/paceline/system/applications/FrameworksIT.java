@@ -29,8 +29,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Unmodified applications of Spring Cloud Consul 4 and 5, Quarkus Stork and Micronaut, each in a
- * process of its own and with its own agent in place of Consul's.
+ * Tests unmodified Spring Cloud Consul 4 and 5, Quarkus Stork and Micronaut applications. Each runs
+ * in a separate process, with its own Paceline agent replacing the Consul agent.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Timeout(300)
@@ -82,7 +82,10 @@ class FrameworksIT {
         .anyMatch(line -> line.matches(".*/v1/kv/.*no configuration.*--consul.*"));
   }
 
-  /** The shutdown task of Quarkus 3.33 fails before its request if it also discovers services. */
+  /**
+   * Quarkus 3.33 is excluded because, when the application also discovers services, its shutdown
+   * task fails before sending the deregistration request.
+   */
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "QUARKUS")
   @Order(Integer.MAX_VALUE)
@@ -101,13 +104,17 @@ class FrameworksIT {
             agents.stream().map(peer -> "--join=" + peer.gossip()).toArray(String[]::new));
     agents.add(agent);
 
-    int port = Ports.free(); // not 0: Stork registers before the server is bound
+    // Port 0 won't work because Stork registers the service before the server binds.
+    int port = Ports.free();
     int agentPort = URI.create("http://" + agent.http()).getPort();
     String[] properties = framework.properties(port, agentPort).toArray(String[]::new);
     return new Application(launcher.start(framework.app(), properties), port, agent);
   }
 
-  /** Waits on every agent, because the frameworks cache an empty result. */
+  /**
+   * Waits until every agent reports a passing check, since the frameworks would cache an empty
+   * result.
+   */
   private static void awaitPassingCheck(Framework framework) {
     Application application = application(framework);
     for (RunningAgent agent : agents) {

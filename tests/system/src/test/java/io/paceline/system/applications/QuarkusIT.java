@@ -13,7 +13,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Packaged Quarkus applications, as members and through an agent. */
+/** Tests packaged Quarkus applications, both as embedded members and as clients of an agent. */
 @Extended
 @Tag("applications")
 class QuarkusIT {
@@ -26,7 +26,7 @@ class QuarkusIT {
   void applications_register_call_each_other_and_stop_without_a_failed_call() throws Exception {
     RunningAgent agent = launcher.agent();
     String seed = agent.gossip();
-    // With a timeout, Quarkus rejects new requests early in its shutdown.
+    // Setting a shutdown timeout makes Quarkus reject new requests early in its shutdown.
     SampleProcess member =
         start("orders", ANY_PORT, "paceline.join=" + seed, "quarkus.shutdown.timeout=10s");
     SampleProcess guest = start("orders", "paceline.agent=" + agent.url(""));
@@ -45,7 +45,8 @@ class QuarkusIT {
     assertThat(guest.get("/gossip")).isEqualTo("false");
     guest.process().await("a call to the shop", () -> guest.call("shop") == shop.port());
 
-    // One at a time: two callers that alternate on one chooser would each get the same instance.
+    // Test one name at a time. If two callers alternated on a shared chooser, each would keep
+    // hitting the same instance.
     for (String name : List.of("orders", "orders.svc.example.com", "alias", "random")) {
       for (SampleProcess instance : List.of(member, guest)) {
         shop.await("a call to " + instance.port(), () -> shop.call(name) == instance.port());

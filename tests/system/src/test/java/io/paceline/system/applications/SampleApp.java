@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** An application of {@code tests/apps}, named by the arguments of its {@code build} script. */
+/**
+ * A sample application in {@code tests/apps}, identified by the arguments passed to the {@code
+ * build} script.
+ */
 record SampleApp(String project, String profiles, String mainClass) {
   static final SampleApp EUREKA_SERVER =
       new SampleApp("spring", "boot-4,eureka-server", "app.EurekaServer");
@@ -17,18 +20,18 @@ record SampleApp(String project, String profiles, String mainClass) {
 
   private static final Map<SampleApp, Path> built = new ConcurrentHashMap<>();
 
-  /** Returns the Spring application with a comma-separated list of starters. */
+  /** Returns the Spring application that uses the given comma-separated starters. */
   static SampleApp spring(String starters) {
     return new SampleApp("spring", "boot-4,caller," + starters, "app.Caller");
   }
 
-  /** Builds the application unless this JVM already has, and returns the folder of the result. */
+  /** Builds the application, at most once per JVM, and returns the output directory. */
   Path build() {
     var script = new ProcessBuilder(Repository.ROOT + "/tests/apps/build", project, profiles);
     return built.computeIfAbsent(this, unused -> Path.of(PacelineJar.succeed(script).strip()));
   }
 
-  /** Returns the arguments with which {@code java} runs the application. */
+  /** Returns the {@code java} command-line arguments for running the application. */
   List<String> javaArguments() throws IOException {
     Path folder = build();
     if (project.equals("quarkus")) {

@@ -10,13 +10,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Starts sample applications and their agents, and kills them when it is closed. */
+/** Starts sample applications and their agents. Closing the launcher kills them all. */
 final class SampleLauncher implements AutoCloseable {
   static final Path LOGS = Path.of("target/application-logs");
 
   private final List<Runnable> kills = new ArrayList<>();
 
-  /** Starts the Spring application with a set of starters, and waits until it is ready. */
+  /** Starts the Spring application with the given starters and waits until it is ready. */
   SampleProcess spring(String starters, String service, int port, String... properties)
       throws IOException {
     return springBoot(
@@ -40,7 +40,7 @@ final class SampleLauncher implements AutoCloseable {
         "eureka.server.use-read-only-response-cache=false");
   }
 
-  /** Starts the Quarkus application on its own port choice, without waiting for it. */
+  /** Starts the Quarkus application on an ephemeral port. Does not wait for it to become ready. */
   ChildProcess quarkus(String service, String... properties) throws IOException {
     return start(
         SampleApp.QUARKUS,
@@ -51,17 +51,20 @@ final class SampleLauncher implements AutoCloseable {
             "quarkus.http.port=0"));
   }
 
-  /** Starts an agent, and waits until it is ready. */
+  /** Starts an agent and waits until it is ready. */
   RunningAgent agent(String... options) throws IOException {
     Path logs = Files.createTempDirectory(Files.createDirectories(LOGS), "agent-");
-    // The timeouts of the local profile are too short while several JVMs start on two cores.
+    // Use the lan profile because the local profile's timeouts are too short when several JVMs are
+    // starting on two cores.
     RunningAgent agent =
         RunningAgent.start(logs, "agent-" + kills.size(), plus(options, "--profile", "lan"));
     kills.add(agent::kill);
     return agent.awaitReady();
   }
 
-  /** Starts an application with system properties, without waiting for it. */
+  /**
+   * Starts an application with the given system properties. Does not wait for it to become ready.
+   */
   ChildProcess start(SampleApp app, String... properties) throws IOException {
     List<String> command = ChildProcess.java("-Xms256m", "-Xmx256m");
     Stream.of(properties).forEach(property -> command.add("-D" + property));

@@ -9,26 +9,30 @@ import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
-/** A running application or server, and its HTTP port. The port also identifies an instance. */
+/**
+ * A running application or server and its HTTP port. Tests also use the port to tell instances
+ * apart.
+ */
 record SampleProcess(ChildProcess process, int port) {
-  /** Makes the application call a service, and returns the port of the instance that responded. */
+  /** Asks the application to call a service and returns the port of the instance that responded. */
   int call(String service) throws IOException {
     return Integer.parseInt(get("/call/" + service));
   }
 
-  /** Returns the sorted ports of the instances that the application finds. */
+  /** Returns the sorted ports of the service instances the application has discovered. */
   List<Integer> instances(String service) throws IOException {
     return get("/instances/" + service).lines().map(Integer::valueOf).sorted().toList();
   }
 
-  /** Waits until the application finds exactly these instances, each once. */
+  /** Waits until the application discovers exactly the given instances, with no duplicates. */
   void awaitInstances(String service, SampleProcess... expected) {
     List<Integer> ports = Stream.of(expected).map(SampleProcess::port).sorted().toList();
     await(service + " at " + ports, () -> instances(service).equals(ports));
   }
 
   /**
-   * Waits for a condition that costs the process a request, so it is checked only twice a second.
+   * Waits for a condition. Polls only twice a second because each check sends a request to the
+   * process.
    */
   void await(String what, Callable<Boolean> condition) {
     Awaitility.await(what + " on port " + port)

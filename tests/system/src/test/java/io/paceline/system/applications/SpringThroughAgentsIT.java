@@ -16,7 +16,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Spring applications that are not members, as in docs/how-to/connect-through-an-agent.md. */
+/**
+ * Tests Spring applications that connect through an agent instead of joining the cluster, as
+ * described in docs/how-to/connect-through-an-agent.md.
+ */
 @Extended
 @Tag("applications")
 class SpringThroughAgentsIT {

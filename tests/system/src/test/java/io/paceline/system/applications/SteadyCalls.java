@@ -8,7 +8,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** Makes an application call a service about four times a second, and records each result. */
+/** Makes an application call a service about four times a second and records each result. */
 final class SteadyCalls implements AutoCloseable {
   private final SampleProcess caller;
   private final Queue<Integer> ports = new ConcurrentLinkedQueue<>();
@@ -28,7 +28,10 @@ final class SteadyCalls implements AutoCloseable {
     }
   }
 
-  /** Waits for more successful calls, and returns the ports of the instances that got them. */
+  /**
+   * Waits for the given number of additional successful calls and returns the ports of the
+   * instances that served them.
+   */
   List<Integer> next(int calls) {
     int before = succeeded();
     caller.process().await(calls + " calls", () -> succeeded() >= before + calls);
@@ -43,7 +46,7 @@ final class SteadyCalls implements AutoCloseable {
     return List.copyOf(failures);
   }
 
-  /** Waits for the in-flight call. */
+  /** Stops making calls and waits for any in-flight call to finish. */
   @Override
   public void close() {
     thread.shutdown();

@@ -1,4 +1,4 @@
-/** Runs the sample applications of {@code tests/apps} as processes. */
+/** Runs the sample applications in {@code tests/apps} as separate processes. */
 @NullMarked
 package io.paceline.system.applications;
 

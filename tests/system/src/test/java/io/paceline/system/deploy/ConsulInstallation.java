@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * A typical installation before a migration to Paceline: a Consul server and Consul agents under
- * systemd, with mutual TLS and with ACLs that deny by default.
+ * A typical Consul installation before migrating to Paceline: a server and agents running under
+ * systemd, with mutual TLS and default-deny ACLs.
  */
 final class ConsulInstallation {
   private static final String READ =
@@ -43,7 +43,10 @@ final class ConsulInstallation {
     createPolicy("web", "service \"web\" { policy = \"write\" }");
   }
 
-  /** Starts Consul's agent with the host's service files, and gives Paceline its certificates. */
+  /**
+   * Starts a Consul agent with the host's service definitions and installs the same certificates
+   * for Paceline.
+   */
   void startAgent(InitSystem host) throws IOException {
     host.copy(RealProgram.CONSUL.path(), "/usr/local/bin/consul");
     for (String file : CLIENT_FILES) {
@@ -60,7 +63,8 @@ final class ConsulInstallation {
         acl { tokens { default = "%s" } }
         """
             .formatted(managementToken));
-    // The rules of docs/reference/consul.md. The service "web" needs its application's token.
+    // These ACL rules come from docs/reference/consul.md. They omit the "web" service, which must
+    // be registered with the application's own token.
     createPolicy(
         host.name(),
         """
@@ -99,7 +103,10 @@ final class ConsulInstallation {
         server, "consul acl policy create -name %s -rules '%s'".formatted(name, READ + rules));
   }
 
-  /** Returns a new token for the application {@code web}, or for the host of that name. */
+  /**
+   * Creates a token with the given policy, which is either {@code web} (for the application) or a
+   * host name.
+   */
   String createToken(String policy) {
     String secret = UUID.randomUUID().toString();
     asOperator(server, "consul acl token create -policy-name " + policy + " -secret " + secret);
@@ -112,13 +119,13 @@ final class ConsulInstallation {
     asOperator(server, "consul acl token delete -id $(" + accessor + ")");
   }
 
-  /** Returns the nodes on which the server has this service. */
+  /** Returns the nodes that provide the given service, according to the Consul server. */
   List<String> nodesOf(String service) {
     String list = "consul catalog nodes -service " + service + " | cut -d ' ' -f 1";
     return asOperator(server, list).lines().skip(1).toList();
   }
 
-  /** Runs commands on a host, with the management token in their environment. */
+  /** Runs commands on a host with the management token set in the environment. */
   String asOperator(InitSystem host, String commands) {
     return host.sh("export CONSUL_HTTP_TOKEN=" + managementToken + "\n" + commands);
   }

@@ -44,7 +44,7 @@ class ContainersIT {
   private static final Path ROOT = Repository.ROOT;
   private static final String CLIENT = "kubernetes/target/kubernetes-client.jar";
 
-  /** The agent must run within this limit without JVM options. */
+  /** The container memory limit. The agent must fit within it without any JVM tuning. */
   private static final long MEMORY_BYTES = 96 << 20;
 
   @Test
@@ -63,7 +63,8 @@ class ContainersIT {
         PacelineContainer b = sidecar(image, network, "b");
         PacelineContainer c = sidecar(image, network, "c");
         GenericContainer<?> serf = serf(network)) {
-      // When b starts, its seed's name does not resolve yet, so it cannot be ready.
+      // Wait for a log line instead of readiness: b starts before its seed's hostname resolves, so
+      // it can't become ready yet.
       b.waitingFor(Wait.forLogMessage(".* is up: .*", 1));
       List.of(b, a, c, serf).forEach(GenericContainer::start);
       assertUsesEpoll(a);
@@ -85,7 +86,8 @@ class ContainersIT {
 
   /** Images cannot be pulled, so the base image is built from the local JDK. */
   private static void makeBaseImage() {
-    // Testcontainers would gzip these 280 MB as a build context, and its client's import is broken.
+    // Import with curl. Testcontainers would gzip all 280 MB as a build context, and its Docker
+    // client's import command is broken.
     PacelineJar.Result result =
         PacelineJar.finish(
             new ProcessBuilder(
@@ -151,7 +153,10 @@ class ContainersIT {
             .toList();
   }
 
-  /** Netty silently falls back to NIO if a dependency of its native library is missing. */
+  /**
+   * Asserts that the agent loaded the epoll transport. Netty silently falls back to NIO if the
+   * native library is missing a dependency.
+   */
   private static void assertUsesEpoll(GenericContainer<?> sidecar) throws IOException {
     long pid = Objects.requireNonNull(sidecar.getContainerInfo().getState().getPidLong());
     assertThat(Files.readString(Path.of("/proc", Long.toString(pid), "maps")))

@@ -10,14 +10,20 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 
-/** The tarball and the Debian package of one version, built by the commands of the guide. */
+/**
+ * The tarball and Debian package for one version, built with the commands from the installation
+ * guide.
+ */
 record HostPackages(Path folder, String version) {
-  /** Builds the packaged jar's version, in a folder that takes the place of the clone. */
+  /**
+   * Builds packages with the same version as the packaged jar, in a directory that stands in for a
+   * repository clone.
+   */
   static HostPackages build(Path clone) throws IOException {
     return build(clone, "");
   }
 
-  /** Builds the same code, with a suffix after its version. */
+  /** Builds packages from the same code, with a suffix appended to the version. */
   static HostPackages build(Path clone, String suffix) throws IOException {
     Path jar = Files.createDirectories(clone.resolve("sidecar/target")).resolve("paceline.jar");
     Files.createSymbolicLink(
@@ -44,7 +50,7 @@ record HostPackages(Path folder, String version) {
     return PacelineJar.succeed(shell);
   }
 
-  /** Runs commands on a host, in a temporary folder that has only these packages. */
+  /** Runs commands on a host in a temporary directory containing only these packages. */
   void runWith(InitSystem host, String commands) throws IOException {
     try (Stream<Path> files = Files.list(folder)) {
       for (Path file : files.filter(Files::isRegularFile).toList()) {

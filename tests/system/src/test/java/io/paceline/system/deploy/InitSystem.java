@@ -12,8 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A host with a real systemd as PID 1 of new namespaces. It has the programs of this machine, but
- * its own files and network. It never outlives this JVM. Needs root.
+ * A test host that runs a real systemd as PID 1 in its own namespaces. It shares this machine's
+ * programs but has its own files and network, and it never outlives this JVM. Requires root.
  */
 final class InitSystem implements AutoCloseable {
   private static final String BOOTED = "init ";
@@ -27,7 +27,10 @@ final class InitSystem implements AutoCloseable {
     this.process = process;
   }
 
-  /** Boots a host of this name, without Paceline. Its output goes to a file in the directory. */
+  /**
+   * Boots a host that doesn't have Paceline installed. Output is logged to a file in the given
+   * directory.
+   */
   static InitSystem boot(Path directory, String name) throws IOException {
     RealProgram.SYSTEMD_ANALYZE.path();
     Path script = Path.of("src/test/resources/init-system").toAbsolutePath();
@@ -38,10 +41,11 @@ final class InitSystem implements AutoCloseable {
     return host;
   }
 
-  /** Shuts the host down gracefully, and waits until it has started its enabled units again. */
+  /** Reboots the host gracefully and waits for its enabled units to start. */
   void reboot() {
     int earlierBoots = boots().size();
-    run("systemctl", "reboot"); // the shutdown may kill this command
+    // Ignore the result because the shutdown may kill this command.
+    run("systemctl", "reboot");
     awaitBoot(earlierBoots);
   }
 
@@ -63,15 +67,15 @@ final class InitSystem implements AutoCloseable {
   }
 
   /**
-   * Connects the hosts. The link is called {@code eth0} here, and is named after this host on the
-   * other one.
+   * Connects two hosts with a veth pair. The local interface is {@code eth0}, and the remote
+   * interface is named after this host.
    */
   void connectTo(InitSystem other) {
     String link = "ip link add eth0 netns %s type veth peer name %s netns %s";
     PacelineJar.succeed(new ProcessBuilder("sh", "-c", link.formatted(pid, name, other.pid)));
   }
 
-  /** Runs a program as root, in the host's folder {@code /srv}. */
+  /** Runs a program as root in the host's {@code /srv} directory. */
   Result run(String... words) {
     return PacelineJar.finish(inside(words));
   }
@@ -89,12 +93,15 @@ final class InitSystem implements AutoCloseable {
     return new ProcessBuilder(command);
   }
 
-  /** Returns the path at which this JVM reaches a file of the host, until the next reboot. */
+  /**
+   * Returns a path this JVM can use to access a file on the host. The path is valid until the next
+   * reboot.
+   */
   Path file(String path) {
     return Path.of("/proc", pid, "root", path);
   }
 
-  /** Copies a file to the host, with its mode. */
+  /** Copies a file to the host, preserving its permissions. */
   void copy(Path source, String path) throws IOException {
     run("mkdir", "-p", String.valueOf(Path.of(path).getParent()));
     Files.copy(source, file(path), StandardCopyOption.REPLACE_EXISTING);
@@ -105,7 +112,7 @@ final class InitSystem implements AutoCloseable {
         inside("sh", "-ec", "mkdir -p \"${0%/*}\"; printf %s \"$1\" >\"$0\"", path, text));
   }
 
-  /** Writes, enables and starts a unit, which is the given text without its section [Install]. */
+  /** Writes, enables and starts a unit. An [Install] section is appended to the given text. */
   void startUnit(String unit, String text) {
     write(
         "/etc/systemd/system/" + unit + ".service",
@@ -113,7 +120,7 @@ final class InitSystem implements AutoCloseable {
     sh("systemctl enable --now " + unit);
   }
 
-  /** Returns one property of Paceline's unit. */
+  /** Returns a property of the Paceline systemd unit. */
   String property(String property) {
     return run("systemctl", "show", "--value", "--property", property, "paceline").out().strip();
   }

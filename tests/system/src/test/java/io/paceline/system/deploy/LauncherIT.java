@@ -27,8 +27,9 @@ import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The launcher's Java runtime has only selected modules, and the native agent has only the code
- * that GraalVM found. These tests use the rarely needed parts.
+ * Exercises rarely used features to check that packaging hasn't stripped them. The launcher's Java
+ * runtime includes only selected modules, and the native agent includes only the code GraalVM found
+ * to be reachable.
  */
 @EnabledOnJre(value = JRE.JAVA_17, disabledReason = "the launcher brings a Java of its own")
 @Interop
@@ -132,7 +133,10 @@ class LauncherIT {
     }
   }
 
-  /** The fallback to Netty is silent. Only the batched path opens a socket twice (ADR 13). */
+  /**
+   * The agent falls back to Netty silently, so this test detects batching by looking for a socket
+   * that is open twice. Only the batched path does that (ADR 13).
+   */
   @Test
   @JvmOnly
   void batches_dns_datagrams_without_a_temporary_directory() {
@@ -242,7 +246,7 @@ class LauncherIT {
     return Path.of(result.out().strip());
   }
 
-  /** Returns its process ID. */
+  /** Waits for the agent to come up and returns its process ID. */
   private static String awaitAgent(InitSystem host) {
     await().until(() -> host.run("paceline", "members").out().contains("packaged"));
     return host.property("MainPID");

@@ -13,17 +13,20 @@ import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Runs {@code web-application.py} on each host, and verifies each lookup that it has made. */
+/** Runs {@code web-application.py} on each host and verifies every lookup it makes. */
 final class LookupLoad {
   private static final String LOG = "/var/log/lookups";
 
-  /** An application looks two services up in three ways. */
+  /**
+   * The number of distinct lookups each application makes: two services times three lookup methods.
+   */
   private static final int KINDS = 6;
 
   /**
    * One line of an application's log.
    *
-   * @param way {@code resolver}, or {@code dns} or {@code https} for the host's own agent
+   * @param way the lookup method: {@code resolver}, or {@code dns} or {@code https} for a direct
+   *     query to the local agent
    */
   record Line(String host, String way, String service, String result) {
     boolean hasExactly(String addresses) {
@@ -31,9 +34,9 @@ final class LookupLoad {
     }
 
     /**
-     * Returns whether a restart of this host's agent explains the result. That agent may not
-     * answer, or mark a part of the instances as stale. The resolver hides the mark, but must not
-     * fail.
+     * Returns whether this result is acceptable while the given host's agent restarts. A direct
+     * query to that agent may go unanswered or return a partial result marked as stale. A lookup
+     * through the resolver doesn't show the stale marker, but it must not fail.
      */
     boolean isExplainedByRestartOf(InitSystem other) {
       return host.equals(other.name())
@@ -46,9 +49,9 @@ final class LookupLoad {
   private final Map<String, Integer> linesRead = new HashMap<>();
 
   /**
-   * Starts the applications, and waits until they have found each other.
+   * Starts the applications and waits until they have discovered each other.
    *
-   * @param allAddresses the result of a lookup that finds every instance
+   * @param allAddresses the expected result when a lookup finds every instance
    */
   LookupLoad(List<InitSystem> hosts, String allAddresses) throws IOException {
     this.hosts = hosts;
@@ -72,15 +75,12 @@ final class LookupLoad {
     readUntilComplete();
   }
 
-  /** Verifies that each lookup since the previous step has found all instances. */
+  /** Verifies that every lookup since the previous step returned all instances. */
   void verify(String step) {
     verify(step, line -> false);
   }
 
-  /**
-   * Verifies the lookups since the previous step, except those that are allowed to fail in this
-   * step.
-   */
+  /** Verifies the lookups made since the previous step, ignoring any that match {@code excused}. */
   void verify(String step, Predicate<Line> excused) {
     List<Line> lines = readUntilComplete();
     List<Line> incomplete = lines.stream().filter(line -> !isComplete(line)).toList();

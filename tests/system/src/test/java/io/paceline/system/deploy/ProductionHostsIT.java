@@ -25,9 +25,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Three hosts with systemd follow all guides for operators at once (docs/testing.md). The commands
- * and the settings are read from the guides. This class adds only what they describe in prose, such
- * as copying a file to the other hosts.
+ * Runs all the operator guides together on three systemd hosts (see docs/testing.md). Commands and
+ * settings are read directly from the guides. This class implements only the steps that are
+ * described in prose, such as copying a file to the other hosts.
  */
 @Extended
 @Tag("hosts")
@@ -46,7 +46,7 @@ final class ProductionHostsIT {
   private InitSystem first;
   private TestCa ca;
 
-  /** Runs Prometheus and the Consul server, and acts as the network switch. */
+  /** The host that runs Prometheus and the Consul server. It also acts as the network switch. */
   private InitSystem server;
 
   @BeforeAll
@@ -69,7 +69,8 @@ final class ProductionHostsIT {
       server.sh("ip link set " + name + " master lan up");
       host.sh("ip address add " + address(host) + "/24 dev eth0; ip link set eth0 up");
       host.sh("rm -rf /usr/lib/jvm; ! command -v java");
-      // The agents share a machine, and do not run long enough for the optimizing compiler.
+      // Disable the optimizing compiler. The agents share one machine and don't run long enough to
+      // benefit from it.
       host.write(
           "/etc/systemd/system/paceline.service.d/jvm.conf",
           "[Service]\nEnvironment=JDK_JAVA_OPTIONS=-XX:TieredStopAtLevel=1\n");
@@ -128,7 +129,7 @@ final class ProductionHostsIT {
                 .containsExactly("paceline-web-2", "paceline-web-3", "web-1"));
   }
 
-  // Setting the hosts up.
+  // Host setup.
 
   private void installAndConfigure() throws IOException {
     for (InitSystem host : hosts) {
@@ -200,7 +201,7 @@ final class ProductionHostsIT {
     }
   }
 
-  /** Adds HTTPS, the forwarder and monitoring, with one restart of each agent. */
+  /** Sets up HTTPS, the DNS forwarder and monitoring, restarting each agent only once. */
   private LookupLoad finishSetup() throws IOException {
     String monitor = "Scrape the metrics with Prometheus";
     String secondAgent = "Keep resolving names while an agent restarts";
@@ -328,7 +329,10 @@ final class ProductionHostsIT {
     load.verify("renewal of the certificates");
   }
 
-  /** The first of the commands is for the Debian package, and the second for the tarball. */
+  /**
+   * Installs the given packages on each host in turn. The first command is for the Debian package
+   * and the second is for the tarball.
+   */
   private void replaceVersion(LookupLoad load, HostPackages packages, List<String> commands)
       throws IOException {
     for (InitSystem host : hosts) {
@@ -342,7 +346,10 @@ final class ProductionHostsIT {
     }
   }
 
-  /** An alert is pending before it fires, so the test need not wait for minutes. */
+  /**
+   * Verifies the Prometheus alerts. A pending alert counts as raised, which avoids waiting minutes
+   * for it to fire.
+   */
   private void verifyAlerts() {
     assertThat(query("count_over_time(ALERTS{alertstate=\"firing\"}[1h])")).isBlank();
     String serviceDown = "count_over_time(ALERTS{alertname=\"PacelineServiceDown\"}[1h])";
@@ -360,7 +367,7 @@ final class ProductionHostsIT {
     return server.sh("promtool query instant http://localhost:9090 '" + expression + "'");
   }
 
-  // The guides and the hosts.
+  // Helpers for reading the guides and working with hosts.
 
   private static MarkdownPage guide(String name) {
     return MarkdownPage.read("docs/how-to/" + name + ".md");
@@ -378,7 +385,7 @@ final class ProductionHostsIT {
     host.write(CONFIG, host.sh("cat " + CONFIG) + lines);
   }
 
-  /** Copies a file of the first host to the others, where it replaces the old one atomically. */
+  /** Copies a file from the first host to the others, atomically replacing any existing copy. */
   private void distribute(String path) throws IOException {
     for (InitSystem host : hosts.subList(1, hosts.size())) {
       host.copy(first.file(path), path + ".part");
@@ -398,7 +405,10 @@ final class ProductionHostsIT {
     return hosts.map(ProductionHostsIT::address).collect(Collectors.joining(","));
   }
 
-  /** Most attempts start a process, so they are a second apart. */
+  /**
+   * Retries an assertion until it passes. Polls only once a second because most attempts spawn a
+   * process.
+   */
   private static void eventually(ThrowingRunnable assertion) {
     await().pollDelay(Duration.ZERO).pollInterval(Duration.ofSeconds(1)).untilAsserted(assertion);
   }

@@ -20,8 +20,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.testcontainers.DockerClientFactory;
 
 /**
- * Releases a copy of the work tree as version 1.2.3 with a throw-away key, and uses each file of
- * that release. The tests pull no images, so the image is built on this machine's JDK.
+ * Builds release 1.2.3 from a copy of the working tree, signs it with a throwaway key, and
+ * exercises every release artifact. Tests don't pull images, so the Docker image is based on the
+ * local JDK.
  */
 @Extended
 @Tag("release")
@@ -148,7 +149,7 @@ class ReleaseIT {
         find $WORK/clone/examples/src -name Orders.java -exec cp {} . ';'
         mvn -B -q -Dmaven.repo.local=$WORK/repository dependency:copy-dependencies -DoutputDirectory=lib
         """);
-    // The program uses fixed ports.
+    // Run in a separate network namespace because the program uses fixed ports.
     shell
         .start(
             "cd $WORK/project; unshare --net sh -c"
@@ -178,7 +179,7 @@ class ReleaseIT {
     assertThat(run(paceline + " members --http-addr " + http)).containsPattern("alive +1.2.3 ");
   }
 
-  /** Returns the folder of the {@code io.paceline} group. */
+  /** Unpacks the bundle and returns the {@code io.paceline} group directory. */
   private static Path unpackBundle(String folder) throws IOException {
     run("mkdir -p $WORK/%1$s; cd $WORK/%1$s; jar xf $OUT/*-bundle.zip".formatted(folder));
     return work.resolve(folder).resolve("io/paceline");

@@ -18,12 +18,15 @@ import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The unit in {@code deploy/systemd} under a real systemd. */
+/** Tests the unit file in {@code deploy/systemd} under a real systemd. */
 @Interop
 class SystemdIT {
   @TempDir Path directory;
 
-  /** A script takes the place of the launcher, which takes a while to build. */
+  /**
+   * Boots a host with the unit installed. A script stands in for the launcher, which is slow to
+   * build.
+   */
   private InitSystem bootWithUnit() throws IOException {
     InitSystem system = InitSystem.boot(directory, "unit");
     system.copy(
@@ -54,7 +57,9 @@ class SystemdIT {
     return system.run("journalctl", "-u", "paceline").out();
   }
 
-  /** The journal stores a line some time after it was written. */
+  /**
+   * Waits for the given messages to appear in order, since the journal stores lines asynchronously.
+   */
   private static void awaitLog(InitSystem system, String... inOrder) {
     await().untilAsserted(() -> assertThat(log(system)).containsSubsequence(inOrder));
   }
@@ -66,7 +71,10 @@ class SystemdIT {
         .equals("127.0.0.1\n");
   }
 
-  /** The sandbox of Paceline's own unit would deny both the DNS port and the script. */
+  /**
+   * This setup binds the DNS port and runs a script check, both of which would be blocked by the
+   * sandbox in Paceline's own unit.
+   */
   @Test
   @Extended
   void the_guide_swaps_a_consul_agent_and_keeps_its_privileges() throws IOException {
@@ -177,7 +185,8 @@ class SystemdIT {
   @Test
   void a_permanent_error_causes_no_restart() throws IOException {
     try (InitSystem system = bootWithUnit()) {
-      configure(system, "bind: 0.0.0.0:7946"); // without a key
+      // This configuration is invalid because it has no gossip key.
+      configure(system, "bind: 0.0.0.0:7946");
       assertThat(system.run("systemctl", "start", "paceline").exitCode()).isNotZero();
       eventually(() -> system.property("ActiveState").equals("failed"));
       assertThat(system.property("NRestarts")).isEqualTo("0");
@@ -220,7 +229,7 @@ class SystemdIT {
     return system.run("journalctl", "-u", "paceline", "--priority", "err").out();
   }
 
-  /** The agent must be restarted more often than systemd's default limit of five times. */
+  /** Verifies that systemd keeps restarting the agent beyond the default limit of five attempts. */
   @Test
   void an_address_that_is_missing_is_waited_for() throws IOException {
     try (InitSystem system = bootWithUnit()) {
@@ -233,7 +242,7 @@ class SystemdIT {
       system.run("sh", "-c", quick);
       system.run("systemctl", "daemon-reload");
       system.run("systemctl", "start", "paceline");
-      // Each of the six attempts starts a JVM.
+      // Allow plenty of time, since each of the six attempts starts a JVM.
       await()
           .atMost(Duration.ofMinutes(5))
           .until(() -> Integer.parseInt(system.property("NRestarts")) > 5);

@@ -1,4 +1,4 @@
-/** Tests the launcher, the packages, the image and the release that {@code deploy} builds. */
+/** Tests the launcher, packages, Docker image and release artifacts built from {@code deploy}. */
 @NullMarked
 package io.paceline.system.deploy;
 

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Uses the optional features in a real cluster with IPv4, with the YAML of the how-to guide. It is
- * one test, because the cluster takes minutes to start.
+ * Exercises the chart's optional features in a real IPv4 cluster, using the YAML from the how-to
+ * guide. Everything runs in a single test because the cluster takes minutes to start.
  */
 @Extended
 @Tag("kubernetes")
@@ -47,7 +47,10 @@ class ChartFeaturesIT {
     }
   }
 
-  /** An agent that merely finds no peer is ready after 20 s, but a rejected one must never be. */
+  /**
+   * Verifies that a wrong gossip key stalls the rollout. An agent that simply finds no peers
+   * becomes ready after 20 s, but an agent rejected by its peers must never become ready.
+   */
   private void stopRolloutWithWrongKey() {
     cluster.shell(
         """
@@ -107,7 +110,10 @@ class ChartFeaturesIT {
     awaitOutput("curl -fsS http://198.19.0.13:18080/hostname", "edge");
   }
 
-  /** The applications of the Spring tutorial: a member calls one that uses its node's agent. */
+  /**
+   * Runs the Spring tutorial applications. The caller is a cluster member, and the callee connects
+   * through its node's agent.
+   */
   private void runSpringApplications() throws IOException {
     cluster.shell(
         UPGRADE
@@ -126,7 +132,9 @@ class ChartFeaturesIT {
     awaitOutput("cluster on n1 dig @$DNS_ADDRESS shop.service.consul", "NXDOMAIN");
   }
 
-  /** The JDK and the jars are mounted, which saves building an image. */
+  /**
+   * Starts an application pod, mounting the JDK and jars from the host to avoid building an image.
+   */
   private void startApplication(String name, String main, String heading) throws IOException {
     Files.writeString(folder.resolve("patch.yaml"), guide.yaml(heading));
     cluster.shell(
@@ -152,7 +160,10 @@ class ChartFeaturesIT {
             .formatted(name, main));
   }
 
-  /** The external machine runs a Consul server with ACLs, and the gateway of another datacenter. */
+  /**
+   * Tests TLS, Consul integration and linked datacenters. The external machine runs an ACL-enabled
+   * Consul server and the other datacenter's gateway.
+   */
   private void useTlsConsulAndLink() throws IOException {
     Files.writeString(
         folder.resolve("values.yaml"),
@@ -210,7 +221,9 @@ class ChartFeaturesIT {
     awaitOutput("kubectl -n paceline get daemonset paceline", "paceline +3 +\\d +2 +2 ");
   }
 
-  /** Uses a different node, because the upgraded agents have never seen n2. */
+  /**
+   * Deletes n3 rather than the already crashed n2, because the upgraded agents have never seen n2.
+   */
   private void deleteNode() {
     cluster.shell("cluster crash n3; kubectl delete node n3");
     String agent = "$(kubectl -n paceline get pods --field-selector spec.nodeName=n1 -o name)";

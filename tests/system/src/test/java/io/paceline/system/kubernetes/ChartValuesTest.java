@@ -7,7 +7,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
-/** The comments in {@code values.yaml} are the reference for the chart's values. */
+/**
+ * Checks that every value in {@code values.yaml} has a comment, since those comments are the
+ * chart's reference documentation.
+ */
 class ChartValuesTest {
   private static final Path VALUES = Path.of("../../deploy/helm/paceline/values.yaml");
 
@@ -16,7 +19,7 @@ class ChartValuesTest {
     String previous = "";
     for (String line : Files.readAllLines(VALUES)) {
       String text = line.strip();
-      // A key that only groups others needs no comment.
+      // Parent keys don't need a comment.
       if (!text.isEmpty() && !text.startsWith("#") && !text.endsWith(":")) {
         assertThat(previous).as("the line above %s in %s", text, VALUES).startsWith("#");
       }

@@ -3,12 +3,12 @@ package io.paceline.system.kubernetes;
 import java.time.Duration;
 
 /**
- * Something that happens to a cluster, with the scripts that begin and end it. In the scripts,
- * {@code $node} is the affected node. Of two events, the one that is declared first begins first,
- * because the later ones take away what the earlier ones need.
+ * A cluster disruption and the scripts that start and end it. The scripts refer to the affected
+ * node as {@code $node}. Overlapping events start in declaration order, because later events take
+ * down components that earlier ones need.
  */
 enum ClusterEvent {
-  /** It lasts longer than the chart's {@code restartGrace}. */
+  /** Keeps the agent down for longer than the chart's {@code restartGrace}. */
   NO_AGENT(
       "an agent that cannot start",
       50,
@@ -28,12 +28,18 @@ enum ClusterEvent {
       10,
       "kubectl drain $node --pod-selector app=web --skip-wait-for-delete-timeout 1",
       "kubectl uncordon $node"),
-  /** Lasts until the agents have noticed that the API server is unresponsive. */
+  /** Freezes the API server long enough for the agents to notice that it is unresponsive. */
   NO_API_SERVER("an API server that is away", 35, "cluster freeze", "cluster thaw"),
-  /** The pod is replaced afterwards, because the kubelet would delay its next restart. */
+  /**
+   * Kills the agent process. The pod is replaced afterward so that the kubelet's backoff doesn't
+   * delay the next restart.
+   */
   KILLED_AGENT(
       "a killed agent", 20, "cluster on $node kill -KILL $(agent_process)", "replace_agent"),
-  /** Shuts down as an init system would, without the kubelet's graceful node shutdown. */
+  /**
+   * Shuts the node down the way an init system would, bypassing the kubelet's graceful node
+   * shutdown.
+   */
   SHUTDOWN(
       "a node that is shut down",
       0,
@@ -82,7 +88,10 @@ enum ClusterEvent {
     return this == SHUTDOWN || this == CRASH;
   }
 
-  /** Returns whether nothing is left for this event to do on the node of an earlier one. */
+  /**
+   * Returns whether this event must target a different node because the earlier event has already
+   * stopped the node or its agent.
+   */
   boolean needsAnotherNodeThan(ClusterEvent earlier) {
     return earlier.endsNode() || (earlier == NO_AGENT && this == KILLED_AGENT);
   }

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The blocks of commands in the tutorial and the how-to guide for Kubernetes. Each is handed out
- * once. Thread-safe.
+ * Provides the shell command blocks from the Kubernetes tutorial and how-to guide. Each block can
+ * be taken only once. Thread-safe.
  */
 final class KubernetesGuide {
   private static final String HOW_TO = "docs/how-to/operate-in-kubernetes.md";
@@ -22,14 +22,14 @@ final class KubernetesGuide {
         .forEach(remaining::add);
   }
 
-  /** The next block under a heading. */
+  /** Removes and returns the next block under the given heading. */
   synchronized String take(String heading) {
     Block next = next(heading);
     remaining.remove(next);
     return next.text();
   }
 
-  /** The tutorial's steps that follow the build of the image, without taking them. */
+  /** Returns the tutorial steps that come after the image build, without consuming them. */
   synchronized List<String> tutorial() {
     return remaining.stream()
         .filter(block -> block.heading().matches("[2-9]\\. .*"))
@@ -37,7 +37,7 @@ final class KubernetesGuide {
         .toList();
   }
 
-  /** The YAML under a heading of the how-to guide. */
+  /** Returns the YAML block under the given heading in the how-to guide. */
   String yaml(String heading) {
     return MarkdownPage.read(HOW_TO).blocks().stream()
         .filter(block -> block.heading().equals(heading) && block.language().equals("yaml"))
@@ -53,7 +53,7 @@ final class KubernetesGuide {
         .orElseThrow(() -> new AssertionError("no further commands under: " + heading));
   }
 
-  /** The headings with a block that was not taken. */
+  /** Returns the headings that still have unused blocks. */
   synchronized List<String> remaining() {
     return remaining.stream().map(Block::heading).distinct().toList();
   }

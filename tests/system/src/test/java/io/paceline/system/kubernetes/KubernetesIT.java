@@ -28,9 +28,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs the commands of the tutorial and the how-to guide for Kubernetes in a real cluster, while
- * callers look up and call a service. It is one test, because each section builds on those before
- * it. It prints the times that it measures, and asserts none. README.md has its options.
+ * Runs the commands from the Kubernetes tutorial and how-to guide in a real cluster while clients
+ * continuously resolve and call a service. This is a single test because each section builds on the
+ * previous ones. Timings are printed but not asserted. See README.md for options.
  */
 @Extended
 @Tag("kubernetes")
@@ -44,10 +44,16 @@ class KubernetesIT {
   private final List<WebTraffic> callers = new ArrayList<>();
   private final List<String> table = new ArrayList<>();
 
-  /** A run takes minutes, so it continues after failures that do not affect later steps. */
+  /**
+   * Collects failures that don't affect later steps so the test can keep going, since a run takes
+   * minutes.
+   */
   private final SoftAssertions softly = new SoftAssertions();
 
-  /** Run at the end, when the last lookup of their period is over: waiting for it costs 5 s. */
+  /**
+   * Checks deferred until the end of the test. Running one immediately would mean waiting 5 s for
+   * its last lookup to finish.
+   */
   private final List<Runnable> evaluations = new ArrayList<>();
 
   KubernetesIT(@TempDir Path folder) throws IOException {
@@ -101,7 +107,7 @@ class KubernetesIT {
     step("kill the sidecar", this::killSidecar);
     assertNoWarnings();
     step(
-        // Rejected requests log warnings.
+        // This must follow the check for warnings because rejected requests are logged as warnings.
         "the permissions of the tokens", this::assertPermissionsOfTokens);
     evaluations.forEach(Runnable::run);
     assertThat(run("Rotate the gossip key")).containsOnlyOnce("4 of 4");
@@ -115,7 +121,8 @@ class KubernetesIT {
 
     CompletableFuture<String> alone =
         CompletableFuture.supplyAsync(() -> run("Install only sidecars"));
-    run("Install without Helm"); // renders the manifests
+    // The first block under this heading renders the manifests.
+    run("Install without Helm");
     run("Install without Helm");
     alone.join();
     awaitAllAlive("-n paceline daemonset/paceline", 3);
@@ -125,7 +132,8 @@ class KubernetesIT {
   // ---- updates ----
 
   private void upgradeAgents(String heading, String how) {
-    assertNoWarnings(); // logs are deleted with their pods
+    // Check the logs now, before the upgrade deletes them along with the pods.
+    assertNoWarnings();
     Set<String> pods = addresses("pods -l app=web");
     callers.forEach(
         caller -> caller.awaitSample(currentTimeMillis(), s -> s.addresses().equals(pods)));
@@ -231,7 +239,7 @@ class KubernetesIT {
         .isEqualTo(200);
   }
 
-  /** The status of a request to the agent of n1. */
+  /** Sends a request to the agent on n1 and returns the HTTP status code. */
   private int status(String namespace, String token, String request) {
     String script =
         """
@@ -276,8 +284,8 @@ class KubernetesIT {
   // ---- faults ----
 
   /**
-   * Failures are counted but not asserted: a killed agent announces nothing, so its node's pods may
-   * be missing briefly.
+   * Kills each agent in turn. Failed lookups are reported but don't fail the test, because a killed
+   * agent can't announce its restart and its node's pods may briefly disappear.
    */
   private void killEachAgent() {
     Set<String> pods = addresses("pods -l app=web");
@@ -303,7 +311,7 @@ class KubernetesIT {
     }
   }
 
-  /** n2 has neither CoreDNS nor the caller. */
+  /** Crashes and reboots n2, the node that runs neither CoreDNS nor the caller. */
   private void crashAndRebootNode() {
     String onNode = "pods -l app=web --field-selector spec.nodeName=n2";
     for (int replicas = 4; addresses(onNode).isEmpty() && replicas < 9; replicas++) {
@@ -347,7 +355,8 @@ class KubernetesIT {
   }
 
   /**
-   * After a reboot, the node reuses its pod addresses, this time for pods without an annotation.
+   * Reboots n2 and starts unannotated pods that reuse the lost pods' addresses. Lookups must not
+   * return those addresses.
    */
   private void reboot(Set<String> lost) {
     long fromMillis = currentTimeMillis();
@@ -389,7 +398,7 @@ class KubernetesIT {
     return sample.addresses().stream().anyMatch(addresses::contains);
   }
 
-  // ---- the rest ----
+  // ---- uninstall and helpers ----
 
   private void uninstall() {
     List<Path> data =
@@ -410,7 +419,7 @@ class KubernetesIT {
     assertThat(lines).contains("[INFO]");
     softly
         .assertThat(lines.lines().filter(line -> line.matches(".*\\b(WARN|WARNING|ERROR)\\b.*")))
-        // The test kills this sidecar, which may be declared dead before it has restarted.
+        // Ignore the sidecar this test kills, since it may be declared dead before it restarts.
         .filteredOn(line -> !line.contains("member-failed: cart-"))
         .allMatch(line -> line.contains("tokens cross the network unencrypted"));
   }
@@ -440,7 +449,7 @@ class KubernetesIT {
         .collect(Collectors.toSet());
   }
 
-  /** Runs the next block of commands under a heading of the guide, and returns its output. */
+  /** Runs the next command block under the given guide heading and returns its output. */
   private String run(String heading) {
     StringBuilder output = new StringBuilder();
     step(heading, () -> output.append(cluster.shell(guide.take(heading))));

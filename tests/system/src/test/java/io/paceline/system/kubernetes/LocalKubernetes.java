@@ -18,13 +18,14 @@ import java.util.Map;
 import org.awaitility.core.ConditionFactory;
 
 /**
- * The cluster of the {@code cluster} script: the nodes n1 to n3, and a machine outside. Commands
- * run on that machine, in a folder that has the project's {@code deploy}. Thread-safe.
+ * A Kubernetes cluster managed by the {@code cluster} script, with nodes n1 to n3 and one external
+ * machine. Commands run on the external machine, in a working directory that links to the project's
+ * {@code deploy} directory. Thread-safe.
  */
 final class LocalKubernetes implements AutoCloseable {
   static final List<String> NODES = List.of("n1", "n2", "n3");
 
-  /** The addresses of the cluster: ipv4, ipv6 or dual. */
+  /** The cluster's IP family: ipv4, ipv6 or dual. */
   static final String FAMILY = System.getProperty("kubernetes.family", "ipv4");
 
   static final String UPGRADE =
@@ -54,7 +55,7 @@ final class LocalKubernetes implements AutoCloseable {
     environment.put("KUBERNETES_DIR", RealProgram.KUBERNETES.path().toString());
     environment.put("HELM_BIN", RealProgram.HELM.path().toString());
     environment.put("JDK_ROOT", RealProgram.JDK_ROOT.path().toString());
-    // The variables that the first sections of the tutorial and the how-to guide set.
+    // The tutorial and how-to guide define these variables in their opening sections.
     environment.put("IMAGE", IMAGE);
     environment.put("DNS_ADDRESS", ipv6 ? "fd96::53" : "10.96.0.53");
     environment.put("POD_NETWORK", ipv6 ? "fd44::/16" : "10.244.0.0/16");
@@ -65,7 +66,10 @@ final class LocalKubernetes implements AutoCloseable {
     return await().atMost(Duration.ofMinutes(3)).pollInterval(Duration.ofMillis(500));
   }
 
-  /** Starts the cluster, replacing any left over from a killed test, and loads the image. */
+  /**
+   * Starts the cluster and loads the image, first tearing down any cluster left behind by a killed
+   * test.
+   */
   void start() {
     run("down");
     run("up");
@@ -82,12 +86,12 @@ final class LocalKubernetes implements AutoCloseable {
     return Path.of(shell("echo $KUBE_STATE"), node, "lib");
   }
 
-  /** Runs a script on the machine outside, and returns its output. Each command must succeed. */
+  /** Runs a script on the external machine and returns its output. Every command must succeed. */
   String shell(String script) {
     return run("outside", "bash", "-euo", "pipefail", "-c", script);
   }
 
-  /** Runs the {@code cluster} script, and returns its output. */
+  /** Runs the {@code cluster} script and returns its output. */
   String run(String... arguments) {
     return PacelineJar.succeed(command(arguments)).strip();
   }
@@ -101,7 +105,10 @@ final class LocalKubernetes implements AutoCloseable {
     }
   }
 
-  /** Follows the objects that {@code kubectl get} selects: a line for each, and for each change. */
+  /**
+   * Watches the selected objects with {@code kubectl get}. The output has one line per object,
+   * followed by one line per change.
+   */
   TimedOutput watch(String selection, String jsonPath) {
     String get = "exec kubectl get %s --watch -o jsonpath='%s{\"\\n\"}'";
     return follow("outside", "bash", "-c", get.formatted(selection, jsonPath));

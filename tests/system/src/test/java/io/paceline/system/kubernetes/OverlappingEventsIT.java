@@ -13,14 +13,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Lets two events overlap, and counts the calls that fail meanwhile through Paceline and through a
- * ClusterIP Service of the same pods. The service {@code web} has a pod on each node. The service
- * {@code solo} has one pod, on the affected node, so that no other pod hides a gap.
+ * Runs pairs of overlapping cluster events and compares how many calls fail through Paceline and
+ * through a ClusterIP Service backed by the same pods. The {@code web} service has a pod on every
+ * node. The {@code solo} service has a single pod on the affected node, so no other pod can mask an
+ * outage.
  */
 @Extended
 @Tag("kubernetes")
 class OverlappingEventsIT {
-  /** A regular expression for the names of two {@link ClusterEvent}s, joined by a hyphen. */
+  /**
+   * A regex that selects which {@link ClusterEvent} pairs to run. It is matched against the two
+   * event names joined by a hyphen.
+   */
   private static final String PAIRS =
       System.getProperty("kubernetes.pairs", "UPGRADE-(ROLLING_UPDATE|SHUTDOWN)");
 
@@ -54,7 +58,7 @@ class OverlappingEventsIT {
       done
       """;
 
-  /** Two callers of the same pods. */
+  /** Two callers that target the same pods, one through Paceline and one through a Service. */
   private record Callers(WebTraffic paceline, WebTraffic service) implements AutoCloseable {
     Callers(LocalKubernetes cluster, String name) {
       this(WebTraffic.fromPod(cluster, name), WebTraffic.throughService(cluster, name));
@@ -88,7 +92,8 @@ class OverlappingEventsIT {
     new KubernetesGuide().tutorial().forEach(cluster::shell);
     cluster.shell(WORKLOADS + AWAIT_ROLLOUTS);
     WebTraffic.createPod(cluster, "n1");
-    // The failed connections of one pair would misdirect calls to the Service during the next one.
+    // Expire conntrack entries for failed connections quickly. Otherwise, entries left by one event
+    // pair would misroute Service calls during the next.
     cluster.shell("cluster on n1 sysctl net.netfilter.nf_conntrack_tcp_timeout_syn_sent=5");
   }
 
@@ -114,7 +119,9 @@ class OverlappingEventsIT {
     overlap(first, second, web.service);
     long toMillis = currentTimeMillis();
 
-    // A rolling update may delete the dead pod early, which also stops the Service's failures.
+    // When a node goes down, Paceline may lose at most a fifth as many calls as the Service.
+    // Rolling updates are the exception because they may delete the dead pod early, ending the
+    // Service's failures too.
     int factor = second.endsNode() && first != ClusterEvent.ROLLING_UPDATE ? 5 : 1;
     List<Object> row = new ArrayList<>(List.of(first.description, second.description));
     row.add(web.paceline.between(fromMillis, toMillis).size());
@@ -131,7 +138,10 @@ class OverlappingEventsIT {
     System.out.println("|");
   }
 
-  /** Returns when the cluster has recovered. The caller's samples measure the time. */
+  /**
+   * Runs two overlapping events and waits for the cluster to recover. Uses the caller's samples as
+   * a clock.
+   */
   private void overlap(ClusterEvent first, ClusterEvent second, WebTraffic caller) {
     String secondNode = second.needsAnotherNodeThan(first) ? "n3" : "n2";
     first.begin(cluster, "n2");
@@ -140,7 +150,7 @@ class OverlappingEventsIT {
     second.begin(cluster, secondNode);
     long secondEndMillis = currentTimeMillis() + second.durationMin.toMillis();
     if (second == ClusterEvent.NO_API_SERVER) {
-      // The first event cannot be ended without the API server.
+      // Restore the API server first, since it is needed to end the other event.
       caller.awaitSample(secondEndMillis, sample -> true);
       second.end(cluster, secondNode);
     }

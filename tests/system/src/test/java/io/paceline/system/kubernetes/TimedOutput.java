@@ -3,7 +3,7 @@ package io.paceline.system.kubernetes;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** The lines that a running process has printed, each with the time of its arrival. Thread-safe. */
+/** Collects the output lines of a running process and timestamps each on arrival. Thread-safe. */
 final class TimedOutput implements AutoCloseable {
   record Line(long atMillis, String text) {}
 
@@ -29,7 +29,8 @@ final class TimedOutput implements AutoCloseable {
   }
 
   /**
-   * Unlike {@link Process#destroy}, this leaves the stream open, so that the reader sees its end.
+   * Terminates the process. Unlike {@link Process#destroy}, this leaves the stream open so the
+   * reader thread can reach EOF.
    */
   @Override
   public void close() {

@@ -24,9 +24,9 @@ import org.xbill.DNS.SimpleResolver;
 import org.xbill.DNS.Type;
 
 /**
- * A process that looks up a service ten times a second, and calls one of the addresses. It has no
- * cache and never retries. For comparison, it can call the address of a Service instead. It prints
- * a line for each lookup: see {@link WebTraffic.Sample}.
+ * A program that resolves a service ten times a second and calls one of the returned addresses,
+ * with no caching or retries. For comparison, it can call a Kubernetes Service directly instead.
+ * Prints one line per lookup; see {@link WebTraffic.Sample}.
  */
 final class WebCaller {
   private static final Duration PERIOD = Duration.ofMillis(100);
@@ -48,13 +48,14 @@ final class WebCaller {
   }
 
   /**
-   * Takes the address and the port of a DNS server, the type of record, and the service. With the
-   * port of web, the address is that of a Service.
+   * Arguments: DNS server address, DNS server port, record type and service name. If the port is
+   * {@code WEB_PORT}, the address is treated as a Kubernetes Service and called directly.
    */
   public static void main(String[] arguments) {
     InetSocketAddress server = new InetSocketAddress(arguments[0], Integer.parseInt(arguments[1]));
     WebCaller caller = new WebCaller(server, Type.value(arguments[2]), arguments[3]);
-    ExecutorService threads = Executors.newCachedThreadPool(); // a slow call delays no other
+    // Use an unbounded pool so that a slow call doesn't delay the others.
+    ExecutorService threads = Executors.newCachedThreadPool();
     for (long next = System.nanoTime(); !System.out.checkError(); next += PERIOD.toNanos()) {
       LockSupport.parkNanos(next - System.nanoTime());
       threads.execute(caller::sample);
@@ -95,7 +96,10 @@ final class WebCaller {
     }
   }
 
-  /** The pods respond with their names. */
+  /**
+   * Calls a pod and checks that the response is a pod name. Returns "ok" or a description of the
+   * failure.
+   */
   private static String call(String address) {
     try (Socket socket = new Socket()) {
       socket.connect(new InetSocketAddress(address, WEB_PORT), (int) TIMEOUT.toMillis());

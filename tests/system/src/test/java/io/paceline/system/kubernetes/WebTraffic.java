@@ -14,15 +14,15 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** A running {@link WebCaller}, and its results. All times are from this machine's clock. */
+/** A running {@link WebCaller} and its results. All timestamps use this machine's clock. */
 final class WebTraffic implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
 
   /**
-   * A lookup and its call.
+   * The result of one lookup and the call that followed it.
    *
-   * @param status the response code, or why there is none
-   * @param call "ok", or why it failed
+   * @param status the DNS response code, or the error if there was no response
+   * @param call "ok", or the reason the call failed
    */
   record Sample(
       long sentMillis, long answeredMillis, String status, Set<String> addresses, String call) {
@@ -54,7 +54,7 @@ final class WebTraffic implements AutoCloseable {
     awaitSample(System.currentTimeMillis(), sample -> !sample.callFailed());
   }
 
-  /** Creates the pod of the callers. */
+  /** Creates the pod that the callers run in. */
   static void createPod(LocalKubernetes cluster, String node) {
     cluster.shell(
         """
@@ -64,12 +64,14 @@ final class WebTraffic implements AutoCloseable {
             .formatted(node));
   }
 
-  /** A caller in the network namespace of that pod. It asks CoreDNS, which is on n1. */
+  /**
+   * Starts a caller in the caller pod's network namespace. It queries CoreDNS, which runs on n1.
+   */
   static WebTraffic fromPod(LocalKubernetes cluster, String service) {
     return inPod(cluster, "pod", service, cluster.isIpv6() ? "fd96::10" : "10.96.0.10", 53);
   }
 
-  /** A caller in the same pod that uses a ClusterIP Service instead of Paceline. */
+  /** Starts an in-pod caller that uses a ClusterIP Service instead of Paceline. */
   static WebTraffic throughService(LocalKubernetes cluster, String service) {
     String address =
         cluster.shell("kubectl get service " + service + " -o jsonpath='{.spec.clusterIP}'");
@@ -93,7 +95,7 @@ final class WebTraffic implements AutoCloseable {
         cluster, place, service, server, port, "on", node, "nsenter", "--net", "--target", pid);
   }
 
-  /** A caller on the machine outside. It asks the agent of that machine. */
+  /** Starts a caller on the external machine. It queries that machine's local agent. */
   static WebTraffic fromOutside(LocalKubernetes cluster) {
     return start(cluster, "outside", "web", "127.0.0.1", 8600, "outside");
   }
@@ -126,7 +128,8 @@ final class WebTraffic implements AutoCloseable {
   }
 
   /**
-   * The lookups that were sent in a period, in that order. It waits until all of them have ended.
+   * Waits for all lookups sent in the given interval to finish and returns them in the order they
+   * were sent.
    */
   List<Sample> between(long fromMillis, long toMillis) {
     awaitSample(toMillis + WebCaller.TIMEOUT.toMillis(), sample -> true);
@@ -135,7 +138,10 @@ final class WebTraffic implements AutoCloseable {
         .toList();
   }
 
-  /** Prints when and why calls failed in a period, and returns their number. */
+  /**
+   * Prints the times and causes of failed calls in the given interval and returns the failure
+   * count.
+   */
   int reportFailures(long fromMillis, long toMillis) {
     List<Sample> failed =
         between(fromMillis, toMillis).stream().filter(Sample::callFailed).toList();
@@ -160,8 +166,8 @@ final class WebTraffic implements AutoCloseable {
   }
 
   /**
-   * The time from a change until the first answer after which all answers show it. The pause
-   * between two lookups adds up to 100 ms.
+   * Returns how long a change took to show up consistently in the answers. The polling interval can
+   * inflate the result by as much as 100 ms.
    */
   static long delayMillis(long changedMillis, List<Sample> samples, Predicate<Sample> showsIt) {
     Sample first = null;

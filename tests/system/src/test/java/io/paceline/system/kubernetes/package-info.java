@@ -1,4 +1,4 @@
-/** Runs the guide for Kubernetes in a real cluster, and measures what clients see meanwhile. */
+/** Runs the Kubernetes guide in a real cluster and measures the impact on clients. */
 @NullMarked
 package io.paceline.system.kubernetes;
 

@@ -30,8 +30,8 @@ import org.xbill.DNS.Type;
 final class LargeService {
 
   /**
-   * The number of updates times the number of instances. Holding it constant keeps the total work,
-   * and therefore the JIT warm-up, comparable across service sizes.
+   * The product of the update count and the instance count. Holding it constant keeps the total
+   * work, and therefore the JIT warm-up, comparable across service sizes.
    */
   private static final int CHANGES_TIMES_INSTANCES = 1_000_000;
 

@@ -71,7 +71,7 @@ final class AgentCluster implements AutoCloseable {
     return views;
   }
 
-  /** All members except this one. */
+  /** Returns all members except the given one. */
   List<Integer> others(int member) {
     return all().filter(i -> i != member).boxed().toList();
   }
@@ -90,7 +90,8 @@ final class AgentCluster implements AutoCloseable {
     command.add("--bind=" + network.address(member) + ":7946");
     command.add("--profile=" + profile);
     command.add("--join=" + String.join(",", seeds));
-    command.add("--tag=generation=" + generations[member]++); // lets the peers see a restart
+    // Change a tag on every start so that peers can detect the restart.
+    command.add("--tag=generation=" + generations[member]++);
     command.addAll(List.of(options));
     views.forget(name(member));
     boundNanos.set(member, 0);
@@ -98,7 +99,10 @@ final class AgentCluster implements AutoCloseable {
     agents[member] = network.host(member).start(command, log, line -> onOutput(member, line));
   }
 
-  /** Runs on the thread that reads the agent's output. Every line also goes to the log. */
+  /**
+   * Handles one line of agent output on the reader thread. Always returns false so that the line is
+   * also logged.
+   */
   private boolean onOutput(int member, String line) {
     long nowNanos = System.nanoTime();
     if (line.contains("listening on")) {
@@ -109,7 +113,8 @@ final class AgentCluster implements AutoCloseable {
   }
 
   /**
-   * Returns the {@link System#nanoTime} at which the member's latest process bound its port, or 0.
+   * Returns the {@link System#nanoTime} at which the member's latest process bound its port, or 0
+   * if it hasn't yet.
    */
   long boundNanos(int member) {
     return boundNanos.get(member);

@@ -6,7 +6,9 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The HTTP API of one member, called with {@code curl} on its host. */
+/**
+ * A client for one member's HTTP API. Sends requests by running {@code curl} on the member's host.
+ */
 record AgentHttp(Network network, int member) {
   void put(String path, String body) throws IOException {
     network.host(member).check(curl(path, "-X", "PUT", "-d", body));

@@ -32,7 +32,7 @@ class FaultMatrixIT {
     }
   }
 
-  /** With WAN timing, so that the result does not depend on how fast this machine starts a JVM. */
+  /** Uses the WAN profile so that the result doesn't depend on JVM startup time. */
   @Test
   void a_rolling_restart_leaves_no_dns_response_without_a_healthy_instance() throws Exception {
     int nodes = GaplessRestartRow.OBSERVERS + 2;
@@ -43,7 +43,10 @@ class FaultMatrixIT {
     }
   }
 
-  /** Services replicate in both directions even if a firewall drops a member's UDP traffic. */
+  /**
+   * Verifies that services replicate in both directions even if a firewall drops a member's UDP
+   * traffic.
+   */
   private static void requireServicesWithoutUdp(Network network, AgentCluster cluster)
       throws IOException {
     network.blockUdp(List.of(0), cluster.others(0));

@@ -60,7 +60,9 @@ record GaplessRestartRow() implements Row {
       return outcome(probes, cluster.deathsSince(beganNanos, List.of()), down);
     } finally {
       probes.forEach(DnsProbe::close);
-      owners.forEach(owner -> cluster.agent(owner).kill()); // other rows need the usual options
+      // Kill these agents so that they are restarted with the default options for the next
+      // scenario.
+      owners.forEach(owner -> cluster.agent(owner).kill());
     }
   }
 
@@ -68,7 +70,7 @@ record GaplessRestartRow() implements Row {
     return "service-" + owner;
   }
 
-  /** Returns the time from the signal until the new process has bound its port. */
+  /** Restarts an agent and returns the time from SIGTERM until the new process binds its port. */
   private static Duration restart(AgentCluster cluster, int owner, Path trial)
       throws IOException, InterruptedException {
     long signalledNanos = System.nanoTime();
@@ -148,7 +150,8 @@ record GaplessRestartRow() implements Row {
     }
 
     private void ask(List<String> services) {
-      queries.addAndGet(services.size()); // count first, so unsent queries count as failed
+      // Increment before sending so that any query we fail to send counts as a failure.
+      queries.addAndGet(services.size());
       try {
         for (String service : services) {
           dig.outputWriter().write(service + ".service.consul SRV\n");

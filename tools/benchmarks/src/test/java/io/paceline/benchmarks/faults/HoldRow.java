@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
 /**
- * A temporary network fault that must not cause a false failure.
+ * A temporary network fault that must not cause any member to be declared dead.
  *
  * @param name the row name, without spaces
  * @param fault the fault to inject
@@ -19,8 +19,8 @@ record HoldRow(String name, Fault fault, Duration hold) implements Row {
     /**
      * Injects the fault.
      *
-     * @param one a random member
-     * @param other another random one
+     * @param one a randomly chosen member
+     * @param other a different randomly chosen member
      */
     void inject(AgentCluster cluster, int one, int other) throws IOException;
   }

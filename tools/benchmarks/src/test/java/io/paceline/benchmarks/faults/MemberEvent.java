@@ -40,6 +40,7 @@ record MemberEvent(long atNanos, String observer, String subject, Type type) {
         return Optional.of(new MemberEvent(atNanos, observer, matcher.group(2), known));
       }
     }
-    return Optional.empty(); // ignores suspicions
+    // Other event types, such as suspicions, are ignored.
+    return Optional.empty();
   }
 }

@@ -9,10 +9,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
-/** The member events of all agents in a cluster, and each agent's latest view. Thread-safe. */
+/**
+ * Collects member events from every agent in a cluster and tracks each agent's current membership
+ * view. Thread-safe.
+ */
 final class MemberViews {
   private final List<MemberEvent> all = new ArrayList<>();
-  private final Map<String, MemberEvent> last = new HashMap<>(); // by observer and subject
+  private final Map<String, MemberEvent> last = new HashMap<>(); // keyed by observer and subject
 
   synchronized void add(MemberEvent event) {
     all.add(event);

@@ -10,10 +10,11 @@ import java.util.stream.Collectors;
 
 /**
  * A cluster's network, with an {@link IsolatedHost} for each member and one for the router. Every
- * UDP or TCP packet crosses the router once and keeps its source address, so a firewall rule there
- * affects exactly one direction. Requires root.
+ * UDP or TCP packet passes through the router once and keeps its source address, so a firewall rule
+ * on the router affects exactly one direction. Requires root.
  *
- * <p>A member has two addresses and uses one of them: {@link #move} makes it use the other one.
+ * <p>Each member has two addresses but uses only one at a time; {@link #move} switches between
+ * them.
  */
 final class Network implements AutoCloseable {
   private final RoutedNetwork network = new RoutedNetwork();
@@ -79,7 +80,7 @@ final class Network implements AutoCloseable {
     return members.stream().map(this::address).collect(Collectors.joining(","));
   }
 
-  /** Kills the processes of all hosts, which removes the network. */
+  /** Tears down the network by killing every host's processes. */
   @Override
   public void close() {
     network.close();

@@ -9,10 +9,10 @@ import java.util.Map;
 /**
  * The outcome of one trial.
  *
- * @param asExpected whether the row's expectation was met
- * @param wrongDeaths the number of false failures
- * @param measurements what was measured, by name
- * @param note anything unusual, or empty
+ * @param asExpected whether the trial had the expected result
+ * @param wrongDeaths how many times a live member was declared dead
+ * @param measurements the measured durations, keyed by name
+ * @param note a description of anything unusual, or an empty string
  */
 record Outcome(
     boolean asExpected, int wrongDeaths, Map<String, List<Duration>> measurements, String note) {
@@ -20,7 +20,10 @@ record Outcome(
     measurements = Collections.unmodifiableMap(new LinkedHashMap<>(measurements));
   }
 
-  /** Creates the outcome of a trial that only counts false failures and expects none. */
+  /**
+   * Creates an outcome with no measurements. The trial passes if no member was wrongly declared
+   * dead.
+   */
   static Outcome deaths(int wrongDeaths) {
     return new Outcome(wrongDeaths == 0, wrongDeaths, Map.of(), "");
   }

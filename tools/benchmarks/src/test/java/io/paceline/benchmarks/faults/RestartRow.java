@@ -16,7 +16,8 @@ import java.util.random.RandomGenerator;
 record RestartRow() implements Row {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
   private static final Duration NEW_ADDRESS_MAX = Duration.ofSeconds(30);
-  private static final int SEEDS = 2; // seeds must keep their addresses
+  // The number of seed members. They are never moved because their addresses must stay fixed.
+  private static final int SEEDS = 2;
 
   @Override
   public String name() {
@@ -54,7 +55,10 @@ record RestartRow() implements Row {
     return measurements;
   }
 
-  /** Moves the member back to its first address, so that the next trial has no failed member. */
+  /**
+   * Moves the member back to its original address so that the next trial doesn't start with a
+   * failed member.
+   */
   private static void comeHome(AgentCluster cluster, int victim)
       throws IOException, InterruptedException {
     cluster.agent(victim).kill();

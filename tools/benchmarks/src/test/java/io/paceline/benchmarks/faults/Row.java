@@ -3,7 +3,7 @@ package io.paceline.benchmarks.faults;
 import java.io.IOException;
 import java.util.random.RandomGenerator;
 
-/** One row of the matrix: a fault, its expected outcome, and the steps of a trial. */
+/** One row of the fault matrix. Defines a fault, its expected outcome, and how to run a trial. */
 interface Row {
   /** Returns the row's name, which has no spaces. */
   String name();

@@ -42,7 +42,10 @@ final class Visibility {
     return first;
   }
 
-  /** Returns the delays since the member bound its port, which excludes process startup. */
+  /**
+   * Returns how long each peer took to see the member, measured from when the member bound its port
+   * so that process startup is excluded.
+   */
   List<Duration> sinceBound() {
     return delays(cluster.boundNanos(member));
   }

@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** The benchmark counts failures when there are some. */
+/** Verifies that the benchmark actually detects and counts failed calls. */
 class CallCountingTest {
   private static final long MILLI = 1_000_000;
 

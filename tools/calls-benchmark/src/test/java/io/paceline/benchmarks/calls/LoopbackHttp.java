@@ -18,7 +18,7 @@ record LoopbackHttp(int port) {
     Http.put(url(path), body);
   }
 
-  /** The ports of the passing instances, from Consul's API. */
+  /** Returns the ports of the service's passing instances, as reported by the Consul health API. */
   Set<Integer> passing(String service) throws IOException {
     return PORT.matcher(get("/v1/health/service/" + service + "?passing"))
         .results()

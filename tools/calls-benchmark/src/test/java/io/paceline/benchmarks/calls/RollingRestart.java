@@ -18,8 +18,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Restarts processes one after the other with SIGTERM, while a caller keeps calling. The next
- * restart begins when the last one is complete, without a pause.
+ * Restarts processes one at a time with SIGTERM while a client sends continuous traffic. Each
+ * restart begins as soon as the previous one completes.
  */
 final class RollingRestart {
   /** The requests sent since the first restart began, and the number of restarts. */
@@ -36,7 +36,10 @@ final class RollingRestart {
   /** With only two instances per service, any routing mistake during a restart fails a request. */
   private static final int INSTANCES = 2;
 
-  /** HAProxy queries DNS once a second. */
+  /**
+   * How long a draining instance lingers so that HAProxy, which polls DNS once a second, can notice
+   * the change.
+   */
   private static final String POLL_TIME = "3s";
 
   private static final String HAPROXY =
@@ -63,16 +66,16 @@ final class RollingRestart {
   }
 
   /**
-   * Starts the deployment. Each drain method is tested on a separate service, so that the delay
+   * Starts the deployment. Each drain method is tested on a separate service so that the delay
    * allowed for HAProxy cannot mask a problem in the others.
    *
    * <ul>
-   *   <li>{@code orders}: Spring applications, called by Spring and by the JDK's client
+   *   <li>{@code orders}: Spring applications, called by Spring and by the JDK HTTP client
    *   <li>{@code stock}: gRPC servers with an embedded member
    *   <li>{@code web}: applications behind agents, called through HAProxy
    * </ul>
    *
-   * @param rate calls per second of each of the four clients
+   * @param rate calls per second for each of the four clients
    */
   static RollingRestart start(ProcessGroup group, Path jar, Path haproxy, int rate)
       throws Exception {
@@ -143,7 +146,10 @@ final class RollingRestart {
         "--paceline.join=" + String.join(",", seeds));
   }
 
-  /** Uses four threads per client. Eight left too little CPU for a restart on two cores. */
+  /**
+   * Uses four threads per client. With eight, restarting processes were starved of CPU on a
+   * two-core machine.
+   */
   private static CallerProcess.Load load(int rate) {
     return new CallerProcess.Load(rate, 4, Duration.ofSeconds(30));
   }

@@ -2,5 +2,5 @@ package io.paceline.benchmarks.calls;
 
 import io.paceline.testing.ChildProcess;
 
-/** An instance of a service. It keeps its port when it is restarted. */
+/** A service instance that keeps the same port across restarts. */
 record ServerProcess(ChildProcess process, int port) {}

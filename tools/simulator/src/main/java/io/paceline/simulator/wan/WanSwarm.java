@@ -54,9 +54,7 @@ public final class WanSwarm implements SeedRun {
      * from their lists.
      */
     SHUT_DOWN,
-    /**
-     * After the repair, a firewall blocks outbound connections from one pool's elected gateways.
-     */
+    /** After the repair, a firewall blocks the WAN traffic of one pool's elected gateways. */
     FIREWALL
   }
 

@@ -22,9 +22,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The goals of the default balancer. {@code -Dpaceline.seed=N} replays a run. */
+/**
+ * Verifies that the default load balancer meets its design goals. Use {@code -Dpaceline.seed=N} to
+ * replay a run.
+ */
 class BalancingTest {
-  /** The limits are statistical, so only the extended suite tries new seeds. */
+  /**
+   * The thresholds are statistical and an unlucky seed could exceed them, so only the extended
+   * suite uses a random seed.
+   */
   private static final long SEED =
       Long.getLong(
           "paceline.seed",
@@ -37,7 +43,10 @@ class BalancingTest {
     System.out.println("BalancingTest: -Dpaceline.seed=" + SEED);
   }
 
-  /** The limits are 3 calls per hung instance, and 3 % and 2 % of the calls during the fault. */
+  /**
+   * Allows 3 calls per hung instance. A slow instance may receive 3% of the calls made during the
+   * fault, and a rejecting instance 2%.
+   */
   @Randomized
   @ParameterizedTest
   @CsvSource({"ONE_SILENT, 3", "HALF_SILENT, 12", "ONE_SLOW, 36", "ONE_REJECTS, 40"})
@@ -69,7 +78,8 @@ class BalancingTest {
   }
 
   /**
-   * Avoiding the faulty instances throughout fails 1.2 to 1.6 times as many calls as round robin.
+   * With these seeds, a balancer that always avoided the faulty instances would fail 1.2 to 1.6
+   * times as many calls as round robin.
    */
   @ParameterizedTest
   @ValueSource(longs = {203, 314, 100_211})
@@ -80,7 +90,10 @@ class BalancingTest {
     assertThat(results.failsMoreThan(CallSimulation.run(situation, ROUND_ROBIN))).isFalse();
   }
 
-  /** Erlang's loss formula gives 21.5 % for 10 workers and as much work as they can do. */
+  /**
+   * The Erlang loss formula predicts a 21.5% rejection rate for 10 workers when the offered load
+   * equals their capacity.
+   */
   @Test
   void a_simulated_instance_sheds_as_many_calls_as_queueing_theory_predicts() {
     assertThat(CallSimulation.run(shedding(1, 200, List.of(HEALTHY)), ROUND_ROBIN).failedShare())
@@ -105,7 +118,10 @@ class BalancingTest {
         .isEqualTo(CallSimulation.run(situation, PACELINE));
   }
 
-  /** Each instance works on ten calls of 50 ms, which is 200 a second, and rejects further ones. */
+  /**
+   * Returns a scenario in which each instance handles up to ten concurrent 50 ms calls (200 per
+   * second) and rejects the rest.
+   */
   private static Situation shedding(int callers, double rate, List<InstanceFault> faults) {
     return new Situation(SEED, callers, 8_000, rate, Work.STEADY, 0.05, 10, 0, 10, 0, 0, faults);
   }

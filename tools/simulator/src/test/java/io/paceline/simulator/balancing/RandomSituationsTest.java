@@ -8,10 +8,16 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** Compares the balancers in fresh situations. {@code -Dpaceline.seed=N} replays a run. */
+/**
+ * Compares the load balancers in randomly generated scenarios. Use {@code -Dpaceline.seed=N} to
+ * replay a run.
+ */
 @Extended
 class RandomSituationsTest {
-  /** Paceline does worse in a few situations; see docs/explanation/load-balancing.md. */
+  /**
+   * Paceline is known to do worse than round robin in a few scenarios; see
+   * docs/explanation/load-balancing.md.
+   */
   @Test
   void paceline_is_first_over_random_situations_and_seldom_worse_than_round_robin() {
     long seed = Long.getLong("paceline.seed", ThreadLocalRandom.current().nextLong(1_000_000_000));

@@ -20,17 +20,21 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Guards the shipped failure detector with the reduced grid. */
+/** Regression tests for the production failure detector, using the reduced parameter grid. */
 @Extended
 class LifeguardTest {
-  // "Paceline as shipped" in `lifeguard --reduced --seed N`, for N from 1 to 10.
+  // These baselines are the "Paceline as shipped" results from `lifeguard --reduced --seed N` for N
+  // = 1 to 10.
   private static final double FALSE_POSITIVES_MAX = limit(2, 3, 25, 1, 10, 0, 40, 2, 1, 3);
   private static final double FIRST_DETECTION_MAX =
       limit(10.07, 10.09, 10.09, 10.53, 10.03, 10.42, 9.92, 10.35, 10.29, 10.02);
   private static final double FULL_DISSEMINATION_MAX =
       limit(10.46, 10.48, 10.54, 10.87, 10.35, 10.86, 10.30, 10.68, 10.71, 10.40);
 
-  /** False positives come in bursts, so a single round could exceed the limit at random. */
+  /**
+   * The number of rounds to average over. False positives come in bursts, so a single round could
+   * exceed the limit by chance.
+   */
   private static final int ROUNDS = 2;
 
   private static final Grid TINY = new Grid(12, List.of(4), List.of(32768), List.of(4));
@@ -87,7 +91,10 @@ class LifeguardTest {
     return reduced.total(arm, Anomaly.BLOCKED, Counts::falsePositives) / ROUNDS;
   }
 
-  /** The seeds are fixed, but any change of the engine's random numbers amounts to new ones. */
+  /**
+   * Returns the mean plus three standard deviations. The margin is needed even with fixed seeds,
+   * because any change in how the engine draws random numbers effectively reseeds the run.
+   */
   private static double limit(double... recorded) {
     Samples samples = Samples.of(DoubleStream.of(recorded));
     return samples.mean() + 3 * samples.deviation();

@@ -14,9 +14,12 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
-/** The mutations that remove a mechanism must keep up with the engine's code. */
+/**
+ * Verifies that the mutations that disable individual mechanisms still apply to the current engine
+ * code.
+ */
 final class MechanismTest {
-  /** Kills a member, and returns the virtual time until a peer declares it dead. */
+  /** Kills a member and returns how much virtual time passes before a peer declares it dead. */
   private record Detection(long seed) implements Supplier<Duration> {
     @Override
     public Duration get() {

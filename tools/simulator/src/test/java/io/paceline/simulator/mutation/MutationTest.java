@@ -11,24 +11,27 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Validates the simulator by injecting bugs, each of which some seed must detect. */
+/** Validates the simulator by injecting bugs. Each bug must be caught by at least one seed. */
 @Extended
 class MutationTest {
   /** A starting seed that exposes the rarest bugs quickly. */
   private static final int FIRST_SEED = 695;
 
-  /** The seed limit. Rare bugs appear in only one of several hundred seeds. */
+  /** The maximum number of seeds to try. Rare bugs show up only once in several hundred seeds. */
   private static final int SEEDS = 1_000;
 
   private static final int SOUND_SEEDS = 60;
   private static final Duration DURATION = Duration.ofSeconds(90);
 
-  /** Some bugs take a large cluster to show, others a small one. */
+  /**
+   * Varies the cluster size by seed, since some bugs appear only in large clusters and others only
+   * in small ones.
+   */
   private static int nodes(long seed) {
     return seed % 5 == 0 ? 8 : 5;
   }
 
-  /** Runs a swarm, and returns the text of its failure, which is empty if it passed. */
+  /** Runs a swarm test and returns the failure report, or an empty string if it passed. */
   private record Failure(long seed) implements Supplier<String> {
     @Override
     public String get() {

@@ -12,7 +12,10 @@ import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** Each checker of the swarm with several pools must find its bug. */
+/**
+ * Verifies that each checker in the multi-datacenter swarm test catches a corresponding injected
+ * bug.
+ */
 @Extended
 final class WanMutationTest {
   private static final String WAN = "io.paceline.wan.engine.";
@@ -77,7 +80,7 @@ final class WanMutationTest {
             "no name is listed", WAN + "ImportedServices", "reconcile", Mutation.doesNothing()));
   }
 
-  /** Runs a swarm, and returns the text of its failure, which is empty if it passed. */
+  /** Runs a swarm test and returns the failure report, or an empty string if it passed. */
   private record Failure(long seed) implements Supplier<String> {
     @Override
     public String get() {

@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** The goals of rule S1 in virtual time, in a cluster that reports need several hops to cross. */
+/**
+ * Checks the crash detection targets (rule S1) in virtual time. The cluster is large enough that a
+ * crash report needs several hops to reach every member.
+ */
 final class CrashRunTest {
   @Test
   void watches_hide_a_killed_member_within_half_a_second() {

@@ -8,7 +8,7 @@ import io.paceline.testing.Extended;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Guards the simulated times and the traffic of clusters without churn. */
+/** Guards against regressions in simulated latency and traffic for clusters without churn. */
 @Extended
 class ScaleRunTest {
   @ParameterizedTest
@@ -27,7 +27,7 @@ class ScaleRunTest {
 
     assertThat(measured.crash().median()).isCloseTo(crash, withinPercentage(10));
     assertThat(measured.join().median()).isCloseTo(join, within(0.15));
-    // Whether the last member needs a retransmission, which takes 0.1 s, is a matter of chance.
+    // Allow an extra 0.1 s in case the last member happens to need a retransmission.
     assertThat(measured.registration().median()).isPositive().isLessThan(registration + 0.11);
     assertThat(measured.cost().packets()).isCloseTo(2, withinPercentage(2));
     assertThat(measured.cost().bytes()).isCloseTo(bytes, withinPercentage(10));

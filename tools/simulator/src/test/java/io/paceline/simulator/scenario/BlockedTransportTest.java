@@ -24,14 +24,19 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Firewalls that let either UDP or TCP through. TCP replaces UDP, but not the reverse. */
+/**
+ * Tests firewalls that block either UDP or TCP. Members can fall back from UDP to TCP, but not the
+ * other way around.
+ */
 class BlockedTransportTest {
   private static final Duration MINUTE = Duration.ofMinutes(1);
 
-  /** Each of these is too large for one datagram. */
+  /** The number of large instances to register. Each is too big for a single datagram. */
   private static final int LARGE_SERVICES = 12;
 
-  /** What the nodes report, one line each. */
+  /**
+   * Collects the warnings, failures and user events reported by the nodes, one string per report.
+   */
   private static final class Reports implements Checker {
     private final List<String> warnings = new ArrayList<>();
     private final List<String> failures = new ArrayList<>();
@@ -74,7 +79,7 @@ class BlockedTransportTest {
     return node.catalog().service("large-" + owner).entries().size() == LARGE_SERVICES;
   }
 
-  /** Within a minute all members see the services of both. */
+  /** Asserts that every member sees both owners' services within a minute. */
   private static void requireSeenEverywhere(Simulation simulation, String one, String other) {
     boolean seen =
         simulation.runUntil(

@@ -28,11 +28,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** When a member's catalog is current, stale or unknown. Each member owns a service of its name. */
+/**
+ * Tests when a member's catalog counts as current, stale or unknown. Each member registers a
+ * service named after itself.
+ */
 class CatalogFreshnessTest {
   private Simulation simulation = new Simulation(1, SimulationOptions.lan());
 
-  // ---- the first catalog ----
+  // ---- initial catalog sync ----
 
   @Test
   void a_node_without_seeds_is_a_complete_cluster_of_one() {
@@ -42,7 +45,8 @@ class CatalogFreshnessTest {
   @Test
   @Promise("F2")
   void a_joiner_is_unknown_until_it_has_all_services() {
-    List<VirtualNode> cluster = cluster(40); // the response does not fit a datagram
+    // Use enough members that the response doesn't fit in one datagram.
+    List<VirtualNode> cluster = cluster(40);
     VirtualNode joiner = start("joiner", "n0");
     assertThat(freshness(joiner).isUnknown()).isTrue();
     forbidFalseNegatives(List.of(joiner), cluster);
@@ -78,7 +82,10 @@ class CatalogFreshnessTest {
     assertThat(joiner.catalog().service("n4").entries()).hasSize(1);
   }
 
-  /** The seed suspects the other owner, and stalls too once it has sent its member list. */
+  /**
+   * One owner is paused and suspected by the seed. The seed is then paused as well, right after
+   * sending its member list to the joiner.
+   */
   @Test
   @Promise("F2")
   void a_joiner_is_not_current_while_the_owners_are_starved_of_cpu() {
@@ -213,7 +220,9 @@ class CatalogFreshnessTest {
     await(() -> freshness(all.get(0)).isStale(), ofSeconds(12));
   }
 
-  /** The partitions heal at about the time when the smaller side declares its first peer dead. */
+  /**
+   * Each partition is timed to heal around the moment the minority side first declares a peer dead.
+   */
   @ParameterizedTest
   @CsvSource({"3, 1, 5", "4, 1, 27", "7, 3, 6", "12, 4, 8"})
   @Promise("M6")
@@ -342,7 +351,8 @@ class CatalogFreshnessTest {
   @Test
   void a_member_that_was_partitioned_is_current_soon_after_the_heal_without_a_seed() {
     List<VirtualNode> all = cluster(3);
-    all.get(0).crash(false); // the seed
+    // Crash the seed node.
+    all.get(0).crash(false);
     List<VirtualNode> later = List.of(start("a", "n1"), start("b", "n1"));
     simulation.run(ofSeconds(40));
     simulation.split(List.of(List.of(all.get(2)), List.of(all.get(1), later.get(0), later.get(1))));

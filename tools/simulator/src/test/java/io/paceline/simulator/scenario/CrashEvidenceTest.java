@@ -37,11 +37,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Evidence of a crash hides instances, and nothing else does (rule S1). Times are virtual. */
+/**
+ * Verifies that instances are hidden when there is evidence of a crash, and only then (rule S1).
+ * All times are virtual.
+ */
 final class CrashEvidenceTest {
   private static final Duration AT_ONCE = ofMillis(60);
 
-  /** Members a and b have the service web. */
+  /** Returns a converged cluster in which members "a" and "b" provide the "web" service. */
   private static Scenario cluster(int size) {
     return Scenario.cluster(
             size, 1, SimulationOptions.lan().withWire(SimulationOptions.WireMode.BYTES))

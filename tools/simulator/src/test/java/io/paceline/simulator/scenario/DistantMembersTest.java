@@ -13,7 +13,7 @@ import io.paceline.simulator.VirtualNode;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** The default settings on a network with long round trips. */
+/** Tests the default settings on a high-latency network. */
 final class DistantMembersTest {
   @Test
   void a_crash_is_hidden_within_a_second_among_100_members_that_are_130_ms_apart() {
@@ -27,7 +27,7 @@ final class DistantMembersTest {
         .allMatch(node -> node.member("n0").orElseThrow().crashed());
   }
 
-  /** Round trips take 270 to 540 ms, and 2 % of the packets are lost. */
+  /** Simulates round-trip times of 270 to 540 ms with 2% packet loss. */
   @Test
   void lost_packets_and_reset_connections_cause_no_suspicion_and_no_warning() {
     NetworkOptions far =

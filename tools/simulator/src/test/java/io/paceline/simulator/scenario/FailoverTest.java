@@ -5,8 +5,8 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 /**
- * How a user tests failover without a network and without waiting: the engines are Paceline's own,
- * the time is virtual. Each step prints itself when it is done.
+ * Shows how users can test failover without a real network or real delays by running Paceline's
+ * production engines in virtual time. Each step is printed as it completes.
  */
 class FailoverTest {
   @Test

@@ -24,8 +24,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * A member forges every field of every message, while the others change their services and restart.
- * {@code -Dpaceline.rounds=N} runs more seeds, {@code -Dforgery.seed=N} one with its trace.
+ * One member forges every field of every message while the others update their services and
+ * restart. Use {@code -Dpaceline.rounds=N} to run more seeds, or {@code -Dforgery.seed=N} to run a
+ * single seed with tracing.
  */
 @Randomized
 final class ForgeryTest {
@@ -118,7 +119,10 @@ final class ForgeryTest {
       }
     }
 
-    /** Some members own no service, and so publish no log. */
+    /**
+     * Starts a node with zero to two services. Zero covers the case of a member that publishes no
+     * log.
+     */
     private void start(VirtualNode node) {
       node.start(List.of("n1", "n2", "n3"));
       for (int i = random.nextInt(3); i > 0; i--) {

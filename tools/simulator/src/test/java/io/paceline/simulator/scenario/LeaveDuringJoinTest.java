@@ -14,7 +14,10 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A member leaves at every moment of a join, as after a SIGTERM during its start. */
+/**
+ * Makes a member leave at every point during a join, as would happen if it received SIGTERM during
+ * startup.
+ */
 class LeaveDuringJoinTest {
   private static final int MOMENTS = 200;
   private static final Duration STEP = Duration.ofNanos(30_000);

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Long faults of the network, over many seeds. */
+/** Tests long-lasting network faults across many seeds. */
 @Randomized
 class LongNetworkFaultsTest {
   private static final int SEEDS = Suite.rounds(2, 20);
@@ -69,7 +69,7 @@ class LongNetworkFaultsTest {
     }
   }
 
-  /** No member has a usable seed, as when the seeds' hosts are replaced one by one. */
+  /** All seed nodes are gone, as can happen when their hosts are replaced one by one. */
   @ParameterizedTest
   @CsvSource({"5, 2", "8, 1", "22, 10"})
   void without_seeds_a_partition_heals_within_thirty_five_seconds(int size, int first) {
@@ -82,7 +82,10 @@ class LongNetworkFaultsTest {
     }
   }
 
-  /** Large clusters are slower to simulate, but each run has more chances to expose a bug. */
+  /**
+   * Uses fewer seeds for large clusters. They are slower to simulate, and each run is more likely
+   * to expose a bug.
+   */
   private static int seeds(int size) {
     return size <= 8 ? SEEDS : Math.max(1, SEEDS / 4);
   }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The address of a member that is gone is given to a member of another cluster. */
+/** Tests what happens when a dead member's address is reassigned to a member of another cluster. */
 @Randomized
 class ReusedAddressTest {
   private static final int SEEDS = Suite.rounds(2, 10);
@@ -26,7 +26,7 @@ class ReusedAddressTest {
   private final List<VirtualNode> x = new ArrayList<>();
   private final List<VirtualNode> y = new ArrayList<>();
 
-  /** Clusters x and y; the seed of each is the IP address of its first member. */
+  /** Starts two clusters, x and y. Each uses its first member's IP address as the seed address. */
   private Simulation clusters(long seed) {
     Simulation simulation = new Simulation(seed, SimulationOptions.lan());
     x.clear();
@@ -52,9 +52,11 @@ class ReusedAddressTest {
   }
 
   /**
-   * @param lost which member of x dies; the first is the seed of the others
-   * @param afterMillis how much later the address is given away: while the member is suspect, when
-   *     it is dead, and after SWIM has forgotten it
+   * Verifies that reusing an address doesn't merge the clusters.
+   *
+   * @param lost the index of the member to crash in cluster x; member 0 is the seed node
+   * @param afterMillis the delay before the address is reused, chosen so that the member is still
+   *     suspect, is dead, or has been forgotten by SWIM
    */
   @ParameterizedTest
   @CsvSource({"3, 4000", "3, 20000", "3, 90000", "0, 4000", "0, 20000", "0, 90000"})
@@ -68,7 +70,8 @@ class ReusedAddressTest {
       VirtualNode successor = simulation.addNodeInPlaceOf(former, "y2");
       y.add(successor);
       successor.start(List.of(y.get(0).address().toString()));
-      for (int i = 0; i < 60; i++) { // broadcasts that name members, all the time
+      // Keep changing tags so that broadcasts containing member names are always in flight.
+      for (int i = 0; i < 60; i++) {
         x.get(i % x.size()).command(new Command.SetTags(Map.of("i", "" + i)));
         simulation.run(Duration.ofSeconds(5));
       }
@@ -89,7 +92,8 @@ class ReusedAddressTest {
       y.forEach(node -> node.crash(false));
       x.get(0).crash(false);
       simulation.run(Duration.ofMinutes(1));
-      simulation.addNodeInPlaceOf(x.get(0), "successor").start(List.of()); // it has no seed
+      // The successor has no seeds, so the other members must find it.
+      simulation.addNodeInPlaceOf(x.get(0), "successor").start(List.of());
       Agreement agreement = new Agreement(simulation);
       simulation.runUntil(agreement::holds, Duration.ofSeconds(20));
       assertThat(agreement.difference()).as("seed " + seed).isEmpty();

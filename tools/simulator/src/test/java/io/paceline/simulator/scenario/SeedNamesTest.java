@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A seed name that lists all members, as the headless service of a Kubernetes cluster does. */
+/** Tests a seed hostname that resolves to all members, like a Kubernetes headless service. */
 @Randomized
 class SeedNamesTest {
   private static final int SEEDS = Suite.rounds(2, 20);
@@ -60,7 +60,10 @@ class SeedNamesTest {
     }
   }
 
-  /** The name resolves to live members of each cluster, but the clusters have never met. */
+  /**
+   * The hostname resolves to live members of both groups, but the groups have never been in
+   * contact.
+   */
   @Test
   void groups_that_never_met_become_one_cluster() {
     for (long seed = 1; seed <= SEEDS; seed++) {

@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Spot instances, batch jobs: members that come and go all day. */
+/** Tests members that constantly join and leave, such as spot instances and batch jobs. */
 class ShortLivedMembersTest {
   private static final int SEEDS = 2;
   private static final int SHORT_LIVED = 100;
@@ -42,7 +42,10 @@ class ShortLivedMembersTest {
     simulation.run(Duration.ofSeconds(10));
   }
 
-  /** How long it takes until all others know that a member crashed; it is restarted afterwards. */
+  /**
+   * Crashes a member and measures how long all the others take to detect it. Restarts the member
+   * before returning.
+   */
   private static Duration detectionTime(Simulation simulation) {
     VirtualNode crashed = simulation.node("d");
     crashed.crash(false);

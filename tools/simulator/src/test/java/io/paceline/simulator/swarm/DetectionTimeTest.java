@@ -62,20 +62,25 @@ class DetectionTimeTest {
     assertThat(percentile98(all)).isLessThan(bound());
     assertThat(all.get(SEEDS / 2)).isCloseTo(Duration.ofMillis(5_600), MARGIN);
     assertThat(all.get(SEEDS * 95 / 100)).isCloseTo(Duration.ofMillis(6_600), MARGIN);
-    assertThat(all.get(0)).isGreaterThan(Duration.ofSeconds(4)); // no suspicion is shorter
+    // Detection can't be faster than the minimum suspicion timeout.
+    assertThat(all.get(0)).isGreaterThan(Duration.ofSeconds(4));
   }
 
-  /** Of 1,500 seeds 98 % stay below the bound, but so closely that 300 may miss it by chance. */
+  /**
+   * Returns the 98th percentile. Over 1,500 seeds it is only just below the bound, so a sample of
+   * 300 seeds may exceed the bound by chance.
+   */
   private static Duration percentile98(List<Duration> sorted) {
     return sorted.get(sorted.size() * 98 / 100);
   }
 
   /**
-   * With nine members that probe one each per period, three of them have come by within three
-   * periods in all but one of 10^4 cases (each does so with 1/9 per period at first, and sooner the
-   * longer the dead one is silent): the suspicion begins in the first and has its confirmations in
-   * the last. From its beginning it then runs its least time. The broadcasts take a few gossip
-   * intervals more.
+   * Returns the expected upper bound on detection time. Each of the nine survivors probes one
+   * member per period. It initially picks the dead member with probability 1/9, and the odds rise
+   * the longer that member is silent. In all but 1 in 10^4 cases, three survivors probe it within
+   * three periods, so the suspicion starts in the first period and is confirmed by the last. The
+   * suspicion then expires after the minimum timeout, measured from its start. Broadcasting the
+   * result takes a few more gossip intervals.
    */
   private static Duration bound() {
     SwimConfig lan = SwimConfig.lan();

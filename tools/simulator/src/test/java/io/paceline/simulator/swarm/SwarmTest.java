@@ -9,7 +9,10 @@ import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
 import org.junit.jupiter.api.Test;
 
-/** Fresh seeds, in clusters of several sizes. More are run with {@code -Dpaceline.rounds=N}. */
+/**
+ * Runs swarm tests with random seeds at several cluster sizes. Use {@code -Dpaceline.rounds=N} to
+ * run more seeds.
+ */
 @Randomized
 class SwarmTest {
   private static final int FRESH = Suite.rounds(10, 500);

@@ -27,7 +27,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The promises of docs/reference/datacenters.md, in virtual time. */
+/** Verifies the guarantees in docs/reference/datacenters.md using virtual time. */
 final class LinkedPoolsTest {
   private static final Site EAST = new Site("east", 0);
   private static final Site WEST = new Site("west", 40);
@@ -560,7 +560,8 @@ final class LinkedPoolsTest {
   @Test
   void a_restarted_pool_dials_the_gateways_that_it_has_stored() {
     link();
-    federation.crash(members(WEST, true).get(0), false); // the join address
+    // Crash the gateway that "east" uses as its join address.
+    federation.crash(members(WEST, true).get(0), false);
     run(20);
     federation.network.blockDialling(WEST::has);
     restart(EAST, true);
@@ -571,7 +572,8 @@ final class LinkedPoolsTest {
   @Test
   void members_tell_restarted_gateways_of_the_datacenters() {
     link();
-    federation.crash(members(WEST, true).get(0), false); // the join address
+    // Crash the gateway that "east" uses as its join address.
+    federation.crash(members(WEST, true).get(0), false);
     run(20);
     federation.network.blockDialling(WEST::has);
     List<WanMember> gateways = members(EAST, true);
@@ -823,15 +825,16 @@ final class LinkedPoolsTest {
             simulation.nodes().stream().filter(node -> !node.equals(alone)).toList()));
   }
 
-  /** All candidates of the west crash, and one starts again. */
+  /** Crashes all gateway candidates in "west", then restarts one of them isolated from its pool. */
   private void restartWithoutPool() {
     link();
     WanMember gateway = members(WEST, true).get(0);
     for (WanMember other : federation.members(WEST).subList(0, 4)) {
       if (!other.equals(gateway)) {
         federation.crash(other, true);
-        run(20); // after the loss of a majority at once, the rest would assume that they are
-        // isolated
+        // Space out the crashes. If a majority failed at once, the survivors would assume they were
+        // isolated.
+        run(20);
       }
     }
     federation.crash(gateway, true);
@@ -849,7 +852,7 @@ final class LinkedPoolsTest {
                     : Cause.UNAVAILABLE.stale(now - age.toNanos(), "cut")));
   }
 
-  /** Gives gateways a changed copy of their catalog. */
+  /** Feeds each gateway a modified copy of its own catalog. */
   private void changeSource(List<WanMember> gateways, ObjLongConsumer<SnapshotBuilder> change) {
     for (WanMember gateway : gateways) {
       SnapshotBuilder copy = new SnapshotBuilder();
@@ -867,7 +870,7 @@ final class LinkedPoolsTest {
     run(5);
   }
 
-  /** Four candidates, and two members that import everything. */
+  /** Starts a pool with four gateway candidates and two regular members that import everything. */
   private void pool(Site site, UnaryOperator<WanConfig.Builder> candidate) {
     List<WanMember> pool = federation.addPool(site, 6);
     for (WanMember member : pool) {
@@ -919,7 +922,7 @@ final class LinkedPoolsTest {
     return plain(EAST).view(site).orElseThrow();
   }
 
-  /** Returns what a member of the east datacenter has imported from the west. */
+  /** Returns the IDs of the instances that a regular member in "east" has imported from "west". */
   private List<String> imported() {
     return Federation.instances(view(WEST).catalog()).map(ServiceInstance::id).toList();
   }

@@ -9,7 +9,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** More fresh seeds are run with {@code -Dpaceline.rounds=N}. */
+/** Runs multi-datacenter swarm tests. Use {@code -Dpaceline.rounds=N} to run more random seeds. */
 @Extended
 final class WanSwarmTest {
   private static final int FRESH = Integer.getInteger("paceline.rounds", 10);
