@@ -114,7 +114,7 @@ public final class ConsulModel {
     return Optional.ofNullable(leader);
   }
 
-  /** Enables session checks, as in Consul 1.20 and later. The contract test does not cover them. */
+  /** Enables session checks, as in Consul 1.21 and later. The contract test does not cover them. */
   public void enableSessionChecks() {
     hasSessionChecks = true;
   }

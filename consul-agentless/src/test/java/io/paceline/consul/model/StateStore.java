@@ -317,7 +317,7 @@ final class StateStore {
   }
 
   /**
-   * Sets the status of the checks linked to the session (Consul 1.20 and later), without changing
+   * Sets the status of the checks linked to the session (Consul 1.21 and later), without changing
    * their {@code ModifyIndex}.
    */
   private void setChecksOf(JsonObject session, String status) {

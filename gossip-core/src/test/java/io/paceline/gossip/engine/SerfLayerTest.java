@@ -123,7 +123,7 @@ class SerfLayerTest {
   }
 
   @Test
-  void a_member_that_left_comes_back_under_another_address_and_stays() {
+  void a_member_that_left_can_rejoin_and_later_fail() {
     b.command(new Command.Leave());
     net.until(() -> b.emitted.contains(new EngineEvent.LeaveFinished()), 15);
     net.crash(b);

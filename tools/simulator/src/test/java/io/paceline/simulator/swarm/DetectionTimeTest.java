@@ -75,12 +75,9 @@ class DetectionTimeTest {
   }
 
   /**
-   * Returns the expected upper bound on detection time. Each of the nine survivors probes one
-   * member per period. It initially picks the dead member with probability 1/9, and the odds rise
-   * the longer that member is silent. In all but 1 in 10^4 cases, three survivors probe it within
-   * three periods, so the suspicion starts in the first period and is confirmed by the last. The
-   * suspicion then expires after the minimum timeout, measured from its start. Broadcasting the
-   * result takes a few more gossip intervals.
+   * Returns the expected upper bound on detection time. It allows four probe periods for the
+   * survivors to suspect the member and confirm the suspicion, then the minimum suspicion timeout,
+   * and five gossip intervals to broadcast the result.
    */
   private static Duration bound() {
     SwimConfig lan = SwimConfig.lan();
