@@ -172,7 +172,8 @@ final class Routes {
   static String conflict(String datacenter) {
     return "two separate pools have the datacenter name \""
         + datacenter
-        + "\"; rename one of them, or join them into one pool";
+        + "\"; rename one of them, join them into one pool, or, if the old one is gone,"
+        + " wait for the stale time";
   }
 
   void onWithdrawal(Link link, Withdrawal withdrawal) {
