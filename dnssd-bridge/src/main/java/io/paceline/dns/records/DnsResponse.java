@@ -9,7 +9,8 @@ import org.xbill.DNS.Record;
 /**
  * The sections of a response before truncation.
  *
- * @param rcode the response code @param authoritative whether the name is in one of our zones
+ * @param rcode the response code
+ * @param authoritative whether the name is in one of our zones
  * @param aliases the CNAME chain from the queried name to the answers
  * @param answers the records of the queried type
  * @param weights the relative probability of each answer being listed first; empty if all are equal
