@@ -31,10 +31,13 @@ public final class ScaleCubeMember implements ClusterMessageHandler {
     this.cluster = cluster;
   }
 
-  public static void main(String[] args) {
+  public static void main(String[] args) throws InterruptedException {
     Map<String, Cluster> members = new HashMap<>();
     for (String name : List.of(args).subList(2, args.length)) {
       members.put(name, start(name, args[1].split(",")));
+      // Pace the joins. With network delay, a burst of them saturates two cores and the cluster
+      // never converges.
+      Thread.sleep(1000);
     }
     for (Scanner input = new Scanner(System.in); input.hasNext(); ) {
       members.get(input.next()).updateMetadata(input.next()).subscribe();
