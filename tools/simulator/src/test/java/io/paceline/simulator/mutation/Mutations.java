@@ -2,6 +2,7 @@ package io.paceline.simulator.mutation;
 
 import static io.paceline.simulator.mutation.Mutation.dividesResultOf;
 import static io.paceline.simulator.mutation.Mutation.doesNothing;
+import static io.paceline.simulator.mutation.Mutation.getsZeroFrom;
 import static io.paceline.simulator.mutation.Mutation.parameterIs;
 import static io.paceline.simulator.mutation.Mutation.returns;
 
@@ -53,8 +54,8 @@ final class Mutations {
         new Mutation(
             "a user event is delivered as often as it arrives",
             SERF + "EventBuffer",
-            "remember",
-            doesNothing()),
+            "offer",
+            getsZeroFrom("contains")),
         new Mutation(
             "an older record of a service counts", CATALOG + "OwnerLog", "isNewer", returns(1)),
         new Mutation(

@@ -30,7 +30,7 @@ final class WanMutationTest {
             "a gateway responds from its own copy",
             WAN + "Upstream",
             "serve",
-            Mutation.parameterIs(2, 0)));
+            Mutation.getsZeroFrom("needsFreshResponse")));
     find(
         "outlived",
         new Mutation(
