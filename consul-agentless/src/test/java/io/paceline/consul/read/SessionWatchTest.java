@@ -34,7 +34,7 @@ final class SessionWatchTest {
     consul.put(
         "session/create",
         """
-        {"Node":"paceline-%1$s","Name":"%1$s:session","TTL":"%2$ds","NodeChecks":[],"Checks":[]}
+        {"Node":"paceline-%1$s","Name":"%1$s:session","TTL":"%2$ss","NodeChecks":[],"Checks":[]}
         """
             .formatted(member, ttlSeconds));
   }

@@ -60,7 +60,7 @@ public final class GeneratedPage {
     }
     String message =
         """
-        %s differs from the code, first in line %d. Do not edit generated text. To update it, run:
+        %s differs from the code, first in line %s. Do not edit generated text. To update it, run:
             %s\
         """
             .formatted(page, firstDifferentLine(actual, expected), command);
