@@ -62,15 +62,15 @@ public final class Settings {
                   + " follows changes to the host's addresses. Any address other than loopback"
                   + " requires --key-file or --allow-unencrypted.")
           .byDefault(
-              "all addresses with a key, otherwise 127.0.0.1; port 7946, or a free port if that is"
-                  + " in use");
+              "127.0.0.1, or all addresses if a key is set; port 7946, or a free port if"
+                  + " that is in use");
 
   public static final Setting<String> ADVERTISE =
       cluster("advertise", ADDRESS, "address that peers and callers connect to")
           .details(
-              "If --bind names all addresses, the default is the private address of this"
-                  + " host. The member logs any peer whose packets do not come from its advertised"
-                  + " address, and warns if peers cannot reach this address.")
+              "If --bind names all addresses, the default is the private address of this host. The"
+                  + " member warns if peers cannot reach it at this address. It also logs any peer"
+                  + " that advertises one address but sends packets from another.")
           .byDefault("the address of --bind")
           // The port defaults to 0, which means that the bound port is advertised.
           .sets((to, address) -> to.gossip.advertise(LocalAddress.parse(address, 0)));
@@ -82,8 +82,8 @@ public final class Settings {
               "where to find members: HOST[:PORT], srv:NAME, mdns or exec:COMMAND")
           .details(
               "The member resolves each seed again every 15 seconds, and less often in a large"
-                  + " cluster. It connects to every address that does not belong to an alive"
-                  + " member.");
+                  + " cluster. It connects to each resulting address, unless it already knows a"
+                  + " live member there.");
 
   public static final Setting<String> CLUSTER =
       cluster("cluster", NAME, "label that separates clusters on the same network")
@@ -111,16 +111,16 @@ public final class Settings {
       cluster("dc", NAME, "name of this member's datacenter")
           .details(
               "It must be a single DNS label. With --consul, it must match the servers' datacenter.")
-          .byDefault("that of the Consul servers, or " + DEFAULT_DATACENTER)
+          .byDefault("the datacenter of the Consul servers, or " + DEFAULT_DATACENTER)
           .sets((to, name) -> to.gossip.tag("dc", requireLabel(name)));
 
   public static final Setting<Path> DATA_DIR =
       cluster("data-dir", DIRECTORY, "directory for the state that survives a restart")
           .details(
-              "The member stores the known peers and datacenters and the gossip keys there."
-                  + " An agent also stores its registrations with their checks; those of an"
-                  + " application end with its process. Without a directory, nothing survives"
-                  + " a restart. Only one member at a time can use a directory.")
+              "The member stores its known peers, known datacenters and gossip keys there. An agent"
+                  + " also stores its registrations and their checks, but an application does not."
+                  + " Without a directory, nothing survives a restart. Only one member at a time"
+                  + " can use a directory.")
           .sets((to, directory) -> to.gossip.dataDir(directory));
 
   public static final Setting<Duration> RECONNECT_TIMEOUT =
@@ -129,9 +129,9 @@ public final class Settings {
               TIME,
               "how long the member remembers peers that have failed or left")
           .details(
-              "For a failed member of Consul's LAN pool, the default is three days. A"
-                  + " member that is partitioned for longer forgets its peers, and then reports"
-                  + " that their services do not exist.")
+              "For a failed member of Consul's LAN pool, the default is three days. A member that"
+                  + " is partitioned for longer than this timeout forgets its peers, and then"
+                  + " reports that their services do not exist.")
           .byDefault("24h")
           .sets((to, time) -> to.gossip.reconnectTimeout(time));
 
@@ -146,8 +146,8 @@ public final class Settings {
           .details(
               "The file is a keyring in Serf's format: a JSON array of Base64 keys of 16, 24 or 32"
                   + " bytes, with the primary key first. A file with one bare key also works. It"
-                  + " must have mode 0600. With --data-dir, a key rotation survives restarts until"
-                  + " the keys in this file change.")
+                  + " must have mode 0600. With --data-dir, rotated keys are kept across restarts,"
+                  + " unless you change the keys in this file.")
           .sets((to, file) -> to.gossip.keys(KeyFile.read(file)));
 
   /** The gossip key, given inline rather than in a file. See {@link #secrets}. */
@@ -166,8 +166,8 @@ public final class Settings {
               "how strictly a member with a key encrypts its gossip")
           .details(
               "With 'accept', it reads encrypted gossip but does not send it. With 'send', it sends"
-                  + " encrypted gossip but still reads unencrypted gossip. Use these two only while"
-                  + " you encrypt a running cluster.")
+                  + " encrypted gossip but still reads unencrypted gossip. Use these two modes only"
+                  + " while enabling encryption on a running cluster.")
           .byDefault("require")
           .sets((to, encryption) -> to.gossip.encryption(encryption));
 
@@ -177,8 +177,7 @@ public final class Settings {
               SWITCH,
               "allow unencrypted gossip on addresses other than loopback")
           .details(
-              "Gossip counts as unencrypted without a key, and while --encryption is not"
-                  + " 'require'.")
+              "Gossip counts as unencrypted if no key is set or if --encryption is not 'require'.")
           .sets((to, on) -> to.gossip.allowUnencrypted(on));
 
   public static final Setting<List<String>> ALLOW =
@@ -207,7 +206,7 @@ public final class Settings {
           .sets((to, domains) -> to.dns.domains(domains));
 
   public static final Setting<Boolean> DNS_ONLY_PASSING =
-      dns("dns-only-passing", SWITCH, "omit instances that have a warning from DNS responses")
+      dns("dns-only-passing", SWITCH, "omit instances with warning status from DNS responses")
           .details("Critical instances are always omitted.")
           .sets((to, on) -> to.dns.onlyPassing(on));
 
@@ -233,15 +232,15 @@ public final class Settings {
   public static final Setting<Boolean> DNS_ALLOW_STALE =
       dns("dns-allow-stale", BOOLEAN, "whether DNS answers from a stale catalog")
           .details(
-              "A catalog is stale while the member is partitioned from its peers, from"
-                  + " Consul or from a linked datacenter. With 'false', the response is then"
-                  + " SERVFAIL. The default is 'false' if --catalog-source is 'consul' and"
-                  + " --consul-consistency is not 'stale'.")
+              "A catalog is stale while the member is partitioned from its peers, from Consul or"
+                  + " from a linked datacenter. With 'false', the server responds with SERVFAIL"
+                  + " while the catalog is stale. The default is 'false' if --catalog-source is"
+                  + " 'consul' and --consul-consistency is not 'stale'.")
           .byDefault("true")
           .sets((to, allowed) -> to.dns.allowStale(allowed));
 
   public static final Setting<Duration> DNS_MAX_STALE =
-      dns("dns-max-stale", TIME, "how long DNS answers from a stale catalog")
+      dns("dns-max-stale", TIME, "how long DNS may answer from a stale catalog")
           .byDefault("10 years")
           .sets((to, time) -> to.dns.maxStale(time));
 
@@ -270,10 +269,11 @@ public final class Settings {
   public static final Setting<Boolean> DNS_NEAR =
       dns("dns-near", SWITCH, "answer with the instances that are nearest to the client")
           .details(
-              "These are the instances whose round-trip time is within 5 ms of the shortest. The"
-                  + " others are added while less than 70 percent of the near instances' weight is"
-                  + " healthy. The server recognizes a member by the source address or the client"
-                  + " subnet (ECS) of its query. Other clients get all instances.")
+              "These are the instances whose round-trip time is within 5 ms of the shortest. If"
+                  + " less than 70 percent of them (by weight) are healthy, the other instances are"
+                  + " included too. This works only for clients that the server can match to a"
+                  + " member, using the query's source address or client subnet (ECS). Other"
+                  + " clients get all instances.")
           .sets((to, on) -> to.dns.near(on));
 
   public static final Setting<Integer> DNS_RATE_LIMIT =
@@ -369,9 +369,9 @@ public final class Settings {
               list("SERVICE"),
               "services that have instances in both gossip and Consul")
           .details(
-              "Give a name, a prefix such as 'web*', or '*' for all. The member answers for any"
-                  + " other service that Consul knows from Consul alone, so that a gossip member"
-                  + " cannot bypass Consul's ACLs.");
+              "Give a name, a prefix such as 'web*', or '*' for all. For any other service"
+                  + " registered in Consul, the member returns only the Consul instances, so that a"
+                  + " gossip member cannot bypass Consul's ACLs.");
 
   public static final Setting<ReadConsistency> CONSUL_CONSISTENCY =
       consul(
@@ -397,8 +397,9 @@ public final class Settings {
               COUNT,
               "maximum number of blocking queries on the catalog, up to 64")
           .details(
-              "Further services are polled. The default is 64, or 0 behind a proxy or"
-                  + " a load balancer, whose clients share the connection limit of the servers.");
+              "Services beyond this limit are polled. The default is 64. If the servers are behind"
+                  + " a proxy or load balancer, the default is 0, because all clients then share"
+                  + " one connection limit.");
 
   public static final Setting<Boolean> CONSUL_REGISTER =
       consul("consul-register", BOOLEAN, "whether to register this member's services in Consul")
@@ -408,8 +409,9 @@ public final class Settings {
   public static final Setting<Duration> CONSUL_SESSION_TTL =
       consul("consul-session-ttl", TIME, "TTL of this member's liveness session in Consul")
           .details(
-              "A killed member counts as failed after twice this time, unless gossip"
-                  + " reports it sooner. By default, the Consul servers require at least 10s.")
+              "If the member is killed, it is considered failed after twice the TTL, unless gossip"
+                  + " detects the failure sooner. By default, the Consul servers require at least"
+                  + " 10s.")
           .byDefault("25s");
 
   public static final Setting<Boolean> CONSUL_LAN =
@@ -449,13 +451,16 @@ public final class Settings {
   public static final Setting<List<String>> WAN_DATACENTERS =
       wan("wan-datacenters", list("DATACENTER"), "names of the linked datacenters")
           .details(
-              "All others are refused. The list may include the local datacenter. Every gateway"
-                  + " candidate needs it, and other members learn it from the candidates.")
+              "All others are refused. The list may include the local datacenter. Set it on every"
+                  + " member that can become a gateway. The other members learn the list from"
+                  + " them.")
           .sets((to, names) -> to.wan.datacenters(names).build());
 
   public static final Setting<List<String>> WAN_JOIN =
       wan("wan-join", list("HOST[:PORT]"), "WAN addresses of members in other datacenters")
-          .details("The default port is 8302. The addresses apply to the whole local datacenter.")
+          .details(
+              "The default port is 8302. Addresses set on one member are shared with the whole"
+                  + " local datacenter.")
           .sets((to, addresses) -> to.wan.join(addresses).build());
 
   public static final Setting<List<String>> WAN_EXPORT =
@@ -487,9 +492,9 @@ public final class Settings {
   public static final Setting<Path> WAN_CA_FILE =
       wan("wan-ca-file", FILE, "CA certificate of all gateways, from 'paceline tls'")
           .details(
-              "Gateways authenticate each other by mutual TLS. The three PEM files are required"
-                  + " unless the WAN address is loopback. The member reloads them when they"
-                  + " change.")
+              "Gateways authenticate each other by mutual TLS. The CA, certificate and key files"
+                  + " are required unless the WAN address is loopback. The member reloads them when"
+                  + " they change.")
           .sets((to, file) -> to.wan.caFile(file));
 
   public static final Setting<Path> WAN_CERT_FILE =

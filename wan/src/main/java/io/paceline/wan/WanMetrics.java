@@ -31,15 +31,15 @@ final class WanMetrics {
   private static final MetricFamily STALE =
       gauge(
               "paceline.wan.stale",
-              "1 while the datacenter is unreachable or its catalog is not current, also"
-                  + " after its instances were removed; otherwise 0.")
+              "1 while the datacenter is unreachable or its catalog is not current, even after its"
+                  + " instances have been removed; otherwise 0.")
           .tag("datacenter");
 
   private static final MetricFamily PROBLEMS =
       gauge(
           "paceline.wan.problems",
-          "Problems that 'paceline datacenters' lists, such as an invalid certificate"
-              + " or a failing link. Each counts until a minute after it has ended.");
+          "Problems that 'paceline datacenters' lists, such as an invalid certificate or a failing"
+              + " link. A problem is still counted for a minute after it is resolved.");
   private static final MetricFamily LIMITS_REACHED =
       counter(
           "paceline.wan.limits.reached",
@@ -53,8 +53,8 @@ final class WanMetrics {
   private static final MetricFamily LAG =
       duration(
               "paceline.wan.lag",
-              "How far the imported state is behind: half the round-trip time, or its age"
-                  + " while the datacenter is stale.")
+              "How far the imported state lags behind. This is half the round-trip time or, if the"
+                  + " datacenter is stale, the age of the imported state.")
           .tag("datacenter");
   private static final MetricFamily IMPORTED =
       gauge(
@@ -62,7 +62,7 @@ final class WanMetrics {
               "Imported services that have an instance in the datacenter.")
           .tag("datacenter");
   private static final MetricFamily LINK_BYTES =
-      counter("paceline.wan.link.bytes", "Bytes of each link since it was opened.")
+      counter("paceline.wan.link.bytes", "Bytes transferred on each link since it was opened.")
           .tag("datacenter")
           .tag("peer")
           .tag("direction", "in", "out");

@@ -79,13 +79,13 @@ record PacelineProperties(
    *     has enough healthy instances.
    * @param order Position of Paceline among the application's discovery clients. The lowest comes
    *     first. The Eureka and Consul clients have order 0.
-   * @param domains Domains in which each host stands for a service. With svc.example.com, a
-   *     load-balanced call to orders.svc.example.com goes to the orders service.
+   * @param domains Domains whose host names map to services. With svc.example.com, a load-balanced
+   *     call to orders.svc.example.com goes to the orders service.
    * @param aliases Map from host names to service names. Use an alias if the name in the
    *     certificate differs from the service name, or if the service name is not valid in a URL.
    * @param verifyInstanceAddress Whether the reactive gateway verifies an instance's certificate
-   *     against its registered address, as Spring does without Paceline. If false, it verifies the
-   *     host of the route.
+   *     against its registered address, as Spring does without Paceline. If false, the certificate
+   *     must match the route's host name instead.
    */
   record Discovery(
       @DefaultValue("false") boolean onlyPassing,

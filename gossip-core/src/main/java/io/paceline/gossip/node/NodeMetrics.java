@@ -30,7 +30,8 @@ public final class NodeMetrics {
           .tag("status", MemberStatus.values());
   private static final MetricFamily SUSPECTS =
       gauge(
-          "paceline.gossip.members.suspect", "Members that are suspect and have not refuted yet.");
+          "paceline.gossip.members.suspect",
+          "Suspect members that have not yet refuted the suspicion.");
   private static final MetricFamily HEALTH =
       gauge(
           "paceline.gossip.health",
@@ -82,16 +83,16 @@ public final class NodeMetrics {
   private static final MetricFamily FAULTS =
       counter(
               "paceline.gossip.faults",
-              "Faults at the gossip and WAN ports. The kind is a phrase such as 'malformed"
-                  + " packet: UNDECRYPTABLE', and appears when it first occurs. A kind that begins"
-                  + " with 'bug:' is a bug in Paceline.")
+              "Faults at the gossip and WAN ports. The kind is a phrase such as 'malformed packet:"
+                  + " UNDECRYPTABLE'. Each kind is listed only once it has occurred. A kind that"
+                  + " begins with 'bug:' is a bug in Paceline.")
           .tag("kind");
 
   private static final MetricFamily FRESHNESS =
       gauge(
               "paceline.catalog.freshness",
-              "1 for the state that the gossip catalog is in, and 0 for the other states. It is"
-                  + " stale while the changes of any member are rejected.")
+              "1 for the state that the gossip catalog is in, and 0 for the other states. The"
+                  + " catalog is stale while this node is rejecting changes from any member.")
           .tag("state", Freshness.State.values());
   private static final MetricFamily STALENESS =
       gauge(
@@ -103,8 +104,9 @@ public final class NodeMetrics {
   private static final MetricFamily HEAP_UTILIZATION =
       gauge(
               "paceline.heap.share.utilization.percent",
-              "How close each share is to its limit. At 100, its largest sender is rejected."
-                  + " Evictable data does not count, so a cache is always at 0.")
+              "How close each share is to its limit. At 100, new data is rejected from the sender"
+                  + " that uses the most of the share. Evictable data does not count, so a cache is"
+                  + " always at 0.")
           .tag("share", HeapShare.values());
   private static final MetricFamily CATALOG =
       counter("paceline.catalog", "Catalog replication events.")
@@ -112,8 +114,8 @@ public final class NodeMetrics {
   private static final MetricFamily CHECK_WATCHES_REFUSED =
       counter(
           "paceline.checks.watches.refused",
-          "Times that a health check could not keep a connection open to notice a"
-              + " crash, because too many other checks do.");
+          "Times that a health check could not keep a connection open to detect crashes, because"
+              + " too many other checks already had one open.");
 
   private final List<Metric> metrics = new ArrayList<>();
 

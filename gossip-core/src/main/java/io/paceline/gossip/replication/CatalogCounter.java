@@ -10,8 +10,8 @@ public enum CatalogCounter {
       "Peer changes rejected because of a limit. The services that they"
           + " affect are stale in the meantime."),
   RESERVATIONS_REFUSED(
-      "Attempts to change this node's services beyond a limit. A group of changes"
-          + " is tried again in smaller groups, so one change may count several times."),
+      "Changes to this node's services that were rejected because of a limit. A rejected batch is"
+          + " retried in smaller batches, so one change may count several times."),
   NOT_UNDERSTOOD("Records that are stored but hidden, because this version cannot decode them."),
   DIGESTS_SENT("Digests that were sent. Members compare digests to find missing changes."),
   PACKETS_SENT("Datagrams that were sent."),

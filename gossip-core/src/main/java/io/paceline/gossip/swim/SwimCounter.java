@@ -17,7 +17,7 @@ public enum SwimCounter {
           + " the connection."),
   WATCHES_EVICTED("Incoming watches that this node closed, because there were too many."),
   CRASHES_DISPROVED(
-      "Broken watches and crash reports about a member that still acked. A steady"
+      "False alarms: a watch broke or a crash was reported, but the member still acked. A steady"
           + " rate points to a firewall or proxy that resets idle connections."),
   CRASH_REPORTS_REFUSED("Crash reports that were not checked, because too many arrived."),
   CRASHES("Members whose instances were hidden on evidence of a crash."),
@@ -28,7 +28,7 @@ public enum SwimCounter {
   INCARNATIONS_CHECKED(
       "Members that were asked for their incarnation. Only forged messages make"
           + " this necessary."),
-  CONFLICTS("Rejected claims that a known member has another address."),
+  CONFLICTS("Messages rejected for claiming a different address for a known member."),
   CLAIMS_REFUSED("Members that the allow-list rejected."),
   MEMBERS_REFUSED("New members that were rejected, because the member table was full."),
   UNVERIFIED_MEMBERS_REFUSED(
@@ -36,7 +36,7 @@ public enum SwimCounter {
   UNVERIFIED_MEMBERS_EXPIRED("New members that were dropped, because they did not ack in time."),
   INDIRECT_PINGS_REFUSED(
       "Requests for an indirect ping that were rejected, because there were too many."),
-  STALLS("Pauses of this process that lasted as long as a probe may take.");
+  STALLS("Pauses of this process that lasted at least as long as the probe timeout.");
 
   private final String description;
 

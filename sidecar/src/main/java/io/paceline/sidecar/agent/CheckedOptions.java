@@ -56,7 +56,7 @@ record CheckedOptions(
             options.defaultToken(),
             options.restartGrace(),
             options.pods());
-    if (options.httpPortCount() == 1) { // otherwise, the agent takes the next port
+    if (options.httpPortCount() == 1) { // with a port range, the port is not yet known
       checked.requireNotConsul(http);
     }
     for (InetSocketAddress more : checked.moreHttp().keySet()) {

@@ -16,9 +16,9 @@ final class HttpMetrics {
   private static final MetricFamily FAULTS =
       counter(
               "paceline.http.faults",
-              "Faults at the HTTP port. The kind is a phrase such as 'request refused: no"
-                  + " known token', and appears when it first occurs. A kind that begins with"
-                  + " 'bug:' is a bug in Paceline.")
+              "Faults at the HTTP port. The kind is a phrase such as 'request refused: no known"
+                  + " token'. Each kind is listed only once it has occurred. A kind that begins"
+                  + " with 'bug:' is a bug in Paceline.")
           .tag("kind");
 
   private static final MetricFamily RESPONSES =

@@ -19,8 +19,8 @@ final class PodMetrics {
   private static final MetricFamily IGNORED =
       counter(
           "paceline.kubernetes.pods.ignored",
-          "Changes of pods that were ignored, because the Kubernetes node has too many"
-              + " annotated pods.");
+          "Pod updates that were ignored, because the Kubernetes node has too many annotated"
+              + " pods.");
   private static final MetricFamily FAILURES =
       counter(
           "paceline.kubernetes.failures",
@@ -28,8 +28,8 @@ final class PodMetrics {
   private static final MetricFamily STALENESS =
       gauge(
           "paceline.kubernetes.staleness.seconds",
-          "Time since the agent noticed that it had lost the API server; 0 while it"
-              + " follows the pods.");
+          "Time since the agent noticed that it had lost contact with the API server; 0 while it is"
+              + " watching the pods.");
 
   private PodMetrics() {}
 

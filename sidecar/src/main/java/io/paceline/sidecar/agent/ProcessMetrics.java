@@ -44,8 +44,8 @@ final class ProcessMetrics {
   private static final MetricFamily FILE_ERRORS =
       gauge(
           "paceline.agent.file.errors",
-          "Errors in the service files and the files of tokens, and in the configuration file as"
-              + " of the last reload. 'paceline status' lists them.");
+          "Errors in the service and token files, plus errors in the configuration file as of the"
+              + " last reload. 'paceline status' lists them.");
   private static final MetricFamily LOG_DROPPED =
       counter(
           "paceline.agent.log.dropped",

@@ -57,8 +57,8 @@ final class KeysCommand implements Runnable {
   @Option(
       names = "--reveal",
       description =
-          "list the keys themselves; otherwise each is shown as its fingerprint, a prefix"
-              + " of the SHA-256 hash of its text")
+          "list the keys themselves; otherwise only fingerprints are shown (the start of the"
+              + " SHA-256 hash of each key's text)")
   private boolean reveal;
 
   @Override

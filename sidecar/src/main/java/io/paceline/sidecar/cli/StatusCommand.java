@@ -15,12 +15,12 @@ import picocli.CommandLine.Mixin;
     name = "status",
     description = {
       "Check whether the agent is healthy.",
-      "An agent is healthy if its catalog is current, no firewall blocks its"
-          + " gossip, its files and certificates are valid, its disk is not full, and"
-          + " Consul, if it is used, has its services. Otherwise the command lists the"
-          + " problems and exits with code 11. Failed members, the services that are down"
-          + " with them, unhealthy instances and senders with another gossip key are"
-          + " shown, but do not make the agent unhealthy."
+      "An agent is healthy if its catalog is current, no firewall blocks its gossip, its files and"
+          + " certificates are valid, its disk is not full, and its services are registered in"
+          + " Consul (if it uses Consul). Otherwise the command lists the problems and exits with"
+          + " code 11. It also shows failed members, services that are down as a result, unhealthy"
+          + " instances and hosts that use a different gossip key. These do not make the agent"
+          + " unhealthy."
     })
 final class StatusCommand implements Callable<Integer> {
   private static final int NAMES_MAX = 5;

@@ -40,7 +40,7 @@ final class TokengenCommand implements Runnable {
       index = "0",
       paramLabel = "NAME",
       description =
-          "name that identifies the token; repeat a name to give its token another secret")
+          "name that identifies the token; reuse a name to add another secret to that token")
   private String name = "";
 
   @Parameters(

@@ -22,8 +22,8 @@ import picocli.CommandLine.Parameters;
     name = "why",
     description = {
       "Explain why a member has failed or why service instances are unavailable.",
-      "The command begins with what 'paceline status' reports, such as a firewall or a wrong key."
-          + " It then prints the evidence, and ends with a conclusion."
+      "The command first lists any problems that 'paceline status' reports, such as a firewall or a"
+          + " wrong key. It then prints the evidence, and ends with a conclusion."
     },
     footer = {"paceline why web-3", "paceline why billing"})
 final class WhyCommand implements Runnable {

@@ -74,8 +74,9 @@ public final class AgentSettings {
               TIME,
               "how long peers wait for an agent that stops without leaving")
           .details(
-              "The agent announces this time when it stops, and its peers declare it dead that much"
-                  + " later. It must be '0s', or from '1s' to '1m'.")
+              "The agent announces this grace period when it stops, and its peers wait that much"
+                  + " longer before declaring it dead. The value must be '0s', or from '1s' to"
+                  + " '1m'.")
           .byDefault("'30s' if only SIGTERM makes the agent leave, otherwise '0s'");
 
   public static final Setting<String> HTTP =

@@ -81,7 +81,9 @@ public final class ConsulKeys {
           derived(
               "data_dir",
               null,
-              "the node ID, the keyring and persisted tokens are read from it, and nothing is written; give --data-dir to keep API registrations across restarts"),
+              "the agent reads the node ID, keyring and persisted tokens from this directory, but"
+                  + " never writes to it; set --data-dir to keep API registrations across"
+                  + " restarts"),
           derived(
               "retry_join start_join",
               Settings.JOIN,
@@ -117,11 +119,11 @@ public final class ConsulKeys {
           derived(
               "acl.tokens.agent acl_agent_token",
               Settings.CONSUL_TOKEN_FILE,
-              "DNS and catalog reads use it too, if it may read other nodes"),
+              "DNS and catalog reads also use this token if it can read other nodes"),
           derived(
               "acl.tokens.dns",
               null,
-              "the token for DNS and catalog reads if the agent token may not read other nodes"),
+              "the token for DNS and catalog reads if the agent token cannot read other nodes"),
           derived("acl.tokens.default acl_token", AgentSettings.CONSUL_DEFAULT_TOKEN_FILE, ""),
           derived(
               "acl.tokens.config_file_service_registration",
@@ -134,7 +136,7 @@ public final class ConsulKeys {
           derived(
               "{,tls.defaults.,tls.internal_rpc.,tls.https.}{ca_file,ca_path,cert_file,key_file}",
               null,
-              "used for HTTPS, to the servers and on ports.https"),
+              "used for HTTPS connections to the servers and for the listener on ports.https"),
           derived(
               "{,tls.defaults.,tls.internal_rpc.}{verify_outgoing,verify_server_hostname}",
               null,
@@ -163,7 +165,8 @@ public final class ConsulKeys {
               "auto_config.enabled",
               OFF,
               null,
-              "set retry_join, encrypt, the tokens and the certificates, which the servers have supplied so far"),
+              "set retry_join, encrypt, the tokens and the certificates yourself, because Paceline"
+                  + " does not fetch them from the servers"),
           refused("segment partition", "default", null, "keep Consul Enterprise on this host"),
           refused("audit.enabled", OFF, null, "audit the requests at the servers"),
           refused(
@@ -180,12 +183,14 @@ public final class ConsulKeys {
               "enable_agent_tls_for_checks",
               OFF,
               null,
-              "checks use the JVM's trust store and no client certificate; use a script check where they need one"),
+              "checks use the JVM's trust store and send no client certificate; use a script check"
+                  + " if the target requires one"),
           refused(
               "acl.down_policy acl_down_policy",
               "(extend|async)-cache",
               null,
-              "cached ACL decisions last through an outage; use extend-cache"),
+              "the agent keeps using cached ACL decisions during an outage; set it to"
+                  + " extend-cache"),
           refused(
               "{,tls.defaults.,tls.internal_rpc.,tls.https.}{tls_min_version,tls_cipher_suites}",
               "tls1[012]|TLSv1_[012]|TLS_AUTO",
@@ -227,7 +232,7 @@ public final class ConsulKeys {
           unsupported(
               "dns_config.{disable_compression,recursor_strategy,recursor_timeout,soa.refresh,soa.retry,soa.expire}",
               "false|sequential",
-              "this is fixed; put a DNS forwarder in front of the agent to change it"),
+              "this is not configurable; put a DNS forwarder in front of the agent to change it"),
           unsupported(
               "http_config.{response_headers,max_header_bytes} limits.{http_max_conns_per_client,https_handshake_timeout} {default,max}_query_time disable_http_unprintable_char_filter",
               OFF,
@@ -281,7 +286,7 @@ public final class ConsulKeys {
               license_{poll,update}_{base,max}_time segment_{,name_}limit version{,_metadata,_prerelease}
               sync_coordinate_{interval_min,rate_target}
               """,
-              "Consul ignores it in a file too"));
+              "Consul also ignores it in configuration files"));
 
   static final Map<String, Row> BY_KEY =
       ROWS.stream()
