@@ -52,15 +52,15 @@ public final class Settings {
   // ---- Cluster ----
 
   public static final Setting<String> NODE =
-      cluster("node", NAME, "name of this member; unique in the cluster")
+      cluster("node", NAME, "name of this member, which must be unique in the cluster")
           .byDefault("the host name with a suffix");
 
   public static final Setting<String> BIND =
       cluster("bind", ADDRESS, "address for gossip, over UDP and TCP")
           .details(
-              "If the address is an interface, a CIDR block or all addresses, the member"
-                  + " follows changes to the host's addresses. Any address other than loopback"
-                  + " requires --key-file or --allow-unencrypted.")
+              "If you specify an interface, a CIDR block or a wildcard address, the member"
+                  + " updates its address when the host's addresses change. Any address other than"
+                  + " loopback requires --key-file or --allow-unencrypted.")
           .byDefault(
               "127.0.0.1, or all addresses if a key is set; port 7946, or a free port if"
                   + " that is in use");
@@ -68,9 +68,9 @@ public final class Settings {
   public static final Setting<String> ADVERTISE =
       cluster("advertise", ADDRESS, "address that peers and callers connect to")
           .details(
-              "If --bind names all addresses, the default is the private address of this host. The"
-                  + " member warns if peers cannot reach it at this address. It also logs any peer"
-                  + " that advertises one address but sends packets from another.")
+              "If --bind is a wildcard address, the default is the private address of this"
+                  + " host. The member warns if peers cannot reach it at this address. It also"
+                  + " logs any peer that advertises one address but sends packets from another.")
           .byDefault("the address of --bind")
           // The port defaults to 0, which means that the bound port is advertised.
           .sets((to, address) -> to.gossip.advertise(LocalAddress.parse(address, 0)));
@@ -81,15 +81,16 @@ public final class Settings {
               list("SEED", SeedSyntax.SEPARATOR, seed -> seed),
               "where to find members: HOST[:PORT], srv:NAME, mdns or exec:COMMAND")
           .details(
-              "The member resolves each seed again every 15 seconds, and less often in a large"
+              "The member re-resolves each seed every 15 seconds, or less often in a large"
                   + " cluster. It connects to each resulting address, unless it already knows a"
                   + " live member there.");
 
   public static final Setting<String> CLUSTER =
       cluster("cluster", NAME, "label that separates clusters on the same network")
           .details(
-              "The member ignores peers with a different label or no label. This is the"
-                  + " memberlist label; Serf and Consul agents do not set one.")
+              "The member ignores peers with a different label or no label. This option"
+                  + " corresponds to the label in HashiCorp's memberlist library. Serf and Consul"
+                  + " agents do not set a label.")
           .sets((to, label) -> to.gossip.cluster(label));
 
   public static final Setting<GossipProfile> PROFILE =
@@ -102,7 +103,7 @@ public final class Settings {
       cluster(
               "tag",
               pairs("KEY=VALUE", "", value -> value),
-              "tag of this member, which all members can read")
+              "tag to set on this member, visible to all members")
           .details(
               "Tags are limited to 512 bytes in total, including the built-in tags and 14 bytes that an agent reserves.")
           .sets((to, tags) -> tags.forEach(to.gossip::tag));
@@ -117,10 +118,10 @@ public final class Settings {
   public static final Setting<Path> DATA_DIR =
       cluster("data-dir", DIRECTORY, "directory for the state that survives a restart")
           .details(
-              "The member stores its known peers, known datacenters and gossip keys there. An agent"
-                  + " also stores its registrations and their checks, but an application does not."
-                  + " Without a directory, nothing survives a restart. Only one member at a time"
-                  + " can use a directory.")
+              "The member stores its known peers, known datacenters and gossip keys there."
+                  + " An agent also stores its registrations and their checks, but an application"
+                  + " does not. Without a data directory, nothing survives a restart. Only one"
+                  + " member at a time can use a directory.")
           .sets((to, directory) -> to.gossip.dataDir(directory));
 
   public static final Setting<Duration> RECONNECT_TIMEOUT =
@@ -141,13 +142,12 @@ public final class Settings {
       security(
               "key-file",
               FILE,
-              "key that encrypts gossip, from 'paceline keygen'; required unless --bind is"
-                  + " loopback")
+              "gossip encryption key from 'paceline keygen' (required unless --bind is loopback)")
           .details(
-              "The file is a keyring in Serf's format: a JSON array of Base64 keys of 16, 24 or 32"
-                  + " bytes, with the primary key first. A file with one bare key also works. It"
-                  + " must have mode 0600. With --data-dir, rotated keys are kept across restarts,"
-                  + " unless you change the keys in this file.")
+              "The file is a keyring in Serf's format: a JSON array of Base64 keys of 16,"
+                  + " 24 or 32 bytes, with the primary key first. It can also contain a single key"
+                  + " without the array. The file must have mode 0600. With --data-dir, rotated"
+                  + " keys are kept across restarts, unless you change the keys in this file.")
           .sets((to, file) -> to.gossip.keys(KeyFile.read(file)));
 
   /** The gossip key, given inline rather than in a file. See {@link #secrets}. */
@@ -163,11 +163,12 @@ public final class Settings {
       security(
               "encryption",
               choice(Encryption.values()),
-              "how strictly a member with a key encrypts its gossip")
+              "how strictly a member with a key enforces gossip encryption")
           .details(
-              "With 'accept', it reads encrypted gossip but does not send it. With 'send', it sends"
-                  + " encrypted gossip but still reads unencrypted gossip. Use these two modes only"
-                  + " while enabling encryption on a running cluster.")
+              "With 'accept', the member can read encrypted gossip but still sends"
+                  + " unencrypted gossip. With 'send', it sends encrypted gossip but still reads"
+                  + " unencrypted gossip. Use these two modes only while enabling encryption on a"
+                  + " running cluster.")
           .byDefault("require")
           .sets((to, encryption) -> to.gossip.encryption(encryption));
 
@@ -230,7 +231,7 @@ public final class Settings {
           .sets((to, ttl) -> to.dns.negativeTtl(ttl));
 
   public static final Setting<Boolean> DNS_ALLOW_STALE =
-      dns("dns-allow-stale", BOOLEAN, "whether DNS answers from a stale catalog")
+      dns("dns-allow-stale", BOOLEAN, "whether the DNS server may answer from a stale catalog")
           .details(
               "A catalog is stale while the member is partitioned from its peers, from Consul or"
                   + " from a linked datacenter. With 'false', the server responds with SERVFAIL"
@@ -240,7 +241,7 @@ public final class Settings {
           .sets((to, allowed) -> to.dns.allowStale(allowed));
 
   public static final Setting<Duration> DNS_MAX_STALE =
-      dns("dns-max-stale", TIME, "how long DNS may answer from a stale catalog")
+      dns("dns-max-stale", TIME, "how long the DNS server may answer from a stale catalog")
           .byDefault("10 years")
           .sets((to, time) -> to.dns.maxStale(time));
 
@@ -280,10 +281,11 @@ public final class Settings {
       dns(
               "dns-rate-limit",
               COUNT,
-              "maximum number of UDP responses per second to one public network")
+              "maximum number of UDP responses per second to each client network")
           .details(
-              "The server truncates further responses, so that real clients retry over TCP. '0'"
-                  + " means no limit.")
+              "A network is an IPv4 /24 or an IPv6 /56, and private addresses are exempt."
+                  + " Above the limit, the server truncates responses so that legitimate clients"
+                  + " retry over TCP. '0' means no limit.")
           .byDefault("1000")
           .sets((to, count) -> to.dns.rateLimit(count));
 
@@ -296,7 +298,7 @@ public final class Settings {
               list("ADDRESS"),
               "enable multicast DNS on the network of this local address")
           .details(
-              "Give one address for each network. The member announces the host as"
+              "Specify one address for each network. The member announces the host as"
                   + " 'paceline-NODE.local'.")
           .byDefault("off");
 
@@ -308,7 +310,7 @@ public final class Settings {
               "mdns-browse",
               list("_TYPE._tcp"),
               "service types to import from multicast DNS into the catalog")
-          .details("The member browses the first network of --mdns.");
+          .details("The member browses the network of the first address in --mdns.");
 
   // ---- Consul ----
 
@@ -344,10 +346,10 @@ public final class Settings {
               "consul-cert-file",
               FILE,
               "client certificate for servers that require one, in PEM format")
-          .details("'consul tls cert create -client' writes such a file.");
+          .details("'consul tls cert create -client' generates a suitable certificate.");
 
   public static final Setting<Path> CONSUL_KEY_FILE =
-      consul("consul-key-file", FILE, "private key of --consul-cert-file, in PEM format");
+      consul("consul-key-file", FILE, "private key for --consul-cert-file, in PEM format");
 
   public static final Setting<String> CONSUL_TLS_SERVER_NAME =
       consul("consul-tls-server-name", NAME, "name to verify in the server certificates")
@@ -360,18 +362,18 @@ public final class Settings {
       consul(
               "catalog-source",
               choice(ServiceSource.values()),
-              "which catalog the member answers from, in DNS, HTTP and Java")
+              "catalog to use for DNS, HTTP and Java lookups")
           .byDefault("both");
 
   public static final Setting<List<String>> CONSUL_MERGE =
       consul(
               "consul-merge",
               list("SERVICE"),
-              "services that have instances in both gossip and Consul")
+              "services for which to merge the instances from gossip and Consul")
           .details(
-              "Give a name, a prefix such as 'web*', or '*' for all. For any other service"
-                  + " registered in Consul, the member returns only the Consul instances, so that a"
-                  + " gossip member cannot bypass Consul's ACLs.");
+              "Specify a name, a prefix such as 'web*', or '*' for all. For any other"
+                  + " service registered in Consul, the member returns only the Consul instances,"
+                  + " so that a gossip member cannot bypass Consul's ACLs.");
 
   public static final Setting<ReadConsistency> CONSUL_CONSISTENCY =
       consul(
@@ -379,7 +381,8 @@ public final class Settings {
               choice(ReadConsistency.values()),
               "consistency mode for Consul catalog reads")
           .details(
-              "'stale' is Consul's 'allow_stale'. It also works while the servers have no leader.")
+              "'stale' corresponds to Consul's 'allow_stale'. Stale reads work even when"
+                  + " the servers have no leader.")
           .byDefault("stale")
           .sets((to, mode) -> to.reads.consistency(mode));
 
@@ -397,21 +400,23 @@ public final class Settings {
               COUNT,
               "maximum number of blocking queries on the catalog, up to 64")
           .details(
-              "Services beyond this limit are polled. The default is 64. If the servers are behind"
-                  + " a proxy or load balancer, the default is 0, because all clients then share"
-                  + " one connection limit.");
+              "Once the limit is reached, the member polls the remaining services. The"
+                  + " default is 64. If the servers are behind a proxy or load balancer, the"
+                  + " default is 0, because all clients then share one connection limit.");
 
   public static final Setting<Boolean> CONSUL_REGISTER =
       consul("consul-register", BOOLEAN, "whether to register this member's services in Consul")
-          .details("The member then also marks the services of dead peers as critical in Consul.")
+          .details(
+              "If this is enabled, the member also marks the services of dead peers as"
+                  + " critical in Consul.")
           .byDefault("true");
 
   public static final Setting<Duration> CONSUL_SESSION_TTL =
       consul("consul-session-ttl", TIME, "TTL of this member's liveness session in Consul")
           .details(
-              "If the member is killed, it is considered failed after twice the TTL, unless gossip"
-                  + " detects the failure sooner. By default, the Consul servers require at least"
-                  + " 10s.")
+              "If the member is killed, it is considered failed after twice the TTL, unless"
+                  + " gossip detects the failure sooner. By default, the Consul servers require a"
+                  + " TTL of at least 10s.")
           .byDefault("25s");
 
   public static final Setting<Boolean> CONSUL_LAN =
@@ -423,7 +428,7 @@ public final class Settings {
           .details(
               "'consul members' then lists the member, and Consul's catalog has a node of"
                   + " the same name with a 'serfHealth' check. The 'id' tag sets the node ID. Put"
-                  + " the servers' 'encrypt' key into --key-file. A seed without a port means port"
+                  + " the servers' 'encrypt' key into --key-file. The default port for seeds is"
                   + " 8301.");
 
   public static final Setting<Map<String, String>> CONSUL_NODE_META =
@@ -451,9 +456,9 @@ public final class Settings {
   public static final Setting<List<String>> WAN_DATACENTERS =
       wan("wan-datacenters", list("DATACENTER"), "names of the linked datacenters")
           .details(
-              "All others are refused. The list may include the local datacenter. Set it on every"
-                  + " member that can become a gateway. The other members learn the list from"
-                  + " them.")
+              "All others are refused. The list may include the local datacenter. Set it on"
+                  + " every member that can become a gateway to other datacenters. Those members"
+                  + " share the list with the rest of the cluster.")
           .sets((to, names) -> to.wan.datacenters(names).build());
 
   public static final Setting<List<String>> WAN_JOIN =
@@ -466,9 +471,9 @@ public final class Settings {
   public static final Setting<List<String>> WAN_EXPORT =
       wan("wan-export", list("SERVICE"), "services that other datacenters may import")
           .details(
-              "Give a name such as 'web', a prefix such as 'web*', '*' for all, or 'tag:public' for"
-                  + " the instances with that tag. 'web@berlin' exports a service to one datacenter"
-                  + " only.")
+              "Specify a name such as 'web', a prefix such as 'web*', '*' for all, or"
+                  + " 'tag:public' for the instances with that tag. 'web@berlin' exports a service"
+                  + " to one datacenter only.")
           .sets((to, patterns) -> to.wan.exports(patterns).build());
 
   public static final Setting<List<String>> WAN_IMPORT =
@@ -476,7 +481,9 @@ public final class Settings {
               "wan-import",
               list("SERVICE"),
               "services to import at startup, before a client asks for them")
-          .details("'*' means all. The member imports any other service when it is first queried.")
+          .details(
+              "'*' means all. The member imports any other service the first time a client"
+                  + " queries that service.")
           .sets((to, names) -> to.wan.imports(names).build());
 
   public static final Setting<String> WAN_BIND =
@@ -490,7 +497,7 @@ public final class Settings {
           .sets((to, address) -> to.wan.advertise(address).build());
 
   public static final Setting<Path> WAN_CA_FILE =
-      wan("wan-ca-file", FILE, "CA certificate of all gateways, from 'paceline tls'")
+      wan("wan-ca-file", FILE, "CA certificate shared by all gateways, created by 'paceline tls'")
           .details(
               "Gateways authenticate each other by mutual TLS. The CA, certificate and key files"
                   + " are required unless the WAN address is loopback. The member reloads them when"
@@ -502,7 +509,7 @@ public final class Settings {
           .sets((to, file) -> to.wan.certificateFile(file));
 
   public static final Setting<Path> WAN_KEY_FILE =
-      wan("wan-key-file", FILE, "private key of --wan-cert-file")
+      wan("wan-key-file", FILE, "private key for --wan-cert-file")
           .details("The file must have mode 0600.")
           .sets((to, file) -> to.wan.keyFile(file));
 
@@ -519,7 +526,7 @@ public final class Settings {
       wan(
               "wan-join-only",
               SWITCH,
-              "connect only to the addresses of --wan-join, and not to other gateways")
+              "connect only to the addresses in --wan-join, and not to other gateways")
           .details("Use it if all links go through one central datacenter, or through proxies.")
           .sets((to, on) -> to.wan.joinOnly(on));
 
@@ -532,7 +539,8 @@ public final class Settings {
           .sets((to, time) -> to.wan.staleTime(time).build());
 
   public static final Setting<List<String>> WAN_FAILOVER =
-      wan("wan-failover", list("DATACENTER"), "the only datacenters to fail over to, in this order")
+      wan("wan-failover", list("DATACENTER"),
+          "fail over only to these datacenters, in the order listed")
           .byDefault("the gateway's setting, or all datacenters, the nearest first")
           .sets((to, names) -> to.wan.failoverOrder(names).build());
 
@@ -546,14 +554,16 @@ public final class Settings {
               "HTTP addresses of the agents through which the application registers and finds"
                   + " services")
           .details(
-              "The application is then not a member: it needs no gossip key, and opens no port. It"
-                  + " uses one agent at a time, and fails over to the others.");
+              "If this is set, the application does not join the cluster, so it needs no gossip"
+                  + " key and opens no port. It uses one agent at a time, and fails over to the"
+                  + " others.");
 
   public static final Setting<Path> AGENT_TOKEN_FILE =
       agent(
               "agent-token-file",
               FILE,
-              "file with the token for the agents, from 'paceline tokengen'")
+              "file containing the token to send to the agents; create the token with 'paceline"
+                  + " tokengen'")
           .details("The application reloads the file when it changes.");
 
   /** The token for the agents, given inline rather than in a file. See {@link #secrets}. */
@@ -561,11 +571,11 @@ public final class Settings {
       agent(
           "agent-token",
           single("TOKEN", ConsulToken::of),
-          "the token for the agents, as an alternative to --agent-token-file");
+          "token to send to the agents, as an alternative to --agent-token-file");
 
   public static final Setting<Path> AGENT_CA_FILE =
       agent("agent-ca-file", FILE, "CA certificates for verifying the agents, in PEM format")
-          .details("Each address must then begin with 'https://'.")
+          .details("If this is set, each agent address must begin with 'https://'.")
           .byDefault("the JVM trust store");
 
   private Settings() {}

@@ -18,13 +18,13 @@ final class ConsulMetrics {
   private static final MetricFamily REGISTERED =
       gauge(
           "paceline.consul.registered",
-          "1 while all services of this agent are in Consul's catalog, as far as the"
-              + " agent knows; otherwise 0.");
+          "1 while all of this agent's services are in Consul's catalog, as far as the agent"
+              + " knows; otherwise 0.");
   private static final MetricFamily FOLLOWING_ALL =
       gauge(
           "paceline.consul.following.all",
-          "1 while the agent follows Consul's whole catalog, which is expensive for the"
-              + " servers; otherwise 0.");
+          "1 while the agent watches Consul's whole catalog, which is expensive for the servers;"
+              + " otherwise 0.");
   private static final MetricFamily STALENESS =
       gauge(
           "paceline.consul.staleness.seconds",
@@ -35,7 +35,7 @@ final class ConsulMetrics {
   private static final MetricFamily DEAD_PEERS =
       counter(
               "paceline.consul.dead.peers",
-              "Dead peers that this agent marked as critical in Consul, or removed from it.")
+              "Dead peers that this agent marked as critical or removed in Consul's catalog.")
           .tag("event", "turned_critical", "removed");
 
   private ConsulMetrics() {}

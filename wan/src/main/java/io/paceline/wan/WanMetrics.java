@@ -19,10 +19,10 @@ import java.util.function.ToLongFunction;
 /** Collects the WAN link metrics. Not thread-safe. */
 final class WanMetrics {
   private static final MetricFamily MEMBERS =
-      gauge("paceline.wan.members", "Members of each datacenter, including the local one.")
+      gauge("paceline.wan.members", "Members in each datacenter, local or remote.")
           .tag("datacenter");
   private static final MetricFamily GATEWAYS =
-      gauge("paceline.wan.gateways", "Gateways of each datacenter, including the local one.")
+      gauge("paceline.wan.gateways", "Gateways in each datacenter, local or remote.")
           .tag("datacenter");
   private static final MetricFamily GATEWAY =
       gauge("paceline.wan.gateway", "1 if this node is a gateway; otherwise 0.");
@@ -31,8 +31,8 @@ final class WanMetrics {
   private static final MetricFamily STALE =
       gauge(
               "paceline.wan.stale",
-              "1 while the datacenter is unreachable or its catalog is not current, even after its"
-                  + " instances have been removed; otherwise 0.")
+              "1 while the datacenter is unreachable or its catalog is not current; otherwise 0."
+                  + " The value stays at 1 even after the datacenter's instances are removed.")
           .tag("datacenter");
 
   private static final MetricFamily PROBLEMS =
@@ -43,8 +43,8 @@ final class WanMetrics {
   private static final MetricFamily LIMITS_REACHED =
       counter(
           "paceline.wan.limits.reached",
-          "Times that a datacenter, service or instance was not passed on because of a"
-              + " limit. The log names it.");
+          "Times that a limit blocked the import or export of a datacenter, service or instance."
+              + " See the log for details.");
   private static final MetricFamily ROUND_TRIP =
       duration(
               "paceline.wan.round.trip",
@@ -53,8 +53,8 @@ final class WanMetrics {
   private static final MetricFamily LAG =
       duration(
               "paceline.wan.lag",
-              "How far the imported state lags behind. This is half the round-trip time or, if the"
-                  + " datacenter is stale, the age of the imported state.")
+              "How far the imported state lags behind its source. This is half the round-trip"
+                  + " time or, if the datacenter is stale, the age of the imported state.")
           .tag("datacenter");
   private static final MetricFamily IMPORTED =
       gauge(

@@ -15,9 +15,9 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *
  * @param enabled Whether the application starts a Paceline node.
  * @param zone Failure domain that the application runs in, such as an availability zone.
- * @param drainDelay How long the web server keeps accepting requests after the other members have
- *     acknowledged the drain. This covers requests that are already in flight. Raise it for clients
- *     that poll.
+ * @param drainDelay How long the web server keeps accepting requests during shutdown, after the
+ *     other members have acknowledged that the instance is draining. This covers requests that are
+ *     already in flight. Increase the delay if clients discover instances by polling.
  * @param health how the application's health decides whether it receives traffic
  * @param registration how the application is registered
  * @param discovery which instances the discovery clients return
@@ -49,15 +49,15 @@ record PacelineProperties(
    * @param id ID of the instance, unique among the node's instances. By default, the name of the
    *     service.
    * @param address IP address or host name that clients connect to. By default, the node's address.
-   * @param port Port that clients connect to. 0 means the port of the web server. An application
-   *     without a web server is registered only if this is set.
+   * @param port Port that clients connect to. If this is 0, the web server's port is used. An
+   *     application without a web server is registered only if this is set.
    * @param secure Whether clients should use HTTPS.
    * @param tags Tags of the instance, which clients can filter by.
    * @param metadata Metadata of the instance.
    * @param weight Share of the requests that this instance gets, relative to the other instances.
-   *     It must be from 0 to 65535.
-   * @param warmUp Time after startup during which the instance's share of the requests grows to its
-   *     full weight.
+   *     The value must be between 0 and 65535.
+   * @param warmUp How long the instance takes to ramp up to its full share of requests after
+   *     startup.
    */
   record Registration(
       @DefaultValue("") String service,
@@ -75,17 +75,18 @@ record PacelineProperties(
    *
    * @param onlyPassing Whether to omit instances that have a warning. Critical instances are always
    *     omitted.
-   * @param preferZone Whether to omit the instances of other zones while the zone in paceline.zone
+   * @param preferZone Whether to omit instances in other zones when the local zone (paceline.zone)
    *     has enough healthy instances.
    * @param order Position of Paceline among the application's discovery clients. The lowest comes
    *     first. The Eureka and Consul clients have order 0.
-   * @param domains Domains whose host names map to services. With svc.example.com, a load-balanced
-   *     call to orders.svc.example.com goes to the orders service.
-   * @param aliases Map from host names to service names. Use an alias if the name in the
-   *     certificate differs from the service name, or if the service name is not valid in a URL.
-   * @param verifyInstanceAddress Whether the reactive gateway verifies an instance's certificate
-   *     against its registered address, as Spring does without Paceline. If false, the certificate
-   *     must match the route's host name instead.
+   * @param domains Domains whose host names map to services. For example, if you list
+   *     svc.example.com, a load-balanced call to orders.svc.example.com goes to the orders service.
+   * @param aliases Map from host names to service names. Use an alias if the name in a service's
+   *     TLS certificate differs from the service name, or if the service name is not valid in a
+   *     URL.
+   * @param verifyInstanceAddress Whether the reactive Spring Cloud Gateway verifies an instance's
+   *     certificate against the instance's registered address, as Spring does without Paceline. If
+   *     false, the certificate must match the route's host name instead.
    */
   record Discovery(
       @DefaultValue("false") boolean onlyPassing,

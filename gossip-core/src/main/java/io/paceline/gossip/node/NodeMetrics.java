@@ -31,7 +31,7 @@ public final class NodeMetrics {
   private static final MetricFamily SUSPECTS =
       gauge(
           "paceline.gossip.members.suspect",
-          "Suspect members that have not yet refuted the suspicion.");
+          "Members that are currently suspected of having failed.");
   private static final MetricFamily HEALTH =
       gauge(
           "paceline.gossip.health",
@@ -52,7 +52,7 @@ public final class NodeMetrics {
               "Push/pulls (exchanges of the full state) that this node started.")
           .tag("result", "merged", "failed");
   private static final MetricFamily USER_EVENTS =
-      counter("paceline.gossip.user.events", "User events that were delivered at this node.");
+      counter("paceline.gossip.user.events", "User events that were delivered to this node.");
   private static final MetricFamily QUERIES =
       counter(
               "paceline.gossip.queries",
@@ -78,34 +78,35 @@ public final class NodeMetrics {
   private static final MetricFamily DROPPED =
       counter(
               "paceline.gossip.dropped",
-              "Serf messages (intents, events, queries) that were dropped.")
+              "Dropped Serf messages (join and leave announcements, events and queries).")
           .tag("reason", SerfDrop.values());
   private static final MetricFamily FAULTS =
       counter(
               "paceline.gossip.faults",
-              "Faults at the gossip and WAN ports. The kind is a phrase such as 'malformed packet:"
-                  + " UNDECRYPTABLE'. Each kind is listed only once it has occurred. A kind that"
-                  + " begins with 'bug:' is a bug in Paceline.")
+              "Errors on the gossip and WAN ports. The kind label is a phrase such as 'malformed"
+                  + " packet: UNDECRYPTABLE'. A kind does not appear until it first occurs. A kind"
+                  + " that begins with 'bug:' indicates a bug in Paceline.")
           .tag("kind");
 
   private static final MetricFamily FRESHNESS =
       gauge(
               "paceline.catalog.freshness",
               "1 for the state that the gossip catalog is in, and 0 for the other states. The"
-                  + " catalog is stale while this node is rejecting changes from any member.")
+                  + " catalog is stale while this node is rejecting changes from at least one"
+                  + " member.")
           .tag("state", Freshness.State.values());
   private static final MetricFamily STALENESS =
       gauge(
           "paceline.catalog.staleness.seconds",
-          "How long the gossip catalog has been stale; otherwise 0.");
+          "How long the gossip catalog has been stale, or 0 if it is not stale.");
   private static final MetricFamily HEAP_BYTES =
-      gauge("paceline.heap.share.bytes", "Memory that is charged to each share of the heap.")
+      gauge("paceline.heap.share.bytes", "Memory used in each share (a budgeted part of the heap).")
           .tag("share", HeapShare.values());
   private static final MetricFamily HEAP_UTILIZATION =
       gauge(
               "paceline.heap.share.utilization.percent",
-              "How close each share is to its limit. At 100, new data is rejected from the sender"
-                  + " that uses the most of the share. Evictable data does not count, so a cache is"
+              "How close each share is to its limit. At 100, the node rejects new data from the"
+                  + " share's largest consumer. Evictable data does not count, so a cache is"
                   + " always at 0.")
           .tag("share", HeapShare.values());
   private static final MetricFamily CATALOG =

@@ -5,12 +5,14 @@ package io.paceline.gossip.serf;
  */
 public enum SerfDrop {
   MALFORMED("The message cannot be decoded."),
-  IMPLAUSIBLE_TIME("Its Lamport time is higher than any correct clock can be."),
+  IMPLAUSIBLE_TIME("The message's Lamport timestamp is too high to be valid."),
   OLD("The event or query is too old for duplicate detection."),
   OVERSIZED("The message exceeds the size limit."),
-  EXCESS("The buffer that tracks such messages is full."),
-  NON_MEMBER("It asks this node to send a message to an address that no member has."),
-  UNSOLICITED("It is a response, but no matching query is running.");
+  EXCESS("Too many events have the same Lamport timestamp."),
+  NON_MEMBER(
+      "The message is a query response from a non-member, or asks this node to send data to a"
+          + " non-member."),
+  UNSOLICITED("The message is a response, but no matching query is running.");
 
   private final String description;
 

@@ -6,36 +6,37 @@ public enum SwimCounter {
   PROBES_ACKED_INDIRECTLY("Probes that got a late ack, or an ack through another member."),
   PROBES_ACKED_BY_TCP("Probes that were acked only over TCP, because UDP packets were lost."),
   PROBES_FAILED("Probes that got no ack."),
-  PROBES_REQUESTED("Extra probes of a member, because a request to one of its instances failed."),
+  PROBES_REQUESTED("Extra probes sent to a member after a request to one of its instances failed."),
   SUSPICIONS_RAISED("Members that became suspect."),
   SUSPICIONS_REFUTED("Suspect members that proved to be alive."),
   WATCHES_OPENED(
       "Watches that a peer accepted, including renewals. A watch is an idle"
           + " connection that breaks when the peer crashes."),
   WATCHES_BROKEN(
-      "Watches that ended without a leave: the peer crashed, or the network reset"
-          + " the connection."),
-  WATCHES_EVICTED("Incoming watches that this node closed, because there were too many."),
+      "Watches that ended unexpectedly because the peer crashed or the network reset the"
+          + " connection."),
+  WATCHES_EVICTED("Incoming watches that this node closed because there were too many."),
   CRASHES_DISPROVED(
       "False alarms: a watch broke or a crash was reported, but the member still acked. A steady"
           + " rate points to a firewall or proxy that resets idle connections."),
-  CRASH_REPORTS_REFUSED("Crash reports that were not checked, because too many arrived."),
-  CRASHES("Members whose instances were hidden on evidence of a crash."),
-  REFUTATIONS("Claims about this node that it had to refute, such as a suspicion."),
+  CRASH_REPORTS_REFUSED("Crash reports that were not checked because too many arrived."),
+  CRASHES("Members that were detected as crashed, which hides their instances from clients."),
+  REFUTATIONS(
+      "Times that this node refuted a false claim about itself, such as a suspected failure."),
   DEATHS("Members that were declared dead, by this node or by a peer."),
   LEAVES("Members that left gracefully."),
   IMPLAUSIBLE_CLAIMS("Alive messages with invalid values."),
   INCARNATIONS_CHECKED(
-      "Members that were asked for their incarnation. Only forged messages make"
-          + " this necessary."),
+      "Members that this node asked to confirm their incarnation number (the version of their"
+          + " state). This happens only as a result of forged messages."),
   CONFLICTS("Messages rejected for claiming a different address for a known member."),
   CLAIMS_REFUSED("Members that the allow-list rejected."),
-  MEMBERS_REFUSED("New members that were rejected, because the member table was full."),
+  MEMBERS_REFUSED("New members that were rejected because the member table was full."),
   UNVERIFIED_MEMBERS_REFUSED(
-      "New members that were dropped without a ping, because too many arrived at once."),
-  UNVERIFIED_MEMBERS_EXPIRED("New members that were dropped, because they did not ack in time."),
+      "New members that were dropped without a ping because too many arrived at once."),
+  UNVERIFIED_MEMBERS_EXPIRED("New members that were dropped because they did not ack in time."),
   INDIRECT_PINGS_REFUSED(
-      "Requests for an indirect ping that were rejected, because there were too many."),
+      "Indirect ping requests that were rejected because too many arrived."),
   STALLS("Pauses of this process that lasted at least as long as the probe timeout.");
 
   private final String description;

@@ -24,29 +24,28 @@ final class DnsMetrics {
   private static final MetricFamily STALE =
       counter(
           "paceline.dns.stale",
-          "Responses that were marked as stale, or were SERVFAIL, because the catalog"
-              + " was not current.");
+          "Queries that got a stale answer or SERVFAIL because the catalog was not current.");
   private static final MetricFamily TRUNCATED =
       counter(
-          "paceline.dns.truncated", "Responses that were truncated, because they were too large.");
+          "paceline.dns.truncated", "Responses that were truncated because they were too large.");
   private static final MetricFamily DROPPED =
       counter(
           "paceline.dns.dropped",
-          "Messages that were ignored, because they were too short or were responses.");
+          "Messages that were ignored because they were too short or were responses.");
   private static final MetricFamily RATE_LIMITED =
-      counter("paceline.dns.rate.limited", "Responses that the rate limit dropped or emptied.");
+      counter("paceline.dns.rate.limited", "Responses truncated because of the rate limit.");
   private static final MetricFamily SENDS_FAILED =
       counter(
           "paceline.dns.sends.failed",
-          "UDP responses that the operating system did not send, for example for lack"
-              + " of a route.");
+          "UDP responses that the operating system could not send, for example because there was"
+              + " no route to the client.");
   private static final MetricFamily BUGS =
       counter("paceline.dns.bugs", "Messages that failed because of a bug in Paceline.");
   private static final MetricFamily CONNECTIONS =
       counter(
               "paceline.dns.connections",
-              "TCP connections. At a limit, an idle connection is evicted; if there"
-                  + " is none, the new one is rejected.")
+              "TCP connections. When a connection limit is reached, the server evicts an idle"
+                  + " connection. If none is idle, it rejects the new connection.")
           .tag("event", "accepted", "rejected", "evicted", "timed_out");
 
   private DnsMetrics() {}

@@ -16,13 +16,13 @@ final class HttpMetrics {
   private static final MetricFamily FAULTS =
       counter(
               "paceline.http.faults",
-              "Faults at the HTTP port. The kind is a phrase such as 'request refused: no known"
-                  + " token'. Each kind is listed only once it has occurred. A kind that begins"
-                  + " with 'bug:' is a bug in Paceline.")
+              "Errors on the HTTP port. The kind label is a phrase such as 'request refused: no"
+                  + " known token'. A kind does not appear until it first occurs. A kind that"
+                  + " begins with 'bug:' indicates a bug in Paceline.")
           .tag("kind");
 
   private static final MetricFamily RESPONSES =
-      counter("paceline.http.responses", "Responses of the HTTP API, by the class of their status.")
+      counter("paceline.http.responses", "HTTP API responses, grouped by status class.")
           .tag("status", "2xx", "3xx", "4xx", "5xx");
 
   private final AtomicLongArray byStatusClass = new AtomicLongArray(6);

@@ -13,12 +13,12 @@ final class MdnsMetrics {
   private static final MetricFamily IMPORTS_DROPPED =
       counter(
           "paceline.mdns.imports.dropped",
-          "Instances on the link that were not imported because of a limit.");
+          "Instances discovered through mDNS that were not imported because of a limit.");
   private static final MetricFamily OVERFLOWS =
       counter(
           "paceline.mdns.browser.overflows",
-          "Responses and records that were dropped, because the browser's queue or"
-              + " cache was full.");
+          "Responses and records that were dropped because the mDNS browser's queue or cache was"
+              + " full.");
   private static final MetricFamily REJECTED =
       gauge(
           "paceline.mdns.rejected", "Instances that cannot be published. The log has the reasons.");

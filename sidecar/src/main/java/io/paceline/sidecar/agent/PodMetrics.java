@@ -13,18 +13,17 @@ final class PodMetrics {
   private static final MetricFamily PODS =
       gauge(
               "paceline.kubernetes.pods",
-              "Annotated pods of this Kubernetes node. An event on the pod says why it is"
-                  + " invalid or refused.")
+              "Annotated pods on this Kubernetes node. If a pod is invalid or refused, a"
+                  + " Kubernetes event on that pod gives the reason.")
           .tag("state", "registered", "invalid", "refused");
   private static final MetricFamily IGNORED =
       counter(
           "paceline.kubernetes.pods.ignored",
-          "Pod updates that were ignored, because the Kubernetes node has too many annotated"
-              + " pods.");
+          "Pod updates that were ignored because the Kubernetes node has too many annotated pods.");
   private static final MetricFamily FAILURES =
       counter(
           "paceline.kubernetes.failures",
-          "Requests for pods that failed, and watches that ended early.");
+          "Failed requests for the pod list, plus watches that ended early.");
   private static final MetricFamily STALENESS =
       gauge(
           "paceline.kubernetes.staleness.seconds",

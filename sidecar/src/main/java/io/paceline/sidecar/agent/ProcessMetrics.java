@@ -39,7 +39,7 @@ final class ProcessMetrics {
   private static final MetricFamily HEAP =
       gauge(
               "process.heap.bytes",
-              "The Java heap: what is in use, including garbage, and its limit.")
+              "Used and maximum size of the Java heap. The used size includes garbage.")
           .tag("kind", "used", "max");
   private static final MetricFamily FILE_ERRORS =
       gauge(
@@ -49,7 +49,7 @@ final class ProcessMetrics {
   private static final MetricFamily LOG_DROPPED =
       counter(
           "paceline.agent.log.dropped",
-          "Log lines that were dropped, because the reader of the log was stalled.");
+          "Log lines that were dropped because the log consumer stopped reading.");
 
   private static final Path STATUS = Path.of("/proc/self/status");
 

@@ -19,7 +19,7 @@ import picocli.CommandLine.Mixin;
  */
 @Command(
     name = "agent",
-    description = "Run an agent: a member of the cluster that serves DNS and HTTP.")
+    description = "Run an agent, a cluster member that serves DNS and HTTP.")
 final class AgentCommand implements Callable<Integer> {
   @Mixin private final AgentOptions options = new AgentOptions();
 

@@ -35,8 +35,8 @@ final class AgentConnection {
       names = "--http-token-file",
       paramLabel = "FILE",
       description =
-          "file with an HTTP token; not needed by the user that runs the agent"
-              + " (default: $PACELINE_HTTP_TOKEN_FILE)",
+          "file with an HTTP token, which you can omit if you run as the same user as the"
+              + " agent (default: $PACELINE_HTTP_TOKEN_FILE)",
       defaultValue = "${env:PACELINE_HTTP_TOKEN_FILE}")
   private @Nullable Path tokenFile;
 
@@ -44,7 +44,7 @@ final class AgentConnection {
       names = "--http-ca-file",
       paramLabel = "FILE",
       description =
-          "CA certificate of an 'https://' address, in PEM format (default:"
+          "CA certificate for verifying an 'https://' agent, in PEM format (default:"
               + " $PACELINE_HTTP_CA_FILE, or the JVM trust store)",
       defaultValue = "${env:PACELINE_HTTP_CA_FILE}")
   private @Nullable Path caFile;

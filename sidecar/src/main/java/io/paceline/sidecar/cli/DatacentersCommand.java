@@ -10,8 +10,8 @@ import picocli.CommandLine.Mixin;
 @Command(
     name = "datacenters",
     description = {
-      "List the linked datacenters and the agent's links.",
-      "The datacenters are in failover order."
+      "List the linked datacenters and this agent's WAN connections.",
+      "Datacenters are listed in failover order."
     })
 final class DatacentersCommand implements Runnable {
   @Mixin private final AgentConnection agent = new AgentConnection();

@@ -11,7 +11,7 @@ import picocli.CommandLine.Parameters;
 final class DeregisterCommand implements Runnable {
   @Parameters(
       paramLabel = "ID",
-      description = "ID of the instance, as 'paceline services' shows it")
+      description = "ID of the instance, as shown by 'paceline services'")
   private String id = "";
 
   @Mixin private final AgentConnection agent = new AgentConnection();

@@ -15,7 +15,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "drain",
     description = {
-      "Stop new requests to an instance before you shut it down.",
+      "Stop routing new requests to an instance before you shut it down.",
       "The command returns when all members have acknowledged the drain. If some have"
           + " not done so after 3 seconds, it names them and exits with code 10."
     },
@@ -25,17 +25,17 @@ final class DrainCommand implements Callable<Integer> {
   @Parameters(
       paramLabel = "ID",
       arity = "0..1",
-      description = "ID of the instance, as 'paceline services' shows it")
+      description = "ID of the instance, as shown by 'paceline services'")
   private @Nullable String id;
 
-  @Option(names = "--all", description = "drain all instances of the agent, instead of one ID")
+  @Option(names = "--all", description = "drain all instances on this agent")
   private boolean all;
 
   @Option(
       names = "--linger",
       paramLabel = "TIME",
       description =
-          "time to wait afterwards for clients that cache or poll, such as a DNS TTL"
+          "extra time to wait for clients that cache or poll; for DNS clients, use the TTL"
               + " (default: 0s)")
   private String linger = "0s";
 

@@ -18,7 +18,7 @@ final class EventCommand implements Runnable {
       index = "1",
       arity = "0..1",
       paramLabel = "PAYLOAD",
-      description = "event payload; at most 512 bytes including the name")
+      description = "event payload; the name and payload together must not exceed 512 bytes")
   private String payload = "";
 
   @Override

@@ -7,21 +7,18 @@ enum ExitCode {
   USAGE(2, "An option or a value is invalid."),
   UNAVAILABLE(
       3,
-      "A resource is unavailable, and a retry may succeed: a port or the data"
-          + " directory is in use, a port is privileged, this host does not have the"
-          + " address, the agent ran out of memory, or it had assumed the wrong datacenter"
-          + " while the Consul servers were down."),
+      "A resource is unavailable, and a retry may succeed. A port or the data"
+          + " directory is in use, a port is privileged, or the configured address does not"
+          + " belong to this host. The agent also exits with this code if it ran out of memory"
+          + " or assumed the wrong datacenter while the Consul servers were down."),
   BAD_KEY(4, "A key, token or TLS file is missing, invalid, or readable by other users."),
   AGENT_UNREACHABLE(5, "No agent can be reached at the HTTP address."),
   REFUSED(6, "The agent rejected the request. The message says why."),
-  UNSAFE(
-      7,
-      "The agent would listen on an address other than loopback without a key, tokens"
-          + " or TLS."),
+  UNSAFE(7, "The agent refused to listen on a non-loopback address without a key, tokens or TLS."),
   DATA_DIRECTORY(
       8, "The data directory cannot be used: it belongs to another user, or is read-only."),
-  NAME_TAKEN(9, "Another member has the agent's name. Choose another name with --node."),
-  UNACKNOWLEDGED(10, "The drain is in effect, but some members have not acknowledged it in time."),
+  NAME_TAKEN(9, "Another member is using the agent's name. Choose a new name with --node."),
+  UNACKNOWLEDGED(10, "The drain is in effect, but some members did not acknowledge it in time."),
   UNHEALTHY(11, "The agent is running but unhealthy. 'paceline status' lists the problems.");
 
   private final int status;

@@ -9,8 +9,8 @@ import picocli.CommandLine.Parameters;
     name = "force-leave",
     description = {
       "Mark a failed member as left.",
-      "Its peers then stop trying to reconnect to it. If the member is alive, it"
-          + " refutes this and stays in the cluster."
+      "Its peers then stop trying to reconnect to it. If the member is actually alive, it announces"
+          + " that it has not left and stays in the cluster."
     },
     footer = {"paceline force-leave --prune web-3"})
 final class ForceLeaveCommand implements Runnable {
@@ -19,7 +19,9 @@ final class ForceLeaveCommand implements Runnable {
   @Parameters(paramLabel = "NAME", description = "name of the member")
   private String name = "";
 
-  @Option(names = "--prune", description = "also remove it from all member lists at once")
+  @Option(
+      names = "--prune",
+      description = "also remove the member from all member lists immediately")
   private boolean prune;
 
   @Override

@@ -26,7 +26,7 @@ import picocli.CommandLine.Option;
     name = "keygen",
     description = {
       "Generate a gossip encryption key.",
-      "All agents of a cluster need the same key."
+      "All agents in a cluster need the same key."
     },
     footer = {"paceline keygen --file cluster.key"})
 final class KeygenCommand implements Runnable {
@@ -35,7 +35,9 @@ final class KeygenCommand implements Runnable {
   @Option(
       names = "--file",
       paramLabel = "FILE",
-      description = "file to create for --key-file, with mode 0600 (default: print the key)")
+      description =
+          "write the key to a new file with mode 0600, for use with --key-file (default: print the"
+              + " key)")
   private @Nullable Path file;
 
   @Override

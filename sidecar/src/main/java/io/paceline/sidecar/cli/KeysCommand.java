@@ -42,23 +42,25 @@ final class KeysCommand implements Runnable {
       index = "0",
       paramLabel = "list|install|use|remove",
       description =
-          "'list' shows the keys in use. 'install' adds all keys in FILE. 'use' makes"
-              + " members encrypt with the first key in FILE. 'remove' deletes the key in"
-              + " FILE, which must contain exactly one")
+          "'list' shows the keys in use. 'install' adds all keys in FILE. 'use' makes members"
+              + " encrypt with the first key in FILE. 'remove' deletes the key in FILE, which must"
+              + " contain exactly one key")
   private String action = "";
 
   @Parameters(
       index = "1",
       arity = "0..1",
       paramLabel = "FILE",
-      description = "keys in the format of --key-file, with mode 0600 (default: standard input)")
+      description =
+          "key file in the same format as --key-file; must have mode 0600 (default: standard"
+              + " input)")
   private @Nullable Path file;
 
   @Option(
       names = "--reveal",
       description =
-          "list the keys themselves; otherwise only fingerprints are shown (the start of the"
-              + " SHA-256 hash of each key's text)")
+          "show the keys instead of their fingerprints. A fingerprint is a prefix of the SHA-256"
+              + " hash of the key's text")
   private boolean reveal;
 
   @Override

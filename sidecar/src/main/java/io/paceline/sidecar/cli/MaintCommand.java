@@ -23,10 +23,10 @@ import picocli.CommandLine.Option;
 final class MaintCommand implements Runnable {
   @Mixin private final AgentConnection agent = new AgentConnection();
 
-  @Option(names = "--service", paramLabel = "ID", description = "ID of one instance")
+  @Option(names = "--service", paramLabel = "ID", description = "ID of the target instance")
   private @Nullable String service;
 
-  @Option(names = "--all", description = "all instances of the agent, instead of one ID")
+  @Option(names = "--all", description = "apply to all instances on this agent")
   private boolean all;
 
   @Option(names = "--reason", paramLabel = "TEXT", description = "text to show as the check output")

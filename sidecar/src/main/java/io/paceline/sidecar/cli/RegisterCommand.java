@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
     name = "register",
     description = {
       "Register a service instance with the agent.",
-      "It replaces the agent's instance with the same ID, if there is one."
+      "If the agent already has an instance with the same ID, the new one replaces it."
     },
     footer = {"paceline register --name web --port 8080 --check http://127.0.0.1:8080/"},
     sortOptions = false)
@@ -44,7 +44,8 @@ final class RegisterCommand implements Runnable {
   @Option(
       names = "--id",
       paramLabel = "ID",
-      description = "ID of the instance; unique at this agent (default: the name of the service)")
+      description =
+          "instance ID, which must be unique on this agent (default: the name of the service)")
   private String id = "";
 
   @Option(

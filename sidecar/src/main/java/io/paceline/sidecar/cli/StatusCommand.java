@@ -17,10 +17,10 @@ import picocli.CommandLine.Mixin;
       "Check whether the agent is healthy.",
       "An agent is healthy if its catalog is current, no firewall blocks its gossip, its files and"
           + " certificates are valid, its disk is not full, and its services are registered in"
-          + " Consul (if it uses Consul). Otherwise the command lists the problems and exits with"
-          + " code 11. It also shows failed members, services that are down as a result, unhealthy"
-          + " instances and hosts that use a different gossip key. These do not make the agent"
-          + " unhealthy."
+          + " Consul (if the agent uses Consul). If any of these checks fails, the command lists"
+          + " the problems and exits with code 11. It also shows failed members, services that are"
+          + " down because of those failures, unhealthy instances, and any hosts that use a"
+          + " different gossip key. None of these makes the agent itself unhealthy."
     })
 final class StatusCommand implements Callable<Integer> {
   private static final int NAMES_MAX = 5;

@@ -31,8 +31,8 @@ import picocli.CommandLine.Spec;
     name = "tls",
     description = {
       "Create or renew the certificates that link datacenters.",
-      "If the directory has no certificate authority (CA), the command creates one that"
-          + " is valid for ten years."
+      "If the output directory has no certificate authority (CA), the command creates one that is"
+          + " valid for ten years."
     },
     footer = {"paceline tls paris berlin"})
 final class TlsCommand implements Runnable {
@@ -40,21 +40,22 @@ final class TlsCommand implements Runnable {
       paramLabel = "DATACENTER",
       arity = "1..*",
       description =
-          "datacenter whose gateways get the files 'DATACENTER-gateway.pem' and"
-              + " 'DATACENTER-gateway.key'")
+          "datacenter to create a gateway certificate for; the command writes"
+              + " 'DATACENTER-gateway.pem' and 'DATACENTER-gateway.key'")
   private List<String> datacenters = List.of();
 
   @Option(
       names = "--dir",
       paramLabel = "DIRECTORY",
       description =
-          "directory of 'ca.pem', 'ca.key' and the new files (default: the current directory)")
+          "output directory, which also holds 'ca.pem' and 'ca.key' (default: the current"
+              + " directory)")
   private Path directory = Path.of("");
 
   @Option(
       names = "--days",
       paramLabel = "COUNT",
-      description = "how many days the certificates are valid (default: ${DEFAULT-VALUE})")
+      description = "certificate lifetime in days (default: ${DEFAULT-VALUE})")
   private int days = 365;
 
   @Spec private CommandSpec spec = CommandSpec.create(); // injected by picocli

@@ -33,7 +33,7 @@ final class TokengenCommand implements Runnable {
       names = "--file",
       paramLabel = "FILE",
       required = true,
-      description = "file for --http-tokens; the command creates it, or adds a line")
+      description = "token file to create or append to, for use with --http-tokens")
   private Path file = Path.of("");
 
   @Parameters(

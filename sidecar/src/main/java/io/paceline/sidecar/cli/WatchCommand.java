@@ -41,7 +41,7 @@ final class WatchCommand implements Runnable {
   @Parameters(
       index = "0",
       paramLabel = "members|services|events",
-      description = "what to watch; events are those that 'paceline event' sends")
+      description = "what to watch; events are sent with 'paceline event'")
   private String topic = "";
 
   @Parameters(

@@ -22,8 +22,9 @@ import picocli.CommandLine.Parameters;
     name = "why",
     description = {
       "Explain why a member has failed or why service instances are unavailable.",
-      "The command first lists any problems that 'paceline status' reports, such as a firewall or a"
-          + " wrong key. It then prints the evidence, and ends with a conclusion."
+      "The command first lists any problems that 'paceline status' reports, such as blocked gossip"
+          + " or an incorrect gossip key. It then prints the evidence that it found, followed by a"
+          + " conclusion."
     },
     footer = {"paceline why web-3", "paceline why billing"})
 final class WhyCommand implements Runnable {
@@ -34,7 +35,7 @@ final class WhyCommand implements Runnable {
 
   @Option(
       names = "--service",
-      description = "explain the service, even if a member has the same name")
+      description = "treat NAME as a service, even if a member has the same name")
   private boolean service;
 
   @Override

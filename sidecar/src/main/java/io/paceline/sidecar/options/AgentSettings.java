@@ -89,11 +89,11 @@ public final class AgentSettings {
   static final Setting<Path> HTTP_CERT_FILE =
       add("HTTP", "http-cert-file", FILE, "certificate chain for HTTPS, in PEM format")
           .details(
-              "The --http address then accepts only TLS 1.2 and 1.3. The agent reloads the"
-                  + " file when it changes.");
+              "With this option, the --http address accepts only TLS 1.2 and 1.3. The"
+                  + " agent reloads the file when it changes.");
 
   static final Setting<Path> HTTP_KEY_FILE =
-      add("HTTP", "http-key-file", FILE, "private key of --http-cert-file, in PEM format")
+      add("HTTP", "http-key-file", FILE, "private key for --http-cert-file, in PEM format")
           .details("The file must have mode 0600.");
 
   public static final Setting<String> METRICS =
@@ -119,14 +119,17 @@ public final class AgentSettings {
               DIRECTORY,
               "replace the Consul client agent that uses this configuration directory")
           .details(
-              "The agent takes its settings, services and checks from the JSON and HCL files there, and joins the servers as with --consul-lan. Other options override the files. 'paceline validate' shows what happens to each key.");
+              "Paceline reads its settings, services and checks from the JSON and HCL"
+                  + " files in the directory. It joins the servers as if --consul-lan were set."
+                  + " Other options override the files. 'paceline validate' shows how Paceline"
+                  + " handles each configuration key.");
 
   static final Setting<Path> CONSUL_DEFAULT_TOKEN_FILE =
       add(
               "Consul",
               "consul-default-token-file",
               FILE,
-              "file with the ACL token for HTTP requests that carry none")
+              "file with the ACL token to use when an HTTP request has no token")
           .details("Consul calls this setting 'acl.tokens.default'.")
           .byDefault("Consul's anonymous token")
           .needs(Settings.CONSUL);
@@ -136,7 +139,8 @@ public final class AgentSettings {
           "Kubernetes",
           "kubernetes-node",
           NAME,
-          "register the annotated pods that run on this Kubernetes node; needs the container image");
+          "register annotated pods on this Kubernetes node (requires the Paceline"
+              + " container image)");
 
   static final Setting<List<String>> KUBERNETES_ALLOW =
       add(
@@ -153,7 +157,7 @@ public final class AgentSettings {
               "Kubernetes",
               "kubernetes-account",
               DIRECTORY,
-              "directory with the files 'token' and 'ca.crt' for the API server")
+              "directory with the 'token' and 'ca.crt' files used to access the API server")
           .byDefault("the service account of the pod")
           .needs(KUBERNETES_NODE);
 
@@ -162,19 +166,18 @@ public final class AgentSettings {
               "Security",
               "http-tokens",
               FILE,
-              "tokens of HTTP clients, from 'paceline tokengen'; required unless --http is"
-                  + " loopback")
+              "HTTP client tokens from 'paceline tokengen' (required unless --http is loopback)")
           .details(
-              "Each line of the file has the name, the hash and the permissions of one token. The agent"
-                  + " reloads the file when it changes. To serve other hosts without tokens, give"
-                  + " --http-anonymous instead.");
+              "Each line of the file contains the name, hash and permissions of one token."
+                  + " The agent reloads the file when it changes. To serve other hosts without"
+                  + " requiring tokens, use --http-anonymous instead.");
 
   static final Setting<String> HTTP_ANONYMOUS =
       add(
               "Security",
               "http-anonymous",
               text("PERMISSIONS"),
-              "permissions of an HTTP request without a token")
+              "permissions granted to HTTP requests that have no token")
           .details(
               "Examples are 'read' and 'read,register:*'. Listing or changing the gossip keys"
                   + " always requires a token.")
@@ -193,7 +196,7 @@ public final class AgentSettings {
               "Security",
               "enable-local-script-checks",
               SWITCH,
-              "run the script checks that service files define")
+              "run the script checks defined in service files")
           .details(
               "Any user who can write those files can then run programs as the agent. The HTTP API never accepts a script.");
 
@@ -209,7 +212,7 @@ public final class AgentSettings {
           "Files and logging",
           "log-level",
           single("LEVEL", AgentSettings::level),
-          "trace, debug, info, warn or error");
+          "log level: trace, debug, info, warn or error");
 
   static final Setting<LogFormat> LOG_FORMAT =
       add(

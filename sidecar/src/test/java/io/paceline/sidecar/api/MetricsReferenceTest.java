@@ -48,7 +48,7 @@ class MetricsReferenceTest {
           new Section(
               "Linked datacenters",
               "paceline_wan",
-              "A member has these metrics if it knows a gateway, a [linked"
+              "A member reports these metrics only if it is aware of a gateway, a [linked"
                   + " datacenter](../how-to/link-datacenters.md) or a problem with a link."),
           new Section("DNS", "paceline_dns|paceline_mdns", ""),
           new Section("Consul", "paceline_consul", ""),
