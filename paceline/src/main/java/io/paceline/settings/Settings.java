@@ -68,9 +68,10 @@ public final class Settings {
   public static final Setting<String> ADVERTISE =
       cluster("advertise", ADDRESS, "address that peers and callers connect to")
           .details(
-              "If --bind is a wildcard address, the default is the private address of this"
-                  + " host. The member warns if peers cannot reach it at this address. It also"
-                  + " logs any peer that advertises one address but sends packets from another.")
+              "If --bind is a wildcard address, the default is the private address of this host."
+                  + " The member warns if peers cannot reach it at this address. The member also"
+                  + " logs a message if a peer advertises one address but sends packets from"
+                  + " another.")
           .byDefault("the address of --bind")
           // The port defaults to 0, which means that the bound port is advertised.
           .sets((to, address) -> to.gossip.advertise(LocalAddress.parse(address, 0)));
@@ -81,9 +82,9 @@ public final class Settings {
               list("SEED", SeedSyntax.SEPARATOR, seed -> seed),
               "where to find members: HOST[:PORT], srv:NAME, mdns or exec:COMMAND")
           .details(
-              "The member re-resolves each seed every 15 seconds, or less often in a large"
-                  + " cluster. It connects to each resulting address, unless it already knows a"
-                  + " live member there.");
+              "Each value is called a seed. The member resolves each seed every 15 seconds, or"
+                  + " less often in a large cluster. It connects to each resulting address,"
+                  + " unless it already knows a live member there.");
 
   public static final Setting<String> CLUSTER =
       cluster("cluster", NAME, "label that separates clusters on the same network")
@@ -105,7 +106,8 @@ public final class Settings {
               pairs("KEY=VALUE", "", value -> value),
               "tag to set on this member, visible to all members")
           .details(
-              "Tags are limited to 512 bytes in total, including the built-in tags and 14 bytes that an agent reserves.")
+              "Tags are limited to 512 bytes in total, including the built-in tags and 14 bytes"
+                  + " that an agent reserves for its own use.")
           .sets((to, tags) -> tags.forEach(to.gossip::tag));
 
   public static final Setting<String> DC =
@@ -118,10 +120,10 @@ public final class Settings {
   public static final Setting<Path> DATA_DIR =
       cluster("data-dir", DIRECTORY, "directory for the state that survives a restart")
           .details(
-              "The member stores its known peers, known datacenters and gossip keys there."
-                  + " An agent also stores its registrations and their checks, but an application"
-                  + " does not. Without a data directory, nothing survives a restart. Only one"
-                  + " member at a time can use a directory.")
+              "The member stores its known peers, known datacenters and gossip keys there. An"
+                  + " agent also stores its registrations and their checks, but an application"
+                  + " that embeds Paceline does not. Without a data directory, nothing survives"
+                  + " a restart. Only one member at a time can use a directory.")
           .sets((to, directory) -> to.gossip.dataDir(directory));
 
   public static final Setting<Duration> RECONNECT_TIMEOUT =
@@ -144,10 +146,11 @@ public final class Settings {
               FILE,
               "gossip encryption key from 'paceline keygen' (required unless --bind is loopback)")
           .details(
-              "The file is a keyring in Serf's format: a JSON array of Base64 keys of 16,"
-                  + " 24 or 32 bytes, with the primary key first. It can also contain a single key"
-                  + " without the array. The file must have mode 0600. With --data-dir, rotated"
-                  + " keys are kept across restarts, unless you change the keys in this file.")
+              "The file is a keyring in Serf's format: a JSON array of Base64 keys of 16, 24 or"
+                  + " 32 bytes, with the primary key first. Alternatively, the file can contain"
+                  + " a single key instead of an array. The file must have mode 0600. With"
+                  + " --data-dir, rotated keys are kept across restarts, unless you change the"
+                  + " keys in this file.")
           .sets((to, file) -> to.gossip.keys(KeyFile.read(file)));
 
   /** The gossip key, given inline rather than in a file. See {@link #secrets}. */
@@ -202,7 +205,7 @@ public final class Settings {
   public static final Setting<List<String>> DNS_DOMAIN =
       dns("dns-domain", list("NAME"), "domains that the DNS server answers for")
           .details(
-              "Additional domains get the same answers as the first, like Consul's 'alt_domain'.")
+              "Additional domains are aliases for the first one, like Consul's 'alt_domain'.")
           .byDefault("consul")
           .sets((to, domains) -> to.dns.domains(domains));
 
@@ -255,7 +258,8 @@ public final class Settings {
 
   public static final Setting<Integer> DNS_RECORD_LIMIT =
       dns("dns-record-limit", COUNT, "maximum number of records of one type in a response")
-          .details("'0' means no limit. The default is the largest number that BIND accepts.")
+          .details("'0' means no limit. The default matches the maximum that the BIND DNS server"
+              + " accepts.")
           .byDefault("100")
           .sets((to, count) -> to.dns.recordLimit(count));
 
@@ -270,11 +274,11 @@ public final class Settings {
   public static final Setting<Boolean> DNS_NEAR =
       dns("dns-near", SWITCH, "answer with the instances that are nearest to the client")
           .details(
-              "These are the instances whose round-trip time is within 5 ms of the shortest. If"
-                  + " less than 70 percent of them (by weight) are healthy, the other instances are"
-                  + " included too. This works only for clients that the server can match to a"
-                  + " member, using the query's source address or client subnet (ECS). Other"
-                  + " clients get all instances.")
+              "The answer includes every instance whose round-trip time is at most 5 ms longer"
+                  + " than that of the nearest instance. If less than 70 percent of these"
+                  + " instances (by weight) are healthy, the other instances are included too."
+                  + " The option takes effect only if the query's source address or client"
+                  + " subnet (ECS) identifies a cluster member. Other clients get all instances.")
           .sets((to, on) -> to.dns.near(on));
 
   public static final Setting<Integer> DNS_RATE_LIMIT =
@@ -318,9 +322,8 @@ public final class Settings {
       add("Consul", "consul", list("HOST[:PORT]"), "HTTP addresses of the Consul servers")
           .details(
               "The member calls the servers directly, so the host needs no Consul agent. An"
-                  + " address may also be a URL, as in $CONSUL_HTTP_ADDR. The member uses"
-                  + " TLS if the address begins with 'https://', or if a TLS setting for Consul is"
-                  + " given.");
+                  + " address may also be a URL, as in $CONSUL_HTTP_ADDR. The member uses TLS if"
+                  + " the address begins with 'https://', or if any Consul TLS option is set.");
 
   public static final Setting<Path> CONSUL_TOKEN_FILE =
       consul("consul-token-file", FILE, "file with the member's Consul ACL token")
@@ -354,8 +357,8 @@ public final class Settings {
   public static final Setting<String> CONSUL_TLS_SERVER_NAME =
       consul("consul-tls-server-name", NAME, "name to verify in the server certificates")
           .details(
-              "Use 'server.dc1.consul' for certificates from 'consul tls cert create -server',"
-                  + " which do not contain the servers' addresses.")
+              "Use 'server.dc1.consul' for certificates from 'consul tls cert create -server'."
+                  + " Those certificates do not contain the servers' addresses.")
           .byDefault("the host of each address");
 
   public static final Setting<ServiceSource> CATALOG_SOURCE =
@@ -369,11 +372,11 @@ public final class Settings {
       consul(
               "consul-merge",
               list("SERVICE"),
-              "services for which to merge the instances from gossip and Consul")
+              "services whose gossip and Consul instances are merged")
           .details(
-              "Specify a name, a prefix such as 'web*', or '*' for all. For any other"
-                  + " service registered in Consul, the member returns only the Consul instances,"
-                  + " so that a gossip member cannot bypass Consul's ACLs.");
+              "Specify a name, a prefix such as 'web*', or '*' for all. If a service is"
+                  + " registered in Consul but is not listed here, the member returns only the"
+                  + " Consul instances, so that a gossip member cannot bypass Consul's ACLs.");
 
   public static final Setting<ReadConsistency> CONSUL_CONSISTENCY =
       consul(
@@ -389,8 +392,8 @@ public final class Settings {
   public static final Setting<Duration> CONSUL_MAX_STALE =
       consul("consul-max-stale", TIME, "how far a server may lag behind its leader")
           .details(
-              "If it lags more, the member switches to another server, and meanwhile answers from"
-                  + " its cache.")
+              "If a server exceeds this limit, the member switches to another one and serves"
+                  + " cached data in the meantime.")
           .byDefault("30s")
           .sets((to, time) -> to.reads.maxStale(time));
 
@@ -400,8 +403,8 @@ public final class Settings {
               COUNT,
               "maximum number of blocking queries on the catalog, up to 64")
           .details(
-              "Once the limit is reached, the member polls the remaining services. The"
-                  + " default is 64. If the servers are behind a proxy or load balancer, the"
+              "Once the limit is reached, the member watches any additional services by polling."
+                  + " The default is 64. If the servers are behind a proxy or load balancer, the"
                   + " default is 0, because all clients then share one connection limit.");
 
   public static final Setting<Boolean> CONSUL_REGISTER =
@@ -436,7 +439,8 @@ public final class Settings {
               "consul-node-meta",
               pairs("KEY=VALUE", "", value -> value),
               "metadata of this member's node in Consul")
-          .details("Consul calls this setting 'node_meta'. Unlike tags, it is not gossiped.")
+          .details("Consul calls this setting 'node_meta'. Unlike tags, node metadata is not"
+              + " gossiped.")
           .byDefault("the values of --tag");
 
   public static final Setting<Map<String, String>> CONSUL_TAGGED_ADDRESS =
@@ -456,9 +460,9 @@ public final class Settings {
   public static final Setting<List<String>> WAN_DATACENTERS =
       wan("wan-datacenters", list("DATACENTER"), "names of the linked datacenters")
           .details(
-              "All others are refused. The list may include the local datacenter. Set it on"
-                  + " every member that can become a gateway to other datacenters. Those members"
-                  + " share the list with the rest of the cluster.")
+              "All others are refused. The list may include the local datacenter. Set this"
+                  + " option on every member that can become a gateway to other datacenters."
+                  + " Those members share the list with the rest of the cluster.")
           .sets((to, names) -> to.wan.datacenters(names).build());
 
   public static final Setting<List<String>> WAN_JOIN =
@@ -482,8 +486,7 @@ public final class Settings {
               list("SERVICE"),
               "services to import at startup, before a client asks for them")
           .details(
-              "'*' means all. The member imports any other service the first time a client"
-                  + " queries that service.")
+              "'*' means all. Services that are not listed here are imported on first use.")
           .sets((to, names) -> to.wan.imports(names).build());
 
   public static final Setting<String> WAN_BIND =
@@ -527,7 +530,8 @@ public final class Settings {
               "wan-join-only",
               SWITCH,
               "connect only to the addresses in --wan-join, and not to other gateways")
-          .details("Use it if all links go through one central datacenter, or through proxies.")
+          .details("Use this option if all links go through a central datacenter or through"
+              + " proxies.")
           .sets((to, on) -> to.wan.joinOnly(on));
 
   public static final Setting<Duration> WAN_STALE_TIME =

@@ -28,14 +28,14 @@ final class ConsulMetrics {
   private static final MetricFamily STALENESS =
       gauge(
           "paceline.consul.staleness.seconds",
-          "Age of the oldest data from Consul; 0 while all of it is current.");
+          "Age of the oldest data from Consul, or 0 if all of the data is current.");
   private static final MetricFamily REQUESTS =
       counter(
           "paceline.consul.requests", "Requests to Consul's servers, including those that failed.");
   private static final MetricFamily DEAD_PEERS =
       counter(
               "paceline.consul.dead.peers",
-              "Dead peers that this agent marked as critical or removed in Consul's catalog.")
+              "Dead peers that this agent removed from Consul's catalog or marked as critical.")
           .tag("event", "turned_critical", "removed");
 
   private ConsulMetrics() {}

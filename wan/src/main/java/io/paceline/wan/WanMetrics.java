@@ -53,8 +53,9 @@ final class WanMetrics {
   private static final MetricFamily LAG =
       duration(
               "paceline.wan.lag",
-              "How far the imported state lags behind its source. This is half the round-trip"
-                  + " time or, if the datacenter is stale, the age of the imported state.")
+              "How far the imported state lags behind its source. Normally, the lag is"
+                  + " half the round-trip time. If the datacenter is stale, the lag is the age of"
+                  + " the imported state.")
           .tag("datacenter");
   private static final MetricFamily IMPORTED =
       gauge(

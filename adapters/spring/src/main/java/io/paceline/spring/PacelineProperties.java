@@ -16,7 +16,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param enabled Whether the application starts a Paceline node.
  * @param zone Failure domain that the application runs in, such as an availability zone.
  * @param drainDelay How long the web server keeps accepting requests during shutdown, after the
- *     other members have acknowledged that the instance is draining. This covers requests that are
+ *     other members have acknowledged that the instance is draining. The delay allows for requests
  *     already in flight. Increase the delay if clients discover instances by polling.
  * @param health how the application's health decides whether it receives traffic
  * @param registration how the application is registered
@@ -50,7 +50,7 @@ record PacelineProperties(
    *     service.
    * @param address IP address or host name that clients connect to. By default, the node's address.
    * @param port Port that clients connect to. If this is 0, the web server's port is used. An
-   *     application without a web server is registered only if this is set.
+   *     application without a web server is registered only if you set a port.
    * @param secure Whether clients should use HTTPS.
    * @param tags Tags of the instance, which clients can filter by.
    * @param metadata Metadata of the instance.

@@ -64,15 +64,15 @@ public final class NodeMetrics {
   private static final MetricFamily PACKET_BYTES =
       counter(
               "paceline.gossip.packet.bytes",
-              "Bytes of gossip datagrams, without UDP and IP headers.")
+              "Bytes of gossip datagrams, excluding UDP and IP headers.")
           .tag("direction", "in", "out");
   private static final MetricFamily STREAM_BYTES =
       counter(
               "paceline.gossip.stream.bytes",
-              "Bytes of gossip over TCP, without TCP and IP headers.")
+              "Bytes of gossip over TCP, excluding TCP and IP headers.")
           .tag("direction", "in", "out");
   private static final MetricFamily MESSAGES =
-      counter("paceline.gossip.messages", "Gossip messages, in datagrams and over TCP.")
+      counter("paceline.gossip.messages", "Gossip messages over both UDP and TCP.")
           .tag("direction", "in", "out")
           .tag("type", MessageType.values());
   private static final MetricFamily DROPPED =
@@ -84,16 +84,16 @@ public final class NodeMetrics {
       counter(
               "paceline.gossip.faults",
               "Errors on the gossip and WAN ports. The kind label is a phrase such as 'malformed"
-                  + " packet: UNDECRYPTABLE'. A kind does not appear until it first occurs. A kind"
-                  + " that begins with 'bug:' indicates a bug in Paceline.")
+                  + " packet: UNDECRYPTABLE'. Each label value appears only after that error"
+                  + " first occurs. A value that begins with 'bug:' indicates a bug in Paceline.")
           .tag("kind");
 
   private static final MetricFamily FRESHNESS =
       gauge(
               "paceline.catalog.freshness",
-              "1 for the state that the gossip catalog is in, and 0 for the other states. The"
-                  + " catalog is stale while this node is rejecting changes from at least one"
-                  + " member.")
+              "State of the gossip catalog: the value is 1 for the active state and 0 for the"
+                  + " others. The catalog is stale while this node is rejecting changes from at"
+                  + " least one member.")
           .tag("state", Freshness.State.values());
   private static final MetricFamily STALENESS =
       gauge(
@@ -105,9 +105,9 @@ public final class NodeMetrics {
   private static final MetricFamily HEAP_UTILIZATION =
       gauge(
               "paceline.heap.share.utilization.percent",
-              "How close each share is to its limit. At 100, the node rejects new data from the"
-                  + " share's largest consumer. Evictable data does not count, so a cache is"
-                  + " always at 0.")
+              "How close each share is to its limit. At 100, the node rejects new data"
+                  + " from the share's largest consumer. Caches always report 0, because their"
+                  + " data can be evicted.")
           .tag("share", HeapShare.values());
   private static final MetricFamily CATALOG =
       counter("paceline.catalog", "Catalog replication events.")

@@ -7,12 +7,13 @@ public enum CatalogCounter {
   UNKNOWN_SENDER("Messages that were dropped because the sender is not a known Paceline member."),
   UNKNOWN_OWNER("Changes dropped because the member that made them was neither alive nor suspect."),
   REFUSED(
-      "Peer changes rejected because of a limit. The affected services are stale until the"
-          + " changes are accepted."),
+      "Changes from peers that this node rejected because of a limit. The affected"
+          + " services are stale until the changes are accepted."),
   RESERVATIONS_REFUSED(
       "Changes to this node's services that were rejected because of a limit. A rejected batch is"
           + " retried in smaller batches, so one change may count several times."),
-  NOT_UNDERSTOOD("Records that are stored but hidden because this version cannot decode them."),
+  NOT_UNDERSTOOD(
+      "Records that are stored but hidden because this Paceline version cannot decode them."),
   DIGESTS_SENT("Digests that were sent. Members compare digests to find missing changes."),
   PACKETS_SENT("Datagrams that were sent."),
   STREAMS_SENT("Messages that were sent over TCP."),

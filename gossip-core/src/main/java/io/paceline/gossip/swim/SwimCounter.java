@@ -20,7 +20,7 @@ public enum SwimCounter {
       "False alarms: a watch broke or a crash was reported, but the member still acked. A steady"
           + " rate points to a firewall or proxy that resets idle connections."),
   CRASH_REPORTS_REFUSED("Crash reports that were not checked because too many arrived."),
-  CRASHES("Members that were detected as crashed, which hides their instances from clients."),
+  CRASHES("Detected member crashes. A crashed member's instances are hidden from clients."),
   REFUTATIONS(
       "Times that this node refuted a false claim about itself, such as a suspected failure."),
   DEATHS("Members that were declared dead, by this node or by a peer."),
@@ -33,10 +33,11 @@ public enum SwimCounter {
   CLAIMS_REFUSED("Members that the allow-list rejected."),
   MEMBERS_REFUSED("New members that were rejected because the member table was full."),
   UNVERIFIED_MEMBERS_REFUSED(
-      "New members that were dropped without a ping because too many arrived at once."),
-  UNVERIFIED_MEMBERS_EXPIRED("New members that were dropped because they did not ack in time."),
+      "New members that were rejected because too many needed to be verified at once."),
+  UNVERIFIED_MEMBERS_EXPIRED("New members rejected because verification pings timed out."),
   INDIRECT_PINGS_REFUSED(
-      "Indirect ping requests that were rejected because too many arrived."),
+      "Indirect ping requests that were rejected because the target address was invalid or"
+          + " because too many requests arrived."),
   STALLS("Pauses of this process that lasted at least as long as the probe timeout.");
 
   private final String description;

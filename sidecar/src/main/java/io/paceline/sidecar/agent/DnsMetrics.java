@@ -31,7 +31,8 @@ final class DnsMetrics {
   private static final MetricFamily DROPPED =
       counter(
           "paceline.dns.dropped",
-          "Messages that were ignored because they were too short or were responses.");
+          "Messages that were ignored because they were too short or were responses rather"
+              + " than queries.");
   private static final MetricFamily RATE_LIMITED =
       counter("paceline.dns.rate.limited", "Responses truncated because of the rate limit.");
   private static final MetricFamily SENDS_FAILED =
@@ -40,7 +41,9 @@ final class DnsMetrics {
           "UDP responses that the operating system could not send, for example because there was"
               + " no route to the client.");
   private static final MetricFamily BUGS =
-      counter("paceline.dns.bugs", "Messages that failed because of a bug in Paceline.");
+      counter(
+          "paceline.dns.bugs",
+          "Messages that could not be processed because of a bug in Paceline.");
   private static final MetricFamily CONNECTIONS =
       counter(
               "paceline.dns.connections",

@@ -17,8 +17,8 @@ final class HttpMetrics {
       counter(
               "paceline.http.faults",
               "Errors on the HTTP port. The kind label is a phrase such as 'request refused: no"
-                  + " known token'. A kind does not appear until it first occurs. A kind that"
-                  + " begins with 'bug:' indicates a bug in Paceline.")
+                  + " known token'. Each label value appears only after that error first occurs."
+                  + " A value that begins with 'bug:' indicates a bug in Paceline.")
           .tag("kind");
 
   private static final MetricFamily RESPONSES =

@@ -27,8 +27,8 @@ final class PodMetrics {
   private static final MetricFamily STALENESS =
       gauge(
           "paceline.kubernetes.staleness.seconds",
-          "Time since the agent noticed that it had lost contact with the API server; 0 while it is"
-              + " watching the pods.");
+          "Time since the agent noticed that it had lost contact with the API server. The"
+              + " value is 0 while the agent is watching the pods.");
 
   private PodMetrics() {}
 

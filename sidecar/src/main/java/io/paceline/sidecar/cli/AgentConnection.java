@@ -35,8 +35,8 @@ final class AgentConnection {
       names = "--http-token-file",
       paramLabel = "FILE",
       description =
-          "file with an HTTP token, which you can omit if you run as the same user as the"
-              + " agent (default: $PACELINE_HTTP_TOKEN_FILE)",
+          "file with an HTTP token, not needed if the command runs as the same user as the agent"
+              + " (default: $PACELINE_HTTP_TOKEN_FILE)",
       defaultValue = "${env:PACELINE_HTTP_TOKEN_FILE}")
   private @Nullable Path tokenFile;
 

@@ -7,10 +7,10 @@ import picocli.CommandLine.Mixin;
     name = "bootstrap",
     description = {
       "Treat the currently reachable members as the whole cluster.",
-      "The agent stops waiting for unresponsive seeds and peers, and becomes ready. It then answers"
-          + " lookups as if the services on those members did not exist. Use this command only if"
-          + " those members are gone, not during a network partition. If they come back, the two"
-          + " groups merge into one cluster."
+      "The agent stops waiting for unresponsive seeds and peers, and becomes ready. It then"
+          + " reports the services on the unresponsive members as nonexistent. Use this command"
+          + " only if those members are gone, not during a network partition. If they come back,"
+          + " the two groups merge into one cluster."
     })
 final class BootstrapCommand implements Runnable {
   @Mixin private final AgentConnection agent = new AgentConnection();

@@ -10,9 +10,9 @@ import picocli.CommandLine.Spec;
     name = "generate-completion",
     description = {
       "Print a completion script for bash and zsh.",
-      "The script completes commands, options and the names of members. It gets the names from the"
-          + " agent that 'paceline members' connects to by default. To use it in the current shell,"
-          + " run `source <(paceline generate-completion)`."
+      "The script completes commands, options and the names of members. Member names come from"
+          + " the agent that 'paceline members' connects to by default. To enable completion in"
+          + " the current shell, run `source <(paceline generate-completion)`."
     })
 final class CompletionCommand implements Runnable {
   /**

@@ -16,8 +16,8 @@ import picocli.CommandLine.Parameters;
     name = "drain",
     description = {
       "Stop routing new requests to an instance before you shut it down.",
-      "The command returns when all members have acknowledged the drain. If some have"
-          + " not done so after 3 seconds, it names them and exits with code 10."
+      "The command returns when all members have acknowledged the drain. If any members have not"
+          + " done so after 3 seconds, the command lists them and exits with code 10."
     },
     footer = {"paceline drain web-1"},
     sortOptions = false)
@@ -35,8 +35,8 @@ final class DrainCommand implements Callable<Integer> {
       names = "--linger",
       paramLabel = "TIME",
       description =
-          "extra time to wait for clients that cache or poll; for DNS clients, use the TTL"
-              + " (default: 0s)")
+          "extra time to wait for clients that cache or poll; for DNS clients, set this to the"
+              + " TTL (default: 0s)")
   private String linger = "0s";
 
   @Option(

@@ -7,10 +7,11 @@ enum ExitCode {
   USAGE(2, "An option or a value is invalid."),
   UNAVAILABLE(
       3,
-      "A resource is unavailable, and a retry may succeed. A port or the data"
+      "A resource is unavailable, and a retry may succeed. This happens when a port or the data"
           + " directory is in use, a port is privileged, or the configured address does not"
-          + " belong to this host. The agent also exits with this code if it ran out of memory"
-          + " or assumed the wrong datacenter while the Consul servers were down."),
+          + " belong to this host. The agent also exits with this code if it runs out of memory,"
+          + " or if it started while the Consul servers were down and later finds that its"
+          + " datacenter name is wrong."),
   BAD_KEY(4, "A key, token or TLS file is missing, invalid, or readable by other users."),
   AGENT_UNREACHABLE(5, "No agent can be reached at the HTTP address."),
   REFUSED(6, "The agent rejected the request. The message says why."),

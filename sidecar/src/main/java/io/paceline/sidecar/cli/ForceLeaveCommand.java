@@ -9,8 +9,8 @@ import picocli.CommandLine.Parameters;
     name = "force-leave",
     description = {
       "Mark a failed member as left.",
-      "Its peers then stop trying to reconnect to it. If the member is actually alive, it announces"
-          + " that it has not left and stays in the cluster."
+      "Its peers then stop trying to reconnect to it. If the member is actually alive, it refutes"
+          + " the claim and stays in the cluster."
     },
     footer = {"paceline force-leave --prune web-3"})
 final class ForceLeaveCommand implements Runnable {

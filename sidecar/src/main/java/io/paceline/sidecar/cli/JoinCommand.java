@@ -11,7 +11,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "join",
-    description = "Make the agent join a cluster through one of its members.",
+    description = "Make the agent join a cluster through an existing member.",
     footer = {"paceline join 10.0.0.2"})
 final class JoinCommand implements Runnable {
   @Mixin private final AgentConnection agent = new AgentConnection();

@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
     description = {
       "Show, enable or disable maintenance mode for the agent's instances.",
       "An instance in maintenance is critical, so clients do not choose it. Without options, the"
-          + " command only lists what is in maintenance."
+          + " command only shows the current maintenance status."
     },
     footer = {
       "paceline maint --service web-1 --reason upgrade",

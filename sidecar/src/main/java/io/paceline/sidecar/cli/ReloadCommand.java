@@ -10,8 +10,8 @@ import picocli.CommandLine.Mixin;
     name = "reload",
     description = {
       "Reload the agent's configuration, service and token files.",
-      "The command reports what was applied and which options need a restart. If a"
-          + " file is invalid, it prints the error and exits with code 6."
+      "The command reports what was applied and which options need a restart. If a file is"
+          + " invalid, the command prints the error and exits with code 6."
     })
 final class ReloadCommand implements Runnable {
   @Mixin private final AgentConnection agent = new AgentConnection();

@@ -20,9 +20,9 @@ import picocli.CommandLine.Spec;
     name = "validate",
     description = {
       "Check the options of an agent without starting it.",
-      "It takes the same options as 'paceline agent', and prints each option that you set,"
-          + " along with the source of its value. With --consul-config-dir, it also lists each"
-          + " Consul configuration key as applied, irrelevant or unsupported."
+      "The command takes the same options as 'paceline agent', and prints each option that you"
+          + " set, along with the source of its value. With --consul-config-dir, it also lists"
+          + " each Consul configuration key as applied, irrelevant or unsupported."
     })
 final class ValidateCommand implements Callable<Integer> {
   @Mixin private final AgentOptions options = new AgentOptions();

@@ -22,9 +22,8 @@ import picocli.CommandLine.Parameters;
     name = "why",
     description = {
       "Explain why a member has failed or why service instances are unavailable.",
-      "The command first lists any problems that 'paceline status' reports, such as blocked gossip"
-          + " or an incorrect gossip key. It then prints the evidence that it found, followed by a"
-          + " conclusion."
+      "The command first lists any problems that 'paceline status' reports, such as blocked"
+          + " gossip or an incorrect gossip key. The evidence and a conclusion follow."
     },
     footer = {"paceline why web-3", "paceline why billing"})
 final class WhyCommand implements Runnable {

@@ -55,8 +55,8 @@ public final class AgentSettings {
               BOOLEAN,
               "on SIGINT or SIGTERM, stop without leaving the cluster")
           .details(
-              "The agent does not leave Consul either. If it restarts quickly, its services stay in"
-                  + " the catalog.");
+              "The agent also stays registered in Consul. If the agent restarts quickly, its"
+                  + " services stay in the catalog.");
 
   static final Setting<Boolean> LEAVE_ON_TERMINATE =
       add(
@@ -80,7 +80,7 @@ public final class AgentSettings {
           .byDefault("'30s' if only SIGTERM makes the agent leave, otherwise '0s'");
 
   public static final Setting<String> HTTP =
-      add("HTTP", "http", ADDRESS, "address for the HTTP API and the web page")
+      add("HTTP", "http", ADDRESS, "address for the HTTP API and the status page")
           .details(
               "Any address other than loopback requires --http-tokens or --http-anonymous. On"
                   + " loopback, every client has all permissions by default: it can register services"
@@ -110,7 +110,7 @@ public final class AgentSettings {
               "diagnostics",
               SWITCH,
               "serve thread dumps, heap histograms and flight recordings under '/debug/'")
-          .details("Use it with container images that lack the JDK tools.");
+          .details("Use this option with container images that lack the JDK tools.");
 
   public static final Setting<Path> CONSUL_CONFIG_DIR =
       add(
@@ -119,10 +119,10 @@ public final class AgentSettings {
               DIRECTORY,
               "replace the Consul client agent that uses this configuration directory")
           .details(
-              "Paceline reads its settings, services and checks from the JSON and HCL"
-                  + " files in the directory. It joins the servers as if --consul-lan were set."
-                  + " Other options override the files. 'paceline validate' shows how Paceline"
-                  + " handles each configuration key.");
+              "Paceline reads the Consul agent's settings, services and checks from the JSON and"
+                  + " HCL files in the directory. It joins the servers as if --consul-lan were"
+                  + " set. Other options override the files. 'paceline validate' shows how"
+                  + " Paceline handles each configuration key.");
 
   static final Setting<Path> CONSUL_DEFAULT_TOKEN_FILE =
       add(
@@ -198,7 +198,8 @@ public final class AgentSettings {
               SWITCH,
               "run the script checks defined in service files")
           .details(
-              "Any user who can write those files can then run programs as the agent. The HTTP API never accepts a script.");
+              "Any user who can write those files can then run programs as the agent. Script"
+                  + " checks can never be registered through the HTTP API.");
 
   public static final Setting<Path> CONFIG =
       add("Files and logging", "config", FILE, "YAML file with any of these options");

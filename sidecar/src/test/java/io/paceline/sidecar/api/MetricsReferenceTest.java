@@ -41,8 +41,8 @@ class MetricsReferenceTest {
               "Services",
               "paceline_service",
               "Only [a few agents](../adr/0130-few-agents-report-each-service.md) report each"
-                  + " service, so scrape all agents. An agent reports an instance as lost only if"
-                  + " the agent was running when the instance's member failed."),
+                  + " service, so scrape all agents. When a member fails, its instances are"
+                  + " reported as lost, but only by agents that were running at the time."),
           new Section("Gossip", "paceline_gossip", ""),
           new Section("Catalog", "paceline_catalog|paceline_checks|paceline_heap", ""),
           new Section(
