@@ -204,8 +204,7 @@ public final class Settings {
 
   public static final Setting<List<String>> DNS_DOMAIN =
       dns("dns-domain", list("NAME"), "domains that the DNS server answers for")
-          .details(
-              "Additional domains are aliases for the first one, like Consul's 'alt_domain'.")
+          .details("Additional domains are aliases for the first one, like Consul's 'alt_domain'.")
           .byDefault("consul")
           .sets((to, domains) -> to.dns.domains(domains));
 
@@ -258,8 +257,9 @@ public final class Settings {
 
   public static final Setting<Integer> DNS_RECORD_LIMIT =
       dns("dns-record-limit", COUNT, "maximum number of records of one type in a response")
-          .details("'0' means no limit. The default matches the maximum that the BIND DNS server"
-              + " accepts.")
+          .details(
+              "'0' means no limit. The default matches the maximum that the BIND DNS server"
+                  + " accepts.")
           .byDefault("100")
           .sets((to, count) -> to.dns.recordLimit(count));
 
@@ -439,8 +439,9 @@ public final class Settings {
               "consul-node-meta",
               pairs("KEY=VALUE", "", value -> value),
               "metadata of this member's node in Consul")
-          .details("Consul calls this setting 'node_meta'. Unlike tags, node metadata is not"
-              + " gossiped.")
+          .details(
+              "Consul calls this setting 'node_meta'. Unlike tags, node metadata is not"
+                  + " gossiped.")
           .byDefault("the values of --tag");
 
   public static final Setting<Map<String, String>> CONSUL_TAGGED_ADDRESS =
@@ -485,8 +486,7 @@ public final class Settings {
               "wan-import",
               list("SERVICE"),
               "services to import at startup, before a client asks for them")
-          .details(
-              "'*' means all. Services that are not listed here are imported on first use.")
+          .details("'*' means all. Services that are not listed here are imported on first use.")
           .sets((to, names) -> to.wan.imports(names).build());
 
   public static final Setting<String> WAN_BIND =
@@ -530,8 +530,9 @@ public final class Settings {
               "wan-join-only",
               SWITCH,
               "connect only to the addresses in --wan-join, and not to other gateways")
-          .details("Use this option if all links go through a central datacenter or through"
-              + " proxies.")
+          .details(
+              "Use this option if all links go through a central datacenter or through"
+                  + " proxies.")
           .sets((to, on) -> to.wan.joinOnly(on));
 
   public static final Setting<Duration> WAN_STALE_TIME =
@@ -543,8 +544,10 @@ public final class Settings {
           .sets((to, time) -> to.wan.staleTime(time).build());
 
   public static final Setting<List<String>> WAN_FAILOVER =
-      wan("wan-failover", list("DATACENTER"),
-          "fail over only to these datacenters, in the order listed")
+      wan(
+              "wan-failover",
+              list("DATACENTER"),
+              "fail over only to these datacenters, in the order listed")
           .byDefault("the gateway's setting, or all datacenters, the nearest first")
           .sets((to, names) -> to.wan.failoverOrder(names).build());
 

@@ -17,9 +17,7 @@ import picocli.CommandLine.Mixin;
 /**
  * Runs an agent in the foreground until {@code paceline leave}, SIGTERM or SIGINT shuts it down.
  */
-@Command(
-    name = "agent",
-    description = "Run an agent, a cluster member that serves DNS and HTTP.")
+@Command(name = "agent", description = "Run an agent, a cluster member that serves DNS and HTTP.")
 final class AgentCommand implements Callable<Integer> {
   @Mixin private final AgentOptions options = new AgentOptions();
 
