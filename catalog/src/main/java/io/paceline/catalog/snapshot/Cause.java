@@ -15,6 +15,8 @@ public enum Cause {
   NOT_LOADED,
   /** The source or the data's owner is not responding or has denied read access. */
   UNAVAILABLE,
+  /** The member has stopped waiting for its first complete catalog and serves what it has. */
+  NEVER_COMPLETE,
   /** The source is responding but may be missing some data. */
   INCOMPLETE,
   /** A member's change has not been written to Consul yet. */

@@ -192,8 +192,8 @@ final class MergeEngine {
             inGossip,
             inConsul,
             ownership,
-            unknownAsPartial(inGossip.freshness()).and(inConsul.freshness()),
-            unknownAsPartial(inGossip.sourceFreshness())
+            missingAsPartial(inGossip.freshness()).and(inConsul.freshness()),
+            missingAsPartial(inGossip.sourceFreshness())
                 .and(inConsul.sourceFreshness())
                 .and(
                     hasNames || ownership.names().isComplete() ? Freshness.CURRENT : OWNER_UNKNOWN),
@@ -204,11 +204,12 @@ final class MergeEngine {
   }
 
   /**
-   * Converts unknown gossip freshness to partial, unless the gossip catalog is still loading. This
-   * lets a member that cannot find its cluster still serve Consul's part of the catalog.
+   * Reports a gossip catalog that could not be loaded as merely partial. This lets a member that
+   * cannot find its cluster still serve Consul's part of the catalog.
    */
-  private Freshness unknownAsPartial(Freshness ofGossip) {
-    return ofGossip.isUnknown() && !Cause.LOADING.explains(ofGossip)
+  private Freshness missingAsPartial(Freshness ofGossip) {
+    boolean missing = ofGossip.isUnknown() || Cause.NEVER_COMPLETE.explains(ofGossip);
+    return missing && !Cause.LOADING.explains(ofGossip)
         ? Cause.UNAVAILABLE.partial(startedAt, ofGossip.reason())
         : ofGossip;
   }

@@ -75,6 +75,17 @@ final class MergeEngineTest {
   }
 
   @Test
+  void member_that_has_stopped_waiting_for_its_cluster_still_lists_consul() {
+    gossip.freshness(Cause.NEVER_COMPLETE.partial(0, "no seed has responded"));
+    merged.retainAll(Scope.LOCAL);
+
+    assertThat(lookUp("db").entries()).isNotEmpty();
+    assertThat(merged.snapshot().freshness())
+        .matches(Freshness::isPartial)
+        .matches(Cause.UNAVAILABLE::explains);
+  }
+
+  @Test
   void service_of_gossip_is_current_while_consul_is_down_even_if_it_was_not_in_use() {
     gossip.put("only-gossip", 80);
     reader.driver.setLink(Link.REFUSED);

@@ -55,6 +55,7 @@ public final class CatalogFreshness {
   private final ClusterSearch search;
 
   private boolean ready = true;
+  private boolean wasComplete = true;
   private boolean wasIsolated;
   private boolean stopped;
   private long lastInputNanos;
@@ -75,6 +76,7 @@ public final class CatalogFreshness {
   /** See {@link Command.ExpectCluster}. */
   void expectCluster(long nowNanos, boolean hasSeeds, PreviousRun previous) {
     ready = false;
+    wasComplete = false;
     search.begin(hasSeeds, previous);
     catalog.catchUp(nowNanos);
   }
@@ -108,8 +110,9 @@ public final class CatalogFreshness {
     if (!catalog.isCatchingUp()) {
       // Catching up from a peer with a complete catalog means that the cluster has been found.
       search.end();
+      wasComplete = true;
     }
-    ready = ready || !catalog.isCatchingUp() || hasWaitedLongEnough(nowNanos);
+    ready = ready || wasComplete || hasWaitedLongEnough(nowNanos);
     publish(problem(nowNanos, isolated), isolatedSince == null ? lastInputNanos : isolatedSince);
     wasIsolated = isolated;
     lastInputNanos = nowNanos;
@@ -168,8 +171,8 @@ public final class CatalogFreshness {
     if (ready) {
       long since = staleSinceNanos == null ? lastCurrentNanos : staleSinceNanos;
       staleSinceNanos = since;
-      catalog.freshness(
-          stopped ? problem.cause.stale(since, reason) : problem.cause.partial(since, reason));
+      Cause cause = wasComplete || stopped ? problem.cause : Cause.NEVER_COMPLETE;
+      catalog.freshness(stopped ? cause.stale(since, reason) : cause.partial(since, reason));
     } else {
       catalog.freshness(problem.cause.unknown(reason));
     }

@@ -85,6 +85,7 @@ class ClusterSearchTest {
     assertThat(a.freshness().isUnknown()).isFalse();
     a.pass(Duration.ofSeconds(isCluster ? 0 : 600));
     assertThat(a.freshness().isCurrent()).isEqualTo(isCluster);
+    assertThat(Cause.NEVER_COMPLETE.explains(a.freshness())).isEqualTo(!isCluster);
   }
 
   @ParameterizedTest

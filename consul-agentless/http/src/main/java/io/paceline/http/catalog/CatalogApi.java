@@ -133,7 +133,7 @@ public final class CatalogApi {
   }
 
   HttpReply nodes(HttpCall call) {
-    CatalogRead read = new CatalogRead(call, agent);
+    CatalogRead read = CatalogRead.ofListing(call, agent);
     List<NodeEntry> nodes =
         read.nodes().stream().filter(ConsulFilters.of(call, ConsulFilters.NODE)).toList();
     return read.reply(nodes.stream().map(NodeJson::of).toList());
@@ -148,7 +148,7 @@ public final class CatalogApi {
 
   /** Lists each service name with the union of its instances' tags. */
   HttpReply services(HttpCall call) {
-    CatalogRead read = new CatalogRead(call, agent);
+    CatalogRead read = CatalogRead.ofListing(call, agent);
     if (read.isRemote() && usesDirectory(call)) {
       return read.replyOfDirectory();
     }

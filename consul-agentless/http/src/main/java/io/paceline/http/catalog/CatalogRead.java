@@ -91,6 +91,18 @@ public final class CatalogRead {
   }
 
   /**
+   * Starts a read that lists a whole datacenter. Proxies drop their routes to anything that such a
+   * list omits, so a catalog that has never been complete is listed only with {@code ?stale}.
+   */
+  public static CatalogRead ofListing(HttpCall call, LocalAgent agent) {
+    CatalogRead read = new CatalogRead(call, agent);
+    if (Cause.NEVER_COMPLETE.explains(read.catalog.freshness()) && !call.has("stale")) {
+      requireCurrent(read.catalog.freshness());
+    }
+    return read;
+  }
+
+  /**
    * Returns the state that a service's cached response depends on. Any change invalidates the
    * response.
    */
