@@ -80,10 +80,12 @@ final class InProcessAgent implements AutoCloseable {
   private static HttpCall preferStale(HttpCall call) {
     boolean discovery =
         call.path().startsWith("/v1/catalog/") || call.path().startsWith("/v1/health/");
-    if (!discovery || !call.method().equals("GET") || call.has("consistent")) {
+    if (!discovery || !call.method().equals("GET")) {
       return call;
     }
-    return call.withParameter("stale", "");
+    // Ecwid lowercases the mode in the default locale, which produces a dotless i in Turkish.
+    boolean consistent = call.has("consistent") || call.has("consıstent");
+    return call.withParameter(consistent ? "consistent" : "stale", "");
   }
 
   /** Combines a server's datacenter and version with the local node's name and address. */
