@@ -41,11 +41,14 @@ class ActuatorConventionsTest {
   @Test
   void is_ready_once_it_has_joined_and_stays_ready_without_peers() throws Exception {
     String seedAddress = "127.0.0.1:" + Ports.free();
-    try (var context = start("paceline.join=" + seedAddress)) {
+    // A rejected member stays unready, no matter how long Spring takes to start.
+    try (Paceline rejecting = Paceline.builder().cluster("other").bind(seedAddress).start();
+        var context = start("paceline.join=" + seedAddress)) {
       ApplicationHealth health = context.getBean(ApplicationHealth.class);
       assertThat(health.status("readiness")).isEqualTo("OUT_OF_SERVICE");
       assertThat(health.status("liveness")).isEqualTo("UP");
 
+      rejecting.abort();
       try (Paceline seed = Paceline.builder().bind(seedAddress).start()) {
         seed.service("orders").await(Duration.ofMinutes(1));
         assertThat(health.status("readiness")).isEqualTo("UP");
