@@ -92,7 +92,7 @@ paths:
           schema: {type: integer, minimum: 1, maximum: 999999999}
         - name: passing
           in: query
-          description: Also omit instances that have a warning.
+          description: Also omit instances with warning status.
           schema: {type: boolean, default: false}
         - $ref: '#/components/parameters/Tags'
         - $ref: '#/components/parameters/Datacenter'

@@ -68,7 +68,7 @@ public final class Settings {
   public static final Setting<String> ADVERTISE =
       cluster("advertise", ADDRESS, "address that peers and callers connect to")
           .details(
-              "If --bind is a wildcard address, the default is the private address of this host."
+              "If --bind is a wildcard address, the default is this host's private address."
                   + " The member warns if peers cannot reach it at this address. The member also"
                   + " logs a message if a peer advertises one address but sends packets from"
                   + " another.")
@@ -114,7 +114,7 @@ public final class Settings {
       cluster("dc", NAME, "name of this member's datacenter")
           .details(
               "It must be a single DNS label. With --consul, it must match the servers' datacenter.")
-          .byDefault("the datacenter of the Consul servers, or " + DEFAULT_DATACENTER)
+          .byDefault("the Consul servers' datacenter, or " + DEFAULT_DATACENTER)
           .sets((to, name) -> to.gossip.tag("dc", requireLabel(name)));
 
   public static final Setting<Path> DATA_DIR =
@@ -156,10 +156,7 @@ public final class Settings {
   /** The gossip key, given inline rather than in a file. See {@link #secrets}. */
   public static final Setting<String> KEY =
       new Setting<>(
-              "Security",
-              "key",
-              text("KEY"),
-              "content of a key file, as an alternative to --key-file")
+              "Security", "key", text("KEY"), "key file contents, as an alternative to --key-file")
           .sets((to, text) -> to.gossip.key(text));
 
   public static final Setting<Encryption> ENCRYPTION =
@@ -214,7 +211,7 @@ public final class Settings {
           .sets((to, on) -> to.dns.onlyPassing(on));
 
   public static final Setting<Duration> DNS_NODE_TTL =
-      dns("dns-node-ttl", TIME, "how long clients may cache the records of a node")
+      dns("dns-node-ttl", TIME, "how long clients may cache node records")
           .byDefault("0s")
           .sets((to, ttl) -> to.dns.nodeTtl(ttl));
 
@@ -222,7 +219,7 @@ public final class Settings {
       dns(
               "dns-service-ttl",
               pairs("NAME=TIME", ",", ValueType::time),
-              "how long clients may cache the records of a service")
+              "how long clients may cache service records")
           .details("NAME is a service, a prefix such as 'web*', or '*' for all services.")
           .byDefault("0s for all services")
           .sets((to, ttls) -> to.dns.serviceTtls(ttls));
@@ -264,10 +261,7 @@ public final class Settings {
           .sets((to, count) -> to.dns.recordLimit(count));
 
   public static final Setting<Boolean> DNS_TXT_TAGS_AND_META =
-      dns(
-              "dns-txt-tags-and-meta",
-              SWITCH,
-              "add the tags and metadata of a service to its TXT records")
+      dns("dns-txt-tags-and-meta", SWITCH, "add a service's tags and metadata to its TXT records")
           .details("Every DNS client can then read them, without a token.")
           .sets((to, on) -> to.dns.txtTagsAndMeta(on));
 
@@ -300,7 +294,7 @@ public final class Settings {
               "Multicast DNS",
               "mdns",
               list("ADDRESS"),
-              "enable multicast DNS on the network of this local address")
+              "enable multicast DNS on the interface with this address")
           .details(
               "Specify one address for each network. The member announces the host as"
                   + " 'paceline-NODE.local'.")
@@ -410,7 +404,7 @@ public final class Settings {
   public static final Setting<Boolean> CONSUL_REGISTER =
       consul("consul-register", BOOLEAN, "whether to register this member's services in Consul")
           .details(
-              "If this is enabled, the member also marks the services of dead peers as"
+              "If this is enabled, the member also marks dead peers' services as"
                   + " critical in Consul.")
           .byDefault("true");
 
@@ -427,7 +421,7 @@ public final class Settings {
               "Consul",
               "consul-lan",
               SWITCH,
-              "join the LAN gossip pool of the Consul servers, as a Consul client does")
+              "join the Consul servers' LAN gossip pool, as a Consul client does")
           .details(
               "'consul members' then lists the member, and Consul's catalog has a node of"
                   + " the same name with a 'serfHealth' check. The 'id' tag sets the node ID. Put"
@@ -438,7 +432,7 @@ public final class Settings {
       consul(
               "consul-node-meta",
               pairs("KEY=VALUE", "", value -> value),
-              "metadata of this member's node in Consul")
+              "metadata for this member's Consul node")
           .details(
               "Consul calls this setting 'node_meta'. Unlike tags, node metadata is not"
                   + " gossiped.")
@@ -448,7 +442,7 @@ public final class Settings {
       consul(
               "consul-tagged-address",
               pairs("TAG=ADDRESS", "", value -> value),
-              "tagged address of this member's node in Consul")
+              "tagged address for this member's Consul node")
           .details(
               "As in Consul, 'lan_ipv4', 'wan_ipv6' and so on are derived from 'lan' and 'wan'.")
           .byDefault("the advertised address as 'lan' and 'wan'");
@@ -536,10 +530,7 @@ public final class Settings {
           .sets((to, on) -> to.wan.joinOnly(on));
 
   public static final Setting<Duration> WAN_STALE_TIME =
-      wan(
-              "wan-stale-time",
-              TIME,
-              "how long the member keeps the instances of an unreachable datacenter")
+      wan("wan-stale-time", TIME, "how long the member keeps an unreachable datacenter's instances")
           .byDefault("the gateway's setting, or 15m")
           .sets((to, time) -> to.wan.staleTime(time).build());
 

@@ -16,8 +16,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param enabled Whether the application starts a Paceline node.
  * @param zone Failure domain that the application runs in, such as an availability zone.
  * @param drainDelay How long the web server keeps accepting requests during shutdown, after the
- *     other members have acknowledged that the instance is draining. The delay allows for requests
- *     already in flight. Increase the delay if clients discover instances by polling.
+ *     other members have acknowledged that the instance is draining. The delay lets in-flight
+ *     requests arrive. Increase the delay if clients discover instances by polling.
  * @param health how the application's health decides whether it receives traffic
  * @param registration how the application is registered
  * @param discovery which instances the discovery clients return
@@ -45,15 +45,14 @@ record PacelineProperties(
    * The application's registration. It takes place after the web server has started, unless {@code
    * spring.cloud.service-registry.auto-registration.enabled} is false.
    *
-   * @param service Name of the service. By default, the application's name.
-   * @param id ID of the instance, unique among the node's instances. By default, the name of the
-   *     service.
-   * @param address IP address or host name that clients connect to. By default, the node's address.
+   * @param service Service name. Defaults to the application name.
+   * @param id Instance ID, which must be unique on this node. Defaults to the service name.
+   * @param address IP address or host name that clients connect to. Defaults to the node's address.
    * @param port Port that clients connect to. If this is 0, the web server's port is used. An
    *     application without a web server is registered only if you set a port.
    * @param secure Whether clients should use HTTPS.
-   * @param tags Tags of the instance, which clients can filter by.
-   * @param metadata Metadata of the instance.
+   * @param tags Instance tags that clients can filter by.
+   * @param metadata Instance metadata.
    * @param weight Share of the requests that this instance gets, relative to the other instances.
    *     The value must be between 0 and 65535.
    * @param warmUp How long the instance takes to ramp up to its full share of requests after
@@ -73,11 +72,11 @@ record PacelineProperties(
   /**
    * Which instances the discovery clients return.
    *
-   * @param onlyPassing Whether to omit instances that have a warning. Critical instances are always
+   * @param onlyPassing Whether to omit instances with warning status. Critical instances are always
    *     omitted.
    * @param preferZone Whether to omit instances in other zones when the local zone (paceline.zone)
    *     has enough healthy instances.
-   * @param order Position of Paceline among the application's discovery clients. The lowest comes
+   * @param order Position of Paceline among the application's discovery clients. Lower values come
    *     first. The Eureka and Consul clients have order 0.
    * @param domains Domains whose host names map to services. For example, if you list
    *     svc.example.com, a load-balanced call to orders.svc.example.com goes to the orders service.

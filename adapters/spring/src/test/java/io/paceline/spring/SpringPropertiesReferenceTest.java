@@ -117,7 +117,7 @@ class SpringPropertiesReferenceTest {
             "management.health.paceline.enabled",
             "java.lang.Boolean",
             "true",
-            "Whether Actuator's health endpoint includes the health of the Paceline node.");
+            "Whether Actuator's health endpoint includes the Paceline node's health.");
     return Stream.concat(
             MemberProperties.settings().stream().map(Property::of), Stream.of(indicator))
         .toList();

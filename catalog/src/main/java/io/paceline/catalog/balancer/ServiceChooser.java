@@ -238,7 +238,7 @@ public final class ServiceChooser {
     }
 
     /**
-     * Sets whether to exclude instances that have a warning. By default, such instances are
+     * Sets whether to exclude instances with warning status. By default, such instances are
      * included and use their warning weight.
      */
     public Builder onlyPassing(boolean on) {

@@ -49,7 +49,7 @@ public final class NodeMetrics {
   private static final MetricFamily PUSH_PULLS =
       counter(
               "paceline.gossip.push.pulls",
-              "Push/pulls (exchanges of the full state) that this node started.")
+              "Push/pulls (full state exchanges) that this node started.")
           .tag("result", "merged", "failed");
   private static final MetricFamily USER_EVENTS =
       counter("paceline.gossip.user.events", "User events that were delivered to this node.");

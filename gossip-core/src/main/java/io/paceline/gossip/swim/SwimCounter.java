@@ -15,11 +15,11 @@ public enum SwimCounter {
   WATCHES_BROKEN(
       "Watches that ended unexpectedly because the peer crashed or the network reset the"
           + " connection."),
-  WATCHES_EVICTED("Incoming watches that this node closed because there were too many."),
+  WATCHES_EVICTED("Incoming watches that this node closed to stay within its limit."),
   CRASHES_DISPROVED(
       "False alarms: a watch broke or a crash was reported, but the member still acked. A steady"
           + " rate points to a firewall or proxy that resets idle connections."),
-  CRASH_REPORTS_REFUSED("Crash reports that were not checked because too many arrived."),
+  CRASH_REPORTS_REFUSED("Crash reports that this node skipped because it received too many."),
   CRASHES("Detected member crashes. A crashed member's instances are hidden from clients."),
   REFUTATIONS(
       "Times that this node refuted a false claim about itself, such as a suspected failure."),
@@ -33,12 +33,12 @@ public enum SwimCounter {
   CLAIMS_REFUSED("Members that the allow-list rejected."),
   MEMBERS_REFUSED("New members that were rejected because the member table was full."),
   UNVERIFIED_MEMBERS_REFUSED(
-      "New members that were rejected because too many needed to be verified at once."),
+      "New members rejected because this node reached its limit on verification pings."),
   UNVERIFIED_MEMBERS_EXPIRED("New members rejected because verification pings timed out."),
   INDIRECT_PINGS_REFUSED(
       "Indirect ping requests that were rejected because the target address was invalid or"
           + " because too many requests arrived."),
-  STALLS("Pauses of this process that lasted at least as long as the probe timeout.");
+  STALLS("Process pauses that lasted at least as long as the probe timeout.");
 
   private final String description;
 

@@ -21,7 +21,7 @@ final class MdnsMetrics {
               + " full.");
   private static final MetricFamily REJECTED =
       gauge(
-          "paceline.mdns.rejected", "Instances that cannot be published. The log has the reasons.");
+          "paceline.mdns.rejected", "Instances that cannot be published. See the log for details.");
 
   private MdnsMetrics() {}
 

@@ -34,12 +34,12 @@ final class ProcessMetrics {
   private static final MetricFamily START =
       gauge("process.start.time.seconds", "When the agent started, in Unix time.");
   private static final MetricFamily MEMORY =
-      gauge("process.resident.memory.bytes", "Resident memory of the agent. Only on Linux.");
+      gauge("process.resident.memory.bytes", "The agent's resident memory (Linux only).");
 
   private static final MetricFamily HEAP =
       gauge(
               "process.heap.bytes",
-              "Used and maximum size of the Java heap. The used size includes garbage.")
+              "Used and maximum Java heap size. The used size includes garbage.")
           .tag("kind", "used", "max");
   private static final MetricFamily FILE_ERRORS =
       gauge(

@@ -48,7 +48,7 @@ public final class ServiceMetrics {
   private static final MetricFamily INSTANCES =
       gauge(
               "paceline.service.instances",
-              "Instances of a service in the whole cluster. An instance counts as lost if its"
+              "Service instances across the cluster. An instance counts as lost if its"
                   + " member has failed. Several agents report the same service, so aggregate with"
                   + " max, not with sum.")
           .tag("service")

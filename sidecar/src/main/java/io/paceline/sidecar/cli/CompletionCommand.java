@@ -10,7 +10,7 @@ import picocli.CommandLine.Spec;
     name = "generate-completion",
     description = {
       "Print a completion script for bash and zsh.",
-      "The script completes commands, options and the names of members. Member names come from"
+      "The script completes commands, options and member names. Member names come from"
           + " the agent that 'paceline members' connects to by default. To enable completion in"
           + " the current shell, run `source <(paceline generate-completion)`."
     })

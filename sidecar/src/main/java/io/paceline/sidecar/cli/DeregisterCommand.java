@@ -9,9 +9,7 @@ import picocli.CommandLine.Parameters;
     description = "Remove a service instance that is registered with the agent.",
     footer = {"paceline deregister web-1"})
 final class DeregisterCommand implements Runnable {
-  @Parameters(
-      paramLabel = "ID",
-      description = "ID of the instance, as shown by 'paceline services'")
+  @Parameters(paramLabel = "ID", description = "instance ID, as shown by 'paceline services'")
   private String id = "";
 
   @Mixin private final AgentConnection agent = new AgentConnection();

@@ -25,7 +25,7 @@ final class DrainCommand implements Callable<Integer> {
   @Parameters(
       paramLabel = "ID",
       arity = "0..1",
-      description = "ID of the instance, as shown by 'paceline services'")
+      description = "instance ID, as shown by 'paceline services'")
   private @Nullable String id;
 
   @Option(names = "--all", description = "drain all instances on this agent")

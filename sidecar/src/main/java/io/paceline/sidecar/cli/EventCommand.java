@@ -11,7 +11,7 @@ import picocli.CommandLine.Parameters;
 final class EventCommand implements Runnable {
   @Mixin private final AgentConnection agent = new AgentConnection();
 
-  @Parameters(index = "0", paramLabel = "NAME", description = "name of the event")
+  @Parameters(index = "0", paramLabel = "NAME", description = "event name")
   private String name = "";
 
   @Parameters(

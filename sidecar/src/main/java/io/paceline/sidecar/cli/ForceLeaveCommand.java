@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
 final class ForceLeaveCommand implements Runnable {
   @Mixin private final AgentConnection agent = new AgentConnection();
 
-  @Parameters(paramLabel = "NAME", description = "name of the member")
+  @Parameters(paramLabel = "NAME", description = "member name")
   private String name = "";
 
   @Option(

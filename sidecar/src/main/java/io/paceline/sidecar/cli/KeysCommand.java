@@ -59,8 +59,8 @@ final class KeysCommand implements Runnable {
   @Option(
       names = "--reveal",
       description =
-          "show the keys instead of their fingerprints. A fingerprint is a prefix of the SHA-256"
-              + " hash of the key's text")
+          "show the keys instead of their fingerprints. A fingerprint is a truncated SHA-256"
+              + " hash of the Base64-encoded key")
   private boolean reveal;
 
   @Override

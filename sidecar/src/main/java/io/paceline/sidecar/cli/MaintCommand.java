@@ -32,7 +32,7 @@ final class MaintCommand implements Runnable {
   @Option(names = "--reason", paramLabel = "TEXT", description = "text to show as the check output")
   private String reason = "";
 
-  @Option(names = "--off", description = "end the maintenance")
+  @Option(names = "--off", description = "end maintenance mode")
   private boolean off;
 
   @Override

@@ -9,7 +9,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-@Command(name = "members", description = "List the members of the cluster.")
+@Command(name = "members", description = "List the cluster members.")
 final class MembersCommand implements Runnable {
   private static final String[] STATUS = {"none", "alive", "leaving", "left", "failed"};
 

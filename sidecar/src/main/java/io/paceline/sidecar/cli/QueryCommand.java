@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
 final class QueryCommand implements Runnable {
   @Mixin private final AgentConnection agent = new AgentConnection();
 
-  @Parameters(index = "0", paramLabel = "NAME", description = "name of the query")
+  @Parameters(index = "0", paramLabel = "NAME", description = "query name")
   private String name = "";
 
   @Parameters(index = "1", arity = "0..1", paramLabel = "PAYLOAD", description = "query payload")
@@ -40,8 +40,8 @@ final class QueryCommand implements Runnable {
       names = "--timeout",
       paramLabel = "TIME",
       description =
-          "how long to wait for responses, at most '20s' (default: depends on the size of"
-              + " the cluster)")
+          "how long to wait for responses, at most '20s' (default: depends on the cluster"
+              + " size)")
   private String timeout = "";
 
   @Override

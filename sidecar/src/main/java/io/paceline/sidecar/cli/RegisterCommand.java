@@ -27,31 +27,26 @@ final class RegisterCommand implements Runnable {
 
   private static final String CHECK_INTERVAL = "10s";
 
-  @Option(
-      names = "--name",
-      paramLabel = "NAME",
-      required = true,
-      description = "name of the service")
+  @Option(names = "--name", paramLabel = "NAME", required = true, description = "service name")
   private String name = "";
 
   @Option(
       names = "--port",
       paramLabel = "PORT",
       required = true,
-      description = "port of the instance, from 0 to 65535")
+      description = "instance port, from 0 to 65535")
   private int port;
 
   @Option(
       names = "--id",
       paramLabel = "ID",
-      description =
-          "instance ID, which must be unique on this agent (default: the name of the service)")
+      description = "instance ID, which must be unique on this agent (default: the service name)")
   private String id = "";
 
   @Option(
       names = "--address",
       paramLabel = "IP",
-      description = "IP address or host name of the instance (default: the address of the agent)")
+      description = "IP address or host name of the instance (default: the agent's address)")
   private String address = "";
 
   @Option(
@@ -77,7 +72,7 @@ final class RegisterCommand implements Runnable {
   @Option(
       names = "--transport",
       paramLabel = "tcp|udp",
-      description = "protocol in the DNS-SD name of the service (default: ${DEFAULT-VALUE})",
+      description = "protocol in the service's DNS-SD name (default: ${DEFAULT-VALUE})",
       defaultValue = "tcp")
   private String transport = "tcp";
 

@@ -15,7 +15,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "services",
-    description = "List the service instances of the whole cluster.",
+    description = "List all service instances in the cluster.",
     footer = {"paceline services web"})
 final class ServicesCommand implements Runnable {
   @Mixin private final AgentConnection agent = new AgentConnection();

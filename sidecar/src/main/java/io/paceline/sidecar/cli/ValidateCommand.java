@@ -19,7 +19,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "validate",
     description = {
-      "Check the options of an agent without starting it.",
+      "Check an agent's options without starting the agent.",
       "The command takes the same options as 'paceline agent', and prints each option that you"
           + " set, along with the source of its value. With --consul-config-dir, it also lists"
           + " each Consul configuration key as applied, irrelevant or unsupported."

@@ -5,7 +5,7 @@ import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-@Command(name = "version", description = "Show the version of this program.")
+@Command(name = "version", description = "Show the Paceline version.")
 final class VersionCommand implements Runnable {
   @Option(names = "--json", description = "print JSON instead of text")
   private boolean json;

@@ -41,7 +41,7 @@ final class WatchCommand implements Runnable {
   @Parameters(
       index = "0",
       paramLabel = "members|services|events",
-      description = "what to watch; events are sent with 'paceline event'")
+      description = "what to watch; to send an event, use 'paceline event'")
   private String topic = "";
 
   @Parameters(

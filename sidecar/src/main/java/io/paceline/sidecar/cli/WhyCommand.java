@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Explain why a member has failed or why service instances are unavailable.",
       "The command first lists any problems that 'paceline status' reports, such as blocked"
-          + " gossip or an incorrect gossip key. The evidence and a conclusion follow."
+          + " gossip or an incorrect gossip key. It then prints its evidence and conclusion."
     },
     footer = {"paceline why web-3", "paceline why billing"})
 final class WhyCommand implements Runnable {

@@ -121,7 +121,7 @@ public final class AgentSettings {
           .details(
               "Paceline reads the Consul agent's settings, services and checks from the JSON and"
                   + " HCL files in the directory. It joins the servers as if --consul-lan were"
-                  + " set. Other options override the files. 'paceline validate' shows how"
+                  + " set. Paceline's own options take precedence. 'paceline validate' shows how"
                   + " Paceline handles each configuration key.");
 
   static final Setting<Path> CONSUL_DEFAULT_TOKEN_FILE =
@@ -147,7 +147,7 @@ public final class AgentSettings {
               "Kubernetes",
               "kubernetes-allow",
               list("NAMESPACE:SERVICE"),
-              "service names that the pods of a namespace may register")
+              "service names that pods in a namespace may register")
           .details("Both the namespace and the service may end in '*'.")
           .byDefault("*:*")
           .needs(KUBERNETES_NODE);
@@ -158,7 +158,7 @@ public final class AgentSettings {
               "kubernetes-account",
               DIRECTORY,
               "directory with the 'token' and 'ca.crt' files used to access the API server")
-          .byDefault("the service account of the pod")
+          .byDefault("the pod's service account")
           .needs(KUBERNETES_NODE);
 
   static final Setting<Path> HTTP_TOKENS =
@@ -188,7 +188,7 @@ public final class AgentSettings {
               "Security",
               "check-allow",
               list("CIDR", ",", Cidr::parse),
-              "address blocks that health checks may connect to, besides this host")
+              "additional address blocks that health checks may connect to")
           .byDefault("this host only");
 
   public static final Setting<Boolean> SCRIPT_CHECKS =
@@ -220,7 +220,7 @@ public final class AgentSettings {
               "Files and logging",
               "log-format",
               choice(LogFormat.values()),
-              "format of the log on standard error")
+              "format of logs written to stderr")
           .details(
               "'json' writes one object per line, with the fields '@timestamp', '@level',"
                   + " '@module', '@message' and 'stacktrace'.");
