@@ -88,7 +88,7 @@
     <slf4j.version>2.0.20</slf4j.version>
     <!-- Spring Cloud 2025.0 is the release train for Spring Boot 3.5. -->
     <spring-boot.version>3.5.16</spring-boot.version>
-    <spring-cloud-commons.version>4.3.3</spring-cloud-commons.version>
+    <spring-cloud-4-commons.version>4.3.3</spring-cloud-4-commons.version>
     <spring-boot-4.version>4.2.0</spring-boot-4.version>
     <!-- The release train for that Spring Boot. -->
     <spring-cloud-5.version>2026.0.0</spring-cloud-5.version>

@@ -16,7 +16,7 @@
   <properties>
     <module.name>io.paceline.spring</module.name>
     <feign.version>13.6</feign.version>
-    <spring-cloud-gateway.version>4.3.5</spring-cloud-gateway.version>
+    <spring-cloud-4-gateway.version>4.3.5</spring-cloud-4-gateway.version>
   </properties>
 
   <dependencyManagement>
@@ -71,7 +71,7 @@
     <dependency>
       <groupId>org.springframework.cloud</groupId>
       <artifactId>spring-cloud-commons</artifactId>
-      <version>${spring-cloud-commons.version}</version>
+      <version>${spring-cloud-4-commons.version}</version>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
@@ -117,13 +117,13 @@
     <dependency>
       <groupId>org.springframework.cloud</groupId>
       <artifactId>spring-cloud-loadbalancer</artifactId>
-      <version>${spring-cloud-commons.version}</version>
+      <version>${spring-cloud-4-commons.version}</version>
       <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>org.springframework.cloud</groupId>
       <artifactId>spring-cloud-openfeign-core</artifactId>
-      <version>${spring-cloud-commons.version}</version>
+      <version>${spring-cloud-4-commons.version}</version>
       <optional>true</optional>
     </dependency>
     <dependency>
@@ -140,7 +140,7 @@
     <dependency>
       <groupId>org.springframework.cloud</groupId>
       <artifactId>spring-cloud-gateway-server</artifactId>
-      <version>${spring-cloud-gateway.version}</version>
+      <version>${spring-cloud-4-gateway.version}</version>
       <optional>true</optional>
       <exclusions>
         <exclusion>
@@ -152,7 +152,7 @@
     <dependency>
       <groupId>org.springframework.cloud</groupId>
       <artifactId>spring-cloud-gateway-server-mvc</artifactId>
-      <version>${spring-cloud-gateway.version}</version>
+      <version>${spring-cloud-4-gateway.version}</version>
       <optional>true</optional>
       <exclusions>
         <exclusion>

@@ -42,7 +42,7 @@
     <dependency>
       <groupId>org.springframework.cloud</groupId>
       <artifactId>spring-cloud-loadbalancer</artifactId>
-      <version>${spring-cloud-commons.version}</version>
+      <version>${spring-cloud-4-commons.version}</version>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
