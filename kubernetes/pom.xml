@@ -15,6 +15,8 @@
   <properties>
     <module.name>io.paceline.kubernetes</module.name>
     <maven.deploy.skip>true</maven.deploy.skip>
+    <maven.javadoc.skip>true</maven.javadoc.skip>
+    <maven.source.skip>true</maven.source.skip>
     <fabric8.version>8.0.0</fabric8.version>
   </properties>
 

@@ -40,7 +40,6 @@ module io.paceline.catalog {
       io.paceline.gossip,
       io.paceline.grpc,
       io.paceline.http,
-      io.paceline.sidecar,
       io.paceline.simulator,
       io.paceline.spring,
       io.paceline.testkit,
@@ -50,8 +49,6 @@ module io.paceline.catalog {
       io.paceline.consul,
       io.paceline.dns,
       io.paceline.http,
-      io.paceline.kubernetes,
-      io.paceline.sidecar,
       io.paceline.spring,
       io.paceline.consul.ecwid,
       io.paceline.gossip,
@@ -66,8 +63,6 @@ module io.paceline.catalog {
       io.paceline.dns,
       io.paceline.gossip,
       io.paceline.http,
-      io.paceline.kubernetes,
-      io.paceline.sidecar,
       io.paceline.spring,
       io.paceline.simulator,
       io.paceline.testkit,
@@ -86,7 +81,6 @@ module io.paceline.catalog {
       io.paceline.dns,
       io.paceline.gossip,
       io.paceline.http,
-      io.paceline.sidecar,
       io.paceline.simulator,
       io.paceline.wan;
   exports io.paceline.catalog.server to
@@ -94,7 +88,6 @@ module io.paceline.catalog {
       io.paceline.dns,
       io.paceline.gossip,
       io.paceline.http,
-      io.paceline.sidecar,
       io.paceline.spring,
       io.paceline.wan;
 }

@@ -22,10 +22,8 @@ module io.paceline.common {
       io.paceline.grpc,
       io.paceline.http,
       io.paceline.httpclient,
-      io.paceline.kubernetes,
       io.paceline.probes,
       io.paceline.quarkus,
-      io.paceline.sidecar,
       io.paceline.spring,
       io.paceline.testkit,
       io.paceline.wan;
@@ -33,24 +31,19 @@ module io.paceline.common {
       io.paceline,
       io.paceline.catalog,
       io.paceline.consul,
-      io.paceline.gossip,
-      io.paceline.kubernetes,
-      io.paceline.sidecar;
+      io.paceline.gossip;
   exports io.paceline.common.hash to
       io.paceline.catalog,
       io.paceline.consul,
       io.paceline.dns,
       io.paceline.gossip,
-      io.paceline.kubernetes,
       io.paceline.quarkus,
-      io.paceline.sidecar,
       io.paceline.wan;
   exports io.paceline.common.memory to
       io.paceline.catalog,
       io.paceline.dns,
       io.paceline.gossip,
       io.paceline.http,
-      io.paceline.sidecar,
       io.paceline.simulator,
       io.paceline.wan;
   exports io.paceline.common.net to
@@ -64,8 +57,6 @@ module io.paceline.common {
       io.paceline.dns,
       io.paceline.gossip,
       io.paceline.http,
-      io.paceline.kubernetes,
-      io.paceline.sidecar,
       io.paceline.wan;
   exports io.paceline.common.tls to
       io.paceline,
@@ -73,7 +64,6 @@ module io.paceline.common {
       io.paceline.dns,
       io.paceline.gossip,
       io.paceline.http,
-      io.paceline.sidecar,
       io.paceline.wan;
   exports io.paceline.common.validation to
       io.paceline,
@@ -84,10 +74,8 @@ module io.paceline.common {
       io.paceline.grpc,
       io.paceline.http,
       io.paceline.httpclient,
-      io.paceline.kubernetes,
       io.paceline.probes,
       io.paceline.quarkus,
-      io.paceline.sidecar,
       io.paceline.spring,
       io.paceline.wan;
 }

@@ -35,14 +35,12 @@ module io.paceline.consul {
   exports io.paceline.consul.embedded to
       io.paceline,
       io.paceline.consul.ecwid,
-      io.paceline.http,
-      io.paceline.sidecar;
+      io.paceline.http;
   exports io.paceline.consul.gossip to
       io.paceline;
   exports io.paceline.consul.json to
       io.paceline,
-      io.paceline.http,
-      io.paceline.sidecar;
+      io.paceline.http;
   exports io.paceline.consul.merge to
       io.paceline;
   exports io.paceline.consul.proxy to
@@ -57,8 +55,7 @@ module io.paceline.consul {
   exports io.paceline.consul.settings to
       io.paceline,
       io.paceline.consul.ecwid,
-      io.paceline.http,
-      io.paceline.sidecar;
+      io.paceline.http;
   exports io.paceline.consul.sync to
       io.paceline;
 

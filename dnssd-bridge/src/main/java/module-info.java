@@ -25,16 +25,11 @@ module io.paceline.dns {
 
   // Not public API.
   exports io.paceline.dns.config to
-      io.paceline,
-      io.paceline.sidecar;
+      io.paceline;
   exports io.paceline.dns.mdns to
-      io.paceline,
-      io.paceline.sidecar;
-  exports io.paceline.dns.query to
-      io.paceline.sidecar;
+      io.paceline;
   exports io.paceline.dns.resolve to
       io.paceline;
   exports io.paceline.dns.server to
-      io.paceline,
-      io.paceline.sidecar;
+      io.paceline;
 }

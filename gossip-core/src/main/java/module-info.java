@@ -29,8 +29,6 @@ module io.paceline.gossip {
       io.paceline,
       io.paceline.consul,
       io.paceline.http,
-      io.paceline.kubernetes,
-      io.paceline.sidecar,
       io.paceline.simulator,
       io.paceline.spring,
       io.paceline.testkit,
@@ -42,17 +40,14 @@ module io.paceline.gossip {
   exports io.paceline.gossip.host to
       io.paceline,
       io.paceline.http,
-      io.paceline.sidecar,
       io.paceline.spring;
   exports io.paceline.gossip.message to
       io.paceline.http,
-      io.paceline.sidecar,
       io.paceline.simulator,
       io.paceline.testkit,
       io.paceline.wan;
   exports io.paceline.gossip.metrics to
       io.paceline,
-      io.paceline.sidecar,
       io.paceline.wan;
   exports io.paceline.gossip.node to
       io.paceline,
@@ -61,7 +56,6 @@ module io.paceline.gossip {
       io.paceline.http;
   exports io.paceline.gossip.replication to
       io.paceline,
-      io.paceline.sidecar,
       io.paceline.simulator,
       io.paceline.wan;
   exports io.paceline.gossip.serf to
@@ -73,19 +67,16 @@ module io.paceline.gossip {
       io.paceline.wan;
   exports io.paceline.gossip.swim to
       io.paceline.http,
-      io.paceline.sidecar,
       io.paceline.simulator,
       io.paceline.wan,
       io.paceline.testkit;
   exports io.paceline.gossip.transport to
       io.paceline.http,
-      io.paceline.sidecar,
       io.paceline.testkit,
       io.paceline.wan;
   exports io.paceline.gossip.wire to
       io.paceline,
       io.paceline.http,
-      io.paceline.sidecar,
       io.paceline.simulator,
       io.paceline.testkit,
       io.paceline.wan;

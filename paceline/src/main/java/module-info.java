@@ -16,15 +16,11 @@ module io.paceline {
   exports io.paceline;
 
   // The remaining packages are internal and not part of the public API.
-  exports io.paceline.secrets to
-      io.paceline.sidecar;
   exports io.paceline.settings to
       io.paceline.quarkus,
-      io.paceline.sidecar,
       io.paceline.spring;
   exports io.paceline.wiring to
       io.paceline.quarkus,
-      io.paceline.sidecar,
       io.paceline.spring,
       io.paceline.testkit;
 }

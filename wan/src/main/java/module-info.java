@@ -16,13 +16,10 @@ module io.paceline.wan {
   requires org.slf4j;
 
   exports io.paceline.wan to
-      io.paceline,
-      io.paceline.sidecar;
+      io.paceline;
   exports io.paceline.wan.config to
       io.paceline,
-      io.paceline.sidecar,
       io.paceline.simulator;
   exports io.paceline.wan.engine to
-      io.paceline.sidecar,
       io.paceline.simulator;
 }

@@ -19,26 +19,13 @@ open module io.paceline.http {
   requires org.slf4j;
 
   exports io.paceline.http to
-      io.paceline.consul.ecwid,
-      io.paceline.sidecar;
+      io.paceline.consul.ecwid;
   exports io.paceline.http.access to
-      io.paceline.consul.ecwid,
-      io.paceline.sidecar;
-  exports io.paceline.http.changes to
-      io.paceline.sidecar;
+      io.paceline.consul.ecwid;
   exports io.paceline.http.checks to
-      io.paceline.consul.ecwid,
-      io.paceline.sidecar;
-  exports io.paceline.http.cluster to
-      io.paceline.sidecar;
+      io.paceline.consul.ecwid;
   exports io.paceline.http.proxy to
-      io.paceline.consul.ecwid,
-      io.paceline.sidecar;
-  exports io.paceline.http.registration to
-      io.paceline.sidecar;
+      io.paceline.consul.ecwid;
   exports io.paceline.http.routing to
-      io.paceline.consul.ecwid,
-      io.paceline.sidecar;
-  exports io.paceline.http.server to
-      io.paceline.sidecar;
+      io.paceline.consul.ecwid;
 }
