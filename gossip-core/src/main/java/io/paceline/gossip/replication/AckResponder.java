@@ -61,13 +61,10 @@ final class AckResponder {
     if (respondIfReached(owner.name())) {
       return;
     }
-    OwnerLog copy = replicas.log(owner.name());
-    if (refused.contains(owner.name()) && (before == null || !before.state.equals(wanted))) {
-      // Fetch from the owner, because the other peers have probably hit their limits too.
-      antiEntropy.request(owner, owner.name());
-    } else if (refused.contains(owner.name()) && copy != null && requests == 2) {
-      // Request only the changes, because the whole log may be too large to receive.
-      antiEntropy.requestChanges(owner, copy);
+    if (refused.contains(owner.name())) {
+      // Ask the owner, because the other peers have probably hit their limits too. Request only the
+      // changes, because the whole log may be too large to receive.
+      antiEntropy.requestChanges(owner);
     } else if (antiEntropy.wants(nowNanos, wanted)) {
       fetch(owner, requests);
     }

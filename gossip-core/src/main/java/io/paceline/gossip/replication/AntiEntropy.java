@@ -139,9 +139,16 @@ final class AntiEntropy {
     transmitter.send(peer, new Request(localName, List.of(LogState.none(owner))));
   }
 
-  /** Requests only the changes that are newer than the given copy, even if the log was rejected. */
-  void requestChanges(CatalogPeer peer, OwnerLog copy) {
-    transmitter.send(peer, new Request(localName, List.of(LogState.of(copy))));
+  /**
+   * Asks an owner for only the changes that the local copy lacks, even if its log was rejected.
+   * Does nothing while that log is being fetched.
+   */
+  void requestChanges(CatalogPeer owner) {
+    if (!fetches.isFetching(owner.name(), owner)) {
+      OwnerLog copy = replicas.log(owner.name());
+      LogState held = copy == null ? LogState.none(owner.name()) : LogState.of(copy);
+      transmitter.send(owner, new Request(localName, List.of(held)));
+    }
   }
 
   /** Requests the changes that are missing from the local copy of an owner's log. */

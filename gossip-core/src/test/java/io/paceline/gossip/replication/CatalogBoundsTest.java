@@ -472,6 +472,26 @@ class CatalogBoundsTest {
   }
 
   @Test
+  void a_peer_over_the_memory_limit_acknowledges_a_drain_in_a_log_that_is_too_large_to_receive() {
+    Node owner = cluster.start("owner", 0, true, limited(ENOUGH, 16 << 20, 256L << 20));
+    Node full = fullPeerOf(owner);
+    cluster.streamBytesMax = THREE;
+    cluster.streamDelay = Duration.ofMillis(300);
+    owner.register(padded("too-large-for-datagrams", 8_000));
+    cluster.runFor(SETTLED);
+    owner.register(
+        checked("web", HealthStatus.PASSING, "").toBuilder().drainingUntil(Instant.EPOCH).build());
+
+    CompletableFuture<Acknowledgements> acks = new CompletableFuture<>();
+    owner.catalog.awaitAcks(cluster.now(), acks::complete);
+    cluster.runFor(Acknowledgements.TIME_LIMIT);
+
+    assertThat(acks).isCompletedWithValue(Acknowledgements.of(1, List.of()));
+    assertThat(full.catalog.snapshot().service("web").entries())
+        .allMatch(entry -> entry.instance().drainingUntil().isPresent());
+  }
+
+  @Test
   void a_rejected_log_is_fetched_again_when_it_has_changed_and_otherwise_rarely() {
     Node owner = cluster.start("owner", 0, true, limited(ENOUGH, 16 << 20, 256L << 20));
     Node full = fullPeerOf(owner);
