@@ -269,7 +269,9 @@ class EntryPointTest {
     }
   }
 
+  /** Needs a network address, because an offline host listens only on loopback. */
   @Test
+  @Interop
   void key_opens_gossip_to_other_hosts() throws IOException {
     assertThat(gossipOf(Paceline.builder()).bind().getAddress().isLoopbackAddress()).isTrue();
     Paceline.Builder keyed =
