@@ -4,13 +4,16 @@ import static io.paceline.consul.LenientJson.array;
 import static io.paceline.consul.LenientJson.number;
 import static io.paceline.consul.LenientJson.object;
 import static io.paceline.consul.LenientJson.text;
+import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceView;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -229,10 +232,21 @@ final class Guarantees {
     }
   }
 
-  /** Checks that no member holds more resources than the idle members did before the faults. */
-  void checkResources(Host.Resources before) {
+  /**
+   * Returns the resources of an idle member, keyed by {@link Host#hasRegistered}. A member that
+   * registers also renews a session, watches its node, and checks it for drift.
+   */
+  Map<Boolean, Host.Resources> idleResources() {
+    Map<Boolean, Host.Resources> idle = new HashMap<>();
+    world.hosts.forEach(host -> idle.putIfAbsent(host.hasRegistered(), host.resources()));
+    return idle;
+  }
+
+  /** Checks that no member holds more resources than one in the same role did before the faults. */
+  void checkResources(Map<Boolean, Host.Resources> idle) {
     List<Host> running = world.hosts.stream().filter(Host::isRunning).toList();
     for (Host host : running) {
+      Host.Resources before = requireNonNull(idle.get(host.hasRegistered()));
       if (host.resources().exceeds(before)) {
         throw new Violation(
             Guarantee.NOTHING_GROWS, host.name + " has " + host.resources() + ", before " + before);

@@ -62,6 +62,7 @@ final class Host {
   private final List<String> namesUsedOnce = new ArrayList<>();
   private @Nullable MemberProcess process;
   private Link link = Link.UP;
+  private boolean hasRegistered;
 
   /**
    * Records when the current process met each peer, meaning that they had gossiped long enough to
@@ -173,6 +174,15 @@ final class Host {
     }
     world.note(name + " registers " + endpoint + (endpoint.dead.isOngoing() ? " as critical" : ""));
     process().register(endpoint.toInstance());
+    hasRegistered = true;
+  }
+
+  /**
+   * Returns whether any process on this host has registered a service. A restarted process takes
+   * over the node of its predecessor.
+   */
+  boolean hasRegistered() {
+    return hasRegistered;
   }
 
   void deregister(Endpoint endpoint) {

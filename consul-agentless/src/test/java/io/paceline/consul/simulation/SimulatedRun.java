@@ -7,6 +7,7 @@ import io.paceline.consul.simulation.Guarantees.Violation;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -62,7 +63,7 @@ final class SimulatedRun {
     workload.deploy();
     world.every(CHECK_INTERVAL, this::check);
     world.time.runFor(CALM);
-    Host.Resources idle = world.hosts.get(0).resources();
+    Map<Boolean, Host.Resources> idle = guarantees.idleResources();
 
     long end = world.time.now() + FAULTY.toNanos();
     repeatUntil(end, 1, 8, workload::change);
