@@ -361,13 +361,14 @@ public final class MajorityCheck {
     /**
      * Returns whether a majority is reachable. The local member counts toward the majority, so acks
      * from half of the peers are enough. In a two-member cluster, an unresponsive peer is assumed
-     * to have crashed, since a crash is indistinguishable from a partition.
+     * to have crashed, since a crash is indistinguishable from a partition. That assumption is not
+     * evidence, so it cannot end an isolation that began when the cluster was larger.
      */
     private boolean hasMajority() {
       boolean hasOnePeer = acks + crashed + silent.size() == 1;
       return switch (scope) {
         case SAMPLE -> silent.size() <= 1;
-        case PANEL -> acks >= silent.size() || hasOnePeer;
+        case PANEL -> acks >= silent.size() || (hasOnePeer && isolatedSinceNanos == null);
       };
     }
   }

@@ -340,6 +340,22 @@ class CatalogFreshnessTest {
   }
 
   @Test
+  @Promise("F4")
+  void an_isolated_member_stays_stale_when_all_but_one_of_its_peers_have_left() {
+    List<VirtualNode> all = cluster(3);
+    List<VirtualNode> isolated = all.subList(0, 1);
+    forbidFalseNegatives(isolated, all.subList(1, 2));
+    simulation.split(List.of(isolated, all.subList(1, 3)));
+    all.get(2).command(new Command.Leave());
+    simulation.run(ofSeconds(40));
+    all.get(0).command(new Command.ForceLeave("n2", false));
+    simulation.run(ofSeconds(20));
+    assertThat(freshness(all.get(0)).isStale()).isTrue();
+    simulation.heal();
+    awaitCurrent(isolated, ofSeconds(10));
+  }
+
+  @Test
   void a_crash_beside_a_partition_does_not_make_the_silent_peers_absent() {
     List<VirtualNode> all = cluster(4);
     simulation.split(List.of(all.subList(0, 2), all.subList(2, 4)));
