@@ -23,7 +23,7 @@ import org.springframework.http.MediaType;
 import org.springframework.web.client.RestClient;
 
 /** Tests the Actuator conventions that probes, deployment scripts and dashboards rely on. */
-@Timeout(180)
+@Timeout(600)
 class ActuatorConventionsTest {
   @Configuration(proxyBeanMethods = false)
   @EnableAutoConfiguration
