@@ -22,6 +22,8 @@
     <surefire.includes>PacelineAutoConfigurationTest,LoadBalancerTest</surefire.includes>
     <surefire.excludes>${tools.test.excludes}</surefire.excludes>
     <test.tags>${tools.test.tags}</test.tags>
+    <!-- Spring Boot 4's version. The parent's older one would override the imported BOM, and break Reactor Netty. -->
+    <micrometer.version>1.18.0</micrometer.version>
   </properties>
 
   <dependencyManagement>
