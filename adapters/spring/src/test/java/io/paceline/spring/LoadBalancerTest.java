@@ -34,7 +34,10 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -83,6 +86,7 @@ import org.springframework.web.reactive.function.client.WebClient;
  */
 @Timeout(180)
 @SuppressWarnings("removal") // for RestTemplate on Spring Boot 4
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class LoadBalancerTest {
   private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
   private static final int PATIENCE_MILLIS = 60_000;
@@ -452,7 +456,9 @@ class LoadBalancerTest {
     assertThat(chosenPorts("restarted")).contains(8082);
   }
 
+  /** Runs last, because Spring Boot 3.5.0 closes the meter registry when a child context closes. */
   @Test
+  @Order(Order.DEFAULT + 1)
   void a_refresh_and_the_close_of_a_child_context_do_not_affect_the_node() {
     register("refreshed", echoPort());
     Paceline before = paceline();
