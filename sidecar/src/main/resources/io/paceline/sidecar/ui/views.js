@@ -89,7 +89,7 @@ export function overview(seen) {
     el(
       'div',
       { class: 'columns' },
-      el('div', {}, section('Services', serviceGrid(seen.services)), section('Latest', latest(seen))),
+      el('div', {}, section('Services', serviceGrid(seen.services)), section('Recent events', latest(seen))),
       section('Round trips', roundTripMap(seen.members, seen.coordinates(), seen.self.NodeName)),
     ),
   ];
@@ -153,7 +153,7 @@ function unhealthy({ serving, instances }) {
   const words =
     serving === 0
       ? 'has no healthy instance'
-      : `has ${weak.length} of ${count(instances.length, 'instance')} ${weak[0].status}`;
+      : `has ${count(weak.length, `${weak[0].status} instance`)} out of ${instances.length}`;
   const where = weak.slice(0, 3).flatMap(({ node }, i) => [i > 0 && ', ', memberLink(node)]);
   return [` ${words} (`, where, weak.length > 3 && ', …', ')'];
 }
@@ -170,7 +170,7 @@ function memberTrouble({ name, status, instances }, seen) {
     memberLink(name),
     status === 'failed' ? ' failed' : ' is suspected to have failed',
     down.length > 0 && [
-      `; ${count(down.length, 'service is', 'services are')} down with it (`,
+      `; ${count(down.length, 'service is', 'services are')} down as a result (`,
       down.slice(0, 3).flatMap((one, i) => [i > 0 && ', ', serviceLink(one.name)]),
       down.length > 3 && ', …',
       ')',

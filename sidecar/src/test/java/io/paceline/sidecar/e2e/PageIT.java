@@ -152,7 +152,7 @@ class PageIT {
     browser.awaitText("main", text -> text.contains("last seen on c"));
     browser.go("#/");
     browser.awaitText(
-        ".troubles", text -> text.startsWith("c failed; 1 service is down with it (mail)"));
+        ".troubles", text -> text.startsWith("c failed; 1 service is down as a result (mail)"));
     assertThat(browser.count(".troubles li")).isOne();
     assertThat(agent.cli("force-leave", "--prune", "c").exitCode()).isZero();
     open("#/");
