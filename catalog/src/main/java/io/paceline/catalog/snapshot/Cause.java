@@ -15,8 +15,6 @@ public enum Cause {
   NOT_LOADED,
   /** The source or the data's owner is not responding or has denied read access. */
   UNAVAILABLE,
-  /** The member has stopped waiting for its first complete catalog and serves what it has. */
-  NEVER_COMPLETE,
   /** The source is responding but may be missing some data. */
   INCOMPLETE,
   /** A member's change has not been written to Consul yet. */
@@ -31,7 +29,7 @@ public enum Cause {
    * discarded.
    */
   public Freshness unknown(String reason) {
-    return new NotCurrent(this, Freshness.State.UNKNOWN, reason, 0, false);
+    return new NotCurrent(this, Freshness.State.UNKNOWN, reason, 0, false, false);
   }
 
   /**
@@ -41,12 +39,25 @@ public enum Cause {
    *     System#nanoTime}
    */
   public Freshness stale(long sinceNanos, String reason) {
-    return new NotCurrent(this, Freshness.State.STALE, reason, sinceNanos, false);
+    return new NotCurrent(this, Freshness.State.STALE, reason, sinceNanos, false, false);
   }
 
   /** Like {@link #stale}, for data that {@linkplain Freshness#isPartial is partial}. */
   public Freshness partial(long sinceNanos, String reason) {
-    return new NotCurrent(this, Freshness.State.STALE, reason, sinceNanos, true);
+    return new NotCurrent(this, Freshness.State.STALE, reason, sinceNanos, true, false);
+  }
+
+  /**
+   * Like {@link #partial}, for a member that has stopped waiting for its first complete catalog and
+   * serves what it has.
+   */
+  public Freshness neverComplete(long sinceNanos, String reason) {
+    return new NotCurrent(this, Freshness.State.STALE, reason, sinceNanos, true, true);
+  }
+
+  /** Returns whether any part of the data is marked as {@link #neverComplete}. */
+  public static boolean wasNeverComplete(Freshness freshness) {
+    return freshness instanceof NotCurrent notCurrent && notCurrent.neverComplete;
   }
 
   /** Returns whether the given freshness has this cause. */
@@ -55,7 +66,12 @@ public enum Cause {
   }
 
   private record NotCurrent(
-      Cause cause, Freshness.State state, String reason, long sinceNanos, boolean isPartial)
+      Cause cause,
+      Freshness.State state,
+      String reason,
+      long sinceNanos,
+      boolean isPartial,
+      boolean neverComplete)
       implements Freshness {
 
     @Override
@@ -65,7 +81,15 @@ public enum Cause {
 
     @Override
     public Freshness and(Freshness other) {
-      return other instanceof NotCurrent second && second.isWorseThan(this) ? other : this;
+      if (!(other instanceof NotCurrent second)) {
+        return this;
+      }
+      NotCurrent worse = second.isWorseThan(this) ? second : this;
+      return neverComplete || second.neverComplete ? worse.asNeverComplete() : worse;
+    }
+
+    private NotCurrent asNeverComplete() {
+      return new NotCurrent(cause, state, reason, sinceNanos, isPartial, true);
     }
 
     private boolean isWorseThan(NotCurrent other) {

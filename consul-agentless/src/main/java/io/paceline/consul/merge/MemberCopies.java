@@ -308,9 +308,7 @@ final class MemberCopies {
    * dead.
    */
   private boolean hasUnreachableOwner(ServiceEntry copy) {
-    boolean isolated =
-        Cause.UNAVAILABLE.explains(gossip.freshness())
-            || Cause.NEVER_COMPLETE.explains(gossip.freshness());
+    boolean isolated = Cause.UNAVAILABLE.explains(gossip.freshness());
     return isMember(
         identityOf(copy).member().orElse(""),
         owner -> owner.status() == Status.FAILED || (isolated && owner.status() == Status.ALIVE));

@@ -208,7 +208,7 @@ final class MergeEngine {
    * cannot find its cluster still serve Consul's part of the catalog.
    */
   private Freshness missingAsPartial(Freshness ofGossip) {
-    boolean missing = ofGossip.isUnknown() || Cause.NEVER_COMPLETE.explains(ofGossip);
+    boolean missing = ofGossip.isUnknown() || Cause.wasNeverComplete(ofGossip);
     return missing && !Cause.LOADING.explains(ofGossip)
         ? Cause.UNAVAILABLE.partial(startedAt, ofGossip.reason())
         : ofGossip;

@@ -76,13 +76,13 @@ final class MergeEngineTest {
 
   @Test
   void member_that_has_stopped_waiting_for_its_cluster_still_lists_consul() {
-    gossip.freshness(Cause.NEVER_COMPLETE.partial(0, "no seed has responded"));
+    gossip.freshness(Cause.UNAVAILABLE.neverComplete(0, "no seed has responded"));
     merged.retainAll(Scope.LOCAL);
 
     assertThat(lookUp("db").entries()).isNotEmpty();
     assertThat(merged.snapshot().freshness())
         .matches(Freshness::isPartial)
-        .matches(Cause.UNAVAILABLE::explains);
+        .matches(freshness -> !Cause.wasNeverComplete(freshness));
   }
 
   @Test

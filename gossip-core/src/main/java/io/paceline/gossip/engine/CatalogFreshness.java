@@ -168,13 +168,18 @@ public final class CatalogFreshness {
     }
     String reason =
         problem == Problem.NOT_JOINED ? problem.reason + search.diagnosis() : problem.reason;
-    if (ready) {
-      long since = staleSinceNanos == null ? lastCurrentNanos : staleSinceNanos;
-      staleSinceNanos = since;
-      Cause cause = wasComplete || stopped ? problem.cause : Cause.NEVER_COMPLETE;
-      catalog.freshness(stopped ? cause.stale(since, reason) : cause.partial(since, reason));
-    } else {
+    if (!ready) {
       catalog.freshness(problem.cause.unknown(reason));
+      return;
+    }
+    long since = staleSinceNanos == null ? lastCurrentNanos : staleSinceNanos;
+    staleSinceNanos = since;
+    if (stopped) {
+      catalog.freshness(problem.cause.stale(since, reason));
+    } else if (wasComplete) {
+      catalog.freshness(problem.cause.partial(since, reason));
+    } else {
+      catalog.freshness(problem.cause.neverComplete(since, reason));
     }
   }
 }

@@ -85,7 +85,8 @@ class ClusterSearchTest {
     assertThat(a.freshness().isUnknown()).isFalse();
     a.pass(Duration.ofSeconds(isCluster ? 0 : 600));
     assertThat(a.freshness().isCurrent()).isEqualTo(isCluster);
-    assertThat(Cause.NEVER_COMPLETE.explains(a.freshness())).isEqualTo(!isCluster);
+    assertThat(Cause.wasNeverComplete(a.freshness())).isEqualTo(!isCluster);
+    assertThat(Cause.UNAVAILABLE.explains(a.freshness())).isEqualTo(!isCluster);
   }
 
   @ParameterizedTest

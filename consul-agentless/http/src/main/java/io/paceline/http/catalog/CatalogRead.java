@@ -92,11 +92,12 @@ public final class CatalogRead {
 
   /**
    * Starts a read that lists a whole datacenter. Proxies drop their routes to anything that such a
-   * list omits, so a catalog that has never been complete is listed only with {@code ?stale}.
+   * list omits, so a catalog that has never been complete is listed only for stale reads.
    */
   public static CatalogRead ofListing(HttpCall call, LocalAgent agent) {
     CatalogRead read = new CatalogRead(call, agent);
-    if (Cause.NEVER_COMPLETE.explains(read.catalog.freshness()) && !call.has("stale")) {
+    boolean acceptsStale = call.has("stale") || call.has("max_stale");
+    if (Cause.wasNeverComplete(read.catalog.freshness()) && !acceptsStale) {
       requireCurrent(read.catalog.freshness());
     }
     return read;

@@ -106,13 +106,14 @@ class UnknownReadsTest {
   @ParameterizedTest
   @ValueSource(strings = {"catalog/services", "catalog/nodes", "health/state/any"})
   void catalog_that_was_never_complete_is_listed_only_for_stale_reads(String path) {
-    Freshness alone = Cause.NEVER_COMPLETE.partial(0, "no seed has answered");
+    Freshness alone = Cause.UNAVAILABLE.neverComplete(0, "no seed has answered");
     CheckReport check = CheckReport.builder("http", HealthStatus.PASSING).build();
     catalog.instance(
         ServiceInstance.builder("web").node("n1").port(80).checks(List.of(check)).build());
     catalog.freshness(alone);
 
     assertThat(get(path + "?stale").headers()).containsEntry("X-Paceline-Stale", "true");
+    assertThat(get(path + "?max_stale=0s").status()).isEqualTo(200);
     assertFails(get(path), alone);
     assertThat(get("health/service/web").status()).isEqualTo(200);
   }
