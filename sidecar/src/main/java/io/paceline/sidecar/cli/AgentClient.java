@@ -5,6 +5,7 @@ import com.google.gson.JsonParseException;
 import com.google.gson.annotations.SerializedName;
 import io.paceline.common.validation.DisplayText;
 import io.paceline.consul.settings.ConsulAddress;
+import io.paceline.http.blocking.BlockingQueries;
 import io.paceline.sidecar.api.OwnerTokenApi;
 import io.paceline.sidecar.secrets.OwnerToken;
 import java.io.BufferedReader;
@@ -81,9 +82,17 @@ final class AgentClient {
     }
   }
 
-  /** Sends a GET request, and returns the body of a successful response. */
+  /**
+   * Sends a GET request, and returns the body of a successful response. Prints a warning to
+   * standard error if the response is stale.
+   */
   String get(String path) {
-    return request("GET", path, "");
+    Response response = exchange("GET", path, "", ANSWER_MAX);
+    if (response.stale) {
+      System.err.println(
+          "warning: this result may be incomplete or out of date; see 'paceline status'");
+    }
+    return response.requireSuccess();
   }
 
   /** Sends a GET request and returns the response body, or empty if the status is 404. */
@@ -199,13 +208,15 @@ final class AgentClient {
     }
   }
 
-  private record Response(int status, String body) {
+  private record Response(int status, String body, boolean stale) {
     static Response read(HttpURLConnection connection) throws IOException {
       int status = connection.getResponseCode();
       try (InputStream in =
           status >= 400 ? connection.getErrorStream() : connection.getInputStream()) {
         return new Response(
-            status, in == null ? "" : new String(in.readAllBytes(), StandardCharsets.UTF_8));
+            status,
+            in == null ? "" : new String(in.readAllBytes(), StandardCharsets.UTF_8),
+            connection.getHeaderField(BlockingQueries.STALE_HEADER) != null);
       }
     }
 

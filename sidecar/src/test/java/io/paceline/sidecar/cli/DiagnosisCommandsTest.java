@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests the diagnostic commands against real agents. */
 @Timeout(120)
 class DiagnosisCommandsTest {
-  private record Result(int status, String out) {}
+  private record Result(int status, String out, String err) {}
 
   @TempDir private Path directory;
 
@@ -63,12 +63,26 @@ class DiagnosisCommandsTest {
   void status_and_reload_fail_with_the_problems_of_the_agent() throws Exception {
     Files.writeString(directory.resolve("web.yaml"), "service: {name: web, prot: 80}");
     try (Agent agent = Agents.start("a", "--join 127.0.0.1:1 --service-dir " + directory)) {
-      assertThat(run(agent, "reload")).isEqualTo(new Result(6, "read the service files\n"));
+      Result reload = run(agent, "reload");
+      assertThat(reload.status()).isEqualTo(6);
+      assertThat(reload.out()).isEqualTo("read the service files\n");
       Result status = run(agent, "status");
       assertThat(status.status()).isEqualTo(11);
       assertThat(status.out()).contains("a is not healthy:", "web.yaml:1:");
       await().until(() -> run(agent, "status").out().contains("- could not join 127.0.0.1:1: "));
       assertThat(run(agent, "why a").out()).startsWith("This agent reports:").contains("web.yaml");
+    }
+  }
+
+  @Test
+  void services_warns_while_the_catalog_is_stale() throws Exception {
+    try (Agent agent = Agents.start("a", "--join 127.0.0.1:1")) {
+      Agents.put(agent, "service/register", "{'Name':'web'}");
+      await().until(() -> run(agent, "services web").out().contains("web"));
+      assertThat(run(agent, "services web").err()).contains("may be incomplete");
+
+      run(agent, "bootstrap");
+      await().until(() -> !run(agent, "services web").err().contains("may be incomplete"));
     }
   }
 
@@ -105,14 +119,19 @@ class DiagnosisCommandsTest {
 
   private static Result run(Agent agent, String line) {
     String address = " --http-addr 127.0.0.1:" + agent.httpAddress().getPort();
-    PrintStream before = System.out;
+    PrintStream stdout = System.out;
+    PrintStream stderr = System.err;
     ByteArrayOutputStream out = new ByteArrayOutputStream();
+    ByteArrayOutputStream err = new ByteArrayOutputStream();
     System.setOut(new PrintStream(out, true, UTF_8));
+    System.setErr(new PrintStream(err, true, UTF_8));
     try {
       int status = PacelineCommand.run(List.of((line + address).split(" ", -1)));
-      return new Result(status, out.toString(UTF_8).replace(System.lineSeparator(), "\n"));
+      return new Result(
+          status, out.toString(UTF_8).replace(System.lineSeparator(), "\n"), err.toString(UTF_8));
     } finally {
-      System.setOut(before);
+      System.setOut(stdout);
+      System.setErr(stderr);
     }
   }
 }
