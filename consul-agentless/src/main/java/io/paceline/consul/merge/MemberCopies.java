@@ -59,6 +59,7 @@ final class MemberCopies {
 
   private final CatalogSnapshot gossip;
   private final Function<String, Optional<ClusterMember>> members;
+  private final String localName;
   private final String cluster;
   private final MemberHistory history;
 
@@ -69,10 +70,12 @@ final class MemberCopies {
   MemberCopies(
       CatalogSnapshot gossip,
       Function<String, Optional<ClusterMember>> members,
+      String localName,
       String cluster,
       MemberHistory history) {
     this.gossip = gossip;
     this.members = members;
+    this.localName = localName;
     this.cluster = cluster;
     this.history = history;
   }
@@ -177,12 +180,18 @@ final class MemberCopies {
   /**
    * Returns a predicate that matches a Consul entry if gossip shows that the instance no longer
    * accepts traffic. An entry that is draining in both catalogs does not match.
+   *
+   * <p>A peer's withdrawal counts only while gossip is current. The local member's always counts,
+   * because a member does not need its peers to know the state of its own instances.
    */
   Predicate<ServiceEntry> outdated(String service) {
-    Predicate<ServiceEntry> ownerIsGone = this::hasGoneOwner;
-    return gossip.service(service).freshness().isCurrent()
-        ? ownerIsGone.or(withdrawn(service))
-        : ownerIsGone;
+    boolean current = gossip.service(service).freshness().isCurrent();
+    Predicate<ServiceEntry> withdrawn = withdrawn(service);
+    return copy -> hasGoneOwner(copy) || ((current || isLocal(copy)) && withdrawn.test(copy));
+  }
+
+  private boolean isLocal(ServiceEntry copy) {
+    return identityOf(copy).member().filter(localName::equals).isPresent();
   }
 
   /**

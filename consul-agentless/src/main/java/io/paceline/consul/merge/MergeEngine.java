@@ -164,7 +164,11 @@ final class MergeEngine {
 
   /** Returns a helper that compares Consul entries with the current gossip state. Thread-safe. */
   MemberCopies copies() {
-    return new MemberCopies(gossip.snapshot(), peers::member, cluster, history);
+    return copies(gossip.snapshot());
+  }
+
+  private MemberCopies copies(CatalogSnapshot inGossip) {
+    return new MemberCopies(inGossip, peers::member, peers.localName(), cluster, history);
   }
 
   /** Merges pending changes and publishes the result. */
@@ -173,7 +177,7 @@ final class MergeEngine {
       return;
     }
     takeSnapshots();
-    MemberCopies copies = new MemberCopies(originals, peers::member, cluster, history);
+    MemberCopies copies = copies(originals);
     for (String service : changed) {
       mergeService(service, copies);
     }

@@ -53,7 +53,7 @@ final class MemberCopiesTest {
     SnapshotBuilder gossip = new SnapshotBuilder();
     gossip.freshness(isolated);
     ClusterMember failed = new FakeMember("peer", Map.of(), ClusterMember.Status.FAILED);
-    MemberCopies copies = new MemberCopies(gossip.snapshot(), only(failed), "", history);
+    MemberCopies copies = new MemberCopies(gossip.snapshot(), only(failed), "local", "", history);
     ServiceEntry copy = copyAt("10.0.0.1");
 
     assertThat(copies.outdated("web")).rejects(copy);
@@ -139,7 +139,8 @@ final class MemberCopiesTest {
     SnapshotBuilder gossip = new SnapshotBuilder();
     gossip.putNode(node);
 
-    assertThat(new MemberCopies(gossip.snapshot(), only(agent), "", history).outdated("web"))
+    assertThat(
+            new MemberCopies(gossip.snapshot(), only(agent), "local", "", history).outdated("web"))
         .rejects(ServiceEntry.of(WEB, node));
   }
 
@@ -150,7 +151,7 @@ final class MemberCopiesTest {
     for (ServiceInstance.Builder original : originals) {
       gossip.put(ServiceEntry.of(original.build(), owner));
     }
-    return new MemberCopies(gossip.snapshot(), MEMBERS, "", history);
+    return new MemberCopies(gossip.snapshot(), MEMBERS, "local", "", history);
   }
 
   private static Function<String, Optional<ClusterMember>> only(ClusterMember member) {
@@ -183,11 +184,25 @@ final class MemberCopiesTest {
         .isEqualTo(new PreparedQueryResult(List.of(copy), Optional.empty(), isolated));
   }
 
+  @Test
+  @Promise("A2")
+  void member_withdraws_its_own_copies_before_it_has_found_its_cluster() {
+    Freshness joining = Cause.LOADING.unknown("joining");
+    ServiceEntry copy = copyAt("10.0.0.1");
+
+    assertThat(withoutOriginals(joining, "peer").outdated("web")).accepts(copy);
+    assertThat(withoutOriginals(joining, "local").outdated("web")).rejects(copy);
+  }
+
   private MemberCopies withoutOriginals(Freshness freshness) {
+    return withoutOriginals(freshness, "local");
+  }
+
+  private MemberCopies withoutOriginals(Freshness freshness, String localName) {
     SnapshotBuilder gossip = new SnapshotBuilder();
     gossip.putNode(NodeEntry.builder("peer", "10.0.0.1", "dc1").build());
     gossip.freshness(freshness);
-    return new MemberCopies(gossip.snapshot(), MEMBERS, "", history);
+    return new MemberCopies(gossip.snapshot(), MEMBERS, localName, "", history);
   }
 
   private static PreparedQueryResult selecting(ServiceEntry entry) {
@@ -200,7 +215,7 @@ final class MemberCopiesTest {
     gossip.putNode(owner);
     gossip.put(ServiceEntry.of(WEB.toBuilder().node("peer").build(), owner));
     history.update(owner);
-    return new MemberCopies(gossip.snapshot(), MEMBERS, "", history).outdated("web");
+    return new MemberCopies(gossip.snapshot(), MEMBERS, "local", "", history).outdated("web");
   }
 
   private static ServiceEntry copyAt(String address) {
