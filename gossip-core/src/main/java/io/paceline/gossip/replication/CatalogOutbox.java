@@ -39,8 +39,8 @@ public interface CatalogOutbox {
   default void ownerMayHaveRestarted(long nowNanos, String owner) {}
 
   /**
-   * Called when catch-up is waiting for a log whose owner is alive according to a peer, but not
-   * according to this node.
+   * Called when a member appears to be alive although this node does not list it as such. Either it
+   * has sent a message, or catch-up is waiting for its log (rule M8).
    */
   default void ownerIsUnknown(long nowNanos, String owner) {}
 

@@ -441,6 +441,7 @@ public final class CatalogProtocol {
     CatalogPeer sender = peers.capable(message.sender());
     if (sender == null) {
       counters.increment(CatalogCounter.UNKNOWN_SENDER);
+      outbox.ownerIsUnknown(nowNanos, message.sender());
     } else if (message instanceof Digest digest && digest.asks()) {
       Completeness own =
           local.isPublished()

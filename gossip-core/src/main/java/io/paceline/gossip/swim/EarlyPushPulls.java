@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
  * one member in ten does when a partition heals. There are two triggers:
  *
  * <ul>
- *   <li>A member that is not known to be alive pings this member by name or appears in a peer's
- *       catalog (rule M8).
+ *   <li>A member that is not known to be alive sends this member a ping or a catalog message, or
+ *       appears in a peer's catalog (rule M8).
  *   <li>Several members join at once, causing their broadcasts to crowd each other out (rule M8).
  * </ul>
  *

@@ -70,6 +70,17 @@ class CatchUpTest {
   }
 
   @Test
+  void a_message_from_a_member_whose_join_was_missed_is_reported() {
+    Node peer = cluster.start("peer", 0);
+    Node missed = cluster.start("missed", 0);
+    cluster.notifyUp(missed, peer, /* suspect= */ false);
+    missed.catalog.catchUp(cluster.now());
+    cluster.runFor(Duration.ofSeconds(2));
+
+    assertThat(peer.unknownOwners).containsOnly("missed");
+  }
+
+  @Test
   void a_lost_page_is_requested_again() {
     Node joiner = join();
     cluster.runUntil(unused -> joiner.showing() > 0, LONG);
