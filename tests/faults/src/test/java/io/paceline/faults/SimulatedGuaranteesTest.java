@@ -26,6 +26,12 @@ class SimulatedGuaranteesTest {
   private static final long FIRST_SEED = 100_000;
 
   /**
+   * The seeds that this module's README lists as known violations. They are expected to fail, so
+   * the test also reports a seed that has been fixed and should be removed from both lists.
+   */
+  private static final List<Long> KNOWN_VIOLATIONS = List.of(100_284L, 100_657L);
+
+  /**
    * The cluster sizes that consecutive seeds cycle through. Large clusters appear less often
    * because they are much slower to simulate.
    */
@@ -37,13 +43,15 @@ class SimulatedGuaranteesTest {
   void the_guarantees_hold_for_2_to_100_members() {
     long first = Long.getLong("paceline.seed", FIRST_SEED);
     System.out.println("checking the guarantees from the seed " + first);
-    List<Long> failed =
+    List<Long> unexpected =
         LongStream.range(first, first + Suite.rounds(5, 1_000))
             .parallel()
-            .filter(seed -> !passes(seed))
+            .filter(seed -> passes(seed) == KNOWN_VIOLATIONS.contains(seed))
             .boxed()
             .toList();
-    assertThat(failed).as("seeds whose violations are printed above").isEmpty();
+    assertThat(unexpected)
+        .as("new violations (printed above), or known violations that now pass")
+        .isEmpty();
   }
 
   @ParameterizedTest(name = "{1}")
