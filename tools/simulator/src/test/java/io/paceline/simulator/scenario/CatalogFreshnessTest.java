@@ -8,6 +8,7 @@ import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Transport;
+import io.paceline.catalog.snapshot.Cause;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.engine.Command;
 import io.paceline.gossip.engine.PreviousRun;
@@ -111,6 +112,17 @@ class CatalogFreshnessTest {
     assertThat(freshness(node).isStale()).isTrue();
     assertThat(node.catalog().service("a").entries()).hasSize(1);
     assertThat(node.catalog().service("seed").isUnknown()).isTrue();
+  }
+
+  @Test
+  void a_member_that_reaches_its_seed_late_has_no_false_negatives_while_it_catches_up() {
+    VirtualNode seed = add("seed");
+    VirtualNode joiner = start("joiner", "seed");
+    simulation.run(ofMinutes(1));
+    assertThat(freshness(joiner)).matches(Cause::wasNeverComplete);
+    forbidFalseNegatives(List.of(joiner), List.of(start(seed)));
+    awaitCurrent(List.of(joiner), ofMinutes(1));
+    assertThat(joiner.catalog().service("seed").entries()).hasSize(1);
   }
 
   @Test
