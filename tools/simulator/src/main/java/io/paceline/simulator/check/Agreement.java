@@ -1,6 +1,5 @@
 package io.paceline.simulator.check;
 
-import io.paceline.catalog.Freshness;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.ServiceView;
@@ -40,6 +39,15 @@ public final class Agreement {
 
   /** Describes the first difference found, or returns empty if all nodes agree. */
   public Optional<String> difference() {
+    return differenceInContent().or(this::differenceInFreshness);
+  }
+
+  /** Returns whether all nodes list the right members and services, even if some are stale. */
+  public boolean holdsIgnoringFreshness() {
+    return differenceInContent().isEmpty();
+  }
+
+  private Optional<String> differenceInContent() {
     // Never iterated, so hash order cannot affect the run.
     Map<String, Member> up = new HashMap<>();
     List<ServiceInstance> services = new ArrayList<>();
@@ -52,10 +60,7 @@ public final class Agreement {
     services.sort(BY_OWNER_AND_ID);
     for (VirtualNode node : simulation.nodes()) {
       if (node.isUp()) {
-        Optional<String> difference =
-            members(node, up)
-                .or(() -> services(node, services))
-                .or(() -> freshness(node, up.size()));
+        Optional<String> difference = members(node, up).or(() -> services(node, services));
         if (difference.isPresent()) {
           return difference;
         }
@@ -81,11 +86,15 @@ public final class Agreement {
     return missing.stream().sorted().findFirst().map(name -> node.name() + " misses " + name);
   }
 
-  private Optional<String> freshness(VirtualNode node, int nodesUp) {
-    Freshness freshness = node.catalog().freshness();
-    return freshness.isCurrent() || 2 * nodesUp <= simulation.nodes().size()
-        ? Optional.empty()
-        : Optional.of("the catalog of " + node.name() + " is " + freshness);
+  private Optional<String> differenceInFreshness() {
+    List<VirtualNode> up = simulation.nodes().stream().filter(VirtualNode::isUp).toList();
+    if (2 * up.size() <= simulation.nodes().size()) {
+      return Optional.empty();
+    }
+    return up.stream()
+        .filter(node -> !node.catalog().freshness().isCurrent())
+        .findFirst()
+        .map(node -> "the catalog of " + node.name() + " is " + node.catalog().freshness());
   }
 
   private static boolean agrees(Member seen, Member actual) {

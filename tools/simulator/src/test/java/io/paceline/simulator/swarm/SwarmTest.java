@@ -40,6 +40,13 @@ class SwarmTest {
     assertThat(report.passed()).as(report.text()).isTrue();
   }
 
+  @Test
+  void a_seed_node_that_restarts_while_the_others_are_off_is_current_after_five_minutes() {
+    SwarmReport report = new Swarm(171_592_504_214L, 10, DURATION, null).run();
+    assertThat(report.passed()).as(report.text()).isTrue();
+    assertThat(report.agreedAfter()).isCloseTo(Duration.ofMinutes(5), Duration.ofSeconds(5));
+  }
+
   private static void pass(int nodes, int seeds) {
     long first = ThreadLocalRandom.current().nextLong(1_000_000_000_000L);
     System.out.println(
