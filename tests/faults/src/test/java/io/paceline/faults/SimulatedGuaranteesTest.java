@@ -8,6 +8,7 @@ import io.paceline.faults.history.Fact;
 import io.paceline.testing.Randomized;
 import io.paceline.testing.Suite;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -26,10 +27,12 @@ class SimulatedGuaranteesTest {
   private static final long FIRST_SEED = 100_000;
 
   /**
-   * The seeds that this module's README lists as known violations. They are expected to fail, so
-   * the test also reports a seed that has been fixed and should be removed from both lists.
+   * The seeds that this module's README lists as known violations. Each must violate exactly the
+   * given guarantees, so the test also reports a seed that has been fixed and should be removed
+   * from both lists.
    */
-  private static final List<Long> KNOWN_VIOLATIONS = List.of(100_284L, 100_657L);
+  private static final Map<Long, List<String>> KNOWN_VIOLATIONS =
+      Map.of(100_284L, List.of("always an answer"), 100_657L, List.of("always an answer"));
 
   /**
    * The cluster sizes that consecutive seeds cycle through. Large clusters appear less often
@@ -46,7 +49,7 @@ class SimulatedGuaranteesTest {
     List<Long> unexpected =
         LongStream.range(first, first + Suite.rounds(5, 1_000))
             .parallel()
-            .filter(seed -> passes(seed) == KNOWN_VIOLATIONS.contains(seed))
+            .filter(seed -> !behavesAsExpected(seed))
             .boxed()
             .toList();
     assertThat(unexpected)
@@ -70,8 +73,8 @@ class SimulatedGuaranteesTest {
     assertThat(verdict.timelines()).as(situation).isEmpty();
   }
 
-  /** Runs the simulation for one seed, printing the first violation if it fails. */
-  private static boolean passes(long seed) {
+  /** Runs the simulation for one seed, printing the first violation if the result is unexpected. */
+  private static boolean behavesAsExpected(long seed) {
     int members = SIZES.get(Math.floorMod(seed, SIZES.size()));
     Distances distances = Distances.values()[Math.floorMod(seed, Distances.values().length)];
     List<Fact> history = new SimulatedHistory(seed, members, distances).facts();
@@ -79,7 +82,8 @@ class SimulatedGuaranteesTest {
     // Count only actual violations. If a seed restarts every member, the leak check is
     // inconclusive, which shouldn't fail the test.
     List<String> ofProcesses = Verdict.ofProcesses(history).timelines();
-    if (answers.passed() && ofProcesses.isEmpty()) {
+    List<String> known = KNOWN_VIOLATIONS.getOrDefault(seed, List.of());
+    if (answers.failedGuarantees().equals(known) && ofProcesses.isEmpty()) {
       return true;
     }
     String timeline =

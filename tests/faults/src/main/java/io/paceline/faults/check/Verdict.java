@@ -54,7 +54,12 @@ public final class Verdict {
 
   /** Returns whether every guarantee held and was checked often enough. */
   public boolean passed() {
-    return findings.values().stream().allMatch(Findings::hold);
+    return failedGuarantees().isEmpty();
+  }
+
+  /** Returns the names of the guarantees that were violated or not checked often enough. */
+  public List<String> failedGuarantees() {
+    return findings.keySet().stream().filter(name -> !findings.get(name).hold()).toList();
   }
 
   /**
