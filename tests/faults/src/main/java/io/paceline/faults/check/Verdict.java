@@ -59,7 +59,10 @@ public final class Verdict {
 
   /** Returns the names of the guarantees that were violated or not checked often enough. */
   public List<String> failedGuarantees() {
-    return findings.keySet().stream().filter(name -> !findings.get(name).hold()).toList();
+    return findings.entrySet().stream()
+        .filter(entry -> !entry.getValue().hold())
+        .map(Map.Entry::getKey)
+        .toList();
   }
 
   /**
