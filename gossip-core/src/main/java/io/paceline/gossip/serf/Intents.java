@@ -105,10 +105,12 @@ final class Intents {
 
   private void mergeLeft(long nowNanos, String name, long lTime) {
     MemberEntry entry = directory.get(name);
+    LeaveIntent intent = new LeaveIntent(lTime + 1, name, false);
     if (name.equals(localName) || (entry != null && entry.status() == MemberStatus.FAILED)) {
-      handleLeaveIntent(nowNanos, new LeaveIntent(lTime + 1, name, false));
+      handleLeaveIntent(nowNanos, intent);
     } else {
-      witness(nowNanos, lTime);
+      // Serf agents apply this intent in every push/pull, so a later prune must be newer than it.
+      witness(nowNanos, intent.lTime());
     }
   }
 
@@ -138,7 +140,7 @@ final class Intents {
     if (entry == null) {
       return recent.offer(nowNanos, intent.node(), true, intent.lTime());
     }
-    if (intent.lTime() <= entry.statusLTime()) {
+    if (!overrides(intent, entry)) {
       return false;
     }
     if (intent.node().equals(localName) && !leaving) {
@@ -197,7 +199,7 @@ final class Intents {
     if (entry == null) {
       return recent.offer(nowNanos, intent.node(), false, intent.lTime());
     }
-    if (!isLater(intent, entry)) {
+    if (!overrides(intent, entry)) {
       return false;
     }
     states.onJoinIntent(entry, intent.lTime());
@@ -205,11 +207,20 @@ final class Intents {
   }
 
   /**
+   * Returns whether a leave intent overrides the member's status. A failed or left member can be
+   * pruned at any Lamport time, because push/pulls may have raised its status time without the
+   * sender's knowledge. The order of intents only has to protect a member that is running.
+   */
+  private static boolean overrides(LeaveIntent intent, MemberEntry entry) {
+    return intent.lTime() > entry.statusLTime() || (intent.prune() && entry.isFailedOrLeft());
+  }
+
+  /**
    * Returns whether a join intent overrides the member's status. A join wins over a leave with the
    * same Lamport time, because it must have been sent after a restart; see {@link
    * RecentIntents#offer}.
    */
-  private static boolean isLater(JoinIntent intent, MemberEntry entry) {
+  private static boolean overrides(JoinIntent intent, MemberEntry entry) {
     return intent.lTime() > entry.statusLTime()
         || (intent.lTime() == entry.statusLTime() && entry.status() == MemberStatus.LEAVING);
   }

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Serf agents mark a member as failed if they missed its leave intent, even after a SWIM leave.
  * With six members, that happens about once in a hundred times. Here the SWIM leave is sufficient,
- * and push/pulls correct those agents later. Intents older than the last one that was applied never
+ * and push/pulls correct those agents later. {@link Intents} drops outdated intents before they
  * reach this class.
  */
 final class MemberStates {

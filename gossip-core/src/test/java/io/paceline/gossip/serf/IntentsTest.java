@@ -16,6 +16,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class IntentsTest {
   private final TestSerf a = new TestSerf();
@@ -271,6 +273,46 @@ class IntentsTest {
     a.receive(new LeaveIntent(5, "b", false));
     assertThat(a.memberNames()).containsExactly("a");
     assertThat(a.spread()).containsExactly(new LeaveIntent(6, "b", true));
+  }
+
+  /**
+   * Each member that learns of a leave from a push/pull adds one to its Lamport time. Here the
+   * leave was sent at time 7, so the sender's next intent has time 8.
+   */
+  @ParameterizedTest
+  @ValueSource(longs = {7, 8})
+  void a_prune_applies_although_push_pulls_have_raised_the_status_time(long timeAtPeer) {
+    a.knows("b");
+    a.swim.down(a.nowNanos, "b", SwimState.DEAD);
+    a.merge(state(timeAtPeer + 1, Map.of("b", timeAtPeer), "b"), false);
+    LeaveIntent prune = new LeaveIntent(8, "b", true);
+
+    a.receive(prune);
+
+    assertThat(a.memberNames()).containsExactly("a");
+    assertThat(a.spread()).containsExactly(prune);
+    a.receive(prune);
+    assertThat(a.spread()).isEmpty();
+  }
+
+  /** The peer still lists the member as leaving, because it has not detected the failure yet. */
+  @Test
+  void a_prune_applies_although_a_push_pull_delivered_its_lamport_time_first() {
+    a.knows("b");
+    a.swim.down(a.nowNanos, "b", SwimState.DEAD);
+    a.merge(state(8, Map.of("b", 7L)), false);
+    a.receive(new LeaveIntent(7, "b", true));
+    assertThat(a.memberNames()).containsExactly("a");
+  }
+
+  /** In the same push/pull, a Serf agent raises its own status time for the member from 7 to 8. */
+  @Test
+  void a_prune_after_a_push_pull_is_later_than_the_status_time_at_a_serf_agent() {
+    a.knows("b").receive(leave(7, "b"));
+    a.swim.down(a.nowNanos, "b", SwimState.LEFT);
+    a.merge(state(8, Map.of("b", 7L), "b"), false);
+    a.serf.forceLeave(a.nowNanos, "b", true);
+    assertThat(a.spread()).containsExactly(new LeaveIntent(9, "b", true));
   }
 
   @Test
