@@ -126,16 +126,16 @@ tests:
   - name: a certificate enters its last 14 days (1,209,600 s)
     interval: 1m
     input_series:
-      - {series: 'paceline_tls_expiry_timestamp_seconds{node="a", use="wan", certificate="own"}', values: 1209750x5}
-      - {series: 'paceline_tls_expiry_timestamp_seconds{node="a", use="wan", certificate="ca"}', values: 31536000x5}
+      - {series: 'paceline_tls_expiry_timestamp_seconds{node="a", use="http", certificate="own"}', values: 1209750x5}
+      - {series: 'paceline_tls_expiry_timestamp_seconds{node="a", use="http", certificate="ca"}', values: 31536000x5}
     alert_rule_test:
       - {alertname: PacelineCertificateExpiring, eval_time: 2m, exp_alerts: []}
       - alertname: PacelineCertificateExpiring
         eval_time: 3m
         exp_alerts:
-          - exp_labels: {severity: warning, node: a, use: wan, certificate: own}
+          - exp_labels: {severity: warning, node: a, use: http, certificate: own}
             exp_annotations:
-              summary: The TLS certificate (own) for wan on a has less than 14 days of validity left.
+              summary: The TLS certificate (own) for http on a has less than 14 days of validity left.
               runbook_url: docs/how-to/troubleshoot.md#pacelinecertificateexpiring
 
   - name: each limit counts for 15 minutes, and traffic does not
@@ -144,7 +144,6 @@ tests:
       - {series: 'paceline_catalog_total{node="a", event="refused"}', values: 0 0 1x20}
       - {series: 'paceline_catalog_total{node="b", event="reservations_refused"}', values: 0 0 1x20}
       - {series: 'paceline_gossip_swim_total{node="c", event="members_refused"}', values: 0 0 1x20}
-      - {series: 'paceline_wan_limits_reached_total{node="d"}', values: 0 0 1x20}
       - {series: 'paceline_mdns_imports_dropped_total{node="e"}', values: 0 0 1x20}
       - {series: 'paceline_kubernetes_pods_ignored_total{node="f"}', values: 0 0 1x20}
       - {series: 'paceline_catalog_total{node="g", event="digests_sent"}', values: 0+9x20}
@@ -164,10 +163,6 @@ tests:
           - exp_labels: {severity: warning, node: c}
             exp_annotations:
               summary: c has rejected members or instances because of a limit.
-              runbook_url: docs/how-to/troubleshoot.md#pacelinelimitreached
-          - exp_labels: {severity: warning, node: d}
-            exp_annotations:
-              summary: d has rejected members or instances because of a limit.
               runbook_url: docs/how-to/troubleshoot.md#pacelinelimitreached
           - exp_labels: {severity: warning, node: e}
             exp_annotations:
@@ -373,37 +368,6 @@ tests:
             exp_annotations:
               summary: a answers 25% of DNS queries with SERVFAIL.
               runbook_url: docs/how-to/troubleshoot.md#pacelinednsfailing
-
-  - name: a stale datacenter is one alert for each cluster that reads it
-    interval: 1m
-    input_series:
-      - {series: 'paceline_wan_stale{node="a", job="east", datacenter="west"}', values: 1x3}
-      - {series: 'paceline_wan_stale{node="b", job="east", datacenter="west"}', values: 1x3}
-      - {series: 'paceline_wan_stale{node="a", job="east", datacenter="north"}', values: 1 0x2}
-    alert_rule_test:
-      - {alertname: PacelineDatacenterStale, eval_time: 1m, exp_alerts: []}
-      - alertname: PacelineDatacenterStale
-        eval_time: 2m
-        exp_alerts:
-          - exp_labels: {severity: critical, job: east, datacenter: west}
-            exp_annotations:
-              summary: "Agents in east with stale data from west: 2."
-              runbook_url: docs/how-to/troubleshoot.md#pacelinedatacenterstale
-
-  - name: a problem lasts
-    interval: 1m
-    input_series:
-      - {series: 'paceline_wan_problems{node="a"}', values: 2x6}
-      - {series: 'paceline_wan_problems{node="c"}', values: 1 1 0x4}
-    alert_rule_test:
-      - {alertname: PacelineDatacenterLinkProblem, eval_time: 4m, exp_alerts: []}
-      - alertname: PacelineDatacenterLinkProblem
-        eval_time: 5m
-        exp_alerts:
-          - exp_labels: {severity: warning, node: a}
-            exp_annotations:
-              summary: a has a problem with the links to other datacenters.
-              runbook_url: docs/how-to/troubleshoot.md#pacelinedatacenterlinkproblem
 
   - name: registration keeps failing, not just while a server restarts
     interval: 1m

@@ -68,7 +68,6 @@ groups:
           max by (job, instance, node) (
                increase(paceline_catalog_total{event=~"refused|reservations_refused"}[15m]) > 0
             or increase(paceline_gossip_swim_total{event="members_refused"}[15m]) > 0
-            or increase(paceline_wan_limits_reached_total[15m]) > 0
             or increase(paceline_mdns_imports_dropped_total[15m]) > 0
             or increase(paceline_kubernetes_pods_ignored_total[15m]) > 0
           )
@@ -184,24 +183,6 @@ groups:
         annotations:
           summary: "{{ $labels.node }} answers {{ $value | humanizePercentage }} of DNS queries with SERVFAIL."
           runbook_url: docs/how-to/troubleshoot.md#pacelinednsfailing
-
-  - name: paceline-datacenters
-    rules:
-      - alert: PacelineDatacenterStale
-        expr: count by (job, datacenter) (paceline_wan_stale == 1)
-        for: 2m
-        labels: {severity: critical}
-        annotations:
-          summary: "Agents in {{ $labels.job }} with stale data from {{ $labels.datacenter }}: {{ $value }}."
-          runbook_url: docs/how-to/troubleshoot.md#pacelinedatacenterstale
-
-      - alert: PacelineDatacenterLinkProblem
-        expr: paceline_wan_problems > 0
-        for: 5m
-        labels: {severity: warning}
-        annotations:
-          summary: "{{ $labels.node }} has a problem with the links to other datacenters."
-          runbook_url: docs/how-to/troubleshoot.md#pacelinedatacenterlinkproblem
 
   - name: paceline-consul
     rules:

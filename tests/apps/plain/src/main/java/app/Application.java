@@ -8,7 +8,6 @@ import io.paceline.catalog.registry.HealthCheck;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Hashtable;
 import java.util.Map;
@@ -18,7 +17,7 @@ import javax.naming.directory.InitialDirContext;
 
 /**
  * Exercises each Paceline feature that depends on another library, and prints a line for each
- * success. The arguments are a directory of TLS files and a Consul server address.
+ * success. The argument is a Consul server address.
  */
 public final class Application {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
@@ -26,14 +25,11 @@ public final class Application {
   private static final String ANY_PORT = "127.0.0.1:0";
 
   public static void main(String[] args) throws Exception {
-    Path tls = Path.of(args[0]);
-    try (Paceline gateway = gateway("paris", tls).dns(0).wanExport("web").start();
-        Paceline web =
-            member("paris").join(text(gateway.gossip().orElseThrow().address())).start();
-        Paceline berlin = linkedTo(gateway, tls);
-        Paceline agentless = Paceline.builder().advertise("127.0.0.1").consul(args[1]).start()) {
+    try (Paceline seed = member().dns(0).start();
+        Paceline web = member().join(text(seed.gossip().orElseThrow().address())).start();
+        Paceline agentless = Paceline.builder().advertise("127.0.0.1").consul(args[0]).start()) {
       web.register("orders", 8080);
-      expect(8080, gateway.service("orders").await(PATIENCE), "gossip runs");
+      expect(8080, seed.service("orders").await(PATIENCE), "gossip runs");
 
       HttpServer server = healthyServer();
       try {
@@ -41,9 +37,8 @@ public final class Application {
         web.register(
             ServiceInstance.builder("web").port(port).build(),
             HealthCheck.http("http://localhost:" + port).interval(Duration.ofSeconds(1)).build());
-        expect(port, gateway.service("web").await(PATIENCE), "checks run");
-        expect(port, portInDns(gateway, "web.service.consul"), "DNS runs");
-        expect(port, berlin.service("web").await(PATIENCE), "datacenters are linked");
+        expect(port, seed.service("web").await(PATIENCE), "checks run");
+        expect(port, portInDns(seed, "web.service.consul"), "DNS runs");
       } finally {
         server.stop(0);
       }
@@ -52,23 +47,8 @@ public final class Application {
     }
   }
 
-  private static Paceline.Builder member(String datacenter) {
-    return Paceline.builder().dc(datacenter).key(KEY).bind(ANY_PORT);
-  }
-
-  private static Paceline linkedTo(Paceline gateway, Path tls) throws IOException {
-    String address =
-        "127.0.0.1:" + gateway.gossip().orElseThrow().localMember().tags().get("pl_wan");
-    return gateway("berlin", tls).wanJoin(address).start();
-  }
-
-  private static Paceline.Builder gateway(String datacenter, Path tls) {
-    return member(datacenter)
-        .wanDatacenters("paris", "berlin")
-        .wanBind(ANY_PORT)
-        .wanCaFile(tls.resolve("ca.pem"))
-        .wanCertFile(tls.resolve("gateway.pem"))
-        .wanKeyFile(tls.resolve("gateway.key"));
+  private static Paceline.Builder member() {
+    return Paceline.builder().key(KEY).bind(ANY_PORT);
   }
 
   private static HttpServer healthyServer() throws IOException {

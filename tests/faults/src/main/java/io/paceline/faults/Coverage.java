@@ -11,21 +11,21 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** Records which faults actually overlapped. Thread-safe. */
+/** Records which faults actually overlapped in a datacenter. Thread-safe. */
 final class Coverage {
   private final List<Strike> active = new ArrayList<>();
   private final Set<Fault> injected = EnumSet.noneOf(Fault.class);
-  private final SortedSet<String> within = new TreeSet<>();
-  private final SortedSet<String> across = new TreeSet<>();
+  private final SortedSet<String> pairs = new TreeSet<>();
 
   synchronized void begin(Strike strike) {
     for (Strike other : active) {
-      String pair =
-          Stream.of(strike, other)
-              .map(one -> one.fault().toString())
-              .sorted()
-              .collect(joining("+"));
-      (other.datacenter().equals(strike.datacenter()) ? within : across).add(pair);
+      if (other.datacenter().equals(strike.datacenter())) {
+        pairs.add(
+            Stream.of(strike, other)
+                .map(one -> one.fault().toString())
+                .sorted()
+                .collect(joining("+")));
+      }
     }
     active.add(strike);
     injected.add(strike.fault());
@@ -41,16 +41,13 @@ final class Coverage {
         faults.stream().filter(fault -> !injected.contains(fault)).map(Fault::toString).toList();
     return """
     injected %s of %s faults%s
-    %s pairs overlapped within a datacenter: %s
-    %s pairs overlapped across the datacenters: %s
+    %s pairs overlapped: %s
     """
         .formatted(
             injected.size(),
             faults.size(),
             missing.isEmpty() ? "" : "; not injected: " + String.join(" ", missing),
-            within.size(),
-            String.join(" ", within),
-            across.size(),
-            String.join(" ", across));
+            pairs.size(),
+            String.join(" ", pairs));
   }
 }

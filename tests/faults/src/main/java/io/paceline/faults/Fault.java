@@ -1,33 +1,28 @@
 package io.paceline.faults;
 
 import static io.paceline.faults.FaultClaim.APPLICATIONS;
-import static io.paceline.faults.FaultClaim.CERTIFICATES;
 import static io.paceline.faults.FaultClaim.CLOCK;
 import static io.paceline.faults.FaultClaim.CONSUL_SERVERS;
 import static io.paceline.faults.FaultClaim.DISK;
 import static io.paceline.faults.FaultClaim.GOSSIP_KEYS;
-import static io.paceline.faults.FaultClaim.LINK;
 import static io.paceline.faults.FaultClaim.NETWORK;
 import static io.paceline.faults.FaultClaim.PRINTER;
 import static io.paceline.faults.FaultClaim.PROCESS;
 import static io.paceline.faults.FaultClaim.WHOLE_POOL;
 import static io.paceline.faults.Target.ALL_BUT_THE_SEED;
-import static io.paceline.faults.Target.ANY_GATEWAY;
 import static io.paceline.faults.Target.ANY_MEMBER;
 import static io.paceline.faults.Target.ANY_MORTAL;
 import static io.paceline.faults.Target.ANY_MORTAL_AGENT;
 import static io.paceline.faults.Target.ANY_MOVABLE;
 import static io.paceline.faults.Target.BERLIN;
 import static io.paceline.faults.Target.BERLINS_AGENT;
-import static io.paceline.faults.Target.BERLINS_GATEWAYS;
+import static io.paceline.faults.Target.BERLINS_AGENTS;
 import static io.paceline.faults.Target.CONSUL;
 import static io.paceline.faults.Target.THE_DATACENTER;
 import static io.paceline.faults.Target.THE_EMBEDDED;
 import static io.paceline.faults.Target.THE_SEED;
 
-import io.paceline.faults.history.Fact.Outage;
 import io.paceline.faults.testbed.Applications.Withdrawal;
-import io.paceline.faults.testbed.Backbone;
 import io.paceline.faults.testbed.ConsulCluster;
 import io.paceline.faults.testbed.Machine;
 import io.paceline.faults.testbed.MemberHost;
@@ -146,35 +141,15 @@ enum Fault {
 
   ROTATE_KEY(THE_DATACENTER, Fault::rotateKey, GOSSIP_KEYS),
 
-  /** A gateway can reach its own datacenter but not the remote one. */
-  GATEWAY_FIREWALLED(ANY_GATEWAY, at -> at.machine().firewalled(at.hold(10, 30)), NETWORK),
-
-  /** Both gateways are killed; only the embedded member is left. */
-  GATEWAYS_LOST(
-      BERLINS_GATEWAYS, at -> Machine.allStopped(at.machines(), "KILL", at.hold(5, 20)), PROCESS),
+  /** Both agents, which are the seeds, are killed; only the embedded member is left. */
+  SEEDS_KILLED(
+      BERLINS_AGENTS, at -> Machine.allStopped(at.machines(), "KILL", at.hold(5, 20)), PROCESS),
 
   /** All members in a datacenter leave and later restart. */
-  DATACENTER_SHUT_DOWN(BERLIN, Fault::datacenterShutDown, WHOLE_POOL, LINK),
-
-  /** The remote datacenter is temporarily removed from the gateways' list of linked datacenters. */
-  UNLINK(BERLINS_GATEWAYS, Fault::unlink, WHOLE_POOL, LINK),
-
-  /** A second cluster with the same datacenter name connects while the real one is partitioned. */
-  TWIN(BERLINS_GATEWAYS, Fault::twin, PROCESS, NETWORK, LINK),
+  DATACENTER_SHUT_DOWN(BERLIN, Fault::datacenterShutDown, WHOLE_POOL),
 
   /** The mDNS printer sends a goodbye packet and then announces a new instance. */
   NEW_PRINTER(BERLIN, Fault::newPrinter, WHOLE_POOL, PRINTER),
-
-  WAN_PARTITION(THE_DATACENTER, at -> at.testbed().wan().partition(at.hold(5, 30)), LINK),
-
-  /** Rotates the CA. The final step closes any links that were authenticated with the old CA. */
-  ROTATE_CERTIFICATES(
-      THE_DATACENTER,
-      at -> {
-        at.testbed().certificates().rotate(at.hold(3, 5));
-        at.testbed().wan().during(Outage.Kind.UNREACHABLE, () -> {});
-      },
-      CERTIFICATES),
 
   CONSUL_LEADER_KILLED(CONSUL, at -> killConsulServers(at, 1), CONSUL_SERVERS),
 
@@ -225,17 +200,11 @@ enum Fault {
   }
 
   boolean isPossible(String datacenter, Set<Mode> modes) {
-    boolean needsParis =
-        datacenter.equals(Testbed.PARIS)
-            || claims.contains(LINK)
-            || this == GATEWAY_FIREWALLED
-            || this == ROTATE_CERTIFICATES;
-    return !(needsParis && modes.contains(Mode.ONE_DATACENTER))
+    return !(datacenter.equals(Testbed.PARIS) && modes.contains(Mode.ONE_DATACENTER))
         && !target.choices(datacenter, modes).isEmpty()
         && switch (this) {
           case CLOCK_JUMP -> modes.contains(Mode.FAKE_CLOCKS);
           case ROTATE_KEY -> datacenter.equals(Testbed.PARIS) || !modes.contains(Mode.UNENCRYPTED);
-          case NEW_ADDRESS, RETURN_ELSEWHERE -> !modes.contains(Mode.STATIC_LINKS);
           default -> true;
         };
   }
@@ -299,36 +268,12 @@ enum Fault {
     at.pool().rotateKey();
   }
 
-  /**
-   * Shuts a datacenter down. The gateways leave last, as docs/how-to/link-datacenters.md
-   * prescribes.
-   */
+  /** Shuts a datacenter down. The seed leaves last and starts first. */
   private static void datacenterShutDown(Scene at) throws IOException {
     List<Machine> members = new ArrayList<>();
     at.pool().members().stream().map(MemberHost::machine).forEach(members::add);
     Collections.reverse(members);
     Machine.allStopped(members, "TERM", at.hold(5, 25));
-  }
-
-  private static void unlink(Scene at) throws IOException {
-    Backbone wan = at.testbed().wan();
-    Machine.Step unlinked = () -> wan.during(Outage.Kind.UNLINKED, at.hold(22, 30));
-    String option = "--wan-datacenters=" + at.pool().datacenter();
-    Machine.Step atSecond = () -> at.pool().agents().get(1).withOption(option, unlinked);
-    wan.during(Outage.Kind.UNLINKING, () -> at.pool().agents().get(0).withOption(option, atSecond));
-  }
-
-  /**
-   * Runs a second cluster with the same datacenter name. It first waits for the real cluster to
-   * link, because whichever links first claims the name.
-   */
-  private static void twin(Scene at) throws IOException {
-    List<Machine> gateways = at.machines();
-    at.testbed().awaitLink();
-    at.testbed()
-        .twin()
-        .running(
-            () -> gateways.get(0).firewalled(() -> gateways.get(1).firewalled(at.hold(15, 25))));
   }
 
   /**

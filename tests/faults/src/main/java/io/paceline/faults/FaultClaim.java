@@ -18,8 +18,6 @@ enum FaultClaim {
   /** Every member's process and network in the datacenter. */
   WHOLE_POOL,
   GOSSIP_KEYS,
-  CERTIFICATES,
-  LINK,
   CONSUL_SERVERS,
   PRINTER;
 
@@ -30,7 +28,7 @@ enum FaultClaim {
           roles.stream().map(role -> this + " of " + role + " in " + datacenter);
       case WHOLE_POOL ->
           Stream.of(PROCESS, NETWORK).flatMap(one -> one.parts(datacenter, List.of(Role.values())));
-      case GOSSIP_KEYS, CERTIFICATES, LINK, CONSUL_SERVERS, PRINTER -> Stream.of(name());
+      case GOSSIP_KEYS, CONSUL_SERVERS, PRINTER -> Stream.of(name());
     };
   }
 }

@@ -36,7 +36,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "tests/faults/run",
     description =
-        "Runs two datacenters under pairs of random faults, and checks"
+        "Runs two independent clusters under pairs of random faults, and checks"
             + " docs/explanation/guarantees.md.",
     sortOptions = false)
 public final class FaultInjection implements Callable<Integer> {

@@ -19,7 +19,6 @@ enum Target {
   ANY_MEMBER,
   ANY_MORTAL,
   ANY_MORTAL_AGENT,
-  ANY_GATEWAY,
   /**
    * Any member except the seed, which cannot move because the others are configured with its
    * address.
@@ -28,12 +27,11 @@ enum Target {
   THE_SEED,
   THE_EMBEDDED,
   ALL_BUT_THE_SEED,
-  /** The whole datacenter, or its WAN link. */
   THE_DATACENTER,
   CONSUL,
   BERLIN,
   BERLINS_AGENT,
-  BERLINS_GATEWAYS;
+  BERLINS_AGENTS;
 
   /** Returns the groups of members that the fault can target. The list may be empty. */
   List<List<Role>> choices(String datacenter, Set<Mode> modes) {
@@ -43,7 +41,6 @@ enum Target {
       case ANY_MEMBER -> oneOf(SEED, AGENT, EMBEDDED);
       case ANY_MORTAL -> isSeedMortal ? oneOf(SEED, AGENT, EMBEDDED) : oneOf(AGENT, EMBEDDED);
       case ANY_MORTAL_AGENT -> isSeedMortal ? oneOf(SEED, AGENT) : oneOf(AGENT);
-      case ANY_GATEWAY -> oneOf(SEED, AGENT);
       case ANY_MOVABLE -> oneOf(AGENT, EMBEDDED);
       case THE_SEED -> oneOf(SEED);
       case THE_EMBEDDED -> oneOf(EMBEDDED);
@@ -52,7 +49,7 @@ enum Target {
       case CONSUL -> isBerlin ? List.of() : allOf();
       case BERLIN -> isBerlin ? allOf() : List.of();
       case BERLINS_AGENT -> isBerlin ? oneOf(AGENT) : List.of();
-      case BERLINS_GATEWAYS -> isSeedMortal ? allOf(SEED, AGENT) : List.of();
+      case BERLINS_AGENTS -> isSeedMortal ? allOf(SEED, AGENT) : List.of();
     };
   }
 

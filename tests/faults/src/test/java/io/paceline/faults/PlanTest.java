@@ -80,8 +80,7 @@ class PlanTest {
         .isEqualTo(
             """
             injected 3 of 4 faults; not injected: deaf
-            1 pairs overlapped within a datacenter: kill+partition
-            1 pairs overlapped across the datacenters: partition+pause
+            1 pairs overlapped: kill+partition
             """);
   }
 

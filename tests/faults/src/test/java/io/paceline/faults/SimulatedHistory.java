@@ -358,7 +358,7 @@ final class SimulatedHistory {
   }
 
   private void deploy(VirtualNode node, String service) {
-    Instance instance = new Instance(service, ++ports, node.name(), node.name(), DATACENTER);
+    Instance instance = new Instance(service, ++ports, node.name(), node.name());
     instances.put(instance, node);
     register(node, instance);
     record(instance, Changed.State.HEALTHY, "it is registered");

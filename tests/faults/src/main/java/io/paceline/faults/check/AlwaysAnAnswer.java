@@ -16,9 +16,7 @@ import java.util.Map;
  * Checks guarantee 6: a member's answer is current and complete once the member, the service's
  * owners and the path between them have had no outage for 30 s, regardless of unrelated failures.
  *
- * <p>The path includes Consul if the member reads from Consul. Unless a local instance is known to
- * be healthy, it also includes the WAN link, the gateways and any Consul servers that they read
- * from.
+ * <p>The path includes Consul if the member reads from Consul.
  *
  * <p>There is one exception. When an instance is replaced, gossip removes the old one immediately,
  * but the new one only appears once it has been written to Consul. In between, a service with no
@@ -51,10 +49,7 @@ final class AlwaysAnAnswer implements Guarantee {
 
   /** The expectations for one client's queries about one service. */
   private static final class Promise {
-    private final String datacenter;
-    private final List<Instance> instances;
     private final List<Outage> ofMember = new ArrayList<>();
-    private final List<Outage> ofLink = new ArrayList<>();
     private final Map<String, List<Outage>> ofOwners = new HashMap<>();
 
     /**
@@ -66,14 +61,12 @@ final class AlwaysAnAnswer implements Guarantee {
     private final List<Span> unwritten = new ArrayList<>();
 
     Promise(GroundTruth truth, Key key) {
-      datacenter = key.observer().datacenter();
       ofMember.addAll(truth.disruptions(key.observer().host()));
       if (truth.readsConsul(key.observer().host())) {
         ofMember.addAll(truth.disruptions(Outage.CONSUL));
       }
       long settledMillis = truth.startOf(Phase.Kind.SETTLED);
-      instances = truth.instances(key.service());
-      for (Instance instance : instances) {
+      for (Instance instance : truth.instances(key.service())) {
         ofOwners.computeIfAbsent(instance.owner(), owner -> truth.disruptions(owner));
         for (Span healthy : truth.spans(instance, Changed.State.HEALTHY)) {
           long fromMillis =
@@ -92,32 +85,6 @@ final class AlwaysAnAnswer implements Guarantee {
           }
         }
       }
-      // Members already know which services exist remotely, so a WAN partition does not affect
-      // local-only services.
-      boolean isImported = !instances.stream().allMatch(this::isLocal);
-      truth.disruptions(Outage.WAN).stream()
-          .filter(outage -> isImported || outage.kind() != Outage.Kind.PARTITIONED)
-          .forEach(ofLink::add);
-      truth.gateways().forEach(gateway -> addGateway(truth, gateway));
-    }
-
-    /**
-     * Records a gateway's outages as link outages. Except for packet loss, only the start and end
-     * of an outage count, because the other gateway takes over in between.
-     */
-    private void addGateway(GroundTruth truth, String gateway) {
-      for (Outage outage : truth.disruptions(gateway, Outage.linkOf(gateway))) {
-        if (outage.kind() == Outage.Kind.LOSSY) {
-          ofLink.add(outage);
-        } else {
-          ofLink.add(new Outage(outage.atMillis(), outage.atMillis(), gateway, outage.kind()));
-          ofLink.add(
-              new Outage(outage.untilMillis(), outage.untilMillis(), gateway, outage.kind()));
-        }
-      }
-      if (truth.readsConsul(gateway)) {
-        ofLink.addAll(truth.disruptions(Outage.CONSUL));
-      }
     }
 
     void judge(Answered answer, AnswerTally tally) {
@@ -126,8 +93,7 @@ final class AlwaysAnAnswer implements Guarantee {
       }
       List<Span> due = due(answer);
       boolean mustBeCurrent =
-          ofOwners.values().stream().allMatch(outages -> areOver(outages, answer))
-              && (due.stream().anyMatch(one -> isLocal(one.instance())) || areOver(ofLink, answer));
+          ofOwners.values().stream().allMatch(outages -> areOver(outages, answer));
       if (mustBeCurrent) {
         tally.count(answer);
       }
@@ -151,26 +117,15 @@ final class AlwaysAnAnswer implements Guarantee {
           .filter(span -> span.covers(answer))
           .filter(
               span -> areOver(ofOwners.getOrDefault(span.instance().owner(), List.of()), answer))
-          .filter(span -> isLocal(span.instance()) || areOver(ofLink, answer))
           .toList();
     }
 
-    /**
-     * Rejects an incomplete answer. Remote instances are required only if the answer contains no
-     * local instance.
-     */
-    private void requireComplete(Answered answer, List<Span> due, AnswerTally tally) {
-      boolean showsLocal = instances.stream().anyMatch(one -> isLocal(one) && shows(answer, one));
+    private static void requireComplete(Answered answer, List<Span> due, AnswerTally tally) {
       due.stream()
           .filter(span -> !shows(answer, span.instance()))
-          .filter(span -> isLocal(span.instance()) || !showsLocal)
           .findFirst()
           .ifPresent(
               span -> tally.reject(answer, "it is incomplete: " + span.reason(), span.instance()));
-    }
-
-    private boolean isLocal(Instance instance) {
-      return instance.datacenter().equals(datacenter);
     }
 
     private static boolean shows(Answered answer, Instance instance) {

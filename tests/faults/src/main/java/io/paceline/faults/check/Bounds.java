@@ -31,11 +31,8 @@ public final class Bounds {
    */
   static final long COPIED_NEGATIVE_MILLIS = 2_000;
 
-  /** The time after which an unresponsive WAN link is considered down. */
-  static final long LINK_SILENCE_MILLIS = 5_000;
-
   /** The time for every member to reflect an owner's change, or to mark its answer as stale. */
-  static final long SPREAD_MILLIS = DETECTION_MILLIS + LINK_SILENCE_MILLIS;
+  static final long SPREAD_MILLIS = 20_000;
 
   /** The time for a change to appear in the owner's own answers. */
   static final long OWNER_MILLIS = 2_000;

@@ -59,8 +59,7 @@ public final class GroundTruth {
     configured = facts(Configured.class).toList();
     roundTripMillis = facts(Delayed.class).mapToLong(Delayed::roundTripMillis).max().orElse(0);
     addresses = index(facts(Addressed.class), Addressed::host);
-    List<Outage> ofFaults =
-        ImpliedOutages.addTo(facts(Outage.class).toList(), datacenters, gateways());
+    List<Outage> ofFaults = ImpliedOutages.addTo(facts(Outage.class).toList(), datacenters);
     outages =
         Stream.concat(ofFaults.stream(), lockouts())
             .sorted(Comparator.comparingLong(Outage::atMillis))
@@ -142,11 +141,6 @@ public final class GroundTruth {
     return datacenters.keySet().stream()
         .filter(other -> !other.equals(host) && Objects.equals(datacenters.get(other), own))
         .toList();
-  }
-
-  /** Returns the gateway candidates of all datacenters. */
-  List<String> gateways() {
-    return configuredAs(Configured.Part.GATEWAY);
   }
 
   boolean readsConsul(String host) {

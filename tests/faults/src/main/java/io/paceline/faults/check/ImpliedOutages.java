@@ -12,8 +12,7 @@ import java.util.function.LongPredicate;
 
 /**
  * Derives the additional outages that result from overlapping faults. A member is outnumbered while
- * it has lost most of its peers, and the WAN link is down while a datacenter has lost all of its
- * gateways.
+ * it has lost most of its peers.
  */
 final class ImpliedOutages {
   /**
@@ -32,8 +31,7 @@ final class ImpliedOutages {
    *
    * @param datacenters maps each member to its datacenter
    */
-  static List<Outage> addTo(
-      List<Outage> recorded, Map<String, String> datacenters, List<String> gateways) {
+  static List<Outage> addTo(List<Outage> recorded, Map<String, String> datacenters) {
     List<Outage> all = new ArrayList<>(recorded);
     for (List<String> pool :
         GroundTruth.index(
@@ -42,7 +40,6 @@ final class ImpliedOutages {
       for (String member : pool) {
         all.addAll(outnumbered(member, pool, recorded));
       }
-      all.addAll(linkLost(pool.stream().filter(gateways::contains).toList(), all));
     }
     return all;
   }
@@ -74,22 +71,6 @@ final class ImpliedOutages {
       outages.add(new Outage(lost.fromMillis, lost.untilMillis, member, Outage.Kind.OUTNUMBERED));
     }
     return outages;
-  }
-
-  private static List<Outage> linkLost(List<String> gateways, List<Outage> all) {
-    LongPredicate allAreOut =
-        millis ->
-            !gateways.isEmpty()
-                && gateways.stream()
-                    .allMatch(
-                        one -> isOut(one, millis, all) || isOut(Outage.linkOf(one), millis, all));
-    return intervals(all, allAreOut).stream()
-        .map(one -> new Outage(one.fromMillis, one.untilMillis, Outage.WAN, Outage.Kind.DOWN))
-        .toList();
-  }
-
-  private static boolean isOut(String host, long millis, List<Outage> outages) {
-    return outages.stream().anyMatch(one -> one.host().equals(host) && lasts(one, millis));
   }
 
   /**

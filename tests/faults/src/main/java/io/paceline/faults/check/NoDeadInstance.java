@@ -20,8 +20,8 @@ import java.util.Map;
 /**
  * Checks guarantee 2: once the applicable bound has expired, a current answer contains no dead
  * instances. An instance counts as dead if it is failed, deregistered or draining, if its owner is
- * down, if its address is outdated, or if its datacenter is unlinked. The Consul catalog is checked
- * too, with the bound restarting after each Consul outage.
+ * down, or if its address is outdated. The Consul catalog is checked too, with the bound restarting
+ * after each Consul outage.
  */
 final class NoDeadInstance implements Guarantee {
   private static final String OWNER_ENDED = "its owner ended";
@@ -145,12 +145,6 @@ final class NoDeadInstance implements Guarantee {
           spans.add(ban(outage.atMillis(), notice, outage.untilMillis(), OWNER_ENDED));
         }
       }
-      if (!instance.datacenter().equals(observer.datacenter())) {
-        truth.outages(Outage.WAN).stream()
-            .filter(outage -> outage.kind() == Outage.Kind.UNLINKED)
-            .map(one -> ban(one.atMillis(), Notice.AT_ONCE, one.untilMillis(), "it was unlinked"))
-            .forEach(spans::add);
-      }
       return spans;
     }
 
@@ -230,7 +224,7 @@ final class NoDeadInstance implements Guarantee {
         case DOWN, STARTING -> notice.needsProbe() && outage.host().equals(instance.owner());
         case RESTARTING -> !cause.equals(OWNER_ENDED) && outage.host().equals(instance.owner());
         case UNREACHABLE -> outage.host().equals(Outage.CONSUL);
-        case PARTITIONED, OVERFULL, OUTNUMBERED, UNLINKING, UNLINKED -> false;
+        case PARTITIONED, OVERFULL, OUTNUMBERED -> false;
       };
     }
   }

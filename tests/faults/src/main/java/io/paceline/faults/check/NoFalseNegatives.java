@@ -22,11 +22,9 @@ import java.util.function.Predicate;
  * lost a source must answer "unknown" instead. If the owner announces a restart, the guarantee
  * continues to hold during the grace period, unless another outage interferes.
  *
- * <p>There are two exceptions. First, a member that is partitioned from its only remaining peer
- * treats that peer as crashed (rule F4). The resulting false negative can spread through a gateway
- * to the other datacenter, and to a peer that starts just as the partition heals. Second, a member
- * need not know about services that were added in another datacenter while the link was down (rule
- * X4).
+ * <p>There is one exception. A member that is partitioned from its only remaining peer treats that
+ * peer as crashed (rule F4). The resulting false negative can spread to a peer that starts just as
+ * the partition heals.
  */
 final class NoFalseNegatives implements Guarantee {
   private static final Set<Outage.Kind> PARTS_OF_RESTART =
@@ -92,7 +90,6 @@ final class NoFalseNegatives implements Guarantee {
     return answer.untilMillis() >= partition.atMillis()
         && answer.atMillis() < partition.untilMillis() + Bounds.REJOIN_MILLIS
         && (answer.observer().host().equals(partition.host())
-            || mayExport(truth, partition.host(), answer)
             || mayHaveCopied(truth, partition, answer));
   }
 
@@ -105,17 +102,6 @@ final class NoFalseNegatives implements Guarantee {
             .filter(outage -> BEFORE_A_JOIN.contains(outage.kind()))
             .map(outage -> answer.atMillis() - outage.untilMillis())
             .anyMatch(upMillis -> upMillis >= 0 && upMillis < Bounds.COPIED_NEGATIVE_MILLIS);
-  }
-
-  /**
-   * Returns whether the host is a gateway and the answer may be based on its exported view of a
-   * peer's instances.
-   */
-  private static boolean mayExport(GroundTruth truth, String host, Answered answer) {
-    return truth.gateways().contains(host)
-        && truth.instances(answer.service()).stream()
-            .filter(instance -> truth.peers(host).contains(instance.owner()))
-            .anyMatch(instance -> !instance.datacenter().equals(answer.observer().datacenter()));
   }
 
   private static void judge(Answered answer, List<Span> promises, AnswerTally tally) {
@@ -135,10 +121,8 @@ final class NoFalseNegatives implements Guarantee {
     long settledMillis = truth.startOf(Phase.Kind.SETTLED);
     List<Span> promises = new ArrayList<>();
     for (Instance instance : truth.instances(key.service())) {
-      boolean isRemote = !instance.datacenter().equals(key.observer().datacenter());
       String host = key.observer().host();
-      String[] path = isRemote ? new String[] {host, Outage.WAN} : new String[] {host};
-      for (Span healthy : healthyAndReachable(truth, instance, isRemote)) {
+      for (Span healthy : healthyAndReachable(truth, instance)) {
         // Instances registered before the cluster settled are known to be visible from then on.
         // Periods that follow an outage still get the full bound, because even an early outage may
         // have lingering effects.
@@ -149,7 +133,7 @@ final class NoFalseNegatives implements Guarantee {
             beginsWithChange && healthy.fromMillis() <= settledMillis
                 ? settledMillis
                 : truth.deadline(
-                    healthy.fromMillis(), Bounds.VISIBLE_MILLIS, NoFalseNegatives::delays, path);
+                    healthy.fromMillis(), Bounds.VISIBLE_MILLIS, NoFalseNegatives::delays, host);
         promises.add(new Span(visibleMillis, healthy.untilMillis(), instance, healthy.reason()));
       }
     }
@@ -157,16 +141,13 @@ final class NoFalseNegatives implements Guarantee {
   }
 
   private static boolean delays(Outage outage) {
-    return outage.kind() == Outage.Kind.PAUSED
-        || outage.kind() == Outage.Kind.LOSSY
-        || outage.host().equals(Outage.WAN);
+    return outage.kind() == Outage.Kind.PAUSED || outage.kind() == Outage.Kind.LOSSY;
   }
 
-  private static List<Span> healthyAndReachable(
-      GroundTruth truth, Instance instance, boolean isRemote) {
+  private static List<Span> healthyAndReachable(GroundTruth truth, Instance instance) {
     List<Outage> outages =
-        truth.disruptions(instance.owner(), Outage.WAN).stream()
-            .filter(outage -> interrupts(outage, isRemote))
+        truth.disruptions(instance.owner()).stream()
+            .filter(NoFalseNegatives::interrupts)
             .flatMap(outage -> afterGrace(truth, outage).stream())
             .sorted(Comparator.comparingLong(Outage::atMillis))
             .toList();
@@ -185,10 +166,7 @@ final class NoFalseNegatives implements Guarantee {
     return spans;
   }
 
-  private static boolean interrupts(Outage outage, boolean isRemote) {
-    if (outage.host().equals(Outage.WAN)) {
-      return isRemote && outage.kind() == Outage.Kind.UNLINKING;
-    }
+  private static boolean interrupts(Outage outage) {
     return outage.kind() != Outage.Kind.OVERFULL && outage.kind() != Outage.Kind.OUTNUMBERED;
   }
 

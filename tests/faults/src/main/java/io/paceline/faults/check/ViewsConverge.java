@@ -17,8 +17,7 @@ import java.util.Map;
 
 /**
  * Checks guarantee 3: after the faults, every observer's last answer is current and lists exactly
- * the healthy instances. Members must list the local instances if there are any, and the remote
- * ones otherwise. The Consul catalog only lists instances in its own datacenter.
+ * the healthy instances.
  */
 public final class ViewsConverge implements Guarantee {
   private record Query(Observer observer, String service) {}
@@ -58,7 +57,7 @@ public final class ViewsConverge implements Guarantee {
           gaps.add(watching.observer() + " gave no answer for " + service);
           continue;
         }
-        Reply expected = expected(truth, watching.observer(), service);
+        Reply expected = expected(truth, service);
         if (answer.reply().kind() != expected.kind()
             || !answer.reply().endpoints().equals(expected.endpoints())) {
           violations.add(new Violation(answer, "expected " + expected, truth.instances(service)));
@@ -85,16 +84,13 @@ public final class ViewsConverge implements Guarantee {
         hosts);
   }
 
-  private static Reply expected(GroundTruth truth, Observer observer, String service) {
+  private static Reply expected(GroundTruth truth, String service) {
     List<Instance> healthy =
         truth.instances(service).stream()
             .filter(instance -> last(truth.changes(instance)).state() == Changed.State.HEALTHY)
             .toList();
-    List<Instance> local =
-        healthy.stream().filter(one -> one.datacenter().equals(observer.datacenter())).toList();
-    boolean failsOver = local.isEmpty() && observer.isMember();
     List<Endpoint> endpoints = new ArrayList<>();
-    for (Instance instance : failsOver ? healthy : local) {
+    for (Instance instance : healthy) {
       Addressed host = last(truth.addresses(instance.host()));
       endpoints.add(new Endpoint(host.address(), instance.port()));
     }

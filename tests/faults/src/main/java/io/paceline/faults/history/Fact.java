@@ -23,8 +23,6 @@ public sealed interface Fact {
   /** A member was configured with a role that affects which answers are expected. */
   record Configured(long atMillis, String host, Part part) implements Fact {
     public enum Part {
-      /** The member is a gateway candidate. */
-      GATEWAY,
       /** The member answers from the Consul catalog. */
       READS_CONSUL,
       /**
@@ -74,14 +72,6 @@ public sealed interface Fact {
      */
     public static final String CONSUL = "consul";
 
-    /** The pseudo-host for WAN link outages. */
-    public static final String WAN = "the WAN";
-
-    /** Returns the pseudo-host for an outage of one gateway's WAN connections. */
-    public static String linkOf(String gateway) {
-      return "the link of " + gateway;
-    }
-
     public enum Kind {
       /** The process was definitely not running. */
       DOWN,
@@ -102,11 +92,7 @@ public sealed interface Fact {
       /**
        * The member's peers may have been unable to reach it for another reason, such as a restart.
        */
-      UNREACHABLE,
-      /** One datacenter may have been missing from the other's datacenter list. */
-      UNLINKING,
-      /** One datacenter was definitely missing from the other's datacenter list. */
-      UNLINKED
+      UNREACHABLE
     }
 
     @Override

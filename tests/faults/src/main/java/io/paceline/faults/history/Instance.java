@@ -9,7 +9,7 @@ package io.paceline.faults.history;
  * @param owner the member that publishes the instance, or the instance's own host if it is
  *     registered in Consul directly
  */
-public record Instance(String service, int port, String host, String owner, String datacenter) {
+public record Instance(String service, int port, String host, String owner) {
   @Override
   public String toString() {
     return service + " at " + host + ":" + port;

@@ -17,7 +17,6 @@ final class AgentDaemon implements MemberDaemon {
   private final int heapMib;
   private final Machine.Io<List<String>> options;
   private final LocalHttp http;
-  private volatile List<String> addedOptions = List.of();
 
   /**
    * @param options supplies the agent's options each time it starts
@@ -42,19 +41,7 @@ final class AgentDaemon implements MemberDaemon {
             "--leave-on-terminate=true",
             "--diagnostics");
     command.addAll(options.call());
-    for (String option : addedOptions) {
-      command.removeIf(usual -> usual.startsWith(option.substring(0, option.indexOf('=') + 1)));
-      command.add(option);
-    }
     return command;
-  }
-
-  /**
-   * Overrides the default options for subsequent starts. Each option has the form {@code
-   * --NAME=VALUE}.
-   */
-  void startWith(List<String> added) {
-    addedOptions = added;
   }
 
   @Override

@@ -346,9 +346,7 @@ public final class Applications {
     }
 
     private void add(long atMillis, Changed.State state, Notice notice, String cause) {
-      Instance instance =
-          new Instance(
-              service.name(), deployment.port(), machine.name(), owner, machine.datacenter());
+      Instance instance = new Instance(service.name(), deployment.port(), machine.name(), owner);
       // Instances with hanging checks aren't recorded because no client queries them.
       if (service.check() != Check.HANGING) {
         recorder.add(new Changed(atMillis, instance, state, notice, cause));

@@ -34,12 +34,6 @@ public final class ConsulCluster implements Registrar, Lookup {
    */
   static final int MAX_STALE_SECONDS = 10;
 
-  /**
-   * A service that runs in both datacenters. It can fail over only if gossip is one of its sources
-   * (rule A1).
-   */
-  static final String SHARED_SERVICE = "web";
-
   private static final String OPERATOR_TOKEN = "11111111-1111-1111-1111-111111111111";
   private static final String MEMBER_ACCESSOR = "33333333-3333-3333-3333-333333333333";
   private static final String EXTERNAL_NODE = "external";

@@ -46,8 +46,8 @@ public final class GossipPool {
     return members.stream().filter(member -> member.role() == role).findFirst().orElseThrow();
   }
 
-  /** Returns the members that run as agents and can therefore act as gateways. */
-  public List<MemberHost> agents() {
+  /** Returns the members that run as agents. */
+  List<MemberHost> agents() {
     return members.stream().filter(member -> member.role() != MemberHost.Role.EMBEDDED).toList();
   }
 

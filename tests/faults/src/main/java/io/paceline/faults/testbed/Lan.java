@@ -11,7 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * A datacenter's network, implemented as a bridge so that multicast DNS works. The bridge is on the
- * host that routes between the datacenters. Thread-safe.
+ * host that serves as every machine's default router, and that forwards nothing. Thread-safe.
  */
 final class Lan {
   private static final int DELAYED_ROUND_TRIP_MILLIS = 100;
@@ -32,7 +32,6 @@ final class Lan {
     // port is removed.
     router.ip("link set dev " + datacenter + " address 02:00:00:00:00:0" + number);
     set("ipv6/conf/" + datacenter + "/accept_dad", 0);
-    set(isIpv6 ? "ipv6/conf/all/forwarding" : "ipv4/conf/" + datacenter + "/forwarding", 1);
     router.ip("address add " + withPrefix(router()) + " dev " + datacenter);
   }
 
@@ -120,21 +119,6 @@ final class Lan {
 
   void disconnect(String link) throws IOException {
     router.ip("link set dev " + link + " nomaster");
-  }
-
-  /** Adds or deletes a routing rule that silently drops all packets leaving this network. */
-  void isolate(String verb) throws IOException {
-    blackhole(verb, "iif " + datacenter);
-  }
-
-  /** Adds or deletes routing rules that silently drop all packets to and from an address. */
-  void firewall(String verb, String address) throws IOException {
-    blackhole(verb, "from " + address);
-    blackhole(verb, "to " + address);
-  }
-
-  private void blackhole(String verb, String selector) throws IOException {
-    router.ip((isIpv6 ? "-6" : "-4") + " rule " + verb + " " + selector + " blackhole");
   }
 
   private void set(String setting, int value) throws IOException {

@@ -229,7 +229,7 @@ public final class Machine {
     }
   }
 
-  void end(String signal) throws IOException {
+  private void end(String signal) throws IOException {
     ChildProcess ending = requireNonNull(process);
     process = null;
     ending.signal(signal);
@@ -283,15 +283,6 @@ public final class Machine {
     shell(iptables + " -A " + packets + " -j DROP");
     meanwhile.run();
     shell(iptables + " -D " + packets + " -j DROP");
-  }
-
-  /** Blocks traffic between this machine and other datacenters at the router. */
-  public void firewalled(Step meanwhile) throws IOException {
-    OpenOutage partition = recorder.begin(Outage.linkOf(name), Outage.Kind.PARTITIONED);
-    lan.firewall("add", address());
-    meanwhile.run();
-    lan.firewall("delete", address());
-    partition.end();
   }
 
   /** Skews the daemon's wall clock while the step runs. This does not count as an outage. */

@@ -12,12 +12,9 @@ import java.util.Map;
 public final class MemberHost {
   /** A member's role in its datacenter. */
   public enum Role {
-    /**
-     * An agent at a fixed address that other members use to join the pool. Also a gateway
-     * candidate.
-     */
+    /** An agent at a fixed address that other members use to join the pool. */
     SEED,
-    /** An agent that notifies its peers before it restarts. Also a gateway candidate. */
+    /** An agent that notifies its peers before it restarts. */
     AGENT,
     /** An application that embeds the library. */
     EMBEDDED
@@ -131,17 +128,6 @@ public final class MemberHost {
   public void restarted(Machine.Step meanwhile) throws IOException {
     Outage.Kind kind = role == Role.AGENT ? Outage.Kind.RESTARTING : Outage.Kind.UNREACHABLE;
     machine.stopped("INT", kind, meanwhile);
-  }
-
-  /**
-   * Restarts the agent with one option overridden, runs the step, and restarts it again without the
-   * override.
-   */
-  public void withOption(String option, Machine.Step meanwhile) throws IOException {
-    AgentDaemon agent = (AgentDaemon) daemon;
-    restarted(() -> agent.startWith(List.of(option)));
-    meanwhile.run();
-    restarted(() -> agent.startWith(List.of()));
   }
 
   void recordResources() throws IOException {

@@ -17,15 +17,8 @@ import java.util.Set;
  * through environment variables. The options are rebuilt on every start because addresses can
  * change.
  */
-record MemberOptions(
-    Set<Mode> modes,
-    GossipPool paris,
-    GossipPool berlin,
-    ConsulCluster consul,
-    WanCertificates certificates,
-    Path directory) {
+record MemberOptions(Set<Mode> modes, ConsulCluster consul, Path directory) {
   private static final int GOSSIP_PORT = 7946;
-  private static final int WAN_PORT = 8302;
 
   List<String> ofMember(GossipPool pool, Role role, Machine machine) throws IOException {
     List<String> options = ofPool(pool, machine);
@@ -38,29 +31,12 @@ record MemberOptions(
               "--dns-service-ttl=*=5s",
               "--dns-negative-ttl=5s"));
     }
-    if (modes.contains(Mode.STATIC_LINKS)) {
-      options.add("--wan-import=*");
-      options.add("--wan-failover=" + other(pool).datacenter());
-    }
     if (pool.datacenter().equals(PARIS)) {
       options.addAll(ofConsulClient(role, machine));
-    }
-    if (role != Role.EMBEDDED && !modes.contains(Mode.ONE_DATACENTER)) {
-      options.addAll(ofGateway(pool, machine));
     }
     if (role != Role.EMBEDDED) {
       options.addAll(ofAgent(pool, role, machine));
     }
-    return options;
-  }
-
-  /**
-   * Returns the options for the twin, which copies the Berlin agents' configuration but has no
-   * seeds.
-   */
-  List<String> ofTwin(Machine machine) {
-    List<String> options = ofPool(berlin, machine);
-    options.addAll(ofGateway(berlin, machine));
     return options;
   }
 
@@ -85,31 +61,15 @@ record MemberOptions(
     if (modes.contains(Mode.MDNS_SEED) && pool.datacenter().equals(BERLIN)) {
       return List.of("mdns");
     }
-    List<String> seeds = agentsOf(pool, GOSSIP_PORT, machine);
+    List<String> seeds = new ArrayList<>();
+    pool.agents().forEach(agent -> seeds.add(agent.machine().endpoint(GOSSIP_PORT)));
+    if (modes.contains(Mode.DEAD_ADDRESSES)) {
+      seeds.add(Lan.endpoint(machine.lan().unusedAddress(), GOSSIP_PORT));
+    }
     if (modes.contains(Mode.CONSUL_LAN) && pool.datacenter().equals(PARIS)) {
       seeds.addAll(consul.gossipAddresses());
     }
     return seeds;
-  }
-
-  private List<String> agentsOf(GossipPool pool, int port, Machine caller) {
-    List<String> addresses = new ArrayList<>();
-    pool.agents().forEach(agent -> addresses.add(agent.machine().endpoint(port)));
-    if (modes.contains(Mode.DEAD_ADDRESSES)) {
-      addresses.add(Lan.endpoint(caller.lan().unusedAddress(), port));
-    }
-    return addresses;
-  }
-
-  private List<String> ofGateway(GossipPool pool, Machine machine) {
-    List<String> options = new ArrayList<>(certificates.agentOptions(pool.datacenter()));
-    options.add("--wan-join=" + String.join(",", agentsOf(other(pool), WAN_PORT, machine)));
-    options.add("--wan-datacenters=" + BERLIN + "," + PARIS);
-    options.add("--wan-export=*");
-    if (modes.contains(Mode.STATIC_LINKS)) {
-      options.add("--wan-join-only");
-    }
-    return options;
   }
 
   private List<String> ofAgent(GossipPool pool, Role role, Machine machine) throws IOException {
@@ -126,7 +86,10 @@ record MemberOptions(
       // The seed browses for a service type that the other agent publishes, to verify that those
       // instances aren't imported back.
       options.add("--mdns=" + machine.address());
-      options.add(role == Role.SEED ? "--mdns-browse=_ipp._tcp,_web._tcp" : "--mdns-publish=web");
+      options.add(
+          role == Role.SEED
+              ? "--mdns-browse=_ipp._tcp,_web-berlin._tcp"
+              : "--mdns-publish=web-berlin");
     }
     return options;
   }
@@ -144,7 +107,7 @@ record MemberOptions(
     } else if (modes.contains(Mode.SOURCE_CONSUL)) {
       options.add("--catalog-source=consul");
     } else {
-      options.add("--consul-merge=" + ConsulCluster.SHARED_SERVICE);
+      options.add("--consul-merge=web-paris");
     }
     if (modes.contains(Mode.CONSUL_LAN)) {
       options.add("--consul-lan=true");
@@ -156,10 +119,6 @@ record MemberOptions(
       options.add("--consul-register=false");
     }
     return options;
-  }
-
-  private GossipPool other(GossipPool pool) {
-    return pool.datacenter().equals(PARIS) ? berlin : paris;
   }
 
   private Path secret(Machine machine, String kind, String content) throws IOException {

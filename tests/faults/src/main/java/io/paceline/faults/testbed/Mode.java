@@ -8,7 +8,7 @@ import java.util.Set;
 public enum Mode {
   /** The default configuration. */
   DEFAULTS,
-  /** Only Berlin runs, with no WAN links and no Consul. */
+  /** Only Berlin runs, so there is no Consul. */
   ONE_DATACENTER,
   /** All hosts have only IPv6 addresses. */
   IPV6,
@@ -16,17 +16,12 @@ public enum Mode {
   DELAY,
   /** The members run with libfaketime, so that their clocks can jump. */
   FAKE_CLOCKS,
-  /** Each member is configured with one unreachable seed and one unreachable WAN address. */
+  /** Each member is configured with one unreachable seed. */
   DEAD_ADDRESSES,
   /** Berlin uses a cluster label and an address allowlist instead of a gossip key. */
   UNENCRYPTED,
   /** Berlin members discover each other through multicast DNS. */
   MDNS_SEED,
-  /**
-   * Gateways connect only to their configured join addresses, and members import all remote
-   * services at startup.
-   */
-  STATIC_LINKS,
   /**
    * The DNS server never serves stale answers, omits instances in the warning state, and sets
    * nonzero TTLs.
@@ -50,7 +45,7 @@ public enum Mode {
       List.of(
           Set.of(DEFAULTS),
           Set.of(CONSUL_LAN, CONSUL_TLS, UNENCRYPTED, STRICT_DNS),
-          Set.of(IPV6, SOURCE_GOSSIP, STATIC_LINKS),
+          Set.of(IPV6, SOURCE_GOSSIP),
           Set.of(FAKE_CLOCKS, DEAD_ADDRESSES, CONSUL_CONSISTENT, CONSUL_READ_ONLY),
           Set.of(SOURCE_CONSUL, MDNS_SEED, DELAY),
           Set.of(ONE_DATACENTER));

@@ -6,7 +6,6 @@ import io.paceline.faults.history.Fact.Configured;
 import io.paceline.faults.history.Fact.Outage;
 import io.paceline.faults.history.Observer;
 import io.paceline.faults.history.Recorder;
-import io.paceline.faults.history.Reply;
 import io.paceline.faults.testbed.Applications.Check;
 import io.paceline.faults.testbed.Applications.Service;
 import io.paceline.faults.testbed.MemberHost.Role;
@@ -25,8 +24,9 @@ import java.util.SplittableRandom;
 import java.util.stream.Stream;
 
 /**
- * Two linked datacenters with all features enabled. See the module's README for a diagram. The
- * Linux namespaces are anonymous, so any number of testbeds can run concurrently. Requires root.
+ * Two independent clusters, each in its own datacenter, that together use all features. They share
+ * no service names. See the module's README for a diagram. The Linux namespaces are anonymous, so
+ * any number of testbeds can run concurrently. Requires root.
  */
 public final class Testbed implements AutoCloseable {
   /** The datacenter with Consul. */
@@ -57,18 +57,14 @@ public final class Testbed implements AutoCloseable {
   private final Map<Machine, Machine.Daemon> daemons = new LinkedHashMap<>();
   private final Map<Machine, Applications> applications = new LinkedHashMap<>();
   private final Background subscribers = new Background();
-  private final Set<String> services = new LinkedHashSet<>();
-  private final Set<String> servicesOfBerlin = new LinkedHashSet<>();
+  private final Map<String, Set<String>> services = new LinkedHashMap<>(); // keyed by datacenter
   private boolean isClosed; // guarded by this
 
-  private final Backbone wan;
-  private final WanCertificates certificates;
   private final GossipPool paris;
   private final GossipPool berlin;
   private final ConsulCluster consul;
   private final MemberOptions options;
   private final Machine printer;
-  private final Twin twin;
 
   /**
    * Creates the hosts without starting any daemons. If the constructor fails, the hosts created so
@@ -84,13 +80,11 @@ public final class Testbed implements AutoCloseable {
     this.recorder = recorder;
     Lan parisLan = new Lan(router, PARIS, 1, modes.contains(Mode.IPV6));
     Lan berlinLan = new Lan(router, BERLIN, 2, modes.contains(Mode.IPV6));
-    wan = new Backbone(List.of(parisLan, berlinLan), recorder);
-    certificates = new WanCertificates(directory.resolve("tls"), List.of(PARIS, BERLIN));
     paris = new GossipPool(PARIS, directory);
     berlin = new GossipPool(BERLIN, directory);
 
     consul = addConsul(parisLan);
-    options = new MemberOptions(modes, paris, berlin, consul, certificates, directory);
+    options = new MemberOptions(modes, consul, directory);
     for (Role role : Role.values()) {
       if (hasParis()) {
         addMember(paris, parisLan, role);
@@ -102,21 +96,10 @@ public final class Testbed implements AutoCloseable {
     AvahiDaemon avahi = new AvahiDaemon(printer, directory);
     install(printer, avahi, berlin.member(Role.SEED).machine().name());
     deploy(printer, new Service("ipp", avahi, Check.NONE, false));
-
-    // Put the twin on the Paris network so that it can still reach Paris while Berlin is
-    // partitioned.
-    Machine copy = machine("twin", parisLan);
-    AgentDaemon agent =
-        new AgentDaemon(copy, jar, MemberDaemon.HEAP_MIB, () -> options.ofTwin(copy));
-    twin = new Twin(copy, agent, List.copyOf(services));
   }
 
   private boolean hasParis() {
     return !modes.contains(Mode.ONE_DATACENTER);
-  }
-
-  private boolean showsGossip(GossipPool pool) {
-    return pool == berlin || !modes.contains(Mode.SOURCE_CONSUL);
   }
 
   private ConsulCluster addConsul(Lan lan) throws IOException {
@@ -149,10 +132,9 @@ public final class Testbed implements AutoCloseable {
   }
 
   private void deploy(Machine machine, Service service) {
-    services.add(service.name());
-    if (machine.datacenter().equals(BERLIN)) {
-      servicesOfBerlin.add(service.name());
-    }
+    services
+        .computeIfAbsent(machine.datacenter(), key -> new LinkedHashSet<>())
+        .add(service.name());
     applicationsOf(machine).start(service);
   }
 
@@ -172,9 +154,6 @@ public final class Testbed implements AutoCloseable {
     if (modes.contains(Mode.FAKE_CLOCKS)) {
       machine.useFakeClock();
     }
-    if (role != Role.EMBEDDED && hasParis()) {
-      recorder.add(new Configured(recorder.nowMillis(), name, Configured.Part.GATEWAY));
-    }
     if (pool == paris && !modes.contains(Mode.SOURCE_GOSSIP)) {
       recorder.add(new Configured(recorder.nowMillis(), name, Configured.Part.READS_CONSUL));
     }
@@ -186,7 +165,7 @@ public final class Testbed implements AutoCloseable {
     deploy(machine, new Service("job-" + datacenter, daemon, Check.TTL, true));
     deploy(machine, new Service("api-" + datacenter, daemon, Check.HTTP, true));
     deploy(machine, new Service("db-" + name, ofDatabase, Check.HTTP, false));
-    deploy(machine, new Service(ConsulCluster.SHARED_SERVICE, daemon, Check.NONE, true));
+    deploy(machine, new Service("web-" + datacenter, daemon, Check.NONE, true));
   }
 
   /** Starts all daemons and waits until they respond. */
@@ -209,25 +188,24 @@ public final class Testbed implements AutoCloseable {
     applications.forEach(
         (machine, own) -> threads.repeat(machine.name(), RECONCILE_PAUSE, own::reconcile));
     Clients clients = new Clients(recorder, threads, subscribers);
-    List<String> all = new ArrayList<>(services);
     if (hasParis()) {
       clients.poll(
           new Observer(Outage.CONSUL, PARIS, Observer.Api.CONSUL),
           consul,
-          modes.contains(Mode.CONSUL_READ_ONLY) ? List.of(EXTERNAL_SERVICE) : List.copyOf(all));
+          modes.contains(Mode.CONSUL_READ_ONLY) ? List.of(EXTERNAL_SERVICE) : servicesOf(PARIS));
     }
-    all.add(Clients.NO_SUCH_SERVICE);
-    if (modes.contains(Mode.SOURCE_GOSSIP)) {
-      all.remove(EXTERNAL_SERVICE);
+    for (MemberHost member : members()) {
+      List<String> names = new ArrayList<>(servicesOf(member.machine().datacenter()));
+      names.add(Clients.NO_SUCH_SERVICE);
+      if (modes.contains(Mode.SOURCE_GOSSIP)) {
+        names.remove(EXTERNAL_SERVICE);
+      }
+      clients.startAt(member, names);
     }
-    berlin.members().forEach(member -> clients.startAt(member, all));
-    // Skip Berlin's services if Paris reads only from Consul, because such lookups don't fail over
-    // (rule A1).
-    List<String> atParis =
-        all.stream()
-            .filter(name -> showsGossip(paris) || !servicesOfBerlin.contains(name))
-            .toList();
-    paris.members().forEach(member -> clients.startAt(member, atParis));
+  }
+
+  private List<String> servicesOf(String datacenter) {
+    return List.copyOf(requireNonNull(services.get(datacenter)));
   }
 
   /** Records the periods in which a member, a Consul server or this JVM is starved of CPU. */
@@ -276,38 +254,12 @@ public final class Testbed implements AutoCloseable {
     return applicationsOf(consul.externalHost());
   }
 
-  public Backbone wan() {
-    return wan;
-  }
-
-  /** Returns the second cluster that claims to be Berlin. */
-  public Twin twin() {
-    return twin;
-  }
-
   public Machine printer() {
     return printer;
   }
 
   public Applications applicationsOf(Machine machine) {
     return requireNonNull(applications.get(machine));
-  }
-
-  public WanCertificates certificates() {
-    return certificates;
-  }
-
-  /**
-   * Waits until both agents in one datacenter return up-to-date results for a service in the other.
-   */
-  public void awaitLink() throws IOException {
-    GossipPool importer = showsGossip(paris) ? paris : berlin;
-    String exporter = importer == paris ? BERLIN : PARIS;
-    for (MemberHost agent : importer.agents()) {
-      Retry.until(
-          agent.machine().name() + " is linked to " + exporter,
-          () -> agent.daemon().find("job-" + exporter).kind() == Reply.Kind.CURRENT);
-    }
   }
 
   /** Kills all processes. Idempotent, and safe to call from a shutdown hook. */

@@ -4,7 +4,6 @@ import static io.paceline.faults.check.HandMadeHistory.AT_OWNER;
 import static io.paceline.faults.check.HandMadeHistory.NEGATIVE;
 import static io.paceline.faults.check.HandMadeHistory.OWNER;
 import static io.paceline.faults.check.HandMadeHistory.PEER;
-import static io.paceline.faults.check.HandMadeHistory.REMOTE;
 import static io.paceline.faults.check.HandMadeHistory.SHOWN;
 import static io.paceline.faults.check.HandMadeHistory.STALE;
 import static io.paceline.faults.check.HandMadeHistory.UNKNOWN;
@@ -27,15 +26,11 @@ import org.junit.jupiter.api.Test;
 class AlwaysAnAnswerTest {
   private final Guarantee guarantee = new AlwaysAnAnswer();
 
-  /**
-   * The Paris datacenter has three members: "owner", "peer" and "third". The last two are gateways.
-   */
+  /** The Paris datacenter has three members: "owner", "peer" and "third". */
   private final HandMadeHistory history =
       new HandMadeHistory()
           .add(new Watching(0, OWNER, List.of("web")))
-          .add(new Watching(0, new Observer("third", "paris", Observer.Api.DNS), List.of()))
-          .add(new Configured(0, "peer", Configured.Part.GATEWAY))
-          .add(new Configured(0, "third", Configured.Part.GATEWAY));
+          .add(new Watching(0, new Observer("third", "paris", Observer.Api.DNS), List.of()));
 
   @Test
   void without_an_outage_only_a_current_answer_is_right() {
@@ -67,25 +62,24 @@ class AlwaysAnAnswerTest {
   @Test
   void what_is_broken_elsewhere_is_no_excuse() {
     history.outage(10, 90, "third", Outage.Kind.PARTITIONED);
-    history.outage(10, 90, Outage.WAN, Outage.Kind.PARTITIONED);
     history.outage(10, 90, Outage.CONSUL, Outage.Kind.UNREACHABLE);
 
     assertThat(history.answers(PEER, STALE, 20).violations(guarantee)).containsExactly(20);
   }
 
   @Test
-  void consul_is_on_the_path_of_a_member_that_reads_it_and_of_the_other_datacenter() {
+  void consul_is_on_the_path_of_a_member_that_reads_it() {
     history.add(new Configured(0, "peer", Configured.Part.READS_CONSUL));
     history.outage(10, 20, Outage.CONSUL, Outage.Kind.UNREACHABLE);
-    history.answers(PEER, STALE, 48, 50).answers(REMOTE, STALE, 49, 51);
+    history.answers(PEER, STALE, 48, 50);
 
-    assertThat(history.violations(guarantee)).containsExactly(50, 51);
+    assertThat(history.violations(guarantee)).containsExactly(50);
   }
 
   @Test
   void a_service_may_be_unknown_while_its_only_instance_is_on_the_way_to_consul() {
     history.add(new Configured(0, "owner", Configured.Part.READS_CONSUL));
-    history.change(10, new Instance("web", 81, "owner", "owner", "paris"), Changed.State.HEALTHY);
+    history.change(10, new Instance("web", 81, "owner", "owner"), Changed.State.HEALTHY);
     history.change(12, HandMadeHistory.WEB, Changed.State.DEAD);
     history.answers(PEER, UNKNOWN, 11, 13, 15).answers(PEER, STALE, 14);
 
@@ -93,21 +87,11 @@ class AlwaysAnAnswerTest {
   }
 
   @Test
-  void
-      a_partition_between_datacenters_does_not_excuse_an_unknown_answer_for_a_name_that_neither_has() {
-    history.outage(10, 90, Outage.WAN, Outage.Kind.PARTITIONED).answers(REMOTE, UNKNOWN, 50);
-    history.add(new Answered(60_000, 60_001, REMOTE, "nothing", UNKNOWN));
+  void an_outage_of_another_member_does_not_excuse_an_unknown_answer_for_a_name_that_none_has() {
+    history.outage(10, 90, "owner", Outage.Kind.PARTITIONED).answers(PEER, UNKNOWN, 50);
+    history.add(new Answered(60_000, 60_001, PEER, "nothing", UNKNOWN));
 
     assertThat(history.violations(guarantee)).containsExactly(60);
-  }
-
-  @Test
-  void one_gateway_must_be_replaced_but_the_loss_of_both_cuts_the_link() {
-    history.outage(10, 200, "third", Outage.Kind.DOWN);
-    history.outage(100, 200, Outage.linkOf("peer"), Outage.Kind.PARTITIONED);
-
-    assertThat(history.answers(REMOTE, STALE, 39, 40, 150).violations(guarantee))
-        .containsExactly(40);
   }
 
   @Test
@@ -129,7 +113,7 @@ class AlwaysAnAnswerTest {
 
   @Test
   void a_current_answer_has_each_instance_that_has_been_healthy_for_30_seconds() {
-    history.change(10, new Instance("web", 81, "owner", "owner", "paris"), Changed.State.HEALTHY);
+    history.change(10, new Instance("web", 81, "owner", "owner"), Changed.State.HEALTHY);
     history.answers(PEER, SHOWN, 39, 40);
     history.answers(PEER, shown(AT_OWNER, new Endpoint("10.0.0.1", 81)), 41);
 
@@ -138,19 +122,11 @@ class AlwaysAnAnswerTest {
 
   @Test
   void the_outage_of_one_owner_does_not_excuse_the_lack_of_anothers_instance() {
-    history.change(0, new Instance("web", 81, "third", "third", "paris"), Changed.State.HEALTHY);
+    history.change(0, new Instance("web", 81, "third", "third"), Changed.State.HEALTHY);
     history.outage(10, 90, "third", Outage.Kind.DOWN).answers(PEER, SHOWN, 20);
     history.answers(PEER, STALE, 21).answers(PEER, NEGATIVE, 22);
 
     assertThat(history.violations(guarantee)).containsExactly(22);
-  }
-
-  @Test
-  void a_local_instance_takes_the_place_of_the_remote_ones() {
-    history.change(10, new Instance("web", 81, "far", "far", "berlin"), Changed.State.HEALTHY);
-    history.answers(REMOTE, shown(new Endpoint("10.0.0.2", 81)), 20).answers(REMOTE, SHOWN, 39, 40);
-
-    assertThat(history.violations(guarantee)).containsExactly(40);
   }
 
   @Test

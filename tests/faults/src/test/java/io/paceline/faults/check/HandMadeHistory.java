@@ -20,11 +20,10 @@ import java.util.List;
  * "web" instance, and the system settles after one second.
  */
 final class HandMadeHistory {
-  static final Instance WEB = new Instance("web", 80, "owner", "owner", "paris");
+  static final Instance WEB = new Instance("web", 80, "owner", "owner");
   static final Endpoint AT_OWNER = new Endpoint("10.0.0.1", 80);
   static final Observer PEER = new Observer("peer", "paris", Observer.Api.DNS);
   static final Observer OWNER = new Observer("owner", "paris", Observer.Api.HTTP);
-  static final Observer REMOTE = new Observer("far", "berlin", Observer.Api.JAVA);
 
   static final Reply SHOWN = shown(AT_OWNER);
   static final Reply STALE = Reply.of(List.of(AT_OWNER), true, "");

@@ -3,7 +3,6 @@ package io.paceline.faults.check;
 import static io.paceline.faults.check.HandMadeHistory.AT_OWNER;
 import static io.paceline.faults.check.HandMadeHistory.OWNER;
 import static io.paceline.faults.check.HandMadeHistory.PEER;
-import static io.paceline.faults.check.HandMadeHistory.REMOTE;
 import static io.paceline.faults.check.HandMadeHistory.SHOWN;
 import static io.paceline.faults.check.HandMadeHistory.STALE;
 import static io.paceline.faults.check.HandMadeHistory.WEB;
@@ -83,7 +82,7 @@ class NoDeadInstanceTest {
 
   @Test
   void a_draining_instance_may_be_shown_only_if_no_other_is() {
-    history.change(0, new Instance("web", 81, "owner", "owner", "paris"), Changed.State.HEALTHY);
+    history.change(0, new Instance("web", 81, "owner", "owner"), Changed.State.HEALTHY);
     history.change(10, WEB, Changed.State.DRAINING).answers(PEER, SHOWN, 40);
     history.answers(PEER, shown(AT_OWNER, new Endpoint("10.0.0.1", 81)), 29, 41);
 
@@ -103,14 +102,6 @@ class NoDeadInstanceTest {
     history.answers(PEER, shown(AT_OWNER, new Endpoint("10.0.0.1", 81)), 2);
 
     assertThat(history.violations(guarantee)).containsExactly(2);
-  }
-
-  @Test
-  void an_unlinked_datacenter_does_not_show_the_other_ones_instances() {
-    history.outage(10, 40, Outage.WAN, Outage.Kind.UNLINKED).answers(PEER, SHOWN, 35);
-
-    assertThat(history.answers(REMOTE, SHOWN, 29, 30, 40).violations(guarantee))
-        .containsExactly(30);
   }
 
   @Test

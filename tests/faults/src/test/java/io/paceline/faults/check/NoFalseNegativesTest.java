@@ -3,7 +3,6 @@ package io.paceline.faults.check;
 import static io.paceline.faults.check.HandMadeHistory.NEGATIVE;
 import static io.paceline.faults.check.HandMadeHistory.OWNER;
 import static io.paceline.faults.check.HandMadeHistory.PEER;
-import static io.paceline.faults.check.HandMadeHistory.REMOTE;
 import static io.paceline.faults.check.HandMadeHistory.SHOWN;
 import static io.paceline.faults.check.HandMadeHistory.STALE;
 import static io.paceline.faults.check.HandMadeHistory.UNKNOWN;
@@ -12,7 +11,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.faults.history.Fact.Answered;
 import io.paceline.faults.history.Fact.Changed;
-import io.paceline.faults.history.Fact.Configured;
 import io.paceline.faults.history.Fact.Outage;
 import io.paceline.faults.history.Fact.Watching;
 import io.paceline.faults.history.Instance;
@@ -86,22 +84,6 @@ class NoFalseNegativesTest {
   }
 
   @Test
-  void only_a_gateway_may_pass_such_a_negative_answer_on_to_the_other_datacenter() {
-    history.add(new Watching(0, OWNER, List.of()));
-    history.add(new Watching(0, new Observer("third", "paris", Observer.Api.DNS), List.of()));
-    history.add(new Configured(0, "peer", Configured.Part.GATEWAY));
-    history
-        .outage(5, 10, "third", Outage.Kind.DOWN)
-        .outage(15, 30, "peer", Outage.Kind.PARTITIONED);
-    history
-        .outage(50, 55, "peer", Outage.Kind.DOWN)
-        .outage(60, 70, "third", Outage.Kind.PARTITIONED);
-
-    assertThat(history.answers(REMOTE, NEGATIVE, 31, 40, 71).violations(guarantee))
-        .containsExactly(40, 71);
-  }
-
-  @Test
   void an_instance_that_is_deregistering_may_be_absent() {
     history.change(10, WEB, Changed.State.UNCERTAIN).answers(PEER, NEGATIVE, 9, 10, 100);
 
@@ -111,29 +93,10 @@ class NoFalseNegativesTest {
   @Test
   void a_new_instance_is_promised_once_the_observer_has_run_for_the_bound() {
     history.change(5, WEB, Changed.State.DEAD);
-    history.change(10, new Instance("web", 81, "owner", "owner", "paris"), Changed.State.HEALTHY);
+    history.change(10, new Instance("web", 81, "owner", "owner"), Changed.State.HEALTHY);
     history.outage(11, 60, "peer", Outage.Kind.PAUSED).answers(PEER, NEGATIVE, 60, 89, 90);
 
     assertThat(history.violations(guarantee)).containsExactly(90);
-  }
-
-  @Test
-  void a_partition_between_datacenters_excuses_only_a_negative_answer_for_what_is_new() {
-    history.outage(10, 20, Outage.WAN, Outage.Kind.PARTITIONED).answers(REMOTE, NEGATIVE, 15);
-    history
-        .outage(30, 40, "owner", Outage.Kind.DOWN)
-        .outage(60, 80, Outage.WAN, Outage.Kind.PARTITIONED);
-    history.answers(PEER, NEGATIVE, 70).answers(REMOTE, NEGATIVE, 109, 110);
-
-    assertThat(history.violations(guarantee)).containsExactly(15, 70, 110);
-  }
-
-  @Test
-  void an_unlinked_datacenter_may_answer_negatively_until_30_seconds_after_it_is_linked_again() {
-    history.outage(10, 40, Outage.WAN, Outage.Kind.UNLINKING).answers(PEER, NEGATIVE, 20);
-    history.answers(REMOTE, NEGATIVE, 9, 10, 69, 70);
-
-    assertThat(history.violations(guarantee)).containsExactly(9, 20, 70);
   }
 
   @Test

@@ -22,7 +22,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class VerdictTest {
-  private static final Instance OLD = new Instance("web", 79, "owner", "owner", "paris");
+  private static final Instance OLD = new Instance("web", 79, "owner", "owner");
 
   /** A valid history that only needs more answers to pass the checker. */
   private final HandMadeHistory history =

@@ -3,7 +3,6 @@ package io.paceline.faults.check;
 import static io.paceline.faults.check.HandMadeHistory.AT_OWNER;
 import static io.paceline.faults.check.HandMadeHistory.NEGATIVE;
 import static io.paceline.faults.check.HandMadeHistory.PEER;
-import static io.paceline.faults.check.HandMadeHistory.REMOTE;
 import static io.paceline.faults.check.HandMadeHistory.SHOWN;
 import static io.paceline.faults.check.HandMadeHistory.STALE;
 import static io.paceline.faults.check.HandMadeHistory.WEB;
@@ -12,9 +11,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.faults.history.Fact.Changed;
 import io.paceline.faults.history.Fact.Outage;
-import io.paceline.faults.history.Fact.Watching;
-import io.paceline.faults.history.Observer;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ViewsConvergeTest {
@@ -46,15 +42,6 @@ class ViewsConvergeTest {
   @Test
   void an_instance_that_is_listed_twice_violates_it() {
     history.answers(PEER, shown(AT_OWNER, AT_OWNER), 101);
-
-    assertThat(history.violations(guarantee)).containsExactly(101);
-  }
-
-  @Test
-  void members_fail_over_to_the_other_datacenter_and_consul_does_not() {
-    Observer consul = new Observer("consul", "berlin", Observer.Api.CONSUL);
-    history.add(new Watching(0, REMOTE, List.of("web"))).answers(REMOTE, NEGATIVE, 101);
-    history.add(new Watching(0, consul, List.of("web"))).answers(consul, NEGATIVE, 102);
 
     assertThat(history.violations(guarantee)).containsExactly(101);
   }

@@ -41,7 +41,7 @@ class ChartFeaturesIT {
       stopRolloutAtGate();
       callThroughNodeAddress();
       runSpringApplications();
-      useTlsConsulAndLink();
+      useTlsAndConsul();
       upgradeWhileNodeIsDown();
       deleteNode();
     }
@@ -161,32 +161,24 @@ class ChartFeaturesIT {
   }
 
   /**
-   * Tests TLS, Consul integration and linked datacenters. The external machine runs an ACL-enabled
-   * Consul server and the other datacenter's gateway.
+   * Tests TLS and the Consul integration. The external machine runs an ACL-enabled Consul server.
    */
-  private void useTlsConsulAndLink() throws IOException {
+  private void useTlsAndConsul() throws IOException {
     Files.writeString(
         folder.resolve("values.yaml"),
-        guide
-            .yaml("Use TLS, Consul or linked datacenters")
-            .replaceAll("[a-z.]+\\.example\\.com", "198.19.0.1"));
+        guide.yaml("Use TLS or Consul").replaceAll("[a-z.]+\\.example\\.com", "198.19.0.1"));
     cluster.shell(
         """
         umask 077
         cat /proc/sys/kernel/random/uuid >consul-token
         '%s' agent -dev -datacenter paris -bind $OWN_ADDRESS -serf-wan-port -1 -client $OWN_ADDRESS -log-level warn \\
           -hcl "acl {enabled = true, default_policy = \\"deny\\", tokens {initial_management = \\"$(<consul-token)\\"}}" >consul.log 2>&1 &
-        paceline tls --dir . paris berlin
-        paceline keygen --file berlin.json
-        paceline agent --node berlin-1 --dc berlin --bind $OWN_ADDRESS --key-file berlin.json --wan-datacenters paris --wan-export db \\
-          --wan-ca-file ca.pem --wan-cert-file berlin-gateway.pem --wan-key-file berlin-gateway.key >agent.log 2>&1 &
         openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=agent -keyout tls.key -out tls.crt \\
           -addext subjectAltName=DNS:localhost,DNS:paceline-agent.paceline.svc
         kubectl -n paceline create secret generic paceline-tls --from-file tls.key,tls.crt,ca.crt=tls.crt
-        kubectl -n paceline create secret generic paceline-extra --from-file consul-token,ca.pem,paris-gateway.pem,paris-gateway.key
+        kubectl -n paceline create secret generic paceline-extra --from-file consul-token
         %s -f values.yaml --wait
         helm test paceline -n paceline
-        paceline register --name db --port 5432
         """
             .formatted(RealProgram.CONSUL.path(), UPGRADE));
 
@@ -208,9 +200,6 @@ class ChartFeaturesIT {
             catalog/register -X PUT -d '{"Node": "old", "Address": "192.0.2.7", "Service": {"Service": "legacy"}}'
             """);
     awaitOutput(IN_POD + "nslookup -type=a legacy.service.consul.", "192.0.2.7");
-
-    awaitOutput(IN_POD + "nslookup -type=a db.service.berlin.consul.", "198.19.0.1");
-    awaitOutput("dig +short -p 8600 @127.0.0.1 web.service.paris.consul", "(?s)(10.244.*){3}");
   }
 
   private void upgradeWhileNodeIsDown() {

@@ -6,11 +6,8 @@ import io.paceline.simulator.scale.CrashRun;
 import io.paceline.simulator.scale.ScaleReport;
 import io.paceline.simulator.scale.SteadyStateRun;
 import io.paceline.simulator.swarm.SeedRange;
-import io.paceline.simulator.swarm.SeedRun;
 import io.paceline.simulator.swarm.Swarm;
 import io.paceline.simulator.swarm.SwarmReport;
-import io.paceline.simulator.wan.WanScaleRun;
-import io.paceline.simulator.wan.WanSwarm;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.PrintWriter;
@@ -19,8 +16,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -52,14 +47,6 @@ public final class SimulatorMain implements Callable<Integer> {
 
   @Option(names = "--nodes", paramLabel = "N", description = "number of nodes (default: 10)")
   private int nodes = 10;
-
-  @Option(
-      names = "--datacenters",
-      paramLabel = "N",
-      description =
-          "link this many pools of --nodes each: up to 5, or 64 with --calm, which then measures"
-              + " the cost per member (default: 1)")
-  private int datacenters = 1;
 
   @Option(
       names = "--duration",
@@ -116,12 +103,9 @@ public final class SimulatorMain implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    require(
-        datacenters == 1 || (datacenters <= (calm ? 64 : 5) && nodes >= 4 && nodes <= 10_000),
-        "--datacenters must be at most 5, or 64 with --calm, and needs 4 to 10000 --nodes");
     boolean passed;
     if (calm) {
-      passed = runCalm();
+      passed = SteadyStateRun.run(seeds.first(), nodes, duration, out);
     } else if (seeds.first() == seeds.last()) {
       passed = runSeed();
     } else {
@@ -206,14 +190,8 @@ public final class SimulatorMain implements Callable<Integer> {
         charts);
   }
 
-  private boolean runCalm() {
-    return datacenters > 1
-        ? WanScaleRun.run(seeds.first(), datacenters, nodes, duration, out)
-        : SteadyStateRun.run(seeds.first(), nodes, duration, out);
-  }
-
   private boolean runSeed() {
-    SeedRun swarm = swarm(seeds.first(), trace ? out::println : null);
+    Swarm swarm = new Swarm(seeds.first(), nodes, duration, trace ? out::println : null);
     out.println("seed " + seeds.first() + ": " + swarm.plan());
     SwarmReport report = swarm.run();
     if (traceHash) {
@@ -224,16 +202,12 @@ public final class SimulatorMain implements Callable<Integer> {
   }
 
   private boolean runRange() {
-    SeedRange range = new SeedRange(seeds.first(), seeds.last(), seed -> swarm(seed, null).run());
+    SeedRange range =
+        new SeedRange(
+            seeds.first(), seeds.last(), seed -> new Swarm(seed, nodes, duration, null).run());
     SeedRange.Outcome outcome = range.run(threads, this::printIfFailed);
     out.println(outcome.text());
     return outcome.failed() == 0;
-  }
-
-  private SeedRun swarm(long seed, @Nullable Consumer<String> lines) {
-    return datacenters > 1
-        ? new WanSwarm(seed, datacenters, nodes, duration, lines)
-        : new Swarm(seed, nodes, duration, lines);
   }
 
   private void printIfFailed(SwarmReport report) {

@@ -48,18 +48,6 @@ record Mutation(String effect, String className, String method, Consumer<MethodN
     };
   }
 
-  /** Overwrites a parameter with an empty list on method entry. */
-  static Consumer<MethodNode> listIsEmpty(int slot) {
-    return method -> {
-      InsnList start = new InsnList();
-      start.add(
-          new MethodInsnNode(
-              Opcodes.INVOKESTATIC, "java/util/List", "of", "()Ljava/util/List;", true));
-      start.add(new VarInsnNode(Opcodes.ASTORE, slot));
-      method.instructions.insert(start);
-    };
-  }
-
   /** Divides the long result of each call to the named method. */
   static Consumer<MethodNode> dividesResultOf(String called, long by) {
     return atCallsOf(

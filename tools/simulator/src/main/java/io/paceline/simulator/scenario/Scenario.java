@@ -226,13 +226,6 @@ public final class Scenario {
     return this;
   }
 
-  /** Powers off the member's host, so that it stops responding entirely. */
-  public Scenario powerLoss(String name) {
-    step("power loss of " + name);
-    node(name).crash(false);
-    return this;
-  }
-
   /** Restarts a stopped member and re-registers its services. */
   public Scenario restart(String name) {
     step("restart " + name);

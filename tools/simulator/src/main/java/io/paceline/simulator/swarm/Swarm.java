@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * random faults and operations. The liveness phase repairs all faults, and requires the views to
  * converge by a computed deadline and stay converged. Single-use and not thread-safe.
  */
-public final class Swarm implements SeedRun {
+public final class Swarm {
   /** The fraction of the run during which faults are injected. */
   private static final double SAFETY = 0.4;
 
@@ -49,7 +49,7 @@ public final class Swarm implements SeedRun {
     this.trace = trace;
   }
 
-  @Override
+  /** Runs the simulation. Invariant violations are returned in the report rather than thrown. */
   public SwarmReport run() {
     SeededRandom random = new SeededRandom(SeededRandom.mix(seed));
     SwarmPlan plan = SwarmPlan.draw(random);
@@ -63,7 +63,6 @@ public final class Swarm implements SeedRun {
     }
     return new SwarmReport(
         seed,
-        1,
         nodes,
         duration,
         plan.toString(),
@@ -74,7 +73,7 @@ public final class Swarm implements SeedRun {
         failure);
   }
 
-  @Override
+  /** Describes the settings and faults for this seed without running it. */
   public String plan() {
     return SwarmPlan.draw(new SeededRandom(SeededRandom.mix(seed))).toString();
   }

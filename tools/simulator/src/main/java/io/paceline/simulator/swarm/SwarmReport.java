@@ -9,8 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The result of running one seed.
  *
- * @param datacenters the number of gossip pools
- * @param nodes the number of nodes per pool
+ * @param nodes the number of nodes
  * @param duration the requested virtual time
  * @param plan the generated settings and faults
  * @param virtualTime the virtual time that actually elapsed
@@ -19,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record SwarmReport(
     long seed,
-    int datacenters,
     int nodes,
     Duration duration,
     String plan,
@@ -37,7 +35,6 @@ public record SwarmReport(
   public String replayCommand() {
     return "java -jar tools/simulator/target/simulator.jar --seed "
         + seed
-        + (datacenters > 1 ? " --datacenters " + datacenters : "")
         + " --nodes "
         + nodes
         + " --duration "

@@ -83,7 +83,6 @@ class SimulatorMainTest {
       --seed x           | requires a number, got "x"
       --seeds 5..4       | 4 must not be below 5
       --nodes 0          | '--nodes': must be 1 to 1000000, got 0
-      --datacenters 6    | --datacenters must be at most 5
       lifeguard --calm   | Unknown option: '--calm'
       --seed 5 lifeguard | options must follow the command
       scale --nodes 9    | --nodes must be at least 10 for scale, got 9
