@@ -13,7 +13,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [slow, faults, hosts, kubernetes, frameworks, applications, release, benchmarks, consumers, spring, versions, clients, platforms, jdk25, offline, locale, fuzz]
+        part: [slow, faults, regions, hosts, kubernetes, frameworks, applications, release, benchmarks, consumers, spring, versions, clients, platforms, jdk25, offline, locale, fuzz]
     runs-on: ubuntu-latest
     timeout-minutes: 90
     # The programs are Debian's packages, and the tests create namespaces and containers. Kubernetes needs the machine's root cgroup.

@@ -1,6 +1,7 @@
 package io.paceline.testing;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -38,12 +39,31 @@ public final class RoutedNetwork implements AutoCloseable {
   }
 
   public Host addHost() throws IOException {
-    String subnet = "10.50." + hosts.size();
-    String link = "link" + hosts.size();
-    Host host = new Host(new IsolatedHost(), link, subnet);
+    Host host = plugIn();
+    router.ip("address add " + host.subnet + ".1/24 dev " + host.link);
+    return host;
+  }
+
+  /**
+   * Adds a distant host, whose round trip to the router takes the given time, give or take 2 ms.
+   */
+  public Host addHost(Duration roundTrip) throws IOException {
+    Host host = plugIn();
+    DelayLine line = DelayLine.start(router, host.link, roundTrip, Duration.ofMillis(2));
+    String bridge = "br-" + host.link;
+    router.ip("link add name " + bridge + " up type bridge");
+    // Keep the bridge from answering for the router's address, which would bypass the delay.
+    router.check("sh", "-c", "echo 1 >/proc/sys/net/ipv4/conf/" + bridge + "/arp_ignore");
+    router.ip("link set dev " + host.link + " master " + bridge);
+    router.ip("link set dev " + line.far() + " master " + bridge);
+    router.ip("address add " + host.subnet + ".1/24 dev " + line.near());
+    return host;
+  }
+
+  private Host plugIn() throws IOException {
+    Host host = new Host(new IsolatedHost(), "link" + hosts.size(), "10.50." + hosts.size());
     hosts.add(host);
-    router.connect(host.namespace, link);
-    router.ip("address add " + subnet + ".1/24 dev " + link);
+    router.connect(host.namespace, host.link);
     host.configure(host.address());
     return host;
   }

@@ -1,11 +1,10 @@
 package io.paceline.faults.testbed;
 
 import io.paceline.catalog.HostAndPort;
+import io.paceline.testing.DelayLine;
 import io.paceline.testing.IsolatedHost;
-import io.paceline.testing.RealProgram;
 import java.io.IOException;
-import java.lang.ProcessBuilder.Redirect;
-import java.util.List;
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -14,8 +13,6 @@ import java.util.concurrent.ConcurrentHashMap;
  * host that serves as every machine's default router, and that forwards nothing. Thread-safe.
  */
 final class Lan {
-  private static final int DELAYED_ROUND_TRIP_MILLIS = 100;
-
   private final IsolatedHost router; // shared by all datacenters
   private final String datacenter;
   private final int number;
@@ -80,41 +77,15 @@ final class Lan {
         "link set dev " + link + " master " + (delayed.contains(link) ? "br-" + link : datacenter));
   }
 
-  /**
-   * Adds 100 ± 10 ms of round-trip latency to a host's link. Uses a user-space program between two
-   * tap devices because not every kernel has netem.
-   */
+  /** Adds 100 ± 10 ms of round-trip latency to a host's link. */
   void delay(String link) throws IOException {
     router.ip("link add name br-" + link + " up type bridge mcast_snooping 0");
     set("ipv4/conf/br-" + link + "/arp_ignore", 1);
-    for (String tap : List.of("far-" + link, "near-" + link)) {
-      router.ip("tuntap add " + tap + " mode tap");
-    }
-    router.ip("link set dev far-" + link + " up master br-" + link);
-    router.ip("link set dev near-" + link + " up master " + datacenter);
-    String hub = "/run/hub-" + link;
-    startWithOpenInput(
-        RealProgram.VDE_SWITCH.path().toString(), "--hub", "--tap", "far-" + link, "--sock", hub);
-    Retry.until("vde_switch starts", () -> router.run("ls", hub).contains("ctl"));
-    startWithOpenInput(
-        RealProgram.WIREFILTER.path().toString(),
-        "-d",
-        DELAYED_ROUND_TRIP_MILLIS / 2 + "+5",
-        "-v",
-        hub + ":tap://near-" + link);
+    DelayLine line = DelayLine.start(router, link, Duration.ofMillis(100), Duration.ofMillis(10));
+    router.ip("link set dev " + line.far() + " master br-" + link);
+    router.ip("link set dev " + line.near() + " master " + datacenter);
     delayed.add(link);
     connect(link);
-  }
-
-  /**
-   * Starts a program and keeps its standard input open, because the VDE programs exit when their
-   * input ends.
-   */
-  private void startWithOpenInput(String... command) throws IOException {
-    router.start(
-        new ProcessBuilder(command)
-            .redirectOutput(Redirect.DISCARD)
-            .redirectError(Redirect.INHERIT));
   }
 
   void disconnect(String link) throws IOException {
