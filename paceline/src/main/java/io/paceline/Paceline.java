@@ -506,10 +506,10 @@ public final class Paceline implements AutoCloseable {
      * unreachable, this happens once they become available. All other Consul settings require this
      * one.
      *
-     * <p>With Consul configured, gossip only runs if seeds, a key, {@link #bind} or {@link
-     * #consulLan} are also set. Without gossip, no gossip port is opened, but marking a crashed
-     * process critical takes up to a minute rather than seconds. A process only appears as a Consul
-     * node if it registers a service.
+     * <p>With Consul configured, gossip only runs if seeds, a key or {@link #bind} are also set.
+     * Without gossip, no gossip port is opened, but marking a crashed process critical takes up to
+     * a minute rather than seconds. A process only appears as a Consul node if it registers a
+     * service.
      */
     public Builder consul(String... servers) {
       return set(Settings.CONSUL, List.of(servers));
@@ -595,14 +595,6 @@ public final class Paceline implements AutoCloseable {
      */
     public Builder consulSessionTtl(Duration time) {
       return set(Settings.CONSUL_SESSION_TTL, time);
-    }
-
-    /**
-     * Sets whether to join the Consul servers' LAN gossip pool, like a Consul client agent.
-     * Default: false.
-     */
-    public Builder consulLan(boolean on) {
-      return set(Settings.CONSUL_LAN, on);
     }
 
     /** Adds metadata to this member's node in Consul. Default: the {@linkplain #tag tags}. */

@@ -8,12 +8,8 @@ import io.paceline.consul.settings.ClientConfig;
 import io.paceline.consul.settings.ConsulAddress;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.testing.ConsulProcess;
-import io.paceline.testing.RealProgram;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 
 /** A real Consul server in development mode, with helpers for this module's tests. */
 final class ConsulServer implements AutoCloseable {
@@ -41,21 +37,6 @@ final class ConsulServer implements AutoCloseable {
 
   ConsulAddress address() {
     return address;
-  }
-
-  /** Returns the join address of the server's LAN pool. */
-  String lan() {
-    return "127.0.0.1:" + process.gossipPort();
-  }
-
-  /** Runs the Consul CLI and returns its output. */
-  String run(String... words) throws IOException {
-    List<String> command = new ArrayList<>(List.of(RealProgram.CONSUL.path().toString()));
-    command.addAll(List.of(words));
-    ProcessBuilder tool = new ProcessBuilder(command).redirectErrorStream(true);
-    tool.environment().put("CONSUL_HTTP_ADDR", address.toString());
-    Process running = tool.start();
-    return new String(running.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
   }
 
   /** Returns the server's log so far. */

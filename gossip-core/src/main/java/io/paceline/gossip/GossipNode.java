@@ -113,8 +113,7 @@ public interface GossipNode extends AutoCloseable {
   /**
    * Replaces the local member's tags; peers see them after the next gossip round.
    *
-   * @throws IllegalArgumentException if the tags exceed 512 bytes when encoded, or conflict with
-   *     the tags required by Consul's pool
+   * @throws IllegalArgumentException if the tags exceed 512 bytes when encoded
    */
   CompletableFuture<Void> setTags(Map<String, String> tags);
 

@@ -30,7 +30,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -142,7 +141,7 @@ public final class Resolver {
 
   private boolean asksForGossip() {
     return hasKey()
-        || Stream.of(Settings.JOIN, Settings.BIND, Settings.CONSUL_LAN).anyMatch(values::has)
+        || Stream.of(Settings.JOIN, Settings.BIND).anyMatch(values::has)
         || !custom.seedProviders.isEmpty()
         || !custom.gossip.isEmpty();
   }
@@ -164,8 +163,7 @@ public final class Resolver {
     WanConfig wan = exporting(wan(bind.getAddress()), consul);
     GossipConfig config = withStableName(gossip(bind));
     // Prefer the datacenter tag, in case a customization has set it.
-    String dc =
-        config.tags().getOrDefault(DATACENTER_TAG, config.consulLanPool().orElse(datacenter));
+    String dc = config.tags().getOrDefault(DATACENTER_TAG, datacenter);
     // Only fall back to a free port if neither the bind nor the advertise address is configured. A
     // fallback port would not be reachable at the advertised address.
     boolean anyPort =
@@ -212,9 +210,6 @@ public final class Resolver {
     values.naming(
         Settings.JOIN,
         () -> SeedSyntax.configure(gossip, values.list(Settings.JOIN), custom.seedProviders));
-    if (values.has(Settings.CONSUL_LAN)) {
-      gossip.consulLanPool(datacenter);
-    }
     // If either address is given as an interface or CIDR block, have the node track that network.
     // The bind address takes precedence.
     for (Setting<String> address : List.of(Settings.ADVERTISE, Settings.BIND)) {
@@ -397,7 +392,7 @@ public final class Resolver {
     ConsulCatalogConfig reads = values.naming(Settings.CONSUL_MAX_STALE, builders.reads::build);
     return Optional.of(
         new AgentlessConfig(
-            apply(custom.consulServers, consulServers()).build(),
+            consulServers().build(),
             apply(custom.consulReads, reads.toBuilder()).build(),
             values.get(Settings.CATALOG_SOURCE).orElse(ServiceSource.BOTH),
             values.naming(
@@ -411,15 +406,9 @@ public final class Resolver {
 
   private Map<String, String> nodeMeta() {
     if (values.has(Settings.CONSUL_NODE_META)) {
-      return RegistrationConfig.requireValidMeta(
-          required(Settings.CONSUL_NODE_META), values.has(Settings.CONSUL_LAN));
+      return RegistrationConfig.requireValidMeta(required(Settings.CONSUL_NODE_META));
     }
-    Map<String, String> tags = new HashMap<>(values.get(Settings.TAG).orElse(Map.of()));
-    if (values.has(Settings.CONSUL_LAN)) {
-      // These tags are only meant for the Consul servers' member list.
-      tags.keySet().removeAll(Set.of("id", "build"));
-    }
-    return tags;
+    return values.get(Settings.TAG).orElse(Map.of());
   }
 
   private Duration sessionTtl() {

@@ -132,9 +132,8 @@ public final class Settings {
               TIME,
               "how long the member remembers peers that have failed or left")
           .details(
-              "For a failed member of Consul's LAN pool, the default is three days. A member that"
-                  + " is partitioned for longer than this timeout forgets its peers, and then"
-                  + " reports that their services do not exist.")
+              "A member that is partitioned for longer than this timeout forgets its peers, and"
+                  + " then reports that their services do not exist.")
           .byDefault("24h")
           .sets((to, time) -> to.gossip.reconnectTimeout(time));
 
@@ -415,18 +414,6 @@ public final class Settings {
                   + " gossip detects the failure sooner. By default, the Consul servers require a"
                   + " TTL of at least 10s.")
           .byDefault("25s");
-
-  public static final Setting<Boolean> CONSUL_LAN =
-      add(
-              "Consul",
-              "consul-lan",
-              SWITCH,
-              "join the Consul servers' LAN gossip pool, as a Consul client does")
-          .details(
-              "'consul members' then lists the member, and Consul's catalog has a node of"
-                  + " the same name with a 'serfHealth' check. The 'id' tag sets the node ID. Put"
-                  + " the servers' 'encrypt' key into --key-file. The default port for seeds is"
-                  + " 8301.");
 
   public static final Setting<Map<String, String>> CONSUL_NODE_META =
       consul(

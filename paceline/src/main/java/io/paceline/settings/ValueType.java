@@ -95,7 +95,7 @@ public record ValueType<T>(
   }
 
   /** Parses the strings into a value. Empty list elements are kept here and rejected later. */
-  public T parse(List<String> texts) {
+  T parse(List<String> texts) {
     return parser.apply(
         separator.isEmpty()
             ? texts

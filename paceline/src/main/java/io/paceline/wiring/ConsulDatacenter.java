@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 public final class ConsulDatacenter {
   private static final Logger log = LoggerFactory.getLogger(ConsulDatacenter.class);
 
-  static final Duration WAIT_PER_SERVER = Duration.ofSeconds(2);
+  private static final Duration WAIT_PER_SERVER = Duration.ofSeconds(2);
 
   /** The maximum startup delay. It leaves time to fail over past two hung servers. */
   private static final Duration WAIT_MAX = Duration.ofSeconds(5);

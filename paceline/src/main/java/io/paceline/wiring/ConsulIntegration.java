@@ -1,37 +1,26 @@
 package io.paceline.wiring;
 
-import static java.util.Objects.requireNonNull;
 
-import io.paceline.catalog.CheckReport;
-import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.registry.Acknowledgements;
-import io.paceline.catalog.snapshot.NodeChecks;
 import io.paceline.catalog.source.CatalogSource;
-import io.paceline.common.concurrent.Futures;
-import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.DatacenterCheck;
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.cluster.Cluster;
 import io.paceline.consul.config.ServiceSource;
 import io.paceline.consul.embedded.ConsulConnection;
 import io.paceline.consul.embedded.NodeRegistration;
-import io.paceline.consul.json.CheckJson;
 import io.paceline.consul.merge.MergedSource;
 import io.paceline.consul.read.ConsulFront;
 import io.paceline.consul.read.ServiceNameStore;
 import io.paceline.consul.reap.DeadPeerReaper;
 import io.paceline.consul.settings.RegistrationConfig;
-import io.paceline.consul.settings.RegistrationConfig.PoolMember;
 import io.paceline.consul.sync.RegistrySync;
-import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.Metric;
 import io.paceline.gossip.embedded.DefaultGossipNode;
 import io.paceline.gossip.embedded.GossipConfig;
 import io.paceline.settings.AgentlessConfig;
 import io.paceline.settings.MemberConfig;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -54,7 +43,6 @@ public final class ConsulIntegration {
   private final Supplier<String> address;
   private final String datacenter;
   private final String cluster;
-  private final boolean inLanPool;
   private final Parts parts;
 
   private final ConsulConnection servers;
@@ -92,7 +80,6 @@ public final class ConsulIntegration {
                 .orElseThrow();
     this.datacenter = settings.datacenter();
     this.cluster = settings.gossip().flatMap(GossipConfig::cluster).orElse("");
-    this.inLanPool = settings.gossip().flatMap(GossipConfig::consulLanPool).isPresent();
     this.parts = parts;
 
     servers = parts.add(ConsulConnection.of(config.servers()));
@@ -102,12 +89,8 @@ public final class ConsulIntegration {
       }
       ConsulDatacenter.remember(settings);
     }
-    ownNode = describeNode(node);
+    ownNode = describeNode();
     members.registry().addAcknowledger(this::acknowledged);
-    // The Consul servers register LAN pool members automatically.
-    if (inLanPool) {
-      nodeRegistered.complete(null);
-    }
     catalog =
         config.showsConsul() ? Optional.of(servers.startCatalog(config.reads())) : Optional.empty();
     merged = settings.gossip().flatMap(this::besideGossip);
@@ -137,19 +120,13 @@ public final class ConsulIntegration {
                     : MergedSource.startWithoutGossipServices(members, consul, cluster)));
   }
 
-  private RegistrationConfig describeNode(Optional<DefaultGossipNode> node) {
-    RegistrationConfig.Builder own =
-        RegistrationConfig.builder(members.localName(), address.get())
-            .cluster(cluster)
-            .sessionTtl(config.sessionTtl())
-            .meta(config.nodeMeta())
-            .taggedAddresses(config.taggedAddresses());
-    if (inLanPool) {
-      Member self = node.orElseThrow().localMember();
-      own.lanPoolNode(
-          new PoolMember(requireNonNull(self.tags().get("id")), self.address().getPort()));
-    }
-    return own.build();
+  private RegistrationConfig describeNode() {
+    return RegistrationConfig.builder(members.localName(), address.get())
+        .cluster(cluster)
+        .sessionTtl(config.sessionTtl())
+        .meta(config.nodeMeta())
+        .taggedAddresses(config.taggedAddresses())
+        .build();
   }
 
   private CatalogSource merge(ConsulFront consul, GossipConfig gossip) {
@@ -160,45 +137,6 @@ public final class ConsulIntegration {
             .<ServiceNameStore>map(file -> parts.add(new BackgroundNameStore(file)))
             .orElse(ServiceNameStore.NONE);
     return MergedSource.start(members, consul, config.shared(), cluster, names);
-  }
-
-  /**
-   * Inherits the check statuses and maintenance mode from the Consul agent that previously ran as
-   * this LAN pool node. Without this, each service would be critical until its first check runs.
-   * Call this method before activating the member. The future fails if no server responds.
-   */
-  public CompletableFuture<Void> inheritChecks() {
-    ServerGroup group = servers.group();
-    ConsulRequest read =
-        ConsulRequest.get(ConsulDatacenter.WAIT_PER_SERVER, "health", "node", ownNode.node());
-    return group
-        .submit(() -> group.send(read).map(response -> response.asList(CheckJson.class)))
-        .thenCompose(
-            found ->
-                registration.isPresent()
-                    ? Futures.DONE
-                    : members.registry().inherit(stillValid(found)));
-  }
-
-  /**
-   * Returns the check results that are still valid, keyed by service ID. For a failed node, only
-   * maintenance mode is still valid.
-   */
-  private Map<String, List<CheckReport>> stillValid(List<CheckJson> found) {
-    boolean alive =
-        found.stream()
-            .anyMatch(
-                check ->
-                    check.checkId().equals(ownNode.livenessCheck())
-                        && check.is(HealthStatus.PASSING));
-    Map<String, List<CheckReport>> results = new HashMap<>();
-    for (CheckJson check : found) {
-      CheckReport report = NodeChecks.unmark(check.toReport());
-      if (alive || report.isMaintenance()) {
-        results.computeIfAbsent(check.serviceId(), id -> new ArrayList<>()).add(report);
-      }
-    }
-    return results;
   }
 
   /** Starts writing to Consul, unless registration is disabled or the member has already left. */
@@ -305,12 +243,9 @@ public final class ConsulIntegration {
     return catalog.map(Function.identity());
   }
 
-  /**
-   * Returns this member's node in Consul, or empty if the member does not register in Consul and is
-   * not in Consul's LAN pool.
-   */
+  /** Returns this member's node in Consul, or empty if the member does not register in Consul. */
   public Optional<RegistrationConfig> ownNode() {
-    return config.register() || inLanPool
+    return config.register()
         ? Optional.of(ownNode.toBuilder().address(address.get()).build())
         : Optional.empty();
   }
@@ -335,12 +270,9 @@ public final class ConsulIntegration {
     return registration;
   }
 
-  /**
-   * Returns the dead peer reaper, or empty if there is no {@link #registration} or the member is in
-   * Consul's LAN pool.
-   */
+  /** Returns the dead peer reaper, or empty if there is no {@link #registration}. */
   public Optional<DeadPeerReaper> reaper() {
-    return registration.filter(own -> !inLanPool).map(own -> own.reaper());
+    return registration.map(own -> own.reaper());
   }
 
   /** Returns the current values of the metrics whose names begin with {@code paceline.consul}. */

@@ -171,10 +171,7 @@ public final class PacelineRuntime implements AutoCloseable {
     return shown;
   }
 
-  /**
-   * Starts a DNS server on the first free port in a range. The server is closed with this runtime.
-   */
-  public UnicastServer startDns(DnsConfig config, int ports) throws IOException {
+  private UnicastServer startDns(DnsConfig config, int ports) throws IOException {
     DnsConfig.Builder own = config.toBuilder().dc(datacenter).node(name());
     node.ifPresent(member -> own.roundTrips(member::roundTrips));
     return servers.add(

@@ -21,7 +21,6 @@ import io.netty.handler.codec.http.LastHttpContent;
 import io.paceline.consul.client.WireRequest.Pool;
 import io.paceline.consul.client.WireRequest.Reuse;
 import io.paceline.consul.settings.ClientConfig;
-import io.paceline.consul.settings.PoolAgent;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
 import java.io.IOException;
@@ -146,7 +145,7 @@ final class ServerConnection extends SimpleChannelInboundHandler<HttpObject> {
             hasBody ? Unpooled.wrappedBuffer(request.body().toByteArray()) : Unpooled.EMPTY_BUFFER);
     HttpHeaders headers = message.headers();
     headers.set("Host", exchange.server.hostHeader());
-    headers.set("User-Agent", config.poolAgent().isPresent() ? PoolAgent.USER_AGENT : "paceline");
+    headers.set("User-Agent", "paceline");
     if (request.pool() != Pool.FORWARDED) {
       // Forwarded requests skip gzip: their responses are usually tiny, so it only adds latency.
       headers.set("Accept-Encoding", "gzip");

@@ -55,7 +55,6 @@ public final class ServerGroup implements AutoCloseable {
   private final @Nullable HttpTransport transport;
   private final ConsulDriver driver;
   private final BlockingWait blockingWait;
-  private final Optional<LookupToken> lookupToken;
 
   private final WatchScheduler watches;
   private final Map<ConsulAddress, ServerName> names = new LinkedHashMap<>();
@@ -107,10 +106,6 @@ public final class ServerGroup implements AutoCloseable {
       names.put(server, new ServerName(server, driver, this::updateServers));
     }
     updateServers();
-    this.lookupToken =
-        config
-            .poolAgent()
-            .map(agent -> new LookupToken(agent, config.requestTimeout(), driver::nanoTime));
   }
 
   /** Creates the client without connecting. */
@@ -286,20 +281,14 @@ public final class ServerGroup implements AutoCloseable {
   public Pending<ConsulResponse> sendTo(ConsulAddress server, ConsulRequest request) {
     DatacenterCheck check = datacenterCheck;
     if (check == null || check.isDone()) {
-      return sendWithToken(server, request);
+      return sendUnchecked(server, request);
     }
     Duration deadline = request.index() > 0 ? requestDeadline() : request.deadline();
     return check.verifyThen(
         server,
         deadline,
         read -> sendUnchecked(server, read),
-        () -> sendWithToken(server, request));
-  }
-
-  private Pending<ConsulResponse> sendWithToken(ConsulAddress server, ConsulRequest request) {
-    return lookupToken.isPresent()
-        ? lookupToken.get().send(request, one -> sendUnchecked(server, one))
-        : sendUnchecked(server, request);
+        () -> sendUnchecked(server, request));
   }
 
   /**

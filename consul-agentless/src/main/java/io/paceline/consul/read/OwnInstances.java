@@ -29,7 +29,7 @@ public record OwnInstances(OwnNode node, String address, NodeEntries wanted) {
   }
 
   private boolean isOurs(NodeEntry copy) {
-    return node.isOurs(copy.name(), copy.id().orElse(""), copy.meta());
+    return node.isOurs(copy.id().orElse(""), copy.meta());
   }
 
   /**

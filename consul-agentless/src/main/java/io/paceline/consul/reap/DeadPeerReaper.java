@@ -179,8 +179,6 @@ public final class DeadPeerReaper implements AutoCloseable {
     steppedAt = now() - STEP_GAP;
     pausedUntil = now();
     sweptAt = now() - servers.random().nextLong(SWEEP_INTERVAL * 2 / 3);
-    // A LAN pool member needs no reaper, because the Consul servers detect failures in their pool.
-    closed |= own.lanPoolNode().isPresent();
     scheduleStep();
   }
 

@@ -135,8 +135,7 @@ record Drift(
   }
 
   private static boolean sameNode(OwnNode own, long incarnation, NodeJson node) {
-    boolean exists = own.isManagedByServers() ? !node.id().isEmpty() : node.id().equals(own.id());
-    return exists && (own.needsDescription() || own.matches(node, incarnation));
+    return node.id().equals(own.id()) && own.matches(node, incarnation);
   }
 
   private static boolean sameService(ServiceJson ours, @Nullable ServiceJson theirs) {

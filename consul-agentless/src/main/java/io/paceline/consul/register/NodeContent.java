@@ -15,7 +15,6 @@ import io.paceline.consul.settings.ConsulToken;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -129,19 +128,6 @@ final class NodeContent {
     return before != null && after != null && !Names.equal(before.service(), after.service());
   }
 
-  /** Returns the pending node update for a LAN pool member. Service writes do not depend on it. */
-  private List<Change> nodeWrites() {
-    return node.needsDescription()
-        ? List.of(new Change("update node " + node.name(), node.address(), this::describeNode))
-        : List.of();
-  }
-
-  private Pending<Done> describeNode() {
-    return writer
-        .readNode(ReadConsistency.CONSISTENT)
-        .then(stored -> writer.writePoolNode(stored.node()));
-  }
-
   private List<Change> nodeCheckWrites() {
     return node.nodeChecks(wanted).stream()
         .filter(check -> !check.equals(checks.get(check.checkId())))
@@ -181,8 +167,7 @@ final class NodeContent {
   }
 
   private List<Change> pending() {
-    return Stream.of(
-            serviceRemovals(), nodeWrites(), nodeCheckWrites(), serviceWrites(), checkRemovals())
+    return Stream.of(serviceRemovals(), nodeCheckWrites(), serviceWrites(), checkRemovals())
         .flatMap(List::stream)
         .toList();
   }
@@ -227,7 +212,6 @@ final class NodeContent {
    */
   Pending<Done> write() {
     return apply(serviceRemovals())
-        .then(done -> apply(nodeWrites()))
         .then(done -> apply(nodeCheckWrites()))
         .then(done -> apply(serviceWrites()))
         .then(done -> apply(checkRemovals()));
@@ -380,26 +364,6 @@ final class NodeContent {
         .with(token(check.serviceId()))
         .removeCheck(check.checkId())
         .thenRun(() -> checks.remove(check.checkId()));
-  }
-
-  /**
-   * Removes all services and checks but keeps the node. If a removal is denied, the remaining items
-   * are still attempted before the result fails.
-   */
-  Pending<Done> removeAll(NodeWriter last) {
-    List<Supplier<Pending<Done>>> removals = new ArrayList<>();
-    present.forEach(id -> removals.add(() -> last.with(token(id)).removeService(id)));
-    checks.values().stream()
-        .filter(CheckJson::isOfNode)
-        .forEach(check -> removals.add(() -> last.removeCheck(check.checkId())));
-    List<ConsulException> denials = new ArrayList<>();
-    Pending.Step<ConsulException, Pending<Done>> skipDenied =
-        e ->
-            e.kind() == Kind.DENIED
-                ? Pending.done().thenRun(() -> denials.add(e))
-                : Pending.failed(e);
-    return Pending.forEach(removals, removal -> removal.get().recover(skipDenied))
-        .then(done -> denials.isEmpty() ? Pending.done() : Pending.failed(denials.get(0)));
   }
 
   /** Schedules all failed writes to be retried at the given time. */

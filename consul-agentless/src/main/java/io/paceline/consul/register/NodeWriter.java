@@ -10,7 +10,6 @@ import io.paceline.consul.config.ReadConsistency;
 import io.paceline.consul.json.CheckJson;
 import io.paceline.consul.json.ConsulJson;
 import io.paceline.consul.json.DeregisterJson;
-import io.paceline.consul.json.NodeJson;
 import io.paceline.consul.json.NodeServicesJson;
 import io.paceline.consul.json.RegisterJson;
 import io.paceline.consul.settings.ConsulToken;
@@ -58,11 +57,6 @@ final class NodeWriter {
     return read(consistency, "health").map(response -> response.asList(CheckJson.class));
   }
 
-  /** Reads the LAN pool's member list from a server. */
-  Pending<ConsulResponse> readMembers() {
-    return servers.send(ConsulRequest.get(deadline, "agent", "members"));
-  }
-
   private Pending<ConsulResponse> read(ReadConsistency consistency, String api) {
     return servers
         .send(ConsulRequest.get(deadline, api, "node", node.name()).with(consistency))
@@ -76,10 +70,6 @@ final class NodeWriter {
   /** Writes the node, its liveness check and an optional service in a single Raft entry. */
   Pending<Done> writeNode(long incarnation, @Nullable ServiceInstance service) {
     return register(() -> node.registration(incarnation, service));
-  }
-
-  Pending<Done> writePoolNode(NodeJson found) {
-    return register(() -> node.poolRegistration(found)).thenRun(() -> node.setDescribed(true));
   }
 
   Pending<Done> writeCheck(CheckJson check) {

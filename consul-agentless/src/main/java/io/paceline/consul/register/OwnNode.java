@@ -1,11 +1,9 @@
 package io.paceline.consul.register;
 
-import io.netty.util.NetUtil;
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.snapshot.NodeChecks;
-import io.paceline.common.validation.Names;
 import io.paceline.consul.json.CheckJson;
 import io.paceline.consul.json.NodeJson;
 import io.paceline.consul.json.RegisterJson;
@@ -39,7 +37,6 @@ public final class OwnNode {
   private String address;
   private Map<String, String> userMeta;
   private boolean passing;
-  private boolean described;
 
   /**
    * Creates the node. The predicate tests whether the servers support a given {@link #DROPPABLE}
@@ -59,14 +56,6 @@ public final class OwnNode {
 
   public String id() {
     return identity.id();
-  }
-
-  /**
-   * Returns whether the servers manage the node, as they do for LAN pool members. If so, this
-   * process needs neither a session nor a liveness check.
-   */
-  boolean isManagedByServers() {
-    return config.lanPoolNode().isPresent();
   }
 
   String address() {
@@ -100,24 +89,12 @@ public final class OwnNode {
 
   /**
    * Returns whether a catalog node belongs to this process or a previous run of it. The ID alone is
-   * not enough, because members with the same name in different clusters derive the same ID. In the
-   * LAN pool, ownership is determined by name; see {@link PoolClaim}.
+   * not enough, because members with the same name in different clusters derive the same ID.
    */
-  public boolean isOurs(String nodeName, String nodeId, Map<String, String> meta) {
-    return isManagedByServers()
-        ? Names.equal(name(), nodeName)
-        : id().equals(nodeId)
-            && config.member().equals(meta.get("member"))
-            && config.cluster().equals(meta.get("gossip"));
-  }
-
-  /**
-   * Returns the address in the form stored in the catalog. A pool member's IPv6 address must be in
-   * canonical form (RFC 5952), or the leader will rewrite the node every minute.
-   */
-  String catalogAddress() {
-    byte[] ip = NetUtil.createByteArrayFromIpAddressString(address);
-    return ip != null && isManagedByServers() ? NetUtil.bytesToIpAddress(ip) : address;
+  public boolean isOurs(String nodeId, Map<String, String> meta) {
+    return id().equals(nodeId)
+        && config.member().equals(meta.get("member"))
+        && config.cluster().equals(meta.get("gossip"));
   }
 
   /** Returns whether a node in the catalog has this node's addresses and metadata. */
@@ -125,26 +102,14 @@ public final class OwnNode {
     Map<String, String> tagged = taggedAddresses();
     Map<String, String> meta = new HashMap<>(found.meta());
     meta.remove("consul-version"); // added by newer servers
-    return found.address().equals(catalogAddress())
+    return found.address().equals(address)
         && meta.equals(meta(incarnation))
         && (tagged == null || tagged.equals(found.taggedAddresses()));
   }
 
-  /**
-   * Returns whether this pool member still needs to write its node's metadata and tagged addresses.
-   * The servers create the node without them.
-   */
-  boolean needsDescription() {
-    return isManagedByServers() && !described;
-  }
-
-  void setDescribed(boolean value) {
-    described = value;
-  }
-
   private @Nullable Map<String, String> taggedAddresses() {
     return knowsField.test("TaggedAddresses")
-        ? NodeJson.taggedAddresses(catalogAddress(), config.taggedAddresses())
+        ? NodeJson.taggedAddresses(address, config.taggedAddresses())
         : null;
   }
 
@@ -162,10 +127,6 @@ public final class OwnNode {
 
   private Map<String, String> meta(long incarnation) {
     Map<String, String> meta = new TreeMap<>(userMeta);
-    if (isManagedByServers()) {
-      meta.put("consul-network-segment", ""); // set by every Consul agent
-      return meta;
-    }
     meta.put("agentless", "paceline");
     meta.put("member", config.member());
     meta.put("gossip", config.cluster());
@@ -196,26 +157,6 @@ public final class OwnNode {
   }
 
   /**
-   * Returns a request that describes a LAN pool member's node. An existing node keeps its ID,
-   * because the servers reject a different ID while the node is healthy. A new node gets the {@code
-   * serfHealth} check, which makes the servers responsible for the node.
-   */
-  RegisterJson poolRegistration(NodeJson found) {
-    boolean isNew = found.id().isEmpty();
-    return new RegisterJson(
-        isNew ? id() : found.id(),
-        name(),
-        catalogAddress(),
-        /* datacenter= */ null,
-        taggedAddresses(),
-        meta(0),
-        /* service= */ null,
-        isNew ? CheckJson.forServers(name(), "", "", NodeChecks.SERF_HEALTH) : null,
-        List.of(),
-        /* skipNodeUpdate= */ false);
-  }
-
-  /**
    * Returns a register request that leaves an existing node unchanged. If the servers have lost the
    * node, they recreate it from this request. In that case, the metadata identifies the node as
    * ours, and incarnation 0 signals that it needs to be rewritten.
@@ -230,12 +171,12 @@ public final class OwnNode {
 
   private RegisterJson update(@Nullable ServiceJson service, List<CheckJson> checks) {
     return new RegisterJson(
-        isManagedByServers() ? null : id(),
+        id(),
         name(),
         address(),
         null,
         null,
-        isManagedByServers() ? null : meta(0),
+        meta(0),
         service,
         null,
         checks,
@@ -255,15 +196,10 @@ public final class OwnNode {
         isSessionBacked() ? sessionName() : null);
   }
 
-  /**
-   * Returns true if this process maintains the liveness check and the check is missing or not
-   * passing.
-   */
+  /** Returns whether the liveness check is missing or not passing. */
   boolean isLivenessLost(List<CheckJson> found) {
-    return !isManagedByServers()
-        && found.stream()
-            .noneMatch(
-                check -> check.checkId().equals(livenessId()) && check.is(HealthStatus.PASSING));
+    return found.stream()
+        .noneMatch(check -> check.checkId().equals(livenessId()) && check.is(HealthStatus.PASSING));
   }
 
   /**

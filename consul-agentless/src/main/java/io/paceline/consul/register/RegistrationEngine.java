@@ -64,9 +64,6 @@ public final class RegistrationEngine implements AutoCloseable {
   private static final long VERIFY_NANOS = 30 * SECOND;
   private static final long LEFTOVER_NANOS = 10 * SECOND;
 
-  /** The grace period after startup for a member to join the LAN pool. */
-  private static final long JOIN_NANOS = 10 * SECOND;
-
   /** The interval between drift checks while the watches are working and report no change. */
   private static final Duration VERIFY_WATCHED = Duration.ofMinutes(5);
 
@@ -139,7 +136,6 @@ public final class RegistrationEngine implements AutoCloseable {
   private final RegistrationConfig config;
   private final Runnable onRound;
   private final OwnNode node;
-  private final Optional<PoolClaim> pool;
   private final NodeWriter writer;
   private final NodeContent content;
   private final Session session;
@@ -185,8 +181,6 @@ public final class RegistrationEngine implements AutoCloseable {
     this.address = config.address();
     this.meta = config.meta();
     this.node = new OwnNode(config, servers::knowsField);
-    this.pool = config.lanPoolNode().map(member -> new PoolClaim(node, member.port()));
-    this.nodeWanted = node.isManagedByServers();
     this.writer = new NodeWriter(servers, node, servers.requestDeadline());
     this.content = new NodeContent(node, writer, servers.driver());
     this.session = new Session(servers, node, config.sessionTtl(), this::onSessionEnded);
@@ -359,12 +353,8 @@ public final class RegistrationEngine implements AutoCloseable {
    * an operator intervenes.
    */
   private void onFailure(Task task, ConsulException e) {
-    boolean mayBeJoining =
-        pool.isPresent()
-            && e.kind() == ConsulException.Kind.NOT_FOUND
-            && servers.nanoTime() - startedAt < JOIN_NANOS;
     hasWarned &= tasks.stream().anyMatch(one -> one.problem != null);
-    if (stage != Stage.UNWANTED && !hasWarned && !mayBeJoining) {
+    if (stage != Stage.UNWANTED && !hasWarned) {
       hasWarned = true;
       log.warn("could not register node {}; retrying: {}", node.name(), e.getMessage());
     }
@@ -414,7 +404,7 @@ public final class RegistrationEngine implements AutoCloseable {
   private Pending<Done> lookForEarlierNode() {
     return writer
         .readNode(ReadConsistency.CONSISTENT)
-        .map(stored -> node.isOurs(stored.node().node(), stored.node().id(), stored.node().meta()))
+        .map(stored -> node.isOurs(stored.node().id(), stored.node().meta()))
         .then(
             found -> {
               nodeWanted |= found;
@@ -425,9 +415,6 @@ public final class RegistrationEngine implements AutoCloseable {
 
   private Pending<Done> writeNode() {
     verify.dueIn(verifyInterval());
-    if (pool.isPresent()) {
-      return pool.get().claim(writer).then(this::dropLeftovers).thenRun(() -> stage = Stage.ALIVE);
-    }
     return claim(writer)
         .then(this::dropLeftovers)
         .then(done -> content.writeNode(incarnation))
@@ -457,7 +444,7 @@ public final class RegistrationEngine implements AutoCloseable {
   }
 
   private void requireOurs(boolean exists, NodeJson found) throws ConsulException {
-    if (exists && !node.isOurs(found.node(), found.id(), found.meta())) {
+    if (exists && !node.isOurs(found.id(), found.meta())) {
       String cluster = found.meta().get("gossip");
       String owner =
           cluster == null ? "" : " (of the cluster \"" + DisplayText.excerpt(cluster) + "\")";
@@ -479,9 +466,7 @@ public final class RegistrationEngine implements AutoCloseable {
     }
     long graceNanos = startedAt + LEFTOVER_NANOS - servers.nanoTime();
     Pending<Boolean> stayedAlive =
-        node.isPassing()
-            ? session.find().map(Optional::isPresent)
-            : Pending.of(node.isManagedByServers());
+        node.isPassing() ? session.find().map(Optional::isPresent) : Pending.of(false);
     return stayedAlive.then(
         alive -> {
           takeInstances();
@@ -561,9 +546,7 @@ public final class RegistrationEngine implements AutoCloseable {
    * session, because without renewals the watched server could fail unnoticed.
    */
   private boolean isWatched() {
-    return stage == Stage.ALIVE
-        && !node.isManagedByServers()
-        && watches.stream().allMatch(ChangeWatch::isWaiting);
+    return stage == Stage.ALIVE && watches.stream().allMatch(ChangeWatch::isWaiting);
   }
 
   /**
@@ -583,9 +566,6 @@ public final class RegistrationEngine implements AutoCloseable {
     log.info("node {} is out of sync with the catalog; repairing it: {}", node.name(), drift);
     if (drift.nodeLost() || drift.livenessLost()) {
       loseNode();
-    } else if (pool.isPresent()) {
-      // Claim the node again, in case a Consul agent took over the name and made these changes.
-      stage = Stage.UNCLAIMED;
     }
     takeInstances();
     // This only schedules the repairs, so nothing is removed until the node has been reclaimed.
@@ -615,8 +595,7 @@ public final class RegistrationEngine implements AutoCloseable {
 
   /**
    * Stops the engine and removes the node and its session from the catalog in a single Raft entry.
-   * If the servers manage the node, only its services and checks are removed; the servers remove
-   * the node itself when the member leaves the pool. Fails if the node belongs to another process.
+   * Fails if the node belongs to another process.
    */
   public Pending<Done> leave() {
     stop();
@@ -632,11 +611,6 @@ public final class RegistrationEngine implements AutoCloseable {
 
   private Pending<Done> remove() {
     NodeWriter last = new NodeWriter(servers, node, LEAVE_REQUEST_MAX);
-    if (pool.isPresent()) {
-      return isWritten()
-          ? pool.get().requireName(last).then(done -> content.removeAll(last))
-          : Pending.done();
-    }
     return switch (stage) {
       case UNWANTED, ABSENT -> Pending.done();
       case UNCLAIMED -> claim(last).then(services -> last.removeNode());

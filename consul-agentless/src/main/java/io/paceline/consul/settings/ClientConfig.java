@@ -92,9 +92,6 @@ public abstract class ClientConfig {
   /** See {@link Builder#token}. */
   public abstract ConsulToken token();
 
-  /** See {@link Builder#poolAgent}. */
-  public abstract Optional<PoolAgent> poolAgent();
-
   /** See {@link Builder#tls}. */
   public abstract Optional<SSLContext> tls();
 
@@ -149,9 +146,6 @@ public abstract class ClientConfig {
      * {@link ConsulToken#following}. Default: none.
      */
     public abstract Builder token(ConsulToken value);
-
-    /** Marks this process as an agent in Consul's LAN pool. Default: not a pool agent. */
-    public abstract Builder poolAgent(PoolAgent value);
 
     /**
      * Sets the trusted CAs and the client certificate for {@code https} addresses. Host names are

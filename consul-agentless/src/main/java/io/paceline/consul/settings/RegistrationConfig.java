@@ -15,15 +15,6 @@ public abstract class RegistrationConfig {
 
   private static final Duration SESSION_TTL = Duration.ofSeconds(25);
 
-  /**
-   * This process's identity in Consul's LAN pool.
-   *
-   * @param id the member's {@code id} tag, which is also its node ID
-   * @param port the advertised gossip port, which distinguishes the member from a Consul agent on
-   *     the same host
-   */
-  public record PoolMember(String id, int port) {}
-
   RegistrationConfig() {}
 
   /** Returns the default configuration for the given member and address. See {@link #builder}. */
@@ -64,9 +55,6 @@ public abstract class RegistrationConfig {
   /** See {@link Builder#expectedProcesses}. */
   public abstract int expectedProcesses();
 
-  /** See {@link Builder#lanPoolNode}. */
-  public abstract Optional<PoolMember> lanPoolNode();
-
   /** See {@link Builder#meta}. */
   public abstract Map<String, String> meta();
 
@@ -75,20 +63,20 @@ public abstract class RegistrationConfig {
 
   /** Returns the node's name in the Consul catalog. */
   public String node() {
-    return lanPoolNode().isPresent() ? member() : NodeIdentity.of(member()).name();
+    return NodeIdentity.of(member()).name();
   }
 
   /** Returns the node's ID in the Consul catalog. */
   public String nodeId() {
-    return lanPoolNode().map(PoolMember::id).orElseGet(() -> NodeIdentity.of(member()).id());
+    return NodeIdentity.of(member()).id();
   }
 
   /** Returns the ID of the node check that turns critical when this process fails. */
   public String livenessCheck() {
-    return lanPoolNode().isPresent() ? NodeIdentity.SERF_HEALTH : NodeIdentity.livenessId(member());
+    return NodeIdentity.livenessId(member());
   }
 
-  /** Returns the name of the session that keeps the node alive when it is not in the LAN pool. */
+  /** Returns the name of the session that keeps the node alive. */
   public String sessionName() {
     return NodeIdentity.sessionName(member());
   }
@@ -103,10 +91,10 @@ public abstract class RegistrationConfig {
   }
 
   /** Validates and returns node metadata. May be called before the node is known. */
-  public static Map<String, String> requireValidMeta(Map<String, String> meta, boolean inLanPool) {
+  public static Map<String, String> requireValidMeta(Map<String, String> meta) {
     ServiceMeta.check(meta);
     for (String key : List.of("agentless", "member", "gossip", "incarnation")) {
-      if (!inLanPool && meta.containsKey(key)) {
+      if (meta.containsKey(key)) {
         throw new IllegalArgumentException(
             "the key \"" + key + "\" is reserved for identifying the owner of the node");
       }
@@ -150,12 +138,6 @@ public abstract class RegistrationConfig {
      * change this. Default: 100.
      */
     public abstract Builder expectedProcesses(int value);
-
-    /**
-     * Registers the node as a member of Consul's LAN pool. The servers maintain its {@code
-     * serfHealth} check, so the cluster and the session TTL are ignored.
-     */
-    public abstract Builder lanPoolNode(PoolMember value);
 
     /** Sets the node's metadata. Default: none. */
     public abstract Builder meta(Map<String, String> value);

@@ -62,12 +62,6 @@ public final class ConsulModel {
   /** Called for each write that executes after its client has disconnected. */
   public Consumer<ModelRequest> onLateWrite = request -> {};
 
-  /**
-   * The response to {@code /v1/agent/members}. Tests set this directly because the model doesn't
-   * simulate gossip.
-   */
-  public String poolMembers = "[]";
-
   private final VirtualTime time;
   private final RandomGenerator random;
   private final List<ModelServer> servers = new ArrayList<>();

@@ -225,8 +225,6 @@ public final class ModelServer {
     private void dispatch() {
       if (request.endpoint().equals("status/leader")) {
         respond(ModelResponse.of(200, knowsLeader() ? cluster.leaderAddress() : "\"\""));
-      } else if (request.endpoint().equals("agent/members")) {
-        respond(ModelResponse.of(200, cluster.poolMembers));
       } else if (request.endpoint().equals("status/peers")) {
         respond(
             ModelResponse.of(

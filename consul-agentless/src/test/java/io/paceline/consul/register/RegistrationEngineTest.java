@@ -15,7 +15,6 @@ import io.paceline.consul.model.VirtualDriver;
 import io.paceline.consul.model.VirtualDriver.Link;
 import io.paceline.consul.settings.ConsulToken;
 import io.paceline.consul.settings.RegistrationConfig;
-import io.paceline.consul.settings.RegistrationConfig.PoolMember;
 import io.paceline.testing.Promise;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -37,12 +36,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class RegistrationEngineTest {
   private static final RegistrationConfig CONFIG =
       RegistrationConfig.builder("web-1", "10.0.0.1").expectedProcesses(1).build();
-  private static final String POOL_ID = "00000000-0000-4000-8000-000000000007";
-  private static final RegistrationConfig POOLED =
-      CONFIG.toBuilder()
-          .lanPoolNode(new PoolMember(POOL_ID, 8301))
-          .meta(Map.of("role", "db"))
-          .build();
   private static final String NODE = "paceline-web-1";
   private static final String LIVENESS = "web-1:liveness";
 
@@ -671,101 +664,6 @@ final class RegistrationEngineTest {
   }
 
   @Test
-  void services_of_a_member_of_the_lan_pool_go_on_the_node_that_the_servers_keep() {
-    engine = start(POOLED);
-    want(service("a"));
-    run(Duration.ofSeconds(5));
-    assertThat(consul.hasNode("web-1")).as("made by us").isFalse();
-    assertThat(engine.problem().orElse("")).contains("not yet seen node web-1");
-
-    serversRegister(POOL_ID);
-    int before = consul.raftEntries();
-    // Wait for two catalog comparisons, which must not treat the servers' writes as foreign.
-    run(Duration.ofSeconds(60));
-    assertThat(consul.services("web-1")).containsExactly("a");
-    assertThat(consul.raftEntries()).as("the node's meta and the service").isEqualTo(before + 2);
-    assertThat(consul.meta("web-1")).isEqualTo(Map.of("role", "db", "consul-network-segment", ""));
-    assertThat(consul.status("web-1", "serfHealth")).isEqualTo("passing");
-    assertThat(engine.has(service("a"))).isTrue();
-
-    consul.poolMembers = "[]";
-    consul.put(
-        // Simulate the servers reaping a failed member.
-        "catalog/deregister", "{Node:web-1}");
-    run(Duration.ofSeconds(60));
-    assertThat(consul.hasNode("web-1")).isFalse();
-    serversRegister(POOL_ID);
-    run(Duration.ofSeconds(40));
-    assertThat(consul.services("web-1")).containsExactly("a");
-
-    assertThat(leave()).isEqualTo("left");
-    assertThat(consul.services("web-1")).isEmpty();
-    assertThat(consul.hasNode("web-1")).as("left to the servers").isTrue();
-  }
-
-  @Test
-  void member_of_the_lan_pool_does_not_wait_for_a_leader_that_has_missed_its_join() {
-    engine = start(POOLED);
-    poolHasNameAt(8301);
-    want(service("a"));
-    run(Duration.ofSeconds(6));
-
-    assertThat(consul.services("web-1")).containsExactly("a");
-    assertThat(consul.status("web-1", "serfHealth")).isEqualTo("passing");
-    int written = consul.raftEntries();
-    run(Duration.ofSeconds(60));
-    assertThat(consul.raftEntries()).as("the comparison accepts the node").isEqualTo(written);
-  }
-
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void node_of_a_consul_agent_with_the_same_name_and_id_is_left_alone(boolean wasOurs) {
-    engine = start(POOLED);
-    serversRegister(POOL_ID);
-    want(service("a"));
-    if (wasOurs) {
-      run(Duration.ofMinutes(1));
-    }
-
-    poolHasNameAt(9301);
-    consul.put("catalog/register", "{Node:web-1,SkipNodeUpdate:true,Service:{Service:theirs}}");
-    int before = consul.raftEntries();
-    run(Duration.ofMinutes(2));
-
-    assertThat(engine.problem().orElse("")).contains("belongs to the agent", "9301");
-    leave();
-    assertThat(consul.raftEntries()).isEqualTo(before);
-  }
-
-  @Test
-  void member_takes_over_the_node_of_a_killed_agent_and_keeps_its_id() {
-    String earlierId = POOL_ID.replace("7", "8");
-    engine = start(POOLED);
-    serversRegister(earlierId);
-    want(service("a"));
-    run(Duration.ofSeconds(2));
-
-    assertThat(consul.services("web-1")).containsExactly("a");
-    assertThat(consul.get("catalog/node/web-1").toString()).contains(earlierId, "role");
-  }
-
-  @Test
-  void member_that_may_not_write_its_node_still_registers_its_services_once() {
-    engine = start(POOLED);
-    serversRegister(POOL_ID);
-    refuse("NodeMeta", 403, "Permission denied");
-    int before = consul.raftEntries();
-    want(service("a"));
-    run(Duration.ofMinutes(5));
-    assertThat(consul.services("web-1")).containsExactly("a");
-    assertThat(consul.raftEntries()).isEqualTo(before + 1);
-
-    driver.refusal = request -> Optional.empty();
-    run(Duration.ofSeconds(31));
-    assertThat(consul.meta("web-1")).containsEntry("role", "db");
-  }
-
-  @Test
   void node_without_services_has_its_checks() {
     CheckReport disk = CheckReport.builder("disk", HealthStatus.CRITICAL).build();
     want(NodeRecord.ofMember(List.of(disk)).orElseThrow());
@@ -777,22 +675,6 @@ final class RegistrationEngineTest {
     want();
     run(Duration.ofSeconds(2));
     assertThat(consul.status(NODE, "disk")).isEqualTo("none");
-  }
-
-  private void poolHasNameAt(int port) {
-    consul.poolMembers =
-        "[{\"Name\":\"web-1\",\"Addr\":\"10.0.0.1\",\"Port\":%s,\"Status\":1}]".formatted(port);
-  }
-
-  /** Registers the node the way the leader registers a live LAN pool member. */
-  private void serversRegister(String id) {
-    poolHasNameAt(8301);
-    consul.put(
-        "catalog/register",
-        "{\"Node\":\"web-1\",\"ID\":\""
-            + id
-            + "\",\"Address\":\"10.0.0.1\",\"SkipNodeUpdate\":false,\"NodeMeta\":{},"
-            + "\"Checks\":[{\"CheckID\":\"serfHealth\",\"Status\":\"passing\"}]}");
   }
 
   @Test

@@ -18,7 +18,6 @@ import io.paceline.gossip.engine.LayeredEngine;
 import io.paceline.gossip.engine.RestartingPeers;
 import io.paceline.gossip.host.Cidr;
 import io.paceline.gossip.message.PeerAddress;
-import io.paceline.gossip.node.ConsulLanPool;
 import io.paceline.gossip.node.GossipSecurity;
 import io.paceline.gossip.replication.CatalogPeer;
 import io.paceline.gossip.replication.CatalogProtocol;
@@ -128,7 +127,7 @@ public abstract class GossipConfig {
 
   /**
    * Returns how long to remember a member that has failed or left (Serf: ReconnectTimeout,
-   * TombstoneTimeout). Default: 24 hours, or three days for a failed member of Consul's LAN pool.
+   * TombstoneTimeout). Default: 24 hours.
    */
   public abstract Optional<Duration> reconnectTimeout();
 
@@ -161,9 +160,6 @@ public abstract class GossipConfig {
    */
   public abstract Optional<Path> dataDir();
 
-  /** Returns the Consul datacenter name, if the node joins a Consul LAN pool. */
-  public abstract Optional<String> consulLanPool();
-
   abstract List<Bytes> keys();
 
   abstract Predicate<? super InetAddress> checkTargets();
@@ -190,7 +186,7 @@ public abstract class GossipConfig {
   }
 
   final SerfConfig serf() {
-    SerfConfig preset = consulLanPool().isPresent() ? SerfConfig.CONSUL : SerfConfig.DEFAULT;
+    SerfConfig preset = SerfConfig.DEFAULT;
     return new SerfConfig(
         preset.leavePropagateDelay(),
         reconnectInterval().orElse(preset.reconnectInterval()),
@@ -221,15 +217,10 @@ public abstract class GossipConfig {
   /**
    * Returns the full set of tags to announce, combining the node's own tags with its link tags.
    *
-   * @throws IllegalArgumentException if the tags are too large, or Consul would reject one of them
+   * @throws IllegalArgumentException if the tags are too large
    */
   final Map<String, String> announced(Map<String, String> own, Map<String, String> linkTags) {
-    Map<String, String> all =
-        new LinkedHashMap<>(
-            consulLanPool()
-                .map(ConsulLanPool::new)
-                .map(pool -> pool.announced(node(), own))
-                .orElse(own));
+    Map<String, String> all = new LinkedHashMap<>(own);
     all.putAll(linkTags);
     all.remove(CatalogProtocol.AGENT_TAG);
     if (agent()) {
@@ -263,20 +254,16 @@ public abstract class GossipConfig {
     return CatalogPeer.datacenter(announced(tags(), Map.of()));
   }
 
-  /** Adds the default port to seeds that have none; Consul's LAN pool has its own default. */
+  /** Adds the default port to seeds that have none. */
   final List<String> withPort(List<String> written) {
     return written.stream()
-        .map(seed -> HostAndPort.parse(seed, seedPort()).toString())
+        .map(seed -> HostAndPort.parse(seed, DEFAULT_PORT).toString())
         .distinct()
         .toList();
   }
 
-  private int seedPort() {
-    return consulLanPool().isPresent() ? ConsulLanPool.DEFAULT_PORT : DEFAULT_PORT;
-  }
-
   final SeedProviders providers() {
-    return SeedProviders.of(seedProviders(), seedPort());
+    return SeedProviders.of(seedProviders(), DEFAULT_PORT);
   }
 
   final boolean hasSeeds() {
@@ -300,10 +287,6 @@ public abstract class GossipConfig {
     seedProviders().forEach(this::requireSeparable);
     // Validate the user's tags together with the ones that the node adds.
     announced(tags(), Map.of());
-    if (consulLanPool().isPresent() && cluster().isPresent()) {
-      throw new IllegalArgumentException(
-          "Consul's pool does not support a label: " + cluster().get());
-    }
   }
 
   /**
@@ -572,14 +555,6 @@ public abstract class GossipConfig {
      * none.
      */
     public abstract Builder dataDir(Path value);
-
-    /**
-     * Makes the node a client in Consul's LAN pool, so that the servers register it in their
-     * catalog with a {@code serfHealth} check. Use the servers' {@code encrypt} value as the key.
-     * The default seed port becomes 8301. The only Consul tags that can be overridden are {@code
-     * id} and {@code build}.
-     */
-    public abstract Builder consulLanPool(String datacenter);
 
     /**
      * Restricts the addresses that health checks may connect to. Intended for nodes that accept

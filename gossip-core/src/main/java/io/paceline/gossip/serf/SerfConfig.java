@@ -18,9 +18,4 @@ public record SerfConfig(
   public static final SerfConfig DEFAULT =
       new SerfConfig(
           Duration.ofSeconds(1), Duration.ofSeconds(30), Duration.ofDays(1), Duration.ofDays(1));
-
-  /** The settings that Consul agents use in a LAN pool. */
-  public static final SerfConfig CONSUL =
-      new SerfConfig(
-          Duration.ofSeconds(3), Duration.ofSeconds(30), Duration.ofDays(3), Duration.ofDays(1));
 }

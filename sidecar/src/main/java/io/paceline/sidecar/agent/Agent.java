@@ -53,7 +53,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -75,12 +74,6 @@ public final class Agent implements AutoCloseable {
    * JVM pauses.
    */
   private static final Duration STUCK_AFTER = Duration.ofSeconds(5);
-
-  /**
-   * The maximum time to wait at startup to apply the service files and inherit their check statuses
-   * from Consul.
-   */
-  private static final Duration TAKEOVER_MAX = Duration.ofSeconds(5);
 
   private static final Logger log = LoggerFactory.getLogger(Agent.class);
 
@@ -105,20 +98,11 @@ public final class Agent implements AutoCloseable {
   private Agent(AgentOptions options) throws IOException {
     CheckedOptions checked = CheckedOptions.of(options);
     restartGrace = checked.restartGrace();
-    options.consulWarnings().forEach(log::warn);
     Optional<ServiceDirectory> definitions = ServiceDirectory.of(options);
-    if (options.get(AgentSettings.CONSUL_CONFIG_DIR).isPresent()) {
-      // Like Consul, fail on an invalid definition rather than take over the node with some of its
-      // services or checks missing.
-      definitions.ifPresent(ServiceDirectory::read);
-    }
-    if (options.guessesServers()) {
-      ServerGuess.verify(checked.member());
-    }
 
     pods = new AgentPods(checked.pods());
     try {
-      paceline = PacelineInternals.runtime(options.paceline(checked.defaultToken()).prepare());
+      paceline = PacelineInternals.runtime(options.paceline().prepare());
       // Don't leave the cluster on close. Only an explicit leave() does that.
       parts.<AutoCloseable>add(paceline::abort);
       parts.add(pods).registerIn(paceline);
@@ -158,13 +142,9 @@ public final class Agent implements AutoCloseable {
                   }));
       listening.complete(http);
       owner.publishEarly(http.address());
-      serveMoreAddresses(checked, owner);
       metricsServer = serveMetrics(checked.metricsBind());
       followAddresses(options);
       ProcessSignal.HUP.handle(() -> Futures.logFailure(files.reload()));
-      if (options.get(Settings.CONSUL_LAN).isPresent()) {
-        paceline.consul().ifPresent(consul -> takeOver(consul, defined));
-      }
       paceline.activate();
       paceline
           .consul()
@@ -202,32 +182,13 @@ public final class Agent implements AutoCloseable {
    * which startup only logs.
    */
   public static void check(AgentOptions options) throws IOException {
-    CheckedOptions checked = CheckedOptions.of(options);
+    CheckedOptions.of(options);
     ServiceDirectory.of(options).ifPresent(ServiceDirectory::read);
     List<String> secretErrors = options.files().reloadSecrets();
     if (!secretErrors.isEmpty()) {
       throw new KeyFileException(secretErrors.get(0));
     }
     options.checkCertificateDates();
-    if (options.guessesServers()) {
-      ServerGuess.verify(checked.member());
-    }
-  }
-
-  /**
-   * Takes over the state that a Consul agent left behind, before peers or the servers see this
-   * agent.
-   */
-  private static void takeOver(ConsulIntegration consul, Optional<DefinedServices> defined) {
-    CompletableFuture<?> registered = defined.isPresent() ? defined.get().reload() : Futures.DONE;
-    try {
-      SharedThreads.failAfter(TAKEOVER_MAX, registered.thenCompose(done -> consul.inheritChecks()))
-          .join();
-    } catch (CompletionException e) {
-      log.warn(
-          "could not take over check statuses and maintenance from Consul; starting without them: {}",
-          cause(e));
-    }
   }
 
   private LivenessApi liveness() {
@@ -244,16 +205,6 @@ public final class Agent implements AutoCloseable {
       throws IOException {
     return HttpServer.start(
         address, httpMetrics.counting(api), security, httpFaults, paceline.catalog().heap());
-  }
-
-  private void serveMoreAddresses(CheckedOptions checked, OwnerToken owner) throws IOException {
-    for (Map.Entry<InetSocketAddress, HttpSecurity> more : checked.moreHttp().entrySet()) {
-      parts.add(serveHttp(more.getKey(), more.getValue().withTokens(owner::identify)));
-    }
-    for (InetSocketAddress address : checked.moreDns()) {
-      paceline.startDns(
-          checked.member().dns().orElseThrow().toBuilder().bind(address).eventLoops(1).build(), 1);
-    }
   }
 
   private Optional<HttpServer> serveMetrics(Optional<InetSocketAddress> address)
@@ -319,24 +270,16 @@ public final class Agent implements AutoCloseable {
     paceline
         .consul()
         .ifPresent(
-            consul ->
-                api.passThrough(passThrough(consul, checked)).acls(acls(consul, options, checked)));
+            consul -> api.passThrough(passThrough(consul, checked)).acls(acls(consul, checked)));
     return api.build();
   }
 
-  private ConsulAcls acls(ConsulIntegration consul, AgentOptions options, CheckedOptions checked) {
+  private ConsulAcls acls(ConsulIntegration consul, CheckedOptions checked) {
     AgentlessConfig config = checked.member().consul().orElseThrow();
-    Optional<String> node =
-        consul.ownNode().filter(own -> config.register()).map(RegistrationConfig::node);
-    if (paceline.dns().isPresent() && config.showsConsul()) {
-      options
-          .dnsTokenWarning(config.servers().token(), checked.defaultToken())
-          .ifPresent(log::warn);
-    }
-    boolean enabled = options.get(AgentSettings.ACL_ENABLED).isPresent();
+    Optional<String> node = consul.ownNode().map(RegistrationConfig::node);
+
     return parts.add(
-        new ConsulAcls(
-            consul.servers(), checked.defaultToken(), enabled, config.showsConsul(), node));
+        new ConsulAcls(consul.servers(), checked.defaultToken(), config.showsConsul(), node));
   }
 
   /**

@@ -113,18 +113,17 @@ final class AgentFiles implements AutoCloseable {
 
   private ReloadReport reloadAll() {
     List<String> outcome = new ArrayList<>();
-    services.ifPresent(defined -> outcome.add("read the service files"));
+    if (services.isPresent()) {
+      services.get().reload().join();
+      outcome.add("read the service files");
+    }
     if (options.files().hasSecrets()) {
       readSecrets();
       outcome.add("read the token files");
     }
-    if (options.get(AgentSettings.CONFIG).isPresent()
-        || options.get(AgentSettings.CONSUL_CONFIG_DIR).isPresent()) {
+    if (options.get(AgentSettings.CONFIG).isPresent()) {
       readConfig(outcome);
     }
-    // Reload the services last, because the configuration may contain a new token for registering
-    // them.
-    services.ifPresent(defined -> defined.reload().join());
     if (outcome.isEmpty() && configErrors.isEmpty()) {
       outcome.add("nothing to reload: there is no --config, --service-dir or token file");
     }
@@ -161,7 +160,6 @@ final class AgentFiles implements AutoCloseable {
       }
       configErrors = List.of();
       outcome.add("read the configuration file");
-      outcome.addAll(next.consulWarnings());
       changes.applied().forEach(name -> outcome.add("applied the new " + name));
       changes
           .needRestart()

@@ -16,7 +16,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -25,11 +24,8 @@ import java.util.Optional;
  */
 record CheckedOptions(
     MemberConfig member,
-    List<ConsulAddress> givenServers,
     InetSocketAddress httpBind,
     HttpSecurity httpSecurity,
-    Map<InetSocketAddress, HttpSecurity> moreHttp,
-    List<InetSocketAddress> moreDns,
     Optional<InetSocketAddress> metricsBind,
     CheckTargets checkTargets,
     ConsulToken defaultToken,
@@ -38,19 +34,11 @@ record CheckedOptions(
   static CheckedOptions of(AgentOptions options) throws IOException {
     MemberConfig member = options.member();
     InetSocketAddress http = options.httpAddress();
-    HttpSecurity security = options.httpSecurity(http.getAddress());
     CheckedOptions checked =
         new CheckedOptions(
             member,
-            member
-                .consul()
-                .filter(consul -> !options.guessesServers())
-                .map(consul -> consul.servers().servers())
-                .orElse(List.of()),
             http,
-            security,
-            options.moreHttpListeners(security),
-            options.moreDnsAddresses(),
+            options.httpSecurity(http.getAddress()),
             options.metricsAddress(),
             options.checkTargets(),
             options.defaultToken(),
@@ -59,15 +47,14 @@ record CheckedOptions(
     if (options.httpPortCount() == 1) { // with a port range, the port is not yet known
       checked.requireNotConsul(http);
     }
-    for (InetSocketAddress more : checked.moreHttp().keySet()) {
-      checked.requireNotConsul(more);
-    }
     return checked;
   }
 
   /** Rejects an HTTP address at which the agent would receive its own requests to Consul. */
   void requireNotConsul(InetSocketAddress listener) throws ListenException {
-    if (givenServers.stream().anyMatch(server -> reaches(server, listener))) {
+    List<ConsulAddress> servers =
+        member.consul().map(consul -> consul.servers().servers()).orElse(List.of());
+    if (servers.stream().anyMatch(server -> reaches(server, listener))) {
       throw new ListenException(
           ListenException.Protocol.HTTP,
           Transport.TCP,

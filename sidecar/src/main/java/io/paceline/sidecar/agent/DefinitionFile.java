@@ -17,7 +17,6 @@ import io.paceline.http.checks.CheckTargets;
 import io.paceline.http.registration.CheckDefinitions;
 import io.paceline.http.registration.Registration;
 import io.paceline.http.routing.HttpProblem;
-import io.paceline.sidecar.options.ConsulKeys;
 import io.paceline.sidecar.options.SimilarName;
 import io.paceline.sidecar.options.SourceFile;
 import java.math.BigDecimal;
@@ -49,6 +48,8 @@ import org.yaml.snakeyaml.nodes.Tag;
 final class DefinitionFile {
   private static final Logger log = LoggerFactory.getLogger(DefinitionFile.class);
 
+  private static final List<String> KEYS = List.of("service", "services", "check", "checks");
+
   /** Matches the fields whose values are lists, including the entries of {@code header}. */
   private static final Pattern LISTS = Pattern.compile("(?i)tags|ports|header\\..*");
 
@@ -56,9 +57,10 @@ final class DefinitionFile {
    * The definitions in one file.
    *
    * @param checks the standalone checks
-   * @param settings the other keys, which configure a Consul agent
+   * @param ignoredKeys the other keys, such as the settings of a Consul agent
    */
-  record Content(List<Registration> services, List<RegisteredCheck> checks, List<String> settings) {
+  record Content(
+      List<Registration> services, List<RegisteredCheck> checks, List<String> ignoredKeys) {
     static final Content EMPTY = new Content(List.of(), List.of(), List.of());
   }
 
@@ -83,15 +85,17 @@ final class DefinitionFile {
     if (!(root instanceof MappingNode mapping)) {
       throw file.invalid(root, "the file must have the key \"service\" or \"services\"");
     }
-    List<String> settings = new ArrayList<>();
+    List<String> ignoredKeys = new ArrayList<>();
     for (NodeTuple entry : mapping.getValue()) {
       String key = file.key(entry).toLowerCase(Locale.ROOT);
-      if (!ConsulKeys.contains(key)) {
-        throw file.invalid(entry.getKeyNode(), SimilarName.unknownKey(key, ConsulKeys.DEFINITIONS));
+      if (KEYS.contains(key)) {
+        continue;
       }
-      settings.add(key);
+      if (SimilarName.find(key, KEYS).isPresent()) {
+        throw file.invalid(entry.getKeyNode(), SimilarName.unknownKey(key, KEYS));
+      }
+      ignoredKeys.add(key);
     }
-    settings.removeAll(ConsulKeys.DEFINITIONS);
     return new Content(
         blocks(mapping, "service").stream().map(this::service).toList(),
         blocks(mapping, "check").stream()
@@ -99,7 +103,7 @@ final class DefinitionFile {
                 node ->
                     check(node, (json, script) -> CheckDefinitions.inFile(json, targets, script)))
             .toList(),
-        settings);
+        ignoredKeys);
   }
 
   /**

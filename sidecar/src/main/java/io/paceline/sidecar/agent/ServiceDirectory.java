@@ -7,7 +7,6 @@ import static java.util.stream.Collectors.toList;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.catalog.registry.local.RegisteredCheck;
 import io.paceline.catalog.registry.local.RegisteredService;
-import io.paceline.consul.settings.ConsulToken;
 import io.paceline.http.checks.CheckTargets;
 import io.paceline.http.registration.Registration;
 import io.paceline.sidecar.agent.DefinitionFile.Content;
@@ -20,7 +19,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,14 +29,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the definition files in {@code --consul-config-dir} and {@code --service-dir}. Each
- * directory is read in file name order, ignoring subdirectories. The last valid definitions from
- * each file are retained, so that its services stay registered if it becomes invalid. Not
- * thread-safe.
+ * Reads the definition files in {@code --service-dir}, in file name order, ignoring subdirectories.
+ * The last valid definitions from each file are retained, so that its services stay registered if
+ * it becomes invalid. Not thread-safe.
  */
 final class ServiceDirectory {
   private static final Logger log = LoggerFactory.getLogger(ServiceDirectory.class);
-  private static final Pattern OWN_FILES = Pattern.compile("[^.].*\\.(json|hcl|ya?ml)");
+  private static final Pattern FILE_NAMES = Pattern.compile("[^.].*\\.(json|hcl|ya?ml)");
 
   /**
    * The node checks and the services. The services are keyed by ID, and each includes all of its
@@ -46,25 +43,20 @@ final class ServiceDirectory {
    */
   record Definitions(Map<String, Registration> services, List<HealthCheck> nodeChecks) {}
 
-  private final Optional<Path> ofConsul;
-  private final Optional<Path> own;
+  private final Path directory;
   private final CheckTargets targets;
   private final boolean runsScripts;
-  private final ConsulToken defaultToken;
   private Map<Path, Content> byFile = Map.of();
 
-  private ServiceDirectory(AgentOptions options) {
-    ofConsul = options.get(AgentSettings.CONSUL_CONFIG_DIR);
-    own = options.get(AgentSettings.SERVICE_DIR);
+  private ServiceDirectory(Path directory, AgentOptions options) {
+    this.directory = directory;
     targets = options.checkTargets();
     runsScripts = options.get(AgentSettings.SCRIPT_CHECKS).isPresent();
-    defaultToken = options.serviceToken();
   }
 
-  /** Returns a reader, or empty if neither directory is configured. */
+  /** Returns a reader, or empty if no directory is configured. */
   static Optional<ServiceDirectory> of(AgentOptions options) {
-    return Optional.of(new ServiceDirectory(options))
-        .filter(reader -> reader.ofConsul.isPresent() || reader.own.isPresent());
+    return options.get(AgentSettings.SERVICE_DIR).map(path -> new ServiceDirectory(path, options));
   }
 
   /**
@@ -115,11 +107,6 @@ final class ServiceDirectory {
           file + " must have content; delete it to remove its definitions");
     }
     Content content = new DefinitionFile(file, targets, runsScripts).read();
-    if (ofConsul.filter(path -> path.equals(file) || path.equals(file.getParent())).isPresent()) {
-      // Skip the checks below for files in Consul's directory. Their settings do take effect, and
-      // for duplicate IDs the last definition wins.
-      return content;
-    }
     Set<String> ids = new HashSet<>();
     for (Registration one : content.services()) {
       if (takenIds.contains(one.instance().id()) || !ids.add(one.instance().id())) {
@@ -127,11 +114,11 @@ final class ServiceDirectory {
             file + ": service id \"" + one.instance().id() + "\" is defined twice");
       }
     }
-    if (!before.settings().containsAll(content.settings())) {
+    if (!before.ignoredKeys().containsAll(content.ignoredKeys())) {
       log.warn(
-          "{}: ignoring {}; give --consul-config-dir instead of --service-dir to apply Consul's settings",
+          "{}: ignoring {}, because a service file defines only services and checks",
           file,
-          content.settings());
+          content.ignoredKeys());
     }
     return content;
   }
@@ -178,9 +165,6 @@ final class ServiceDirectory {
     Function<String, List<HealthCheck>> checksOf = owner -> byOwner.getOrDefault(owner, List.of());
     services.replaceAll(
         (id, service) -> new Registration(service.instance(), checksOf.apply(id), service.token()));
-    services.replaceAll(
-        (id, service) ->
-            service.token().isPresent() ? service : service.withToken(defaultToken.secret()));
     return new Definitions(services, checksOf.apply(RegisteredService.NODE));
   }
 
@@ -198,13 +182,7 @@ final class ServiceDirectory {
     return text.toString();
   }
 
-  private Set<Path> files() {
-    Set<Path> files = new LinkedHashSet<>();
-    ofConsul.ifPresent(
-        path ->
-            files.addAll(
-                SourceFile.list("Consul's configuration directory", path, SourceFile.OF_CONSUL)));
-    own.ifPresent(path -> files.addAll(SourceFile.list("service directory", path, OWN_FILES)));
-    return files;
+  private List<Path> files() {
+    return SourceFile.list("service directory", directory, FILE_NAMES);
   }
 }

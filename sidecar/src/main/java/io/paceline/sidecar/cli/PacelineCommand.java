@@ -1,6 +1,7 @@
 package io.paceline.sidecar.cli;
 
 import io.paceline.catalog.server.ListenException;
+import io.paceline.common.concurrent.NativeImage;
 import io.paceline.gossip.host.DataDirectoryException;
 import io.paceline.secrets.KeyFileException;
 import io.paceline.settings.UnsafeBindException;

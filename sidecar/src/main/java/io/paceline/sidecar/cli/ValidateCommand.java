@@ -21,8 +21,7 @@ import picocli.CommandLine.Spec;
     description = {
       "Check an agent's options without starting the agent.",
       "The command takes the same options as 'paceline agent', and prints each option that you"
-          + " set, along with the source of its value. With --consul-config-dir, it also lists"
-          + " each Consul configuration key as applied, irrelevant or unsupported."
+          + " set, along with the source of its value."
     })
 final class ValidateCommand implements Callable<Integer> {
   @Mixin private final AgentOptions options = new AgentOptions();
@@ -32,10 +31,8 @@ final class ValidateCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     OptionSources sources = options.read(System.getenv());
     options.configureLog();
-    PrintWriter out = spec.commandLine().getOut();
-    out.print(sources.consulReport());
-    out.flush();
     Agent.check(options);
+    PrintWriter out = spec.commandLine().getOut();
     out.print(sources.yaml(options.get(Settings.NODE).orElseThrow()));
     out.flush();
     return ExitCode.OK.status();

@@ -51,7 +51,6 @@ final class AgentHelp {
         Settings.KEY_FILE,
         Settings.DNS,
         Settings.CONSUL,
-        AgentSettings.CONSUL_CONFIG_DIR,
         Settings.WAN_DATACENTERS,
         Settings.WAN_JOIN,
         Settings.WAN_EXPORT,

@@ -4,7 +4,6 @@ import io.paceline.Paceline;
 import io.paceline.common.tls.PemTls;
 import io.paceline.common.validation.DisplayText;
 import io.paceline.consul.settings.ConsulToken;
-import io.paceline.consul.settings.PoolAgent;
 import io.paceline.gossip.embedded.GossipConfig;
 import io.paceline.gossip.host.LocalAddress;
 import io.paceline.http.access.Permissions;
@@ -35,8 +34,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -78,22 +75,11 @@ public final class AgentOptions {
 
   /** The settings that can be changed without a restart. */
   private static final Set<Setting<?>> RELOADED =
-      Set.of(
-          AgentSettings.LOG_LEVEL,
-          AgentSettings.LOG_FORMAT,
-          Settings.CONSUL_NODE_META,
-          Settings.CONSUL_TOKEN,
-          AgentSettings.DEFAULT_TOKEN,
-          AgentSettings.DNS_TOKEN,
-          AgentSettings.SERVICE_TOKEN);
+      Set.of(AgentSettings.LOG_LEVEL, AgentSettings.LOG_FORMAT, Settings.CONSUL_NODE_META);
 
-  /**
-   * Matches environment variables that Consul's CLI or container image supports but this agent
-   * ignores.
-   */
+  /** Matches environment variables that Consul's CLI supports but this agent ignores. */
   private static final Pattern UNREAD_VARIABLES =
-      Pattern.compile(
-          "CONSUL_(HTTP_SSL_VERIFY|NAMESPACE|PARTITION|LOCAL_CONFIG|(BIND|CLIENT)_(INTERFACE|ADDRESS))");
+      Pattern.compile("CONSUL_(HTTP_SSL_VERIFY|NAMESPACE|PARTITION)");
 
   @Option(
       names = {"-h", "--help", AgentHelp.HELP_ALL},
@@ -104,8 +90,6 @@ public final class AgentOptions {
   private CommandSpec command = CommandSpec.create();
   private Map<String, String> environment = Map.of();
   private final Map<Setting<?>, List<String>> inEffect = new ConcurrentHashMap<>();
-  private Optional<ConsulSettings> consul = Optional.empty();
-  private List<String> sourceWarnings = List.of();
 
   /**
    * Adds the agent's options to a command. Called by picocli for the command that includes this
@@ -131,12 +115,7 @@ public final class AgentOptions {
     OptionSources sources = new OptionSources(command, variables);
     sources.parseInto(values);
     inEffect.putAll(sources.texts());
-    consul = Optional.of(sources.consul());
-    sourceWarnings = sources.warnings();
     Variables.readConsul(variables::get, values);
-    if (values.has(Settings.CONSUL) && !values.has(Settings.CONSUL_TOKEN_FILE)) {
-      values.set(Settings.CONSUL_TOKEN, reloaded(Settings.CONSUL_TOKEN));
-    }
     if (!values.has(Settings.NODE)) {
       values.set(Settings.NODE, hostName());
     }
@@ -146,39 +125,6 @@ public final class AgentOptions {
       }
     }
     return sources;
-  }
-
-  /**
-   * Returns a token from the Consul configuration. The token is thread-safe, and changes when the
-   * configuration is reloaded.
-   */
-  private ConsulToken reloaded(Setting<ConsulToken> setting) {
-    ConsulToken otherwise =
-        get(setting).filter(token -> !inEffect.containsKey(setting)).orElse(ConsulToken.NONE);
-    return ConsulToken.following(
-        () ->
-            inEffect.getOrDefault(setting, List.of()).stream()
-                .findFirst()
-                .map(ConsulToken::of)
-                .orElse(otherwise));
-  }
-
-  /** Returns the token for file-defined services that do not have a token of their own. */
-  public ConsulToken serviceToken() {
-    return reloaded(AgentSettings.SERVICE_TOKEN);
-  }
-
-  /**
-   * Returns whether the Consul server addresses were inferred from {@code retry_join} rather than
-   * configured explicitly.
-   */
-  public boolean guessesServers() {
-    return consul.orElseThrow().texts().containsKey(Settings.CONSUL);
-  }
-
-  /** Returns a warning for each unsupported Consul setting that the agent ignores. */
-  public List<String> consulWarnings() {
-    return consul.orElseThrow().messages(ConsulKeys.Use.UNSUPPORTED);
   }
 
   /**
@@ -211,17 +157,11 @@ public final class AgentOptions {
     return next;
   }
 
-  /**
-   * Applies the log settings and Consul tokens from the reloaded options. The caller applies the
-   * node metadata.
-   */
+  /** Applies the log settings from the reloaded options. The caller applies the node metadata. */
   public Changes apply(AgentOptions next) {
     List<String> applied = new ArrayList<>();
     List<String> needRestart = new ArrayList<>();
-    Set<Setting<?>> settings = new LinkedHashSet<>(AgentSettings.all());
-    settings.addAll(inEffect.keySet());
-    settings.addAll(next.inEffect.keySet());
-    for (Setting<?> setting : settings) {
+    for (Setting<?> setting : AgentSettings.all()) {
       List<String> texts = next.inEffect.getOrDefault(setting, List.of());
       if (texts.equals(inEffect.getOrDefault(setting, List.of()))) {
         continue;
@@ -272,7 +212,6 @@ public final class AgentOptions {
 
   /** Validates the gossip, DNS and Consul settings, and returns the resulting configuration. */
   public MemberConfig member() throws IOException {
-    consul.orElseThrow().requireUsable();
     Customizations custom = new Customizations();
     custom.gossip.add(this::asAgent);
     return Resolver.resolve(values, custom);
@@ -287,25 +226,16 @@ public final class AgentOptions {
   }
 
   /** Returns a builder that is configured for gossip, DNS and Consul. */
-  public Paceline.Builder paceline(ConsulToken defaultToken) {
+  public Paceline.Builder paceline() {
     // The agent handles signals itself, because leaving on a signal is configurable.
     Paceline.Builder builder = PacelineInternals.builder(values).shutdownHook(false);
     PacelineInternals.customizations(builder).dns.add(dns -> dns.eventLoops(1));
-    if (values.has(Settings.CONSUL_LAN)) {
-      List<ConsulToken> readTokens =
-          List.of(reloaded(AgentSettings.DNS_TOKEN), defaultToken, ConsulToken.ANONYMOUS);
-      PoolAgent agent = new PoolAgent(required(Settings.NODE), readTokens);
-      PacelineInternals.customizations(builder)
-          .consulServers
-          .add(servers -> servers.poolAgent(agent));
-    }
     return PacelineInternals.customizeGossip(builder, this::asAgent);
   }
 
   /** Sets the log level and format, and logs a warning for each unknown environment variable. */
   public void configureLog() {
     setStderr(values);
-    sourceWarnings.forEach(LoggerFactory.getLogger(AgentOptions.class)::warn);
     List<String> ignored = new ArrayList<>(Variables.unknown(environment, AgentSettings.all()));
     if (values.has(Settings.CONSUL)) {
       environment.keySet().stream()
@@ -352,40 +282,12 @@ public final class AgentOptions {
   /** Returns the Consul token for HTTP requests that carry none. */
   public ConsulToken defaultToken() throws IOException {
     Setting<Path> file = AgentSettings.CONSUL_DEFAULT_TOKEN_FILE;
-    return values.has(file)
-        ? files().followToken(file, required(file))
-        : reloaded(AgentSettings.DEFAULT_TOKEN);
+    return values.has(file) ? files().followToken(file, required(file)) : ConsulToken.NONE;
   }
 
   public InetSocketAddress httpAddress() throws IOException {
     return values.localAddress(
         AgentSettings.HTTP, required(AgentSettings.HTTP), AgentSettings.HTTP_PORT);
-  }
-
-  /** Returns the additional DNS addresses from the Consul configuration. */
-  public List<InetSocketAddress> moreDnsAddresses() throws IOException {
-    List<InetSocketAddress> addresses = new ArrayList<>();
-    for (String text : values.list(AgentSettings.MORE_DNS)) {
-      addresses.add(values.localAddress(Settings.DNS, text, 0));
-    }
-    return addresses;
-  }
-
-  /**
-   * Returns the additional HTTP listeners from the Consul configuration. They share the first
-   * listener's tokens.
-   */
-  public Map<InetSocketAddress, HttpSecurity> moreHttpListeners(HttpSecurity first)
-      throws IOException {
-    Map<InetSocketAddress, HttpSecurity> listeners = new LinkedHashMap<>();
-    for (String text : values.list(AgentSettings.MORE_HTTP)) {
-      InetSocketAddress address = values.localAddress(AgentSettings.HTTP, text, 0);
-      listeners.put(
-          address,
-          new HttpSecurity(
-              first.tokens(), anonymousPermissions(address.getAddress()), httpCertificate(text)));
-    }
-    return listeners;
   }
 
   /** Returns the address of the metrics listener, or empty if {@code --metrics} is not set. */
@@ -401,7 +303,7 @@ public final class AgentOptions {
    * is unusable at startup, all tokens are rejected until the file is fixed.
    */
   public HttpSecurity httpSecurity(InetAddress ip) throws IOException {
-    Optional<PemTls> tls = httpCertificate(required(AgentSettings.HTTP));
+    Optional<PemTls> tls = httpCertificate();
     Permissions anonymous = anonymousPermissions(ip);
     if (!values.has(AgentSettings.HTTP_TOKENS)) {
       return new HttpSecurity(HttpTokens.NONE::identify, anonymous, tls);
@@ -441,27 +343,7 @@ public final class AgentOptions {
     return warnings;
   }
 
-  /**
-   * Returns a warning if this agent may expose more over DNS than the Consul agent that it
-   * replaces.
-   */
-  public Optional<String> dnsTokenWarning(ConsulToken agentToken, ConsulToken defaultToken) {
-    ConsulToken inConsul = get(AgentSettings.DNS_TOKEN).orElse(defaultToken);
-    if (!values.has(AgentSettings.CONSUL_CONFIG_DIR)
-        || !agentToken.isPresent()
-        || agentToken.secret().equals(inConsul.secret())) {
-      return Optional.empty();
-    }
-    return Optional.of(
-        "DNS may show services that Consul's DNS hides: it uses the agent token if that can read"
-            + " other nodes, instead of the DNS or default token; to prevent this, limit the agent"
-            + " token to this node (a node identity)");
-  }
-
-  private Optional<PemTls> httpCertificate(String address) throws KeyFileException {
-    if (values.list(AgentSettings.HTTPS).contains(address)) {
-      return Optional.of(consulsCertificate());
-    }
+  private Optional<PemTls> httpCertificate() throws KeyFileException {
     if (!values.hasAllOrNone(AgentSettings.HTTP_CERT_FILE, AgentSettings.HTTP_KEY_FILE)) {
       return Optional.empty();
     }
@@ -472,21 +354,6 @@ public final class AgentOptions {
             required(AgentSettings.HTTP_KEY_FILE));
     files().certificates().put("http", tls);
     return Optional.of(tls);
-  }
-
-  /**
-   * Reads the HTTPS certificate from the Consul configuration. The key's file mode is not checked,
-   * because Consul does not check it either.
-   */
-  private PemTls consulsCertificate() throws KeyFileException {
-    List<Path> pem = values.list(AgentSettings.HTTPS_FILES);
-    try {
-      PemTls tls = PemTls.mutual(pem.size() > 2 ? pem.get(2) : null, pem.get(0), pem.get(1));
-      files().certificates().put("http", tls);
-      return tls;
-    } catch (IOException e) {
-      throw new KeyFileException("could not use the TLS files of ports.https: " + e.getMessage());
-    }
   }
 
   private Permissions anonymousPermissions(InetAddress ip) throws IOException {

@@ -13,7 +13,6 @@ import static io.paceline.settings.ValueType.single;
 import static io.paceline.settings.ValueType.text;
 
 import ch.qos.logback.classic.Level;
-import io.paceline.consul.settings.ConsulToken;
 import io.paceline.gossip.host.Cidr;
 import io.paceline.settings.Setting;
 import io.paceline.settings.Settings;
@@ -111,18 +110,6 @@ public final class AgentSettings {
               SWITCH,
               "serve thread dumps, heap histograms and flight recordings under '/debug/'")
           .details("Use this option with container images that lack the JDK tools.");
-
-  public static final Setting<Path> CONSUL_CONFIG_DIR =
-      add(
-              "Consul",
-              "consul-config-dir",
-              DIRECTORY,
-              "replace the Consul client agent that uses this configuration directory")
-          .details(
-              "Paceline reads the Consul agent's settings, services and checks from the JSON and"
-                  + " HCL files in the directory. It joins the servers as if --consul-lan were"
-                  + " set. Paceline's own options take precedence. 'paceline validate' shows how"
-                  + " Paceline handles each configuration key.");
 
   static final Setting<Path> CONSUL_DEFAULT_TOKEN_FILE =
       add(
@@ -225,27 +212,6 @@ public final class AgentSettings {
               "'json' writes one object per line, with the fields '@timestamp', '@level',"
                   + " '@module', '@message' and 'stacktrace'.");
 
-  // The following settings come only from Consul configuration keys, so they have no flags.
-
-  static final Setting<List<String>> MORE_DNS = ofConsul("addresses.dns", list("ADDRESS"));
-  static final Setting<List<String>> MORE_HTTP = ofConsul("addresses.http", list("ADDRESS"));
-
-  /** The addresses in {@link #HTTP} and {@link #MORE_HTTP} that use {@link #HTTPS_FILES}. */
-  static final Setting<List<String>> HTTPS = ofConsul("addresses.https", list("ADDRESS"));
-
-  /**
-   * The certificate file and key file, followed by the CA file if client certificates are required.
-   */
-  static final Setting<List<Path>> HTTPS_FILES = ofConsul("tls.https", list("FILE", "", Path::of));
-
-  public static final Setting<Boolean> ACL_ENABLED = ofConsul("acl.enabled", SWITCH);
-  static final Setting<ConsulToken> DEFAULT_TOKEN =
-      ofConsul("acl.tokens.default", Settings.CONSUL_TOKEN.type());
-  static final Setting<ConsulToken> DNS_TOKEN =
-      ofConsul("acl.tokens.dns", Settings.CONSUL_TOKEN.type());
-  static final Setting<ConsulToken> SERVICE_TOKEN =
-      ofConsul("token of services", Settings.CONSUL_TOKEN.type());
-
   /** The default option values. An agent always serves DNS. */
   static final Map<Setting<?>, String> DEFAULTS =
       Map.of(
@@ -283,10 +249,6 @@ public final class AgentSettings {
     Setting<T> setting = new Setting<>(section, name, type, summary);
     ALL.add(setting);
     return setting;
-  }
-
-  private static <T> Setting<T> ofConsul(String name, ValueType<T> type) {
-    return new Setting<>("Consul", name, type, "");
   }
 
   private static Level level(String text) {

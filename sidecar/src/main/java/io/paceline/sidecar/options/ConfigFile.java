@@ -1,6 +1,7 @@
 package io.paceline.sidecar.options;
 
 import io.paceline.settings.Setting;
+import io.paceline.settings.Settings;
 import io.paceline.settings.ValueType.Shape;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -17,20 +18,27 @@ import org.yaml.snakeyaml.nodes.Tag;
 
 /**
  * Reads an agent's options from a YAML mapping whose keys are the flag names without leading
- * dashes, or {@linkplain ConsulKeys Consul's names}. A repeatable option takes a list; a key-value
- * option such as {@code tag} also takes a mapping.
+ * dashes. A few options also have the name that Consul gives them. A repeatable option takes a
+ * list; a key-value option such as {@code tag} also takes a mapping.
  */
 final class ConfigFile {
+  private static final String DNS_SECTION = "dns_config";
+
+  private static final Map<String, Setting<?>> CONSUL_NAMES =
+      Map.of(
+          "skip_leave_on_interrupt", AgentSettings.SKIP_LEAVE_ON_INTERRUPT,
+          "leave_on_terminate", AgentSettings.LEAVE_ON_TERMINATE,
+          "dns_config.allow_stale", Settings.DNS_ALLOW_STALE,
+          "dns_config.max_stale", Settings.DNS_MAX_STALE);
+
   private static final Map<String, Setting<?>> KEYS = keys();
 
   private final Map<Setting<?>, List<String>> options = new HashMap<>();
   private final Map<Setting<?>, String> spellings = new HashMap<>();
   private final SourceFile file;
   private final Predicate<String> isRead;
-  private final ConsulValues consul;
 
-  private ConfigFile(Path file, Predicate<String> isRead, ConsulValues consul) {
-    this.consul = consul;
+  private ConfigFile(Path file, Predicate<String> isRead) {
     this.file = new SourceFile(file);
     this.isRead = isRead;
   }
@@ -38,28 +46,21 @@ final class ConfigFile {
   /**
    * Returns the values in the file, keyed by setting. A key without a value is left out.
    *
-   * @param consul receives the Consul keys that are not simple aliases of a setting
    * @throws IllegalArgumentException if the file is invalid; the message gives the file, line and
    *     column
    */
-  static Map<Setting<?>, List<String>> read(Path file, ConsulValues consul) {
-    return new ConfigFile(file, key -> true, consul).options();
+  static Map<Setting<?>, List<String>> read(Path file) {
+    return new ConfigFile(file, key -> true).options();
   }
 
   /** Reads only the given settings. All other keys are ignored, even if they are invalid. */
   static Map<Setting<?>, List<String>> read(Path file, List<Setting<?>> only) {
-    return new ConfigFile(
-            file, key -> KEYS.containsKey(key) && only.contains(KEYS.get(key)), new ConsulValues())
+    return new ConfigFile(file, key -> KEYS.containsKey(key) && only.contains(KEYS.get(key)))
         .options();
   }
 
   private static Map<String, Setting<?>> keys() {
-    Map<String, Setting<?>> keys = new HashMap<>();
-    for (ConsulKeys.Row row : ConsulKeys.ROWS) {
-      if (row.use() == ConsulKeys.Use.COPIED && row.setting() != null) {
-        keys.put(row.keys().get(0), row.setting());
-      }
-    }
+    Map<String, Setting<?>> keys = new HashMap<>(CONSUL_NAMES);
     AgentSettings.all().forEach(setting -> keys.put(setting.name(), setting));
     keys.remove(AgentSettings.CONFIG.name());
     return Map.copyOf(keys);
@@ -81,7 +82,7 @@ final class ConfigFile {
   private void addAll(String prefix, MappingNode mapping) {
     for (NodeTuple entry : mapping.getValue()) {
       String key = prefix + scalar(entry.getKeyNode());
-      if (ConsulKeys.isSection(key) && entry.getValueNode() instanceof MappingNode section) {
+      if (key.equals(DNS_SECTION) && entry.getValueNode() instanceof MappingNode section) {
         addAll(key + ".", section);
       } else if (isRead.test(key)) {
         add(key, entry.getKeyNode(), entry.getValueNode());
@@ -98,22 +99,11 @@ final class ConfigFile {
         throw file.invalid(place, "duplicate key \"" + key + '"' + alias);
       }
       options.put(setting, values(key, setting, value));
-    } else if (isOfConsul(key)) {
-      consul.add(file, key, value);
-    } else {
+    } else if (!key.equals(DNS_SECTION)) {
       throw file.invalid(place, SimilarName.unknownKey(key, KEYS.keySet()));
+    } else if (!value.getTag().equals(Tag.NULL)) {
+      throw file.invalid(value, "\"" + key + "\" takes a mapping");
     }
-  }
-
-  /**
-   * Returns whether this Consul key is also accepted in our configuration file. {@code data_dir} is
-   * excluded, so that copying a Consul configuration cannot make us write to Consul's directory.
-   */
-  private static boolean isOfConsul(String key) {
-    return ConsulKeys.isSection(key)
-        || (ConsulKeys.find(key).filter(row -> row.use() != ConsulKeys.Use.IRRELEVANT).isPresent()
-            && !ConsulKeys.DEFINITIONS.contains(key)
-            && !key.equals("data_dir"));
   }
 
   private List<String> values(String key, Setting<?> setting, Node value) {

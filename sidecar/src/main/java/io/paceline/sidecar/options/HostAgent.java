@@ -1,8 +1,6 @@
 package io.paceline.sidecar.options;
 
-import io.paceline.catalog.HostAndPort;
 import io.paceline.gossip.host.LocalAddress;
-import io.paceline.http.checks.CheckTargets;
 import io.paceline.settings.Setting;
 import io.paceline.settings.Variables;
 import java.io.IOException;
@@ -10,12 +8,9 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
-import picocli.CommandLine.Model.CommandSpec;
 
 /**
  * The local agent's HTTP endpoint, read from its configuration file. This keeps the CLI and the
@@ -39,11 +34,7 @@ public record HostAgent(InetSocketAddress address, Optional<Path> certificate) {
     }
     try {
       Map<Setting<?>, List<String>> file =
-          new HashMap<>(
-              ConfigFile.read(config, List.of(AgentSettings.HTTP, AgentSettings.HTTP_CERT_FILE)));
-      if (!file.containsKey(AgentSettings.HTTP)) {
-        addConsulsAddress(config, file);
-      }
+          ConfigFile.read(config, List.of(AgentSettings.HTTP, AgentSettings.HTTP_CERT_FILE));
       String bind = first(file, AgentSettings.HTTP).orElse(AgentSettings.HTTP_ADDRESS);
       InetSocketAddress address =
           LocalAddress.parse(bind, LocalAddress.loopback(AgentSettings.HTTP_PORT));
@@ -57,49 +48,11 @@ public record HostAgent(InetSocketAddress address, Optional<Path> certificate) {
     }
   }
 
-  /**
-   * Adds the address and certificate derived from the Consul configuration, if that configuration
-   * can be read.
-   */
-  private static void addConsulsAddress(Path config, Map<Setting<?>, List<String>> file) {
-    try {
-      file.putAll(
-          new OptionSources(
-                  CommandSpec.create(), Map.of(AgentSettings.CONFIG.variable(), config.toString()))
-              .texts());
-    } catch (IllegalArgumentException e) {
-      // Fall back to the default address, which is the most likely one. The agent itself reports
-      // the configuration error.
-      return;
-    }
-    if (file.containsKey(AgentSettings.HTTPS_FILES)
-        && first(file, AgentSettings.HTTP).equals(first(file, AgentSettings.HTTPS))) {
-      file.put(AgentSettings.HTTP_CERT_FILE, file.get(AgentSettings.HTTPS_FILES));
-    }
-  }
-
   /** Returns the address in {@code CONSUL_HTTP_ADDR}, unless it is a Unix socket. */
   public static Optional<String> consulAddress(Map<String, String> environment) {
     return Optional.ofNullable(environment.get("CONSUL_HTTP_ADDR"))
         .filter(address -> !address.isEmpty() && !address.startsWith("unix:"))
         .map(address -> Variables.withConsulScheme(address, environment::get));
-  }
-
-  /** Returns whether connecting to {@code target} would reach the given local listener. */
-  static boolean reaches(HostAndPort target, String listener, int defaultPort) {
-    try {
-      InetSocketAddress own = LocalAddress.parse(listener, LocalAddress.loopback(defaultPort));
-      if (own.getPort() != target.port()) {
-        return false;
-      }
-      return Stream.of(InetAddress.getAllByName(target.host()))
-          .allMatch(
-              own.getAddress().isAnyLocalAddress()
-                  ? CheckTargets.THIS_HOST::admits
-                  : own.getAddress()::equals);
-    } catch (IOException | IllegalArgumentException e) {
-      return false;
-    }
   }
 
   private static Optional<String> first(Map<Setting<?>, List<String>> file, Setting<?> setting) {

@@ -28,8 +28,8 @@ import org.yaml.snakeyaml.nodes.Tag;
  * numbers. File size and nesting depth are limited, and nodes are never deserialized into objects.
  */
 public final class SourceFile {
-  /** Matches the file names that Consul loads from a configuration directory. */
-  public static final Pattern OF_CONSUL = Pattern.compile(".*\\.(json|hcl)");
+  /** Matches the names of files in Consul's formats. */
+  private static final Pattern OF_CONSUL = Pattern.compile(".*\\.(json|hcl)");
 
   private static final int BYTES_MAX = 1 << 20;
   static final int NESTING_MAX = 16;

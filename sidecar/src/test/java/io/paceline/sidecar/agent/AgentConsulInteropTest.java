@@ -174,24 +174,12 @@ class AgentConsulInteropTest {
   }
 
   @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "--catalog-source both",
-        "--catalog-source consul",
-        "--consul-merge web",
-        "--consul-lan"
-      })
+  @ValueSource(strings = {"--catalog-source both", "--catalog-source consul", "--consul-merge web"})
   void change_of_an_own_instance_is_shown_when_the_call_returns(String mode) throws Exception {
     String web =
         "{'Name':'web','Port':85,'Check':{'CheckID':'ttl','TTL':'1h','Status':'passing'}%s}";
     try (ConsulProcess server = ConsulProcess.startDev();
-        Agent agent =
-            Agents.start(
-                "own",
-                mode
-                    + " --consul "
-                    + server.http()
-                    + (mode.endsWith("lan") ? " --join 127.0.0.1:" + server.gossipPort() : ""))) {
+        Agent agent = Agents.start("own", mode + " --consul " + server.http())) {
       put(agent, "service/register", web.formatted(""));
       awaitTrue(() -> server.get("/v1/health/service/web?passing").contains("\"Port\": 85"));
       awaitTrue(() -> dig(agent, "web").contains(" 85 "));

@@ -424,18 +424,6 @@ class PassThroughInteropTest {
   }
 
   @Test
-  void session_of_an_agent_in_the_lan_pool_belongs_to_its_node() throws Exception {
-    String options =
-        "--consul-lan --consul " + consul.http() + " --join 127.0.0.1:" + consul.gossipPort();
-    try (Agent member = Agents.start("member", options)) {
-      await().until(() -> consul.get("/v1/health/node/member").contains("passing"));
-      String id =
-          id(send(request(member, "PUT", "session/create", "").header("X-Consul-Token", ROOT)));
-      assertThat(asRoot("GET", "session/node/member", "").body()).contains(id, "serfHealth");
-    }
-  }
-
-  @Test
   void own_instance_in_consuls_catalog_shows_its_newest_output() {
     asRoot(
         "PUT",

@@ -104,7 +104,7 @@ class ServiceDirectoryTest {
         "{service: {name: web, port: 99999}}         | port (99999)",
         "{service: {name: web}                       | :1:",
         "{service: {name: web, name: api}}           | :1:23: duplicate key \"name\"",
-        "{zork: 1}                                   | :1:2: unknown key \"zork\"",
+        "{servise: 1}                                | :1:2: unknown key \"servise\"; did you mean",
         "[]                                          | must have the key \"service\" or \"services\"",
         "{services: web}                             | must be a mapping",
         "{services: [{name: web}, {name: web}]}      | service id \"web\" is defined twice",

@@ -98,7 +98,6 @@ class AgentOptionsTest {
     assertThat(config.encryption()).isEqualTo(Encryption.REQUIRE);
     assertThat(config.allow()).isEmpty();
     assertThat(config.cluster()).isEmpty();
-    assertThat(config.consulLanPool()).isEmpty();
   }
 
   @Test
@@ -138,7 +137,6 @@ class AgentOptionsTest {
     assertThat(config.encryption()).isEqualTo(Encryption.ACCEPT);
     assertThat(config.allow()).hasToString("[10.0.0.0/8, ::1/128, 127.0.0.0/8]");
     assertThat(config.cluster()).contains("blue");
-    assertThat(config("--consul-lan --dc east").consulLanPool()).contains("east");
   }
 
   @Test

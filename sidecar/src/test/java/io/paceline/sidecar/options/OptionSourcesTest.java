@@ -11,6 +11,7 @@ import io.paceline.sidecar.cli.Agents;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -119,6 +120,7 @@ class OptionSourcesTest {
           dns_config: {alow_stale: true} | did you mean "dns-allow-stale"?
           dns_config: true      | :1:13: "dns_config" takes a mapping
           dns-allow-stale: true\\ndns_config.allow_stale: false | the same option as "dns-allow-stale"
+          retry_join: [a]       | :1:1: unknown key "retry_join"
           help: true            | :1:1: unknown key "help"
           - node                | :1:1: the file must be a mapping of options
           'node: "a'            | :1:
@@ -168,10 +170,38 @@ class OptionSourcesTest {
   @Test
   void the_file_accepts_consuls_spellings() throws IOException {
     Path file =
-        file("{\"skip_leave_on_interrupt\": true, \"dns_config\": {\"allow_stale\": false}}");
-    assertThat(Agents.flags("--config", file.toString()).read(Map.of()).texts())
-        .containsEntry(AgentSettings.SKIP_LEAVE_ON_INTERRUPT, List.of("true"))
-        .containsEntry(Settings.DNS_ALLOW_STALE, List.of("false"));
+        file(
+            """
+            skip_leave_on_interrupt: true
+            leave_on_terminate: true
+            dns_config: {allow_stale: false, max_stale: 90s}
+            """);
+    AgentOptions options = Agents.options("--config " + file);
+    assertThat(options.leavesOnInterrupt()).isFalse();
+    assertThat(options.leavesOnTerminate()).isTrue();
+    assertThat(options.member().dns().orElseThrow().allowStale()).isFalse();
+    assertThat(options.member().dns().orElseThrow().maxStale()).isEqualTo(Duration.ofSeconds(90));
+  }
+
+  @Test
+  void consuls_variables_configure_the_connection_but_do_not_name_the_servers() {
+    Map<String, String> shell =
+        Map.of(
+            "CONSUL_HTTP_ADDR", "192.0.2.9:8500",
+            "CONSUL_HTTP_SSL", "true",
+            "CONSUL_CACERT", "ca.pem",
+            "CONSUL_HTTP_AUTH", "me:a b@");
+    assertThat(Agents.options("", shell).get(Settings.CONSUL)).isEmpty();
+
+    AgentOptions options = Agents.options("--consul 192.0.2.1:443", shell);
+    assertThat(options.get(Settings.CONSUL)).contains(List.of("https://me:a%20b%40@192.0.2.1:443"));
+    assertThat(options.get(Settings.CONSUL_CA_FILE)).contains(Path.of("ca.pem"));
+  }
+
+  @Test
+  void validate_does_not_print_a_password() {
+    assertThat(Agents.flags("--consul", "http://user:secret@proxy").read(Map.of()).yaml("a"))
+        .contains("http://***@proxy");
   }
 
   @Test

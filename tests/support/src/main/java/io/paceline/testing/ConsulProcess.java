@@ -223,10 +223,6 @@ public final class ConsulProcess implements AutoCloseable {
     return port(1);
   }
 
-  public int gossipPort() {
-    return port(2);
-  }
-
   /**
    * Returns the server RPC port, which the catalog lists as the port of the {@code consul} service.
    */

@@ -185,15 +185,4 @@ final class HealthChecks {
     }
     running.report(result);
   }
-
-  /**
-   * Calls {@link RunningCheck#inherit} on the matching check. Does nothing if the check is not
-   * running locally.
-   */
-  void inherit(String serviceId, CheckReport last) {
-    RunningCheck running = checksOf(serviceId).get(last.id());
-    if (running != null) {
-      running.inherit(last.status());
-    }
-  }
 }

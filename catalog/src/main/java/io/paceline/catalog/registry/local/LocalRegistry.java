@@ -135,7 +135,6 @@ public final class LocalRegistry implements ManagedRegistry, AutoCloseable {
   private boolean renewalsDue;
 
   private boolean storeFailureLogged;
-  private volatile boolean hasRestored;
   private boolean closed; // guarded by this
 
   private final AtomicReference<@Nullable CompletableFuture<Acknowledgements>> allDrained =
@@ -557,7 +556,6 @@ public final class LocalRegistry implements ManagedRegistry, AutoCloseable {
    * @return a future that completes when the services are visible to all readers on this node
    */
   public CompletableFuture<Void> restore(Map<String, StoredService> stored) {
-    hasRestored = true;
     return runUntilPublished(
         () -> {
           long now = epochMillis.getAsLong();
@@ -574,32 +572,6 @@ public final class LocalRegistry implements ManagedRegistry, AutoCloseable {
           NodeRecord.ofMember(state.nodeChecks())
               .ifPresent(record -> Futures.logFailure(owner.publishStored(List.of(record))));
         });
-  }
-
-  @Override
-  public CompletableFuture<Void> inherit(Map<String, List<CheckReport>> results) {
-    if (hasRestored) {
-      return Futures.DONE;
-    }
-
-    CompletableFuture<Void> maintenance =
-        change(
-            draft -> {
-              results.forEach((id, checks) -> continueMaintenance(draft, id, checks));
-              return null;
-            });
-    Runnable statuses =
-        () -> results.forEach((id, checks) -> checks.forEach(last -> running.inherit(id, last)));
-    return CompletableFuture.allOf(maintenance, runUntilPublished(statuses));
-  }
-
-  private static void continueMaintenance(
-      RegistryDraft draft, String id, List<CheckReport> checks) {
-    for (CheckReport check : checks) {
-      if (check.isMaintenance() && draft.service(id).isPresent()) {
-        draft.beginMaintenance(id, check.notes());
-      }
-    }
   }
 
   private void publishRestored(String id) {

@@ -97,16 +97,6 @@ public interface ManagedRegistry extends ServiceRegistry {
   void addAcknowledger(Supplier<CompletableFuture<Acknowledgements>> acknowledger);
 
   /**
-   * Imports check results from another program that previously ran the same checks. Checks that
-   * have no result yet adopt the imported status, and maintenance mode carries over. Does nothing
-   * if this registry has restored its own state.
-   *
-   * @param results the check results, keyed by service ID. Results for unknown services and checks
-   *     are ignored
-   */
-  CompletableFuture<Void> inherit(Map<String, List<CheckReport>> results);
-
-  /**
    * Checks that the registry thread is responsive. The future completes once the thread has run a
    * no-op task, without waiting for disk I/O.
    */

@@ -93,7 +93,6 @@ final class RunningCheck {
    */
   private boolean runDue;
 
-  private boolean hasResult;
   private boolean stopped;
 
   /** Creates an unstarted check with {@code last} as its initial result. */
@@ -183,18 +182,6 @@ final class RunningCheck {
     renew();
   }
 
-  /**
-   * Adopts the last status from the program that previously ran this check, unless the check
-   * already has a result.
-   */
-  void inherit(HealthStatus status) {
-    if (!hasResult) {
-      report(CheckResult.of(status, ""));
-      // Force the first real output to be published immediately.
-      announced = null;
-    }
-  }
-
   private void set(CheckResult result) {
     HealthStatus before = state.status();
     if (state.set(result)) {
@@ -217,7 +204,6 @@ final class RunningCheck {
   }
 
   private void renew() {
-    hasResult = true;
     long validity = validityNanos(check);
     expireIn(validity);
     long lagMax = check.isTtl() ? validity / 10 : STORE_PERIOD_NANOS;

@@ -35,7 +35,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -343,28 +342,6 @@ class LocalRegistryTest {
 
     changeNode(draft -> draft.removeCheck(RegisteredService.NODE, "disk"));
     assertThat(owner.shown).isEmpty();
-  }
-
-  @Test
-  void inherited_status_yields_to_an_own_result_and_expires_like_one() {
-    register("web", ttl("new"), ttl("failed"));
-    report("web", "failed", CheckResult.critical(""));
-    List<CheckReport> passing =
-        Stream.of("new", "failed", "unknown")
-            .map(id -> CheckReport.builder(id, HealthStatus.PASSING).build())
-            .toList();
-
-    CompletableFuture<Void> inherited = registry.inherit(Map.of("web", passing, "gone", passing));
-    timer.pass(Duration.ZERO);
-    inherited.join();
-    assertThat(registry.registrations().get(0).checks())
-        .extracting(CheckReport::status)
-        .containsExactly(HealthStatus.PASSING, HealthStatus.CRITICAL);
-
-    timer.pass(TTL.multipliedBy(2));
-    assertThat(registry.registrations().get(0).checks())
-        .extracting(CheckReport::status)
-        .containsOnly(HealthStatus.CRITICAL);
   }
 
   // Check output.

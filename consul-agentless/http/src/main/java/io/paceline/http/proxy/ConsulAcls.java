@@ -36,9 +36,9 @@ import java.util.concurrent.CompletionStage;
  *
  * <p><em>Catalog</em> routes access Consul with the agent's token or a service's token, so callers
  * are checked to prevent privilege escalation. A caller that presents the same token cannot
- * escalate, so it is checked only if {@code acl.enabled} is set. <em>Agent</em> routes, such as
- * leave, involve no stored token, so every caller is checked with the servers. Callers with a
- * Paceline token are exempt from this check, because the router has already authorized them.
+ * escalate, so it is not checked. <em>Agent</em> routes, such as leave, involve no stored token, so
+ * every caller is checked with the servers. Callers with a Paceline token are exempt from this
+ * check, because the router has already authorized them.
  */
 public final class ConsulAcls implements AutoCloseable {
   private static final String FILTERED = "X-Consul-Results-Filtered-By-Acls";
@@ -47,7 +47,6 @@ public final class ConsulAcls implements AutoCloseable {
   private final ServerGroup servers;
   private final AclAuthorizer authorizer;
   private final ConsulToken defaultToken;
-  private final boolean aclEnabled;
   private final boolean showsConsul;
   private final Optional<String> node;
 
@@ -63,21 +62,17 @@ public final class ConsulAcls implements AutoCloseable {
    * before closing the server connection.
    *
    * @param defaultToken the token to use if a request has none (Consul: {@code acl.tokens.default})
-   * @param aclEnabled whether to enforce ACLs from startup, regardless of which tokens the agent
-   *     holds
    * @param showsConsul whether the agent's catalog includes data from Consul
    * @param node the agent's node in Consul; empty if the agent does not register its services there
    */
   public ConsulAcls(
       ConsulConnection servers,
       ConsulToken defaultToken,
-      boolean aclEnabled,
       boolean showsConsul,
       Optional<String> node) {
     this.servers = servers.group();
     this.authorizer = new AclAuthorizer(this.servers);
     this.defaultToken = defaultToken;
-    this.aclEnabled = aclEnabled;
     this.showsConsul = showsConsul;
     this.node = node;
   }
@@ -148,11 +143,6 @@ public final class ConsulAcls implements AutoCloseable {
     return call.caller().identity().equals(Identity.OWNER);
   }
 
-  /** Returns whether the servers must authorize a catalog request. */
-  private boolean needsDecision(HttpCall call) {
-    return (aclEnabled && !isOwner(call)) || couldBorrowPermissions(tokenOf(call));
-  }
-
   private boolean couldBorrowPermissions(ConsulToken caller) {
     return differs(caller, authorizer.ownToken().secret());
   }
@@ -170,9 +160,7 @@ public final class ConsulAcls implements AutoCloseable {
    */
   private boolean protectsAgentFrom(HttpCall call) {
     return call.caller().identity().tokenName().isEmpty()
-        && (aclEnabled
-            || authorizer.ownToken().isPresent()
-            || defaultPolicy().equals(Optional.of("deny")));
+        && (authorizer.ownToken().isPresent() || defaultPolicy().equals(Optional.of("deny")));
   }
 
   /**
@@ -196,7 +184,7 @@ public final class ConsulAcls implements AutoCloseable {
     ConsulToken caller = tokenOf(call);
     boolean vetted =
         !isOwner(call)
-            && (needsDecision(call)
+            && (couldBorrowPermissions(caller)
                 || permissions.tokensOf(needed).anyMatch(held -> differs(caller, held.secret())));
     boolean registers = call.path().equals(RoutePermissions.REGISTER);
     ConsulToken writer = given.isPresent() ? caller : authorizer.ownToken();
@@ -213,8 +201,7 @@ public final class ConsulAcls implements AutoCloseable {
     CompletableFuture<Void> allowed = vetted ? require(call, caller, needed) : Futures.DONE;
     if (registers && given.isEmpty() && caller.isPresent() && couldBorrowPermissions(caller)) {
       // Unlike Consul, prefer the agent's token over the default token, because it is reloaded when
-      // rotated. Fall back to the default if the agent's token lacks service:write, as a node
-      // identity does.
+      // rotated. Fall back to the default if the agent's token lacks service:write.
       HttpCall withDefault = call.withParameter("token", caller.secret());
       return allowed
           .thenCompose(ok -> authorizer.denied(writer, needed).exceptionally(failure -> needed))
@@ -252,7 +239,9 @@ public final class ConsulAcls implements AutoCloseable {
    * may appear while a query is blocked.
    */
   private CompletionStage<HttpReply> read(HttpCall call, HttpHandler handler, Vetting vetting) {
-    return needsDecision(call) ? vet(call, handler, vetting) : handler.handle(call);
+    return couldBorrowPermissions(tokenOf(call))
+        ? vet(call, handler, vetting)
+        : handler.handle(call);
   }
 
   private CompletionStage<HttpReply> vet(HttpCall call, HttpHandler handler, Vetting vetting) {

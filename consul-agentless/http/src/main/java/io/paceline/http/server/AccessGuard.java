@@ -5,7 +5,6 @@ import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
-import io.paceline.consul.settings.PoolAgent;
 import io.paceline.http.access.AuditLog;
 import io.paceline.http.access.Identity;
 import io.paceline.http.access.Permission;
@@ -65,9 +64,6 @@ final class AccessGuard {
     boolean needsHost = request.protocolVersion().equals(HttpVersion.HTTP_1_1);
     if (hosts.size() > 1 || (needsHost && hosts.isEmpty())) {
       return Optional.of(Rejection.HOST_COUNT);
-    }
-    if (PoolAgent.USER_AGENT.equals(request.headers().get(HttpHeaderNames.USER_AGENT))) {
-      return Optional.of(Rejection.NOT_A_SERVER);
     }
     if (isFromPage(request)) {
       return Optional.of(Rejection.FOREIGN_PAGE);

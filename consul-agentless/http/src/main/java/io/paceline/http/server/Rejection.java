@@ -8,7 +8,6 @@ enum Rejection {
   HOST_COUNT(400, "a request needs one Host header"), // RFC 9112 section 3.2
   MALFORMED_URL(400, "malformed URL"),
   FOREIGN_HOST(403, "the Host header does not name this agent"),
-  NOT_A_SERVER(503, "this is a Paceline agent, and not a Consul server"),
   FOREIGN_PAGE(403, "POST from web pages is not allowed"),
   BODY_WITHOUT_PERMISSION(
       403, "Permission denied: a change needs the register or operate permission"),

@@ -30,7 +30,7 @@ class ConsulAclsTest {
       ConsulConnection.of(
           ClientConfig.builder("127.0.0.1:1").token(ConsulToken.of(SECRET)).build());
   private final ConsulAcls acls =
-      new ConsulAcls(servers, ConsulToken.NONE, false, false, Optional.of("a"));
+      new ConsulAcls(servers, ConsulToken.NONE, false, Optional.of("a"));
   private final HttpApi api =
       HttpApi.builder(agent.node.catalog(), agent.registry(), "a").acls(acls).build();
 

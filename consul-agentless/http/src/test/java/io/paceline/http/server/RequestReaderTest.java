@@ -14,7 +14,6 @@ import io.netty.handler.codec.http.LastHttpContent;
 import io.paceline.common.memory.FairBudget;
 import io.paceline.common.memory.HeapBudget;
 import io.paceline.common.memory.HeapShare;
-import io.paceline.consul.settings.PoolAgent;
 import io.paceline.http.access.AuditLog;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.server.RequestReader.Received;
@@ -157,12 +156,5 @@ class RequestReaderTest {
     first.read(head("localhost"));
     first.chargeHeads(100);
     assertThat(isFree(BUDGET)).isTrue();
-  }
-
-  @Test
-  void agent_of_the_lan_pool_cannot_use_this_agent_as_its_server() {
-    var head = new DefaultHttpRequest(HttpVersion.HTTP_1_0, HttpMethod.GET, "/x");
-    head.headers().set(HttpHeaderNames.USER_AGENT, PoolAgent.USER_AGENT);
-    assertThat(received(first, head).rejection()).contains(Rejection.NOT_A_SERVER);
   }
 }

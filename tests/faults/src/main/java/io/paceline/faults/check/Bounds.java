@@ -48,12 +48,6 @@ public final class Bounds {
   /** The time for a member to notice that its host has a new address. */
   static final long NEW_ADDRESS_MILLIS = 10_000;
 
-  /**
-   * The time for the Consul servers to accept a LAN member's new address. The member must have been
-   * dead at its old address for 30 s (memberlist's {@code DeadNodeReclaimTime}).
-   */
-  static final long NAME_RECLAIM_MILLIS = DETECTION_MILLIS + 30_000;
-
   /** The time for an instance to appear everywhere after it registers or its owner recovers. */
   static final long VISIBLE_MILLIS = 30_000;
 

@@ -59,26 +59,12 @@ public final class GroundTruth {
     configured = facts(Configured.class).toList();
     roundTripMillis = facts(Delayed.class).mapToLong(Delayed::roundTripMillis).max().orElse(0);
     addresses = index(facts(Addressed.class), Addressed::host);
-    List<Outage> ofFaults = ImpliedOutages.addTo(facts(Outage.class).toList(), datacenters);
     outages =
-        Stream.concat(ofFaults.stream(), lockouts())
+        ImpliedOutages.addTo(facts(Outage.class).toList(), datacenters).stream()
             .sorted(Comparator.comparingLong(Outage::atMillis))
             .toList();
     changes = index(facts(Changed.class), Changed::instance);
     instances = index(changes.keySet().stream(), Instance::service);
-  }
-
-  /** Returns the periods in which the Consul servers reject a member whose address has changed. */
-  private Stream<Outage> lockouts() {
-    return configuredAs(Configured.Part.IN_LAN_POOL).stream()
-        .flatMap(host -> addresses(host).stream().skip(1))
-        .map(
-            move ->
-                new Outage(
-                    move.atMillis(),
-                    move.atMillis() + Bounds.NAME_RECLAIM_MILLIS,
-                    move.host(),
-                    Outage.Kind.UNREACHABLE));
   }
 
   static <K, V> Map<K, List<V>> index(Stream<V> values, Function<V, K> key) {
@@ -145,10 +131,6 @@ public final class GroundTruth {
 
   boolean readsConsul(String host) {
     return configuredAs(Configured.Part.READS_CONSUL).contains(host);
-  }
-
-  boolean isInLanPool(String host) {
-    return configuredAs(Configured.Part.IN_LAN_POOL).contains(host);
   }
 
   private List<String> configuredAs(Configured.Part part) {

@@ -44,7 +44,7 @@ final class NoDeadInstance implements Guarantee {
             answer -> {
               Key key = new Key(answer.observer(), answer.service());
               if (!hasOnlyDraining(truth, answer)) {
-                judge(truth, answer, bans.computeIfAbsent(key, k -> bans(truth, k)), tally);
+                judge(answer, bans.computeIfAbsent(key, k -> bans(truth, k)), tally);
               }
             });
     return tally.findings();
@@ -71,8 +71,7 @@ final class NoDeadInstance implements Guarantee {
         .anyMatch(draining -> draining.covers(answer));
   }
 
-  private static void judge(
-      GroundTruth truth, Answered answer, Map<Endpoint, List<Span>> bans, AnswerTally tally) {
+  private static void judge(Answered answer, Map<Endpoint, List<Span>> bans, AnswerTally tally) {
     if (bans.values().stream().flatMap(List::stream).anyMatch(ban -> ban.covers(answer))) {
       tally.count(answer);
     }
@@ -83,28 +82,11 @@ final class NoDeadInstance implements Guarantee {
         continue;
       }
       spans.stream()
-          .filter(ban -> ban.covers(answer) && !mayBeRevived(truth, ban.instance(), answer))
+          .filter(ban -> ban.covers(answer))
           .findFirst()
           .ifPresent(
               ban -> tally.reject(answer, endpoint + " is dead: " + ban.reason(), ban.instance()));
     }
-  }
-
-  /**
-   * Returns whether Consul may briefly show a dead instance as healthy. The Consul servers mark a
-   * LAN member as alive as soon as it joins, so the member's previous instances appear healthy
-   * until it syncs its node. A Consul agent behaves the same way.
-   */
-  private static boolean mayBeRevived(GroundTruth truth, Instance instance, Answered answer) {
-    String owner = instance.owner();
-    return truth.isInLanPool(owner)
-        && !answer.observer().host().equals(owner)
-        && truth.outages(owner).stream()
-            .filter(start -> start.kind() == Outage.Kind.STARTING)
-            .anyMatch(
-                start ->
-                    start.atMillis() <= answer.untilMillis()
-                        && answer.atMillis() < start.untilMillis() + Bounds.SPREAD_MILLIS);
   }
 
   /** Returns the periods in which each of the service's endpoints must not be returned. */

@@ -24,12 +24,7 @@ public sealed interface Fact {
   record Configured(long atMillis, String host, Part part) implements Fact {
     public enum Part {
       /** The member answers from the Consul catalog. */
-      READS_CONSUL,
-      /**
-       * The member is in Consul's LAN gossip pool, so the servers determine whether its node is
-       * alive.
-       */
-      IN_LAN_POOL
+      READS_CONSUL
     }
 
     @Override

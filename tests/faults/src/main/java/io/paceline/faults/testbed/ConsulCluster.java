@@ -42,16 +42,12 @@ public final class ConsulCluster implements Registrar, Lookup {
   private static final int GOSSIP_PORT = 8301;
   private static final int TLS_PORT = 8443;
 
-  /**
-   * The ACL rules from docs/reference/consul.md. They cover members running with or without {@code
-   * --consul-lan}.
-   */
+  /** The ACL rules from docs/reference/consul.md. */
   private static final String MEMBER_RULES =
       """
       node_prefix "" { policy = "read" }
       node_prefix "paceline-" { policy = "write" }
       session_prefix "paceline-" { policy = "write" }
-      node_prefix "paris-" { policy = "write" }
       service_prefix "" { policy = "write" }
       """;
 
@@ -60,23 +56,16 @@ public final class ConsulCluster implements Registrar, Lookup {
   }
 
   private final List<Machine> servers;
-  private final GossipPool pool;
   private final Set<Mode> modes;
   private final Recorder recorder;
   private final TestCa authority;
   private final TestCa.Issued certificate;
   private volatile int preferred;
 
-  /**
-   * Creates the cluster without starting it.
-   *
-   * @param pool the members that use the cluster and share a gossip key with its servers
-   */
-  ConsulCluster(
-      List<Machine> servers, GossipPool pool, Set<Mode> modes, Path directory, Recorder recorder)
+  /** Creates the cluster without starting it. */
+  ConsulCluster(List<Machine> servers, Set<Mode> modes, Path directory, Recorder recorder)
       throws IOException {
     this.servers = servers;
-    this.pool = pool;
     this.modes = modes;
     this.recorder = recorder;
     authority = new TestCa(Files.createDirectory(directory.resolve("consul-tls")), "consul");
@@ -101,10 +90,6 @@ public final class ConsulCluster implements Registrar, Lookup {
         "--consul=" + String.join(",", addresses(one -> TLS_PORT)),
         "--consul-ca-file=" + authority.file(),
         "--consul-tls-server-name=" + TLS_NAME);
-  }
-
-  List<String> gossipAddresses() {
-    return addresses(one -> GOSSIP_PORT);
   }
 
   private List<String> addresses(ToIntFunction<Machine> port) {
@@ -149,9 +134,6 @@ public final class ConsulCluster implements Registrar, Lookup {
             "-hcl=autopilot{min_quorum=%d}".formatted(servers.size()),
             "-hcl=acl{enabled=true default_policy=\"deny\" tokens{initial_management=\"%s\"}}"
                 .formatted(OPERATOR_TOKEN)));
-    if (modes.contains(Mode.CONSUL_LAN)) {
-      command.add("-encrypt=" + pool.currentKey());
-    }
     if (modes.contains(Mode.CONSUL_TLS)) {
       command.add("-https-port=" + TLS_PORT);
       command.add(

@@ -66,9 +66,6 @@ record MemberOptions(Set<Mode> modes, ConsulCluster consul, Path directory) {
     if (modes.contains(Mode.DEAD_ADDRESSES)) {
       seeds.add(Lan.endpoint(machine.lan().unusedAddress(), GOSSIP_PORT));
     }
-    if (modes.contains(Mode.CONSUL_LAN) && pool.datacenter().equals(PARIS)) {
-      seeds.addAll(consul.gossipAddresses());
-    }
     return seeds;
   }
 
@@ -108,9 +105,6 @@ record MemberOptions(Set<Mode> modes, ConsulCluster consul, Path directory) {
       options.add("--catalog-source=consul");
     } else {
       options.add("--consul-merge=web-paris");
-    }
-    if (modes.contains(Mode.CONSUL_LAN)) {
-      options.add("--consul-lan=true");
     }
     if (modes.contains(Mode.CONSUL_CONSISTENT)) {
       options.add("--consul-consistency=consistent");

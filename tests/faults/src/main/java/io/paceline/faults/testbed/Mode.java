@@ -27,8 +27,6 @@ public enum Mode {
    * nonzero TTLs.
    */
   STRICT_DNS,
-  /** Paris members join the Consul servers' LAN gossip pool. */
-  CONSUL_LAN,
   /** Paris members connect to Consul over TLS. */
   CONSUL_TLS,
   /** Paris members use consistent reads, which are served by the Consul leader. */
@@ -44,7 +42,7 @@ public enum Mode {
   private static final List<Set<Mode>> SETS =
       List.of(
           Set.of(DEFAULTS),
-          Set.of(CONSUL_LAN, CONSUL_TLS, UNENCRYPTED, STRICT_DNS),
+          Set.of(CONSUL_TLS, UNENCRYPTED, STRICT_DNS),
           Set.of(IPV6, SOURCE_GOSSIP),
           Set.of(FAKE_CLOCKS, DEAD_ADDRESSES, CONSUL_CONSISTENT, CONSUL_READ_ONLY),
           Set.of(SOURCE_CONSUL, MDNS_SEED, DELAY),

@@ -107,7 +107,7 @@ public final class Testbed implements AutoCloseable {
     for (int i = 1; i <= CONSUL_SERVERS; i++) {
       servers.add(machine("consul-" + i, lan));
     }
-    ConsulCluster cluster = new ConsulCluster(servers, paris, modes, directory, recorder);
+    ConsulCluster cluster = new ConsulCluster(servers, modes, directory, recorder);
     if (hasParis()) {
       servers.forEach(server -> daemons.put(server, cluster.daemon(server)));
       Machine external = cluster.externalHost();
@@ -156,9 +156,6 @@ public final class Testbed implements AutoCloseable {
     }
     if (pool == paris && !modes.contains(Mode.SOURCE_GOSSIP)) {
       recorder.add(new Configured(recorder.nowMillis(), name, Configured.Part.READS_CONSUL));
-    }
-    if (pool == paris && modes.contains(Mode.CONSUL_LAN)) {
-      recorder.add(new Configured(recorder.nowMillis(), name, Configured.Part.IN_LAN_POOL));
     }
 
     Registrar ofDatabase = role == Role.SEED ? ServiceFiles.of(machine, directory) : daemon;

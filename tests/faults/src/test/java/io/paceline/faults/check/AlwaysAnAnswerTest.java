@@ -51,12 +51,9 @@ class AlwaysAnAnswerTest {
   }
 
   @Test
-  void a_new_address_is_an_outage_of_45_seconds_only_in_consuls_lan_pool() {
+  void a_new_address_is_not_an_outage() {
     history.add(new Addressed(10_000, "owner", "10.0.0.2")).answers(PEER, UNKNOWN, 9, 84, 85);
     assertThat(history.violations(guarantee)).containsExactly(9, 84, 85);
-
-    history.add(new Configured(0, "owner", Configured.Part.IN_LAN_POOL));
-    assertThat(history.violations(guarantee)).containsExactly(9, 85);
   }
 
   @Test

@@ -157,13 +157,10 @@ class NoDeadInstanceTest {
   }
 
   @Test
-  void the_start_of_an_owner_restarts_the_bound_only_in_consuls_lan_pool() {
+  void the_start_of_an_owner_does_not_restart_the_bound() {
     history.change(10, WEB, Changed.State.DEAD).outage(60, 65, "owner", Outage.Kind.STARTING);
     history.answers(PEER, SHOWN, 59, 84, 85);
     assertThat(history.violations(guarantee)).containsExactly(59, 84, 85);
-
-    history.add(new Configured(0, "owner", Configured.Part.IN_LAN_POOL));
-    assertThat(history.violations(guarantee)).containsExactly(59, 85);
   }
 
   @Test

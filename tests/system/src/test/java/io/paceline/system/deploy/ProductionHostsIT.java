@@ -149,10 +149,10 @@ final class ProductionHostsIT {
   }
 
   private static void replaceConsulAgent(ConsulInstallation consul, InitSystem host) {
-    String heading = "Run a separate cluster alongside Consul";
+    String heading = "Replace the agent on one host";
     host.sh("install -o paceline -m 600 /dev/null /etc/paceline/consul.token");
     host.write("/etc/paceline/consul.token", consul.createToken(host.name()));
-    settings("replace-consul-agents", heading).forEach(lines -> configure(host, lines));
+    settings("use-consul-without-agents", heading).forEach(lines -> configure(host, lines));
     consul.asOperator(host, "consul leave; systemctl disable --now consul");
     host.sh("systemctl enable --now paceline");
     eventually(() -> host.sh("paceline status"));

@@ -3,10 +3,7 @@ package io.paceline.system.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.paceline.testing.Extended;
 import io.paceline.testing.Interop;
-import io.paceline.testing.MarkdownPage;
-import io.paceline.testing.RealProgram;
 import io.paceline.testing.Repository;
 import io.paceline.testing.TestCa;
 import io.paceline.testing.agent.PacelineJar;
@@ -69,65 +66,6 @@ class SystemdIT {
         .run("dig", "@127.0.0.1", "-p", "8600", "+time=1", "+tries=1", "+short", "unit.node.consul")
         .out()
         .equals("127.0.0.1\n");
-  }
-
-  /**
-   * This setup binds the DNS port and runs a script check, both of which would be blocked by the
-   * sandbox in Paceline's own unit.
-   */
-  @Test
-  @Extended
-  void the_guide_swaps_a_consul_agent_and_keeps_its_privileges() throws IOException {
-    MarkdownPage guide = MarkdownPage.read("docs/how-to/replace-consul-agents.md");
-    try (InitSystem system = bootWithUnit()) {
-      system.copy(RealProgram.CONSUL.path(), "/usr/local/bin/consul");
-      system.sh("ln -s /opt/paceline/bin/paceline /usr/local/bin; mkdir -p /etc/paceline");
-      system.sh("useradd --system --user-group consul; install -d -o consul /opt/consul");
-      system.write(
-          "/etc/consul.d/consul.hcl",
-          """
-          data_dir = "/opt/consul"
-          bind_addr = "127.0.0.1"
-          retry_join = ["127.0.0.2"]
-          ports { dns = 53 }
-          enable_local_script_checks = true
-          service { name = "db" check { args = ["test", "-w", "/opt/consul"] interval = "1s" } }
-          """);
-      system.startUnit(
-          "server",
-          "[Service]\nExecStart=consul agent -dev -node server -bind 127.0.0.2 -client 127.0.0.2");
-      eventually(
-          () -> system.run("curl", "127.0.0.2:8500/v1/status/leader").out().contains("8300"));
-      system.startUnit(
-          "consul",
-          """
-          [Service]
-          Type=notify
-          User=consul
-          AmbientCapabilities=CAP_NET_BIND_SERVICE
-          ExecStart=consul agent -config-dir=/etc/consul.d/
-          ExecReload=kill -HUP $MAINPID
-          KillMode=process
-          """);
-      Callable<Boolean> resolves =
-          () ->
-              system
-                  .run("dig", "@127.0.0.1", "+short", "db.service.consul")
-                  .out()
-                  .equals("127.0.0.1\n");
-      eventually(resolves);
-
-      guide.blocks("Replace the agent on one host", "sh").forEach(system::sh);
-      eventually(resolves);
-      system.sh("systemctl reload consul");
-      eventually(() -> system.sh("journalctl -u consul").contains("reload: read"));
-
-      system.sh(guide.block("Roll a host back", "sh"));
-      eventually(resolves);
-      assertThat(system.sh("journalctl -u consul"))
-          .contains("left the cluster")
-          .doesNotContain("Failed with result", "could not register node");
-    }
   }
 
   @Test
