@@ -45,18 +45,8 @@
       <scope>provided</scope>
     </dependency>
     <dependency>
-      <groupId>io.quarkus.resteasy.reactive</groupId>
-      <artifactId>resteasy-reactive-client</artifactId>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
       <groupId>io.smallrye.stork</groupId>
-      <artifactId>stork-core</artifactId>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.eclipse.microprofile.rest.client</groupId>
-      <artifactId>microprofile-rest-client-api</artifactId>
+      <artifactId>stork-api</artifactId>
       <scope>provided</scope>
     </dependency>
     <dependency>
@@ -67,29 +57,8 @@
       <scope>provided</scope>
     </dependency>
     <dependency>
-      <!-- Outside Quarkus, the client needs this to report a server error. -->
-      <groupId>io.quarkus.resteasy.reactive</groupId>
-      <artifactId>resteasy-reactive</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>io.paceline</groupId>
       <artifactId>paceline-test-support</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.paceline</groupId>
-      <artifactId>paceline-test-fakes</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-pkitesting</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.smallrye.stork</groupId>
-      <artifactId>stork-service-discovery-static-list</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

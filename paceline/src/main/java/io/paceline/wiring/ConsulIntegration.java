@@ -1,6 +1,5 @@
 package io.paceline.wiring;
 
-
 import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.registry.Acknowledgements;
 import io.paceline.catalog.source.CatalogSource;

@@ -20,6 +20,6 @@ public final class PacelineDiscoveryLoader implements ServiceDiscoveryLoader {
   public ServiceDiscovery createServiceDiscovery(
       ConfigWithType config, String name, ServiceConfig service, StorkInfrastructure unused) {
     return new StorkDiscovery(
-        QuarkusNode.current().services(), config.parameters().getOrDefault("application", name));
+        QuarkusNode.current().choosers(), config.parameters().getOrDefault("application", name));
   }
 }

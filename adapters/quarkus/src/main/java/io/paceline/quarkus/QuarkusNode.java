@@ -3,7 +3,6 @@ package io.paceline.quarkus;
 import io.paceline.Paceline;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.balancer.ServiceChooser;
-import io.paceline.catalog.balancer.ServiceHosts;
 import io.paceline.catalog.balancer.adapter.ServiceChoosers;
 import io.paceline.catalog.registry.Acknowledgements;
 import io.paceline.settings.Setting;
@@ -45,7 +44,7 @@ final class QuarkusNode {
   private final Duration drainDelay;
   private final ServiceInstance application;
   private final Paceline paceline;
-  private final CalledServices services;
+  private final ServiceChoosers choosers;
 
   QuarkusNode(Config config) throws IOException {
     this.config = config;
@@ -54,14 +53,11 @@ final class QuarkusNode {
             .getOptionalValue("paceline.drain-delay", Duration.class)
             .orElse(Duration.ofMillis(500));
     this.application = describeApplication();
-    ServiceHosts hosts = hosts();
     // Skip the shutdown hook, because in-flight requests may still call other services. Quarkus
     // destroys this bean after the last request completes.
     this.paceline = PacelineInternals.builder(settings()).shutdownHook(false).start();
-    this.services =
-        new CalledServices(
-            new ServiceChoosers(name -> ServiceChooser.builder(paceline.catalog(), name).build()),
-            hosts);
+    this.choosers =
+        new ServiceChoosers(name -> ServiceChooser.builder(paceline.catalog(), name).build());
   }
 
   /** Looks up the bean for classes that are created by a service loader rather than by CDI. */
@@ -69,8 +65,8 @@ final class QuarkusNode {
     return CDI.current().select(QuarkusNode.class).get();
   }
 
-  CalledServices services() {
-    return services;
+  ServiceChoosers choosers() {
+    return choosers;
   }
 
   @Produces
@@ -139,14 +135,6 @@ final class QuarkusNode {
         .tags(texts("paceline.registration.tags"))
         .zone(text("paceline.zone").orElse(""))
         .build();
-  }
-
-  private ServiceHosts hosts() {
-    ServiceHosts hosts = ServiceHosts.DEFAULT;
-    for (String domain : texts("paceline.discovery.domains")) {
-      hosts = hosts.withDomain(domain);
-    }
-    return hosts;
   }
 
   private SettingValues settings() {

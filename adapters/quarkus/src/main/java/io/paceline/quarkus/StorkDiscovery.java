@@ -1,6 +1,7 @@
 package io.paceline.quarkus;
 
 import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.balancer.adapter.ServiceChoosers;
 import io.paceline.catalog.balancer.engine.Balancer;
 import io.smallrye.mutiny.Uni;
 import io.smallrye.stork.api.ServiceDiscovery;
@@ -8,7 +9,7 @@ import io.smallrye.stork.api.ServiceInstance;
 import java.util.List;
 
 /** Supplies Stork with a service's eligible instances. Each lookup reads the in-memory catalog. */
-record StorkDiscovery(CalledServices services, String service) implements ServiceDiscovery {
+record StorkDiscovery(ServiceChoosers choosers, String service) implements ServiceDiscovery {
   /**
    * Looks up the instances. If the catalog does not know the service, the lookup fails with an
    * exception that says why.
@@ -17,12 +18,12 @@ record StorkDiscovery(CalledServices services, String service) implements Servic
   public Uni<List<ServiceInstance>> getServiceInstances() {
     // Copy the future, because Mutiny may cancel it while other lookups are still waiting on it.
     return Uni.createFrom()
-        .completionStage(() -> services.loaded(service).copy())
+        .completionStage(() -> choosers.loaded(service).copy())
         .chain(this::read);
   }
 
   private Uni<List<ServiceInstance>> read() {
-    Balancer chooser = services.choosers().chooser(service);
+    Balancer chooser = choosers.chooser(service);
     if (chooser.selection().isUnknown()) {
       return Uni.createFrom().failure(chooser.noInstance());
     }

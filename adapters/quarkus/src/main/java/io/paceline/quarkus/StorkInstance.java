@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Adapts a catalog instance to Stork, exposing its metadata as labels. */
-class StorkInstance implements ServiceInstance {
+final class StorkInstance implements ServiceInstance {
   /** The metadata key that enables HTTPS, as in Spring Cloud. */
   static final String SECURE = "secure";
 

@@ -110,7 +110,7 @@ class QuarkusNodeTest {
   }
 
   private static List<ServiceInstance> discover(QuarkusNode node, String service) {
-    return new StorkDiscovery(node.services(), service)
+    return new StorkDiscovery(node.choosers(), service)
         .getServiceInstances()
         .await()
         .atMost(Duration.ofMinutes(1));

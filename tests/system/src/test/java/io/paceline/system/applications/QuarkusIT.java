@@ -29,13 +29,17 @@ class QuarkusIT {
     // Setting a shutdown timeout makes Quarkus reject new requests early in its shutdown.
     SampleProcess member =
         start("orders", ANY_PORT, "paceline.join=" + seed, "quarkus.shutdown.timeout=10s");
-    SampleProcess guest = start("orders", "paceline.agent=" + agent.url(""));
+    SampleProcess guest =
+        start(
+            "orders",
+            "paceline.agent=" + agent.url(""),
+            "quarkus.stork.shop.service-discovery.type=paceline");
     SampleProcess shop =
         start(
             "shop",
             ANY_PORT,
             "paceline.join=" + seed,
-            "paceline.discovery.domains=svc.example.com",
+            "quarkus.stork.orders.service-discovery.type=paceline",
             "quarkus.stork.alias.service-discovery.type=paceline",
             "quarkus.stork.alias.service-discovery.application=orders",
             "quarkus.stork.random.service-discovery.type=paceline",
@@ -45,18 +49,16 @@ class QuarkusIT {
     assertThat(guest.get("/gossip")).isEqualTo("false");
     guest.process().await("a call to the shop", () -> guest.call("shop") == shop.port());
 
-    // Test one name at a time. If two callers alternated on a shared chooser, each would keep
-    // hitting the same instance.
-    for (String name : List.of("orders", "orders.svc.example.com", "alias", "random")) {
+    for (String name : List.of("orders", "alias", "random")) {
       for (SampleProcess instance : List.of(member, guest)) {
         shop.await("a call to " + instance.port(), () -> shop.call(name) == instance.port());
       }
     }
 
-    try (SteadyCalls unconfigured = new SteadyCalls(shop, "orders");
+    try (SteadyCalls byName = new SteadyCalls(shop, "orders");
         SteadyCalls byAlias = new SteadyCalls(shop, "alias");
-        SteadyCalls byStork = new SteadyCalls(shop, "random")) {
-      List<SteadyCalls> all = List.of(unconfigured, byAlias, byStork);
+        SteadyCalls atRandom = new SteadyCalls(shop, "random")) {
+      List<SteadyCalls> all = List.of(byName, byAlias, atRandom);
       all.forEach(calls -> calls.next(1));
       member.stop();
       assertThat(shop.instances("alias")).containsExactly(guest.port());
@@ -67,7 +69,6 @@ class QuarkusIT {
     guest.process().kill();
     shop.awaitInstances("alias");
     assertThatIOException().isThrownBy(() -> shop.call("orders"));
-    shop.process().awaitOutput("the catalog has no service orders");
   }
 
   @Test
