@@ -865,6 +865,9 @@
                   <include>io.paceline.testkit</include>
                   <include>io.paceline.testkit.spring</include>
                 </includes>
+                <excludes>
+                  <exclude>@io.paceline.catalog.Experimental</exclude>
+                </excludes>
                 <onlyModified>true</onlyModified>
                 <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
                 <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>

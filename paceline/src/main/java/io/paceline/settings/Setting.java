@@ -24,6 +24,7 @@ public final class Setting<T> {
   private final ValueType<T> type;
   private final List<String> help = new ArrayList<>();
   private String defaultText = "";
+  private boolean experimental;
   private @Nullable Setting<?> prerequisite;
   private @Nullable Effect<T> effect;
 
@@ -60,6 +61,19 @@ public final class Setting<T> {
     return this;
   }
 
+  /**
+   * Declares that any release may change or remove this setting, and those that {@linkplain #needs
+   * need} it.
+   */
+  public Setting<T> experimental() {
+    experimental = true;
+    return this;
+  }
+
+  private boolean isExperimental() {
+    return experimental || (prerequisite != null && prerequisite.isExperimental());
+  }
+
   /** Declares how a configured value is applied. */
   Setting<T> sets(Effect<T> change) {
     effect = change;
@@ -74,9 +88,13 @@ public final class Setting<T> {
     return type;
   }
 
-  /** Returns the summary, followed by any details. */
+  /** Returns the summary, followed by any details. The summary marks an experimental setting. */
   public List<String> help() {
-    return List.copyOf(help);
+    List<String> lines = new ArrayList<>(help);
+    if (isExperimental()) {
+      lines.set(0, "experimental: " + lines.get(0));
+    }
+    return List.copyOf(lines);
   }
 
   /** Returns the default as shown in the help, or an empty string if the help shows none. */

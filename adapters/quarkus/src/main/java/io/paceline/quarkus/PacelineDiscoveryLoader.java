@@ -1,5 +1,6 @@
 package io.paceline.quarkus;
 
+import io.paceline.catalog.Experimental;
 import io.smallrye.stork.api.ServiceDiscovery;
 import io.smallrye.stork.api.config.ConfigWithType;
 import io.smallrye.stork.api.config.ServiceConfig;
@@ -7,6 +8,7 @@ import io.smallrye.stork.spi.StorkInfrastructure;
 import io.smallrye.stork.spi.internal.ServiceDiscoveryLoader;
 
 /** Provides the {@code paceline} service discovery type. Stork loads this class. */
+@Experimental
 public final class PacelineDiscoveryLoader implements ServiceDiscoveryLoader {
   /** Called by the service loader. */
   public PacelineDiscoveryLoader() {}

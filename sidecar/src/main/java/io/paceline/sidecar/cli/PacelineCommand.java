@@ -1,5 +1,6 @@
 package io.paceline.sidecar.cli;
 
+import io.paceline.common.concurrent.NativeImage;
 import io.paceline.catalog.server.ListenException;
 import io.paceline.common.concurrent.NativeImage;
 import io.paceline.gossip.host.DataDirectoryException;
@@ -142,6 +143,9 @@ public final class PacelineCommand implements Runnable {
     }
     for (CommandLine command : commandLine.getSubcommands().values()) {
       addStandardHelp(command.getCommandSpec());
+    }
+    if (NativeImage.IS_RUNNING) {
+      commandLine.getCommandSpec().usageMessage().header("The native build is experimental.", "");
     }
     commandLine
         .getHelpSectionMap()

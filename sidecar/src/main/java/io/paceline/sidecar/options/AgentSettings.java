@@ -123,11 +123,12 @@ public final class AgentSettings {
 
   static final Setting<String> KUBERNETES_NODE =
       add(
-          "Kubernetes",
-          "kubernetes-node",
-          NAME,
-          "register annotated pods on this Kubernetes node (requires the Paceline"
-              + " container image)");
+              "Kubernetes",
+              "kubernetes-node",
+              NAME,
+              "register annotated pods on this Kubernetes node (requires the Paceline"
+                  + " container image)")
+          .experimental();
 
   static final Setting<List<String>> KUBERNETES_ALLOW =
       add(

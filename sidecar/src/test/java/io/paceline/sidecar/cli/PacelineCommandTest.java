@@ -134,6 +134,16 @@ class PacelineCommandTest {
   }
 
   @Test
+  void help_marks_the_options_of_pod_registration_as_experimental() {
+    assertThat(run("agent", "--help-all")).isZero();
+    assertThat(out.toString().replaceAll("\\s+", " "))
+        .contains(
+            "--kubernetes-node NAME experimental: register",
+            "--kubernetes-account DIR experimental: directory",
+            "--service-dir DIR directory");
+  }
+
+  @Test
   void help_all_shows_every_option() {
     assertThat(run("agent", "--help-all")).isZero();
     assertThat(out.toString()).contains(Agents.allFlags()).contains("(default: lan)");
