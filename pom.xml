@@ -32,7 +32,6 @@
     <module>catalog</module>
     <module>probes</module>
     <module>gossip-core</module>
-    <module>wan</module>
     <module>dnssd-bridge</module>
     <module>consul-agentless</module>
     <module>consul-agentless/http</module>

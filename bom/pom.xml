@@ -60,11 +60,6 @@
       </dependency>
       <dependency>
         <groupId>io.paceline</groupId>
-        <artifactId>paceline-wan</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.paceline</groupId>
         <artifactId>paceline-dnssd-bridge</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -24,10 +24,6 @@
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>paceline-wan</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.paceline</groupId>
       <artifactId>paceline-dnssd-bridge</artifactId>
     </dependency>
     <dependency>

@@ -118,13 +118,6 @@
       <version>${logback.version}</version>
       <optional>true</optional>
     </dependency>
-    <dependency>
-      <!-- For "paceline tls" only. Optional, so that dependent modules do not get it. -->
-      <groupId>org.bouncycastle</groupId>
-      <artifactId>bcprov-jdk18on</artifactId>
-      <version>1.86</version>
-      <optional>true</optional>
-    </dependency>
   </dependencies>
 
   <build>
@@ -195,16 +188,6 @@
                     <!-- These would initialize Netty while a native image is built, before Main has configured it and the log. -->
                     <exclude>META-INF/native-image/**/native-image.properties</exclude>
                   </excludes>
-                </filter>
-                <filter>
-                  <!-- The ASN.1 classes without the cryptography: 0.6 MB of 8.9 MB. -->
-                  <artifact>org.bouncycastle:bcprov-jdk18on</artifact>
-                  <includes>
-                    <include>org/bouncycastle/asn1/**</include>
-                    <include>org/bouncycastle/crypto/Digest.class</include>
-                    <include>org/bouncycastle/internal/asn1/**</include>
-                    <include>org/bouncycastle/util/**</include>
-                  </includes>
                 </filter>
               </filters>
               <transformers>

@@ -70,7 +70,6 @@ paths:
       description: |
         Returns the eligible instances in the order to try them. The agent shuffles them by weight
         for each response, so a client can take the first. Critical instances are never returned.
-        Without `dc`, the agent fails over to a linked datacenter if it has no usable local instance.
       security: [{bearer: [read]}, {header: [read]}, {query: [read]}]
       parameters:
         - name: service
@@ -129,7 +128,6 @@ paths:
         | `service` | `services` | Instance | An instance exists or has changed. |
         | `service-gone` | `services` | InstanceGone | An instance is gone. |
         | `freshness` | `services` | Freshness | The catalog has stopped or resumed being current. |
-        | `datacenters` | `datacenters` | An empty object | A linked datacenter has changed. |
         | `happened` | `history`, `events` | HistoryEntry | Something happened to a member, or a user event arrived. |
         | `ready` | all | An empty object | The current state is complete. |
 
@@ -142,7 +140,7 @@ paths:
           description: The topics to stream. Defaults to all topics.
           schema:
             type: array
-            items: {type: string, enum: [members, services, datacenters, history, events]}
+            items: {type: string, enum: [members, services, history, events]}
         - name: service
           in: query
           description: Stream only the instances of this service.
@@ -429,21 +427,6 @@ paths:
         '403': {$ref: '#/components/responses/Forbidden'}
         default: {$ref: '#/components/responses/Error'}
 
-  /v1/paceline/datacenters:
-    get:
-      operationId: listDatacenters
-      tags: [Agent]
-      summary: List the linked datacenters and the links of this agent
-      security: [{bearer: [read]}, {header: [read]}, {query: [read]}]
-      responses:
-        '200':
-          description: The datacenters, links and problems.
-          content:
-            application/json:
-              schema: {$ref: '#/components/schemas/WanStatus'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        default: {$ref: '#/components/responses/Error'}
-
   /v1/paceline/overview:
     get:
       operationId: getOverview
@@ -609,8 +592,6 @@ components:
         Meta: {type: object, additionalProperties: {type: string}}
         Status: {type: string, enum: [passing, warning, critical], description: The health of the instance.}
         Suspect: {type: boolean, description: Whether the member that owns the instance is suspected to have failed.}
-        Datacenter: {type: string, description: Only for an instance of a linked datacenter.}
-        Stale: {type: boolean, description: Only for an instance of a linked datacenter. Whether this copy may be out of date.}
         Zone: {type: string, description: "The failure domain, if the instance has one."}
         WarmUp: {$ref: '#/components/schemas/Duration', description: The time over which the instance's share of requests grows.}
         DrainingUntil: {type: string, format: date-time, description: When the drain expires.}
@@ -679,44 +660,6 @@ components:
       properties:
         Set: {type: object, additionalProperties: {type: string}, description: The tags to add or change.}
         Delete: {type: array, items: {type: string}, description: The keys of the tags to remove.}
-
-    WanStatus:
-      type: object
-      required: [Datacenters, Links, Problems]
-      properties:
-        Datacenters:
-          type: array
-          description: The local datacenter, and then the linked ones in failover order.
-          items: {$ref: '#/components/schemas/Datacenter'}
-        Links:
-          type: array
-          description: The WAN connections of this agent.
-          items: {$ref: '#/components/schemas/Link'}
-        Problems: {type: array, items: {type: string}, description: "The problems of the last minute, as the agent has logged them."}
-
-    Datacenter:
-      type: object
-      description: The local datacenter has only the required fields.
-      required: [Name, Status, Members, Gateways]
-      properties:
-        Name: {type: string}
-        Status: {type: string, enum: [local, linked, stale]}
-        Members: {type: integer, description: The number of members in the datacenter.}
-        Gateways: {type: array, items: {type: string}, description: The names of the datacenter's gateways.}
-        RoundTripMillis: {type: integer, format: int64, description: The round-trip time to the datacenter.}
-        LagMillis: {type: integer, format: int64, description: "How far the imports are behind: half the round trip, or their age while they are stale."}
-        Via: {type: array, items: {type: string}, description: "The transit datacenters, nearest first. It is empty for a direct link."}
-        Imported: {type: array, items: {type: string}, description: The services that this agent has imported from it.}
-
-    Link:
-      type: object
-      required: [Peer, Datacenter, RoundTripMillis, BytesSent, BytesReceived]
-      properties:
-        Peer: {type: string, description: The member at the other end.}
-        Datacenter: {type: string, description: The datacenter of that member.}
-        RoundTripMillis: {type: integer, format: int64}
-        BytesSent: {type: integer, format: int64}
-        BytesReceived: {type: integer, format: int64}
 
     Overview:
       type: object

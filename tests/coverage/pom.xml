@@ -40,10 +40,6 @@
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>paceline-wan</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.paceline</groupId>
       <artifactId>paceline-dnssd-bridge</artifactId>
     </dependency>
     <dependency>

@@ -42,8 +42,7 @@ module io.paceline.catalog {
       io.paceline.http,
       io.paceline.simulator,
       io.paceline.spring,
-      io.paceline.testkit,
-      io.paceline.wan;
+      io.paceline.testkit;
   exports io.paceline.catalog.registry.local to
       io.paceline,
       io.paceline.consul,
@@ -65,8 +64,7 @@ module io.paceline.catalog {
       io.paceline.http,
       io.paceline.spring,
       io.paceline.simulator,
-      io.paceline.testkit,
-      io.paceline.wan;
+      io.paceline.testkit;
   exports io.paceline.catalog.source to
       io.paceline,
       io.paceline.consul,
@@ -75,19 +73,16 @@ module io.paceline.catalog {
       io.paceline.http,
       io.paceline.simulator,
       io.paceline.spring,
-      io.paceline.testkit,
-      io.paceline.wan;
+      io.paceline.testkit;
   exports io.paceline.catalog.footprint to
       io.paceline.dns,
       io.paceline.gossip,
       io.paceline.http,
-      io.paceline.simulator,
-      io.paceline.wan;
+      io.paceline.simulator;
   exports io.paceline.catalog.server to
       io.paceline,
       io.paceline.dns,
       io.paceline.gossip,
       io.paceline.http,
-      io.paceline.spring,
-      io.paceline.wan;
+      io.paceline.spring;
 }

@@ -11,8 +11,7 @@ module io.paceline.common {
       io.paceline.dns,
       io.paceline.gossip,
       io.paceline.http,
-      io.paceline.simulator,
-      io.paceline.wan;
+      io.paceline.simulator;
   exports io.paceline.common.concurrent to
       io.paceline,
       io.paceline.catalog,
@@ -25,8 +24,7 @@ module io.paceline.common {
       io.paceline.probes,
       io.paceline.quarkus,
       io.paceline.spring,
-      io.paceline.testkit,
-      io.paceline.wan;
+      io.paceline.testkit;
   exports io.paceline.common.files to
       io.paceline,
       io.paceline.catalog,
@@ -37,15 +35,13 @@ module io.paceline.common {
       io.paceline.consul,
       io.paceline.dns,
       io.paceline.gossip,
-      io.paceline.quarkus,
-      io.paceline.wan;
+      io.paceline.quarkus;
   exports io.paceline.common.memory to
       io.paceline.catalog,
       io.paceline.dns,
       io.paceline.gossip,
       io.paceline.http,
-      io.paceline.simulator,
-      io.paceline.wan;
+      io.paceline.simulator;
   exports io.paceline.common.net to
       io.paceline.catalog,
       io.paceline.consul,
@@ -56,15 +52,13 @@ module io.paceline.common {
       io.paceline.consul,
       io.paceline.dns,
       io.paceline.gossip,
-      io.paceline.http,
-      io.paceline.wan;
+      io.paceline.http;
   exports io.paceline.common.tls to
       io.paceline,
       io.paceline.consul,
       io.paceline.dns,
       io.paceline.gossip,
-      io.paceline.http,
-      io.paceline.wan;
+      io.paceline.http;
   exports io.paceline.common.validation to
       io.paceline,
       io.paceline.catalog,
@@ -76,6 +70,5 @@ module io.paceline.common {
       io.paceline.httpclient,
       io.paceline.probes,
       io.paceline.quarkus,
-      io.paceline.spring,
-      io.paceline.wan;
+      io.paceline.spring;
 }

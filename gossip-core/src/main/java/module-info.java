@@ -31,12 +31,10 @@ module io.paceline.gossip {
       io.paceline.http,
       io.paceline.simulator,
       io.paceline.spring,
-      io.paceline.testkit,
-      io.paceline.wan;
+      io.paceline.testkit;
   exports io.paceline.gossip.engine to
       io.paceline.simulator,
-      io.paceline.testkit,
-      io.paceline.wan;
+      io.paceline.testkit;
   exports io.paceline.gossip.host to
       io.paceline,
       io.paceline.http,
@@ -44,40 +42,30 @@ module io.paceline.gossip {
   exports io.paceline.gossip.message to
       io.paceline.http,
       io.paceline.simulator,
-      io.paceline.testkit,
-      io.paceline.wan;
+      io.paceline.testkit;
   exports io.paceline.gossip.metrics to
-      io.paceline,
-      io.paceline.wan;
+      io.paceline;
   exports io.paceline.gossip.node to
-      io.paceline,
-      io.paceline.wan;
+      io.paceline;
   exports io.paceline.gossip.regex to
       io.paceline.http;
   exports io.paceline.gossip.replication to
       io.paceline,
-      io.paceline.simulator,
-      io.paceline.wan;
+      io.paceline.simulator;
   exports io.paceline.gossip.serf to
       io.paceline,
       io.paceline.http,
-      io.paceline.simulator,
-      io.paceline.wan;
-  exports io.paceline.gossip.storage to
-      io.paceline.wan;
+      io.paceline.simulator;
   exports io.paceline.gossip.swim to
       io.paceline.http,
       io.paceline.simulator,
-      io.paceline.wan,
       io.paceline.testkit;
   exports io.paceline.gossip.transport to
       io.paceline.http,
-      io.paceline.testkit,
-      io.paceline.wan;
+      io.paceline.testkit;
   exports io.paceline.gossip.wire to
       io.paceline,
       io.paceline.http,
       io.paceline.simulator,
-      io.paceline.testkit,
-      io.paceline.wan;
+      io.paceline.testkit;
 }

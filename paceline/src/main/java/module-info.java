@@ -10,7 +10,6 @@ module io.paceline {
   requires transitive io.paceline.gossip;
   requires io.paceline.common;
   requires io.paceline.probes;
-  requires io.paceline.wan;
   requires org.slf4j;
 
   exports io.paceline;

@@ -150,9 +150,9 @@ public final class Paceline implements AutoCloseable {
   }
 
   /**
-   * Returns the service catalog for this cluster and its linked datacenters. {@link
-   * Builder#catalogSource} controls whether it includes services from Consul. If it does not,
-   * looking up the {@code consul} service returns the cluster members.
+   * Returns the service catalog. {@link Builder#catalogSource} controls whether it includes
+   * services from Consul. If it does not, looking up the {@code consul} service returns the cluster
+   * members.
    */
   public ServiceCatalog catalog() {
     return runtime.catalog();
@@ -237,8 +237,8 @@ public final class Paceline implements AutoCloseable {
   /**
    * Configures a {@link Paceline}. Every setting has a default. Not thread-safe.
    *
-   * <p>Each setting is named after the corresponding agent option: {@link #wanJoin} is {@code
-   * --wan-join}. A later call replaces an earlier one. Files are read and values are checked at
+   * <p>Each setting is named after the corresponding agent option: {@link #keyFile} is {@code
+   * --key-file}. A later call replaces an earlier one. Files are read and values are checked at
    * startup.
    *
    * <pre>{@code
@@ -610,108 +610,13 @@ public final class Paceline implements AutoCloseable {
       return put(Settings.CONSUL_TAGGED_ADDRESS, tag, address);
     }
 
-    // ---- Other datacenters ----
-
-    /**
-     * Links this datacenter to other datacenters. Each argument is the WAN address of a remote
-     * gateway candidate.
-     */
-    public Builder wanJoin(String... addresses) {
-      return set(Settings.WAN_JOIN, List.of(addresses));
-    }
-
-    /**
-     * Sets the datacenters that may be linked; all others are rejected. The list may include the
-     * local datacenter. It is required on gateway candidates, which share it with the other
-     * members.
-     */
-    public Builder wanDatacenters(String... datacenters) {
-      return set(Settings.WAN_DATACENTERS, List.of(datacenters));
-    }
-
-    /**
-     * Sets the services that other datacenters may import, such as {@code web}, {@code web*},
-     * {@code *} or {@code tag:public}. To export a service to only one datacenter, add a suffix, as
-     * in {@code web@berlin}.
-     */
-    public Builder wanExport(String... services) {
-      return set(Settings.WAN_EXPORT, List.of(services));
-    }
-
-    /**
-     * Imports these services at startup; {@code *} means all. Default: each service is imported on
-     * first use.
-     */
-    public Builder wanImport(String... services) {
-      return set(Settings.WAN_IMPORT, List.of(services));
-    }
-
-    /**
-     * Sets the address for links between datacenters. Default: port 8302 on the {@link #bind}
-     * address.
-     */
-    public Builder wanBind(String address) {
-      return set(Settings.WAN_BIND, address);
-    }
-
-    /**
-     * Sets the address that other datacenters connect to. Default: the {@link #wanBind} address.
-     */
-    public Builder wanAdvertise(String address) {
-      return set(Settings.WAN_ADVERTISE, address);
-    }
-
-    /**
-     * Sets the PEM file containing the CA that signs all gateway certificates. Required for links
-     * on non-loopback addresses.
-     */
-    public Builder wanCaFile(Path file) {
-      return set(Settings.WAN_CA_FILE, file);
-    }
-
-    /** Sets the PEM file containing this member's gateway certificate. */
-    public Builder wanCertFile(Path file) {
-      return set(Settings.WAN_CERT_FILE, file);
-    }
-
-    /** Sets the PEM file containing the private key for {@link #wanCertFile}. */
-    public Builder wanKeyFile(Path file) {
-      return set(Settings.WAN_KEY_FILE, file);
-    }
-
-    /** Requires the name {@code gateway.DATACENTER.paceline} in a gateway's certificate. */
-    public Builder wanVerifyNames(boolean on) {
-      return set(Settings.WAN_VERIFY_NAMES, on);
-    }
-
-    /** Connects only to the addresses given to {@link #wanJoin}, and not to other gateways. */
-    public Builder wanJoinOnly(boolean on) {
-      return set(Settings.WAN_JOIN_ONLY, on);
-    }
-
-    /**
-     * Sets how long to keep instances from an unreachable datacenter. Default: the gateway's
-     * setting, or 15 minutes.
-     */
-    public Builder wanStaleTime(Duration time) {
-      return set(Settings.WAN_STALE_TIME, time);
-    }
-
-    /**
-     * Restricts failover to the given datacenters, in order of preference. Default: the gateway's
-     * setting, or else all datacenters, nearest first.
-     */
-    public Builder wanFailover(String... datacenters) {
-      return set(Settings.WAN_FAILOVER, List.of(datacenters));
-    }
-
     // ---- Using agents instead of joining the cluster ----
 
     /**
      * Connects to the given agents, each as {@code [https://]HOST[:PORT]}, instead of joining the
      * cluster. In this mode, the process needs no gossip key and does not listen on any port. It
      * registers, drains and watches services through one agent at a time, failing over to the
-     * others. Its catalog contains only the services that it uses, and excludes linked datacenters.
+     * others. Its catalog contains only the services that it uses.
      *
      * <p>Instances are listed under the agent's node with the ID {@code ID@NAME}, where the name
      * comes from {@link #node}. If this process is killed, the agent removes them a second later.
@@ -752,8 +657,8 @@ public final class Paceline implements AutoCloseable {
     }
 
     /**
-     * Reads settings from environment variables, such as {@code PACELINE_WAN_JOIN} for {@link
-     * #wanJoin}. The variables override earlier calls, so call this method last. Empty variables
+     * Reads settings from environment variables, such as {@code PACELINE_KEY_FILE} for {@link
+     * #keyFile}. The variables override earlier calls, so call this method last. Empty variables
      * are ignored. If no Consul token is set, it is read from {@code CONSUL_HTTP_TOKEN_FILE} or
      * {@code CONSUL_HTTP_TOKEN}.
      *

@@ -67,10 +67,10 @@ class BuilderSettingsTest {
 
   @Test
   void the_names_of_a_setting_differ_only_in_their_spelling() {
-    Setting<?> setting = Settings.WAN_JOIN_ONLY;
+    Setting<?> setting = Settings.DNS_NODE_TTL;
     assertThat(List.of(setting.flag(), setting.variable(), setting.property(), setting.method()))
         .containsExactly(
-            "--wan-join-only", "PACELINE_WAN_JOIN_ONLY", "paceline.wan.join-only", "wanJoinOnly");
+            "--dns-node-ttl", "PACELINE_DNS_NODE_TTL", "paceline.dns.node-ttl", "dnsNodeTtl");
   }
 
   @Test
@@ -85,13 +85,13 @@ class BuilderSettingsTest {
                 "PACELINE_DC", "west",
                 "PACELINE_DNS_NEAR", "false",
                 "PACELINE_JOIN", "a,exec:list --ids 1,2",
-                "PACELINE_WAN_STALE_TIME", "1h30m"));
+                "PACELINE_DNS_NODE_TTL", "1h30m"));
 
     assertThat(values.get(Settings.NODE)).contains("own");
     assertThat(values.get(Settings.DC)).contains("west");
     assertThat(values.has(Settings.DNS_NEAR)).isFalse();
     assertThat(values.list(Settings.JOIN)).containsExactly("a", "exec:list --ids 1,2");
-    assertThat(values.get(Settings.WAN_STALE_TIME)).contains(Duration.ofMinutes(90));
+    assertThat(values.get(Settings.DNS_NODE_TTL)).contains(Duration.ofMinutes(90));
   }
 
   @Test
@@ -113,8 +113,8 @@ class BuilderSettingsTest {
         .isThrownBy(Paceline.builder().consulMerge("web")::validate)
         .withMessage("consulMerge needs consul");
     assertThatIllegalArgumentException()
-        .isThrownBy(Paceline.builder().wanJoin("far:x")::validate)
-        .withMessageStartingWith("wanJoin: ");
+        .isThrownBy(Paceline.builder().dnsDomain("a..b")::validate)
+        .withMessageStartingWith("dnsDomain: ");
     assertThatIllegalArgumentException()
         .isThrownBy(Paceline.builder().key("x").keyFile(Path.of("x"))::validate)
         .withMessage("key and keyFile must not both be given");
@@ -122,13 +122,14 @@ class BuilderSettingsTest {
 
   @Test
   void an_error_names_the_variable_that_gave_the_value() {
-    Paceline.Builder builder = Paceline.builder().environment(Map.of("PACELINE_WAN_JOIN", "far:x"));
+    Paceline.Builder builder =
+        Paceline.builder().environment(Map.of("PACELINE_DNS_DOMAIN", "a..b"));
     assertThatIllegalArgumentException()
         .isThrownBy(builder::validate)
-        .withMessageStartingWith("PACELINE_WAN_JOIN: ");
+        .withMessageStartingWith("PACELINE_DNS_DOMAIN: ");
     assertThatIllegalArgumentException()
-        .isThrownBy(builder.wanJoin("far:y")::validate)
-        .withMessageStartingWith("wanJoin: ");
+        .isThrownBy(builder.dnsDomain("a..c")::validate)
+        .withMessageStartingWith("dnsDomain: ");
   }
 
   @Test

@@ -115,27 +115,10 @@ final class ServiceCatalogContractTest {
   }
 
   /**
-   * A member of a linked datacenter. Registration blocks until the reader learns that the
-   * datacenter has the service.
-   */
-  private record LinkedMember(Member member, ServiceCatalog reader) implements Owner {
-    @Override
-    public void register(String service, String id) {
-      member.register(service, id);
-      eventually(() -> reader.snapshot().remotes().get(0).mayHave(service));
-    }
-
-    @Override
-    public void deregister(String service, String id) {
-      member.deregister(service, id);
-    }
-  }
-
-  /**
    * A running configuration.
    *
    * @param owner registers instances in the source under test
-   * @param localOwner registers instances in the catalog's local datacenter
+   * @param localOwner registers instances at a member, if the catalog has one
    */
   private record Setup(ServiceCatalog catalog, Owner owner, Owner localOwner) {
     Setup(ServiceCatalog catalog, Owner owner) {
@@ -158,28 +141,6 @@ final class ServiceCatalogContractTest {
 
     EmbeddedAgent startAgent() throws IOException {
       return parts.add(new EmbeddedAgent());
-    }
-
-    /**
-     * Starts the given member as a gateway and links it to a second datacenter that hosts the
-     * services.
-     */
-    Setup startLinked(Paceline.Builder reader, Function<Paceline, Owner> localOwner)
-        throws IOException {
-      Paceline far =
-          start(
-              gossip()
-                  .dc("far")
-                  .wanBind("127.0.0.1:0")
-                  .wanDatacenters("dc1", "far")
-                  .wanExport("*"));
-      String address = "127.0.0.1:" + far.gossip().orElseThrow().localMember().tags().get("pl_wan");
-      Paceline near =
-          start(reader.wanBind("127.0.0.1:0").wanDatacenters("dc1", "far").wanJoin(address));
-      ServiceCatalog linked = near.catalog();
-      eventually(
-          () -> linked.snapshot().remote("far").filter(dc -> !dc.mayHave("none")).isPresent());
-      return new Setup(linked, new LinkedMember(new Member(far), linked), localOwner.apply(near));
     }
 
     @BeforeAll
@@ -294,9 +255,7 @@ final class ServiceCatalogContractTest {
     }
 
     private boolean isInSnapshot() {
-      CatalogSnapshot snapshot = catalog.snapshot();
-      return !snapshot.service(service).isEmpty()
-          || snapshot.remotes().stream().anyMatch(dc -> !dc.catalog().service(service).isEmpty());
+      return !catalog.snapshot().service(service).isEmpty();
     }
 
     private void a_snapshot_does_not_change() throws IOException {
@@ -332,8 +291,8 @@ final class ServiceCatalogContractTest {
     }
 
     /**
-     * Returns whether the event carries an instance. An imported service's first instance arrives
-     * in a {@code Current} event, together with a freshness change.
+     * Returns whether the event carries an instance. With Consul, a service's first instance
+     * arrives in a {@code Current} event, together with a freshness change.
      */
     private static boolean hasInstance(CatalogEvent event) {
       return !(event instanceof CatalogEvent.Current all) || !all.view().isEmpty();
@@ -421,14 +380,6 @@ final class ServiceCatalogContractTest {
   }
 
   @Nested
-  final class WithGossipAndLink extends Contract {
-    @Override
-    Setup start() throws IOException {
-      return startLinked(gossip(), Member::new);
-    }
-  }
-
-  @Nested
   final class ThroughAgent extends Contract {
     @Override
     Setup start() throws IOException {
@@ -454,16 +405,6 @@ final class ServiceCatalogContractTest {
     Setup start() throws IOException {
       Paceline paceline = start(withConsul(gossip()));
       return new Setup(paceline.catalog(), new ConsulServer(consul()), new Member(paceline));
-    }
-  }
-
-  @Nested
-  @Interop
-  final class WithBothAndLink extends Contract {
-    @Override
-    Setup start() throws IOException {
-      Owner server = new ConsulServer(consul());
-      return startLinked(withConsul(gossip()), near -> server);
     }
   }
 }

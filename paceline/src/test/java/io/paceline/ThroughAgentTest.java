@@ -132,9 +132,9 @@ final class ThroughAgentTest {
                     now.freshness().isCurrent()
                         && !now.service("billing").isEmpty()
                         && !now.service("orders").isEmpty()
-                        && !now.freshness("orders").isCurrent()
+                        && !now.service("orders").freshness().isCurrent()
                         && now.service("printer").isUnknown());
-    assertThat(partlyStale.freshness("billing").isCurrent()).isTrue();
+    assertThat(partlyStale.service("billing").freshness().isCurrent()).isTrue();
     assertThat(partlyStale.unknownServices())
         .extracting(ServiceView::service)
         .containsExactly("printer");
@@ -149,7 +149,8 @@ final class ThroughAgentTest {
         .atMost(TIMEOUT)
         .until(
             latest,
-            now -> now.freshness("orders").isCurrent() && now.service("printer").isAbsent());
+            now ->
+                now.service("orders").freshness().isCurrent() && now.service("printer").isAbsent());
   }
 
   @Test

@@ -1,6 +1,5 @@
 package io.paceline.catalog;
 
-import io.paceline.common.validation.Names;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -13,14 +12,10 @@ import java.util.Optional;
  *
  * <ul>
  *   <li>the service and node lists: {@link #freshness()};
- *   <li>one service: {@link ServiceView#freshness()}, or {@link #freshness(String)} to include the
- *       failover datacenters;
+ *   <li>one service: {@link ServiceView#freshness()};
  *   <li>one node: {@link #nodeFreshness};
- *   <li>connectivity to the sources, for readiness and monitoring: {@link #sourceFreshness}.
+ *   <li>connectivity to the source, for readiness and monitoring: {@link #sourceFreshness}.
  * </ul>
- *
- * <p>Linked datacenters are exposed only through {@link #remotes}, {@link #remote} and {@link
- * #failoverOrder}.
  */
 public interface CatalogSnapshot {
   /**
@@ -36,18 +31,9 @@ public interface CatalogSnapshot {
   Freshness freshness();
 
   /**
-   * Returns the combined freshness of all sources that could provide the service, including
-   * failover datacenters. Callers should not conclude that the service has no instances anywhere
-   * unless the result is current.
-   */
-  default Freshness freshness(String service) {
-    return service(service).freshness();
-  }
-
-  /**
-   * Returns the freshness of the connection to the local datacenter's sources, regardless of what
-   * has been loaded. For Consul, this differs from {@link #freshness()}, because the service and
-   * node lists are loaded on demand.
+   * Returns the freshness of the connection to the catalog's source, regardless of what has been
+   * loaded. For Consul, this differs from {@link #freshness()}, because the service and node lists
+   * are loaded on demand.
    */
   default Freshness sourceFreshness() {
     return freshness();
@@ -83,31 +69,4 @@ public interface CatalogSnapshot {
 
   /** Returns all visible nodes, ordered by name. */
   Collection<NodeEntry> nodes();
-
-  /** Returns the linked datacenters in failover order, each with the services imported from it. */
-  default List<RemoteDatacenter> remotes() {
-    return List.of();
-  }
-
-  /**
-   * Returns the freshness of the list of {@link #remotes}. At startup, the list is unknown until a
-   * gateway has sent it or the wait times out. Until then, a datacenter that is not in the list may
-   * still exist.
-   */
-  default Freshness remotesFreshness() {
-    return Freshness.CURRENT;
-  }
-
-  /**
-   * Returns the {@link #remotes} if the service may fail over, or an empty list otherwise. Services
-   * protected by Consul ACLs never fail over.
-   */
-  default List<RemoteDatacenter> failoverOrder(String service) {
-    return List.of();
-  }
-
-  /** Returns the linked datacenter with the given name, if there is one. */
-  default Optional<RemoteDatacenter> remote(String datacenter) {
-    return remotes().stream().filter(one -> Names.equal(one.name(), datacenter)).findFirst();
-  }
 }

@@ -60,7 +60,7 @@ public interface Freshness {
   State state();
 
   /**
-   * Returns why the data is not current, such as "datacenter paris is unreachable", or an empty
+   * Returns why the data is not current, such as "this member has left or stopped", or an empty
    * string if it is current. The text is human-readable and may change in any release. It is shown
    * to DNS and HTTP clients, so it is short and contains no secret.
    */

@@ -9,10 +9,9 @@ import java.util.function.Predicate;
  * The read side of a service catalog. An application usually calls {@link #ready} once at startup,
  * and then {@link #lookup} or {@link #watch}.
  *
- * <p>Gossip replicates every service in the local datacenter, but Consul and linked datacenters
- * send a service only while it is being watched or regularly looked up. The first lookup may
- * therefore return an {@linkplain ServiceView#isUnknown unknown} view; use {@link #load} to wait
- * for the data.
+ * <p>Gossip replicates every service, but Consul and agents send a service only while it is being
+ * watched or regularly looked up. The first lookup may therefore return an {@linkplain
+ * ServiceView#isUnknown unknown} view; use {@link #load} to wait for the data.
  *
  * <p>All methods are thread-safe and non-blocking. In unit tests, use an {@link
  * io.paceline.catalog.inmemory.InMemoryCatalog}.
@@ -35,22 +34,16 @@ public interface ServiceCatalog {
   CompletableFuture<Void> ready();
 
   /**
-   * Returns the instances of a service, regardless of health. For a service with local instances,
-   * the call takes no lock and allocates nothing.
-   *
-   * <p>All instances come from one datacenter. The local datacenter is used as long as it has a
-   * passing instance. Otherwise, the nearest linked datacenter with a passing instance is used. If
-   * no datacenter has a passing instance, the same rule is applied to instances with a warning,
-   * then to stale ones, and then to draining ones.
+   * Returns the instances of a service, regardless of health. For a service that has instances, the
+   * call takes no lock and allocates nothing.
    *
    * @throws IllegalStateException if the catalog is closed
    */
   ServiceView lookup(String service);
 
   /**
-   * Returns the service's instances that match the filter; see {@link ServiceFilter}. Only matching
-   * instances are considered when choosing the datacenter. If nothing matches, the view is absent,
-   * or unknown if the catalog may be missing a matching instance.
+   * Returns the service's instances that match the filter; see {@link ServiceFilter}. If nothing
+   * matches, the view is absent, or unknown if the catalog may be missing a matching instance.
    *
    * @throws IllegalStateException if the catalog is closed
    */
@@ -58,8 +51,8 @@ public interface ServiceCatalog {
 
   /**
    * Requests a service, as a lookup does, and lets the caller wait for any pending data: the
-   * initial sync at startup, or a response from Consul or a linked datacenter. The service may
-   * still be unknown afterward.
+   * initial sync at startup, or a response from Consul or an agent. The service may still be
+   * unknown afterward.
    *
    * @return a future that completes when the data is visible in this catalog, when the source is
    *     found to be unavailable, or after 15 seconds. It never fails, and is already complete if
@@ -85,8 +78,7 @@ public interface ServiceCatalog {
 
   /**
    * Returns the current state of the whole catalog, without requesting any service. Services from
-   * Consul or a linked datacenter are unknown in the snapshot unless another call has requested
-   * them.
+   * Consul or an agent are unknown in the snapshot unless another call has requested them.
    */
   CatalogSnapshot snapshot();
 
@@ -95,8 +87,8 @@ public interface ServiceCatalog {
    * after each change. Snapshots are delivered one at a time on the executor, and a slow listener
    * may miss intermediate ones. Listener exceptions are logged and do not stop the watch.
    *
-   * <p>The watch requests every service in the local datacenter. This is expensive with Consul,
-   * because the servers resend their entire catalog after each change.
+   * <p>The watch requests every service. This is expensive with Consul, because the servers resend
+   * their entire catalog after each change.
    */
   Subscription watchAll(Consumer<? super CatalogSnapshot> listener, Executor executor);
 

@@ -17,7 +17,7 @@ public abstract class ServiceEntry {
   public static ServiceEntry of(ServiceInstance instance, NodeEntry node, Suspicion suspicion) {
     ServiceInstance placed =
         instance.node().isPresent() ? instance : instance.toBuilder().node(node.name()).build();
-    return new AutoValue_ServiceEntry(placed, node, suspicion, false);
+    return new AutoValue_ServiceEntry(placed, node, suspicion);
   }
 
   /** Creates an entry whose owner is not suspected of having failed. */
@@ -37,17 +37,6 @@ public abstract class ServiceEntry {
   /** Returns whether the instance's owner is suspected of having failed. */
   public boolean isSuspect() {
     return suspicion() != Suspicion.NONE;
-  }
-
-  /**
-   * Returns whether this is the last known state of an instance in a stale {@link
-   * RemoteDatacenter}.
-   */
-  public abstract boolean isStale();
-
-  /** Returns a copy that is marked as stale. Intended for catalog implementations. */
-  public ServiceEntry asStale() {
-    return new AutoValue_ServiceEntry(instance(), node(), suspicion(), true);
   }
 
   /**
@@ -83,11 +72,11 @@ public abstract class ServiceEntry {
 
   /**
    * Returns a one-line summary for logs, such as {@code web/web-1 at 10.0.0.1:80 on a (passing,
-   * stale)}.
+   * suspect)}.
    */
   @Override
   public final String toString() {
-    String flags = (isSuspect() ? ", suspect" : "") + (isStale() ? ", stale" : "");
+    String flags = isSuspect() ? ", suspect" : "";
     return instance().describe("at " + HostAndPort.of(address(), port()), flags);
   }
 }

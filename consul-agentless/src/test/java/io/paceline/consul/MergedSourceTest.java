@@ -11,9 +11,7 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.front.CatalogFront;
-import io.paceline.catalog.front.Scope;
 import io.paceline.catalog.registry.local.ManagedRegistry;
-import io.paceline.catalog.snapshot.Failover;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.catalog.source.MemorySource;
 import io.paceline.consul.ScriptedCatalog.Fault;
@@ -31,7 +29,6 @@ import io.paceline.gossip.embedded.DefaultGossipNode;
 import io.paceline.gossip.embedded.GossipConfig;
 import io.paceline.testing.Extended;
 import io.paceline.testing.Promise;
-import io.paceline.testing.fakes.FakeDatacenters;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -187,54 +184,6 @@ final class MergedSourceTest {
     merge(Set.of());
     awaitPorts("web", 80);
     assertThat(shown().service("db").isUnknown()).as("the token may not see it").isTrue();
-  }
-
-  @Test
-  @Promise({"C1", "A1"})
-  void service_of_consul_does_not_fail_over_unless_it_is_shared() {
-    server.put("db", 80);
-    server.put("shared", 80);
-    merge(Set.of(), "shared");
-    awaitPorts("db", 80);
-    awaitPorts("shared", 80);
-    awaitPorts("only-gossip", 666);
-    server.remove("db");
-    server.remove("shared");
-    awaitPorts("db");
-    awaitPorts("shared");
-
-    try (CatalogFront linked = linkedTo("db", "shared", "only-remote")) {
-      CatalogSnapshot snapshot = linked.snapshot();
-      assertThat(Failover.preferred(snapshot, "DB", Failover.ANY).isAbsent()).isTrue();
-      assertThat(Failover.preferred(snapshot, "shared", Failover.ANY).entries()).hasSize(1);
-      assertThat(Failover.preferred(snapshot, "only-remote", Failover.ANY).entries()).hasSize(1);
-      assertThat(snapshot.remote("dc2").orElseThrow().catalog().service("db").entries()).hasSize(1);
-    }
-  }
-
-  @Test
-  @Promise("C1")
-  void name_that_may_be_consuls_neither_fails_over_nor_is_reported_missing() {
-    server.put("hidden", 80);
-    server.deny("hidden");
-    server.put("web", 80);
-    merge(Set.of());
-    awaitPorts("web", 80);
-    Objects.requireNonNull(merged).retain("only-remote", Scope.LOCAL);
-    await().until(() -> shown().service("only-remote").isAbsent());
-
-    try (CatalogFront linked = linkedTo("only-remote")) {
-      assertThat(Failover.preferred(linked.snapshot(), "only-remote", Failover.ANY).isUnknown())
-          .isTrue();
-    }
-  }
-
-  private CatalogFront linkedTo(String... exports) {
-    FakeDatacenters remotes = new FakeDatacenters();
-    for (String service : exports) {
-      remotes.put("dc2", ServiceInstance.builder(service).port(666));
-    }
-    return remotes.over(Objects.requireNonNull(merged).source());
   }
 
   @Test

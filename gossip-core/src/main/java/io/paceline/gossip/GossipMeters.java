@@ -6,7 +6,6 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
-import io.micrometer.core.instrument.TimeGauge;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.paceline.gossip.cluster.Metric;
 import java.util.HashMap;
@@ -80,7 +79,7 @@ public final class GossipMeters implements MeterBinder {
 
     /**
      * Reads the metrics and adds or removes meters to match. The set changes over time, because
-     * fault counters are created on first use and links and datacenters come and go.
+     * fault counters are created on first use.
      */
     synchronized void refresh() {
       List<Metric> metrics = metrics();
@@ -121,11 +120,6 @@ public final class GossipMeters implements MeterBinder {
         // Micrometer has no function-based histogram, so the buckets are counters.
         case BUCKET -> count(metric.name() + ".bucket", metric.description(), tags, key);
         case SUM_NANOS -> time(metric.description(), tags, key);
-        case GAUGE_NANOS ->
-            TimeGauge.builder(metric.name(), this, TimeUnit.NANOSECONDS, self -> self.value(key))
-                .description(metric.description())
-                .tags(tags)
-                .register(registry);
         case GAUGE ->
             Gauge.builder(metric.name(), this, self -> self.value(key))
                 .description(metric.description())

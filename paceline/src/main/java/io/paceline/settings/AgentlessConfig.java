@@ -27,10 +27,7 @@ public record AgentlessConfig(
     Map<String, String> nodeMeta,
     Map<String, String> taggedAddresses) {
 
-  /**
-   * Returns whether the member's catalog includes services from Consul, in which case a gateway
-   * exports them too.
-   */
+  /** Returns whether the member's catalog includes services from Consul. */
   public boolean showsConsul() {
     return source != ServiceSource.GOSSIP;
   }

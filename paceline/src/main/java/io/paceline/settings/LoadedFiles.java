@@ -91,7 +91,7 @@ public final class LoadedFiles {
     return secrets.values().stream().flatMap(file -> file.reload().stream()).toList();
   }
 
-  /** Returns the TLS files, keyed by purpose: {@code consul}, {@code http} or {@code wan}. */
+  /** Returns the TLS files, keyed by purpose: {@code consul} or {@code http}. */
   public Map<String, PemTls> certificates() {
     return certificates;
   }

@@ -4,14 +4,12 @@ import io.paceline.consul.settings.ClientConfig;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.config.MdnsConfig;
 import io.paceline.gossip.embedded.GossipConfig;
-import io.paceline.wan.config.WanConfig;
 import java.util.Optional;
 
 /**
  * The resolved configuration of a member's components.
  *
  * @param gossip the gossip configuration; absent if the process uses only Consul or an agent
- * @param wan the WAN configuration; present whenever gossip is configured
  * @param anyPort whether gossip may fall back to a free port if the default port is in use
  * @param offline whether gossip falls back to loopback because this host has no network
  * @param address this process's address, for use when gossip is disabled and cannot determine it
@@ -22,7 +20,6 @@ public record MemberConfig(
     String name,
     String datacenter,
     Optional<GossipConfig> gossip,
-    Optional<WanConfig> wan,
     boolean anyPort,
     boolean offline,
     Optional<String> address,

@@ -4,7 +4,6 @@ import io.paceline.catalog.HostAndPort;
 import io.paceline.consul.settings.ConsulCatalogConfig;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.gossip.embedded.GossipConfig;
-import io.paceline.wan.config.WanConfig;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -13,7 +12,6 @@ import java.util.List;
 /** Holds the builders of a member's components while the settings are applied. Not thread-safe. */
 final class PartBuilders {
   final GossipConfig.Builder gossip;
-  final WanConfig.Builder wan = WanConfig.builder();
   final DnsConfig.Builder dns = DnsConfig.builder();
   final ConsulCatalogConfig.Builder reads = ConsulCatalogConfig.builder();
 

@@ -19,10 +19,7 @@ import io.paceline.gossip.cluster.Encryption;
 import io.paceline.gossip.embedded.GossipConfig;
 import io.paceline.gossip.host.LocalAddress;
 import io.paceline.secrets.KeyFileException;
-import io.paceline.secrets.SecretFile;
 import io.paceline.seeds.SeedSyntax;
-import io.paceline.wan.WanRules;
-import io.paceline.wan.config.WanConfig;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -160,7 +157,6 @@ public final class Resolver {
         hasKey() && !offline ? LocalAddress.parse(":" + port, port) : LocalAddress.loopback(port);
     InetSocketAddress bind =
         values.has(Settings.BIND) ? listenAddress(Settings.BIND, byDefault) : byDefault;
-    WanConfig wan = exporting(wan(bind.getAddress()), consul);
     GossipConfig config = withStableName(gossip(bind));
     // Prefer the datacenter tag, in case a customization has set it.
     String dc = config.tags().getOrDefault(DATACENTER_TAG, datacenter);
@@ -169,13 +165,10 @@ public final class Resolver {
     boolean anyPort =
         !values.has(Settings.BIND) && config.bind() == bind && config.advertise().isEmpty();
     GossipConfig announced = announcing(config, dc, consul);
-    WanRules.check(wan, announced);
-    requireDatacenters(wan, dc);
     return new MemberConfig(
         config.node(),
         dc,
         Optional.of(announced),
-        Optional.of(wan),
         anyPort,
         offline && config.bind() == bind,
         Optional.empty(),
@@ -278,68 +271,6 @@ public final class Resolver {
       complete.serviceValidator(gossip.serviceValidator().andThen(RegistrySync::requireValid));
     }
     return complete.build();
-  }
-
-  // ---- other datacenters ----
-
-  private WanConfig wan(InetAddress gossip) throws IOException {
-    if (values.has(Settings.WAN_BIND)) {
-      builders.wan.bind(
-          listenAddress(Settings.WAN_BIND, new InetSocketAddress(gossip, WanConfig.DEFAULT_PORT)));
-    }
-    Setting<?>[] files = {Settings.WAN_CA_FILE, Settings.WAN_CERT_FILE, Settings.WAN_KEY_FILE};
-    if (values.hasAllOrNone(files)) {
-      readGatewayCertificate();
-      return builders.wan.build();
-    }
-    WanConfig plain = builders.wan.build();
-    InetAddress ip = plain.bind().map(InetSocketAddress::getAddress).orElse(gossip);
-    if (ip.isLoopbackAddress()) {
-      // To simplify local testing, a member on loopback only needs the datacenter list to become a
-      // gateway candidate.
-      return builders.wan.candidate(!plain.datacenters().isEmpty()).build();
-    }
-    if (plain.isCandidate()) {
-      throw new UnsafeBindException(
-          "will not link datacenters on %s without TLS: any host could read and add services; give %s"
-              .formatted(DisplayText.of(ip), values.names(files)));
-    }
-    return plain;
-  }
-
-  private void requireDatacenters(WanConfig wan, String local) {
-    if (wan.isCandidate() && wan.datacenters().isEmpty()) {
-      throw new IllegalArgumentException(
-          "a gateway candidate needs %s with the names of the linked datacenters, such as %s,other"
-              .formatted(values.name(Settings.WAN_DATACENTERS), local));
-    }
-  }
-
-  /** Makes a gateway candidate export Consul's services too, if its catalog includes them. */
-  private static WanConfig exporting(WanConfig wan, Optional<AgentlessConfig> consul) {
-    boolean showsConsul = consul.filter(AgentlessConfig::showsConsul).isPresent();
-    return wan.toBuilder().externalSource(wan.isCandidate() && showsConsul).build();
-  }
-
-  /**
-   * Reads the gateway certificate before any port is bound, and fails if other gateways would
-   * reject it.
-   */
-  private void readGatewayCertificate() throws KeyFileException {
-    PemTls tls =
-        SecretFile.readTls(
-            required(Settings.WAN_CA_FILE),
-            required(Settings.WAN_CERT_FILE),
-            required(Settings.WAN_KEY_FILE));
-    Optional<String> unfit =
-        tls.unfitness(
-            values.get(Settings.WAN_VERIFY_NAMES).map(on -> WanConfig.certificateName(datacenter)));
-    if (unfit.isPresent()) {
-      throw new KeyFileException(
-          "%s: %s; 'paceline tls %s' creates a certificate"
-              .formatted(values.name(Settings.WAN_CERT_FILE), unfit.get(), datacenter));
-    }
-    values.files().certificates().put("wan", tls);
   }
 
   // ---- DNS ----
@@ -471,7 +402,6 @@ public final class Resolver {
         name,
         datacenter,
         /* gossip= */ Optional.empty(),
-        /* wan= */ Optional.empty(),
         /* anyPort= */ false,
         /* offline= */ false,
         Optional.of(address),

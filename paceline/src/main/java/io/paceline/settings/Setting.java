@@ -33,7 +33,7 @@ public final class Setting<T> {
    * by their flags.
    *
    * @param section the help section that lists the setting
-   * @param name hyphenated lowercase words, such as {@code wan-join}
+   * @param name hyphenated lowercase words, such as {@code dns-domain}
    * @param summary the first line of the help text, with no initial capital or trailing period
    */
   public Setting(String section, String name, ValueType<T> type, String summary) {
@@ -110,30 +110,30 @@ public final class Setting<T> {
     return Optional.ofNullable(effect);
   }
 
-  /** Returns the key in the agent's configuration file, such as {@code wan-join}. */
+  /** Returns the key in the agent's configuration file, such as {@code dns-domain}. */
   public String name() {
     return name;
   }
 
-  /** Returns the agent's flag, such as {@code --wan-join}. */
+  /** Returns the agent's flag, such as {@code --dns-domain}. */
   public String flag() {
     return "--" + name;
   }
 
-  /** Returns the environment variable, such as {@code PACELINE_WAN_JOIN}. */
+  /** Returns the environment variable, such as {@code PACELINE_DNS_DOMAIN}. */
   public String variable() {
     return "PACELINE_" + name.toUpperCase(Locale.ROOT).replace('-', '_');
   }
 
   /**
    * Returns the Spring property, with a dot after the component name, such as {@code
-   * paceline.wan.join}.
+   * paceline.dns.domain}.
    */
   public String property() {
-    return "paceline." + name.replaceFirst("^(wan|dns|mdns|consul|agent)-", "$1.");
+    return "paceline." + name.replaceFirst("^(dns|mdns|consul|agent)-", "$1.");
   }
 
-  /** Returns the name of the Java builder method, such as {@code wanJoin}. */
+  /** Returns the name of the Java builder method, such as {@code dnsDomain}. */
   public String method() {
     return Pattern.compile("-(.)")
         .matcher(name)

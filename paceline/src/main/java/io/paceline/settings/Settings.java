@@ -120,7 +120,7 @@ public final class Settings {
   public static final Setting<Path> DATA_DIR =
       cluster("data-dir", DIRECTORY, "directory for the state that survives a restart")
           .details(
-              "The member stores its known peers, known datacenters and gossip keys there. An"
+              "The member stores its known peers and gossip keys there. An"
                   + " agent also stores its registrations and their checks, but an application"
                   + " that embeds Paceline does not. Without a data directory, nothing survives"
                   + " a restart. Only one member at a time can use a directory.")
@@ -231,8 +231,8 @@ public final class Settings {
   public static final Setting<Boolean> DNS_ALLOW_STALE =
       dns("dns-allow-stale", BOOLEAN, "whether the DNS server may answer from a stale catalog")
           .details(
-              "A catalog is stale while the member is partitioned from its peers, from Consul or"
-                  + " from a linked datacenter. With 'false', the server responds with SERVFAIL"
+              "A catalog is stale while the member is partitioned from its peers or from"
+                  + " Consul. With 'false', the server responds with SERVFAIL"
                   + " while the catalog is stale. The default is 'false' if --catalog-source is"
                   + " 'consul' and --consul-consistency is not 'stale'.")
           .byDefault("true")
@@ -434,101 +434,6 @@ public final class Settings {
               "As in Consul, 'lan_ipv4', 'wan_ipv6' and so on are derived from 'lan' and 'wan'.")
           .byDefault("the advertised address as 'lan' and 'wan'");
 
-  // ---- Other datacenters ----
-
-  // These settings call build() to validate eagerly, so that the error message can name the
-  // offending setting.
-
-  public static final Setting<List<String>> WAN_DATACENTERS =
-      wan("wan-datacenters", list("DATACENTER"), "names of the linked datacenters")
-          .details(
-              "All others are refused. The list may include the local datacenter. Set this"
-                  + " option on every member that can become a gateway to other datacenters."
-                  + " Those members share the list with the rest of the cluster.")
-          .sets((to, names) -> to.wan.datacenters(names).build());
-
-  public static final Setting<List<String>> WAN_JOIN =
-      wan("wan-join", list("HOST[:PORT]"), "WAN addresses of members in other datacenters")
-          .details(
-              "The default port is 8302. Addresses set on one member are shared with the whole"
-                  + " local datacenter.")
-          .sets((to, addresses) -> to.wan.join(addresses).build());
-
-  public static final Setting<List<String>> WAN_EXPORT =
-      wan("wan-export", list("SERVICE"), "services that other datacenters may import")
-          .details(
-              "Specify a name such as 'web', a prefix such as 'web*', '*' for all, or"
-                  + " 'tag:public' for the instances with that tag. 'web@berlin' exports a service"
-                  + " to one datacenter only.")
-          .sets((to, patterns) -> to.wan.exports(patterns).build());
-
-  public static final Setting<List<String>> WAN_IMPORT =
-      wan(
-              "wan-import",
-              list("SERVICE"),
-              "services to import at startup, before a client asks for them")
-          .details("'*' means all. Services that are not listed here are imported on first use.")
-          .sets((to, names) -> to.wan.imports(names).build());
-
-  public static final Setting<String> WAN_BIND =
-      wan("wan-bind", ADDRESS, "address for links between datacenters, over TCP")
-          .byDefault("the address of --bind, port 8302");
-
-  public static final Setting<String> WAN_ADVERTISE =
-      wan("wan-advertise", text("HOST[:PORT]"), "WAN address that other datacenters connect to")
-          .details("Set it if the member is behind NAT.")
-          .byDefault("the address of --wan-bind")
-          .sets((to, address) -> to.wan.advertise(address).build());
-
-  public static final Setting<Path> WAN_CA_FILE =
-      wan("wan-ca-file", FILE, "CA certificate shared by all gateways, created by 'paceline tls'")
-          .details(
-              "Gateways authenticate each other by mutual TLS. The CA, certificate and key files"
-                  + " are required unless the WAN address is loopback. The member reloads them when"
-                  + " they change.")
-          .sets((to, file) -> to.wan.caFile(file));
-
-  public static final Setting<Path> WAN_CERT_FILE =
-      wan("wan-cert-file", FILE, "this member's gateway certificate")
-          .sets((to, file) -> to.wan.certificateFile(file));
-
-  public static final Setting<Path> WAN_KEY_FILE =
-      wan("wan-key-file", FILE, "private key for --wan-cert-file")
-          .details("The file must have mode 0600.")
-          .sets((to, file) -> to.wan.keyFile(file));
-
-  public static final Setting<Boolean> WAN_VERIFY_NAMES =
-      wan(
-              "wan-verify-names",
-              SWITCH,
-              "accept a gateway only if its certificate has the DNS name"
-                  + " 'gateway.DATACENTER.paceline'")
-          .needs(WAN_CA_FILE)
-          .sets((to, on) -> to.wan.verifyNames(on));
-
-  public static final Setting<Boolean> WAN_JOIN_ONLY =
-      wan(
-              "wan-join-only",
-              SWITCH,
-              "connect only to the addresses in --wan-join, and not to other gateways")
-          .details(
-              "Use this option if all links go through a central datacenter or through"
-                  + " proxies.")
-          .sets((to, on) -> to.wan.joinOnly(on));
-
-  public static final Setting<Duration> WAN_STALE_TIME =
-      wan("wan-stale-time", TIME, "how long the member keeps an unreachable datacenter's instances")
-          .byDefault("the gateway's setting, or 15m")
-          .sets((to, time) -> to.wan.staleTime(time).build());
-
-  public static final Setting<List<String>> WAN_FAILOVER =
-      wan(
-              "wan-failover",
-              list("DATACENTER"),
-              "fail over only to these datacenters, in the order listed")
-          .byDefault("the gateway's setting, or all datacenters, the nearest first")
-          .sets((to, names) -> to.wan.failoverOrder(names).build());
-
   // ---- Using agents instead of joining the cluster ----
 
   public static final Setting<List<String>> AGENT =
@@ -615,10 +520,6 @@ public final class Settings {
 
   private static <T> Setting<T> consul(String name, ValueType<T> type, String summary) {
     return add(CONSUL.section(), name, type, summary).needs(CONSUL);
-  }
-
-  private static <T> Setting<T> wan(String name, ValueType<T> type, String summary) {
-    return add("Other datacenters", name, type, summary);
   }
 
   private static <T> Setting<T> agent(String name, ValueType<T> type, String summary) {

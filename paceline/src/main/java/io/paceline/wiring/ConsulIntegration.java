@@ -48,7 +48,6 @@ public final class ConsulIntegration {
   private volatile RegistrationConfig ownNode;
   private final Optional<ConsulFront> catalog;
   private final Optional<CatalogSource> merged;
-  private final boolean exported;
   private final CompletableFuture<Void> nodeWanted = new CompletableFuture<>();
   private final CompletableFuture<Void> nodeRegistered = new CompletableFuture<>();
   private final CompletableFuture<String> wrongDatacenter = new CompletableFuture<>();
@@ -93,7 +92,6 @@ public final class ConsulIntegration {
     catalog =
         config.showsConsul() ? Optional.of(servers.startCatalog(config.reads())) : Optional.empty();
     merged = settings.gossip().flatMap(this::besideGossip);
-    exported = merged.isPresent() && settings.wan().orElseThrow().isCandidate();
   }
 
   private void onWrongDatacenter(String problem) {
@@ -217,11 +215,6 @@ public final class ConsulIntegration {
    */
   Optional<CatalogSource> merged() {
     return merged;
-  }
-
-  /** Returns whether this member may become a gateway that exports Consul's services. */
-  boolean isExported() {
-    return exported;
   }
 
   /** Returns the configuration that the integration was started with. */

@@ -10,7 +10,6 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.snapshot.Difference;
-import io.paceline.catalog.snapshot.Failover;
 import io.paceline.catalog.snapshot.MemberNode;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.catalog.source.CatalogSource;
@@ -92,11 +91,6 @@ final class MemberServiceSource implements CatalogSource {
   @Override
   public CompletableFuture<Void> caughtUp() {
     return gossip.caughtUp();
-  }
-
-  @Override
-  public Failover.Permission failover(String service) {
-    return gossip.failover(service);
   }
 
   @Override

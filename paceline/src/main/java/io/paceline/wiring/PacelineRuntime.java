@@ -23,7 +23,6 @@ import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.embedded.DefaultGossipNode;
 import io.paceline.gossip.embedded.GossipConfig;
 import io.paceline.settings.MemberConfig;
-import io.paceline.wan.Wan;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -55,7 +54,6 @@ public final class PacelineRuntime implements AutoCloseable {
 
   private final String datacenter;
   private final Optional<String> addressWithoutGossip;
-  private final Optional<Wan> wan;
   private final Optional<DefaultGossipNode> node;
   private final Cluster cluster;
   private final Optional<ConsulIntegration> consul;
@@ -79,7 +77,6 @@ public final class PacelineRuntime implements AutoCloseable {
     leaveTimeout = settings.gossip().map(GossipConfig::leaveTimeout).orElse(Duration.ZERO);
     shutdownHook =
         leavesAtExit ? Optional.of(new Thread(this::onExit, "paceline-exit")) : Optional.empty();
-    wan = settings.wan().map(Wan::new);
     node = bindGossip(settings);
     try {
       cluster = node.map(GossipCluster::of).orElseGet(() -> localServices(settings));
@@ -124,14 +121,14 @@ public final class PacelineRuntime implements AutoCloseable {
               + " member when the network is up, or other hosts cannot join it");
     }
     try {
-      return Optional.of(DefaultGossipNode.bind(config, wan()));
+      return Optional.of(DefaultGossipNode.bind(config));
     } catch (ListenException e) {
       if (!settings.anyPort() || e.protocol() != ListenException.Protocol.GOSSIP) {
         throw e;
       }
       log.info("port {} is in use; gossiping on a free port", config.bind().getPort());
       InetSocketAddress anyPort = new InetSocketAddress(config.bind().getAddress(), 0);
-      return Optional.of(DefaultGossipNode.bind(config.toBuilder().bind(anyPort).build(), wan()));
+      return Optional.of(DefaultGossipNode.bind(config.toBuilder().bind(anyPort).build()));
     }
   }
 
@@ -163,12 +160,7 @@ public final class PacelineRuntime implements AutoCloseable {
         consul
             .flatMap(ConsulIntegration::merged)
             .orElseGet(() -> new MemberServiceSource(gossipNode()));
-    CatalogFront shown = parts.add(gossipNode().catalog().withSource(source));
-    if (consul.filter(ConsulIntegration::isExported).isPresent()) {
-      // Exporting only begins once the catalog has fully loaded.
-      wan().exportFrom(shown);
-    }
-    return shown;
+    return parts.add(gossipNode().catalog().withSource(source));
   }
 
   private UnicastServer startDns(DnsConfig config, int ports) throws IOException {
@@ -248,11 +240,6 @@ public final class PacelineRuntime implements AutoCloseable {
   /** Returns the gossip node. Must only be called if gossip is enabled. */
   public DefaultGossipNode gossipNode() {
     return node.orElseThrow();
-  }
-
-  /** Returns the links to other datacenters. Must only be called if gossip is enabled. */
-  public Wan wan() {
-    return wan.orElseThrow();
   }
 
   public Optional<InetSocketAddress> dnsAddress() {

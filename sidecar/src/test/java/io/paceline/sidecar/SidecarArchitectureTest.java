@@ -55,16 +55,4 @@ final class SidecarArchitectureTest {
           .should()
           .callMethodWhere(
               target(nameMatching("catalog")).and(target(owner(assignableTo(GossipNode.class)))));
-
-  /** A running agent must not spend time and memory on loading Bouncy Castle. */
-  @ArchTest
-  static final ArchRule onlyTheTlsCommandReachesBouncyCastle =
-      noClasses()
-          .that()
-          .resideOutsideOfPackage("..sidecar.ca")
-          .and()
-          .doNotHaveSimpleName("TlsCommand")
-          .should()
-          .dependOnClassesThat()
-          .resideInAnyPackage("org.bouncycastle..", "..sidecar.ca");
 }

@@ -74,7 +74,6 @@ final class AddressGroups {
             .set(PacelineAttributes.WEIGHT, weight(instance))
             .set(PacelineAttributes.NODE, entry.node().name())
             .set(PacelineAttributes.DATACENTER, entry.node().datacenter())
-            .set(PacelineAttributes.STALE, entry.isStale())
             .set(PacelineAttributes.ID, instance.id());
     instance.zone().ifPresent(zone -> attributes.set(PacelineAttributes.ZONE, zone));
     return attributes.build();

@@ -5,7 +5,6 @@ import io.grpc.EquivalentAddressGroup;
 import io.grpc.NameResolver;
 import io.grpc.Status;
 import io.grpc.StatusOr;
-import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.balancer.NoInstanceException;
 import io.paceline.catalog.balancer.engine.Balancer;
@@ -44,11 +43,9 @@ final class CatalogNameResolver extends NameResolver {
   private final Scheduling scheduling;
   private final CoalescedTask refreshes;
   private final Object lookLock = new Object();
-  private volatile Selection resolved = Selection.EMPTY;
-  private volatile boolean linked;
 
   private @Nullable Listener2 listener;
-  private List<Subscription> watches = List.of();
+  private Subscription watch = () -> {};
   private @Nullable ScheduledFuture<?> nextRefresh;
   private boolean hasWarned;
   private boolean shutdown;
@@ -71,23 +68,7 @@ final class CatalogNameResolver extends NameResolver {
   @Override
   public void start(Listener2 channel) {
     listener = channel;
-    watches =
-        List.of(
-            catalog.watch(service, event -> resolve(), scheduling.blocking()),
-            catalog.watchLoaded(this::onSnapshot, scheduling.blocking()));
-  }
-
-  /**
-   * Resolves again if the selection has changed. The service watch can miss such changes when a
-   * filter selects a different datacenter.
-   */
-  private void onSnapshot(CatalogSnapshot snapshot) {
-    if (!snapshot.remotes().isEmpty()) {
-      linked = true;
-    }
-    if (linked && chooser.selection() != resolved) {
-      resolve();
-    }
+    watch = catalog.watch(service, event -> resolve(), scheduling.blocking());
   }
 
   /**
@@ -103,7 +84,7 @@ final class CatalogNameResolver extends NameResolver {
   public void shutdown() {
     shutdown = true;
     refreshes.close();
-    watches.forEach(Subscription::close);
+    watch.close();
     if (nextRefresh != null) {
       nextRefresh.cancel(false);
     }
@@ -128,15 +109,14 @@ final class CatalogNameResolver extends NameResolver {
    * context, because an exception there would be fatal to the channel.
    */
   private void look() {
-    CompletableFuture<Void> imported = catalog.load(service);
-    boolean importing = !imported.isDone();
+    CompletableFuture<Void> loaded = catalog.load(service);
+    boolean loading = !loaded.isDone();
     Selection selection = chooser.selection();
-    if (importing && selection.isEmpty()) {
+    if (loading && selection.isEmpty()) {
       // Wait for the service to load. Reporting an error now would fail the channel's first calls.
-      imported.thenRun(this::refresh);
+      loaded.thenRun(this::refresh);
       return;
     }
-    resolved = selection;
     AddressGroups addresses = new AddressGroups();
     List<EquivalentAddressGroup> groups = addresses.of(selection.entries(), selection::share);
     List<EquivalentAddressGroup> requested = addresses.of(channelChooser.requested(), i -> 1);

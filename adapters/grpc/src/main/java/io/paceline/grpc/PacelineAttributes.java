@@ -26,8 +26,5 @@ public final class PacelineAttributes {
   public static final Attributes.Key<String> DATACENTER =
       Attributes.Key.create("io.paceline.datacenter");
 
-  /** Whether the instance's data may be out of date because its datacenter is unreachable. */
-  public static final Attributes.Key<Boolean> STALE = Attributes.Key.create("io.paceline.stale");
-
   private PacelineAttributes() {}
 }

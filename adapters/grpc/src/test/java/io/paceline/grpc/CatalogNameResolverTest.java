@@ -12,7 +12,6 @@ import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
-import io.paceline.catalog.ServiceFilter;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Weights;
 import io.paceline.catalog.balancer.ServiceChooser;
@@ -20,7 +19,7 @@ import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.snapshot.Cause;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.catalog.source.MemorySource;
-import io.paceline.testing.fakes.FakeDatacenters;
+import io.paceline.testing.fakes.FakeSource;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.util.ArrayDeque;
@@ -29,7 +28,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import org.junit.jupiter.api.AfterEach;
@@ -130,29 +128,21 @@ class CatalogNameResolverTest {
   }
 
   @Test
-  void channel_waits_for_the_first_import_and_follows_its_filter_across_datacenters() {
-    FakeDatacenters world =
-        new FakeDatacenters().put("dc1", ServiceInstance.builder("orders").port(0));
-    CompletableFuture<Void> imported = world.linkSlowly("dc2");
+  void channel_waits_for_the_service_to_load() {
+    FakeSource source = new FakeSource();
+    source.pending(true);
     start(
         new PacelineNameResolverProvider(
-            name ->
-                ServiceChooser.builder(world.catalog, name)
-                    .filter(ServiceFilter.tag("v2"))
-                    .build()));
+            name -> ServiceChooser.builder(source.front(), name).build()));
     assertThat(results).isEmpty();
 
-    world.put("dc2", ServiceInstance.builder("orders").port(0).tags(List.of("v2")));
-    imported.complete(null);
-    runTasks();
-    world.cut("dc2");
+    source.put("n", ServiceInstance.builder("orders").port(80).build()).pending(false);
     runTasks();
 
     assertThat(results)
         .map(result -> result.getAddressesOrError().getValue().get(0).getAttributes())
-        .map(at -> at.get(PacelineAttributes.DATACENTER) + " " + at.get(PacelineAttributes.STALE))
-        .startsWith("dc2 false")
-        .endsWith("dc2 true");
+        .map(at -> at.get(PacelineAttributes.NODE) + " " + at.get(PacelineAttributes.DATACENTER))
+        .containsOnly("n dc1");
   }
 
   @Test

@@ -1,13 +1,11 @@
 package io.paceline.spring;
 
 import io.paceline.catalog.CatalogSnapshot;
-import io.paceline.catalog.RemoteDatacenter;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.balancer.ServiceChooser;
 import io.paceline.catalog.balancer.adapter.ServiceChoosers;
 import io.paceline.catalog.balancer.engine.Selection;
 import io.paceline.catalog.front.CatalogFront;
-import io.paceline.catalog.front.Scope;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -45,12 +43,7 @@ final class CatalogReader {
    * service and no earlier instances are cached.
    */
   CompletableFuture<List<ServiceInstance>> instances(String service) {
-    // Always wait for the local datacenter's instances to load, because another registry may
-    // contribute some.
-    Scope awaited = choosers.selection(service).isEmpty() ? Scope.EVERYWHERE : Scope.LOCAL;
-    return catalog
-        .load(service, awaited)
-        .thenApply(done -> instances(service, choosers.selection(service)));
+    return catalog.load(service).thenApply(done -> instances(service, choosers.selection(service)));
   }
 
   private List<ServiceInstance> instances(String service, Selection selection) {
@@ -69,16 +62,11 @@ final class CatalogReader {
   synchronized List<String> services() {
     CatalogSnapshot snapshot = catalog.snapshot();
     Stream<String> shown =
-        Stream.concat(
-                Stream.of(snapshot),
-                snapshot.remotes().stream()
-                    .filter(RemoteDatacenter::allowsFailover)
-                    .map(RemoteDatacenter::catalog))
-            .flatMap(one -> one.services().stream())
+        snapshot.services().stream()
             .map(ServiceView::service)
             .filter(name -> !name.equals(MEMBERS));
     if (snapshot.freshness().isCurrent()) {
-      lastServices = shown.distinct().toList();
+      lastServices = shown.toList();
       return lastServices;
     }
     return Stream.concat(shown, lastServices.stream()).distinct().toList();

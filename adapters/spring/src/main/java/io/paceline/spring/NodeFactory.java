@@ -88,7 +88,6 @@ final class NodeFactory {
 
   private static Setting<String> address(ListenException.Protocol protocol) {
     return switch (protocol) {
-      case WAN -> Settings.WAN_BIND;
       case DNS -> Settings.DNS;
       case GOSSIP, HTTP, METRICS -> Settings.BIND; // a node has no HTTP port
     };

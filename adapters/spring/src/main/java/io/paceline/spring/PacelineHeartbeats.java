@@ -2,7 +2,6 @@ package io.paceline.spring;
 
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.HealthStatus;
-import io.paceline.catalog.RemoteDatacenter;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.front.CatalogFront;
@@ -15,7 +14,6 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.client.discovery.event.HeartbeatEvent;
 import org.springframework.context.ApplicationEventPublisher;
@@ -120,15 +118,11 @@ final class PacelineHeartbeats implements SmartLifecycle {
    * Returns a map keyed by available service name. The value is true if the service would also be
    * available with {@code only-passing} set.
    */
-  private static Map<String, Boolean> availableServices(CatalogSnapshot local) {
-    return Stream.concat(Stream.of(local), local.remotes().stream().map(RemoteDatacenter::catalog))
-        .flatMap(catalog -> catalog.services().stream())
+  private static Map<String, Boolean> availableServices(CatalogSnapshot snapshot) {
+    return snapshot.services().stream()
         .filter(service -> has(service, HealthStatus.PASSING) || has(service, HealthStatus.WARNING))
         .collect(
-            Collectors.toMap(
-                ServiceView::service,
-                service -> has(service, HealthStatus.PASSING),
-                Boolean::logicalOr));
+            Collectors.toMap(ServiceView::service, service -> has(service, HealthStatus.PASSING)));
   }
 
   private static boolean has(ServiceView service, HealthStatus health) {

@@ -14,8 +14,7 @@ import org.springframework.cloud.client.DefaultServiceInstance;
  * A catalog instance converted to Spring Cloud's representation.
  *
  * <p>The metadata map contains the instance's metadata, its TXT attributes, and three keys for
- * Spring Cloud LoadBalancer: {@code zone}, {@code weight} and {@code secure}. For instances in a
- * linked datacenter, it also contains {@code datacenter} and {@code stale}.
+ * Spring Cloud LoadBalancer: {@code zone}, {@code weight} and {@code secure}.
  */
 final class PacelineServiceInstance {
   static final String ZONE = "zone";
@@ -26,7 +25,6 @@ final class PacelineServiceInstance {
 
   static org.springframework.cloud.client.ServiceInstance of(
       ServiceEntry entry, CatalogFront catalog) {
-    boolean remote = catalog.snapshot().remote(entry.node().datacenter()).isPresent();
     ServiceInstance instance = entry.instance();
     return new DefaultServiceInstance(
         entry.node().name() + "/" + instance.id(),
@@ -34,7 +32,7 @@ final class PacelineServiceInstance {
         Names.urlHost(entry.address()), // Spring inserts the host into a URI unchanged
         instance.port(),
         Boolean.parseBoolean(instance.meta().get(SECURE)),
-        metadata(entry, remote));
+        metadata(instance));
   }
 
   /**
@@ -47,8 +45,7 @@ final class PacelineServiceInstance {
         : service;
   }
 
-  private static Map<String, String> metadata(ServiceEntry entry, boolean remote) {
-    ServiceInstance instance = entry.instance();
+  private static Map<String, String> metadata(ServiceInstance instance) {
     Map<String, String> metadata = new LinkedHashMap<>();
     instance
         .attributes()
@@ -57,10 +54,6 @@ final class PacelineServiceInstance {
     metadata.putAll(instance.meta());
     instance.zone().ifPresent(zone -> metadata.put(ZONE, zone));
     metadata.put(WEIGHT, Integer.toString(weight(instance)));
-    if (remote) {
-      metadata.put("datacenter", entry.node().datacenter());
-      metadata.put("stale", Boolean.toString(entry.isStale()));
-    }
     return Collections.unmodifiableMap(metadata);
   }
 

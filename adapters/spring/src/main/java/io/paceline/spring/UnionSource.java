@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.Subscription;
-import io.paceline.catalog.snapshot.Failover;
 import io.paceline.catalog.source.CatalogSource;
 import io.paceline.catalog.source.ForwardedLookups;
 import io.paceline.catalog.source.MemorySource;
@@ -124,11 +123,6 @@ final class UnionSource implements CatalogSource {
   @Override
   public CompletableFuture<Void> caughtUp() {
     return own.caughtUp();
-  }
-
-  @Override
-  public Failover.Permission failover(String service) {
-    return own.failover(service);
   }
 
   @Override

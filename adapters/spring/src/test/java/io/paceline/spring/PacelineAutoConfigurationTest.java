@@ -150,39 +150,6 @@ class PacelineAutoConfigurationTest {
   }
 
   @Test
-  void two_applications_link_their_datacenters() {
-    ApplicationContextRunner gateway =
-        runner.withPropertyValues(
-            "paceline.wan.bind=127.0.0.1:0", "paceline.wan.datacenters=dc1,west");
-    gateway
-        .withPropertyValues(
-            "paceline.dc=west", "paceline.wan.export=app*", "paceline.registration.port=9090")
-        .run(
-            west -> {
-              String port =
-                  west.getBean(PacelineLifecycle.class)
-                      .paceline()
-                      .gossip()
-                      .orElseThrow()
-                      .localMember()
-                      .tags()
-                      .get("pl_wan");
-              gateway
-                  .withPropertyValues("paceline.wan.join=127.0.0.1:" + port)
-                  .run(
-                      east -> {
-                        DiscoveryClient client = east.getBean(DiscoveryClient.class);
-                        await()
-                            .atMost(Duration.ofSeconds(60))
-                            .ignoreException(ServiceUnknownException.class)
-                            .until(() -> !client.getInstances("application").isEmpty());
-                        assertThat(client.getInstances("application").get(0).getPort())
-                            .isEqualTo(9090);
-                      });
-            });
-  }
-
-  @Test
   void an_ipv6_address_and_tags_are_understood() {
     runner
         .withPropertyValues(

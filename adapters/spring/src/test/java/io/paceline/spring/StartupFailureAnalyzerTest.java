@@ -33,9 +33,7 @@ class StartupFailureAnalyzerTest {
     "paceline.bind=0.0.0.0:0, give paceline.allow-unencrypted, paceline.key-file",
     "paceline.join=203.0.113.1, 203.0.113.1, paceline.bind",
     "paceline.data-dir=pom.xml, pom.xml, paceline.data-dir",
-    "paceline.wan.stale-time=1s, paceline.wan.stale-time: , Correct",
-    "paceline.wan.ca-file=ca.pem, paceline.wan.key-file must be given together, Correct",
-    "paceline.wan.verify-names=true, needs paceline.wan.ca-file, Correct",
+    "paceline.dns.domain=a..b, paceline.dns.domain: , Correct",
     "paceline.consul.merge=web, paceline.consul.merge needs paceline.consul, Correct",
     "paceline.registration.port=70000, 70000, paceline.registration"
   })
@@ -48,17 +46,20 @@ class StartupFailureAnalyzerTest {
   @Test
   void names_a_missing_tls_file(CapturedOutput output) {
     failToStart(
-        "paceline.wan.ca-file=ca", "paceline.wan.cert-file=c", "paceline.wan.key-file=no-key.pem");
+        "paceline.consul=127.0.0.1:1",
+        "paceline.consul.ca-file=ca",
+        "paceline.consul.cert-file=c",
+        "paceline.consul.key-file=no-key.pem");
     assertThat(output).containsSubsequence("Description:", "no-key.pem", "Action:", "files");
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"paceline.bind", "paceline.wan.bind"})
+  @ValueSource(strings = {"paceline.bind", "paceline.dns"})
   void a_configured_port_that_is_in_use_is_not_replaced(String property, CapturedOutput output)
       throws IOException {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       String address = "127.0.0.1:" + taken.getLocalPort();
-      failToStart(property + "=" + address, "paceline.wan.datacenters=dc1");
+      failToStart(property + "=" + address);
       assertThat(output)
           .containsSubsequence("Description:", address, "Action:", property, "free port");
     }

@@ -54,7 +54,6 @@ class TestIsolationTest {
       classes = Isolated.class,
       args = {
         "--paceline.join[0]=127.0.0.1:1",
-        "--paceline.wan.bind=127.0.0.1:0",
         "--paceline.consul=127.0.0.1:1",
         "--paceline.tag.role=web"
       })
@@ -65,7 +64,6 @@ class TestIsolationTest {
       assertThat(paceline.catalog().lookup("billing").isAbsent()).as("waits for no seed").isTrue();
       assertThat(paceline.gossip().orElseThrow().address().getPort())
           .isNotEqualTo(GossipConfig.DEFAULT_PORT);
-      assertThat(paceline.gossip().orElseThrow().localMember().tags()).doesNotContainKey("pl_wan");
       assertThat(PacelineInternals.runtime(paceline).consul()).isEmpty();
       assertThat(paceline.gossip().orElseThrow().localMember().tags())
           .containsEntry("role", "web")

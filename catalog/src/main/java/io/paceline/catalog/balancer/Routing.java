@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>A filter narrows the instances before the chooser looks at zones and subsets. A filter can
- * therefore select an instance that gets no other calls from this caller, but only within the
- * datacenter that the chooser uses. A filter may run on any thread, and must not block.
+ * therefore select an instance that gets no other calls from this caller. A filter may run on any
+ * thread, and must not block.
  *
  * <p>A filter's result must depend only on the instance, because the chooser caches it for equal
  * filters until the service changes. Reuse the filter, or build it with {@link

@@ -54,9 +54,6 @@ import org.jspecify.annotations.Nullable;
  * <p>While the service is so overloaded that all calls come close to their timeout, the ejected
  * instances that accept connections are used too, so that the others are not overwhelmed.
  *
- * <p>The chooser fails over to linked datacenters, including when all local instances are ejected:
- * see {@link ServiceCatalog#lookup(String)}.
- *
  * <p>If the catalog loses track of the last eligible instances and has no others, the chooser keeps
  * using them. The last instance therefore stays in use until its owner is declared dead. The
  * freshness of the {@link #selection} indicates when this happens.

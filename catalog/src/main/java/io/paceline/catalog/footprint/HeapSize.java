@@ -110,7 +110,7 @@ public final class HeapSize {
     return bytes;
   }
 
-  public static long ofTags(List<String> tags) {
+  static long ofTags(List<String> tags) {
     long bytes = tags.isEmpty() ? 0 : LIST;
     for (String tag : tags) {
       bytes += REFERENCE + of(tag);

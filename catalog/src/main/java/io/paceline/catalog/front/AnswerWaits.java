@@ -11,11 +11,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 
 /**
- * Tracks callers that are waiting for a service to load. A caller is released once no source is
- * still loading the service, or when its timeout expires. Thread-safe.
+ * Tracks callers that are waiting for a service to load. A caller is released once the source is no
+ * longer loading the service, or when its timeout expires. Thread-safe.
  */
 final class AnswerWaits {
   /**
@@ -24,12 +24,10 @@ final class AnswerWaits {
    */
   static final int MAX_WAITS = 32_768;
 
-  /** Identifies the data being waited for. An empty {@code service} means the whole catalog. */
-  private record Key(Optional<String> service, Scope scope) {}
+  /** One waiting caller. An empty {@code service} means the whole catalog. */
+  private record Wait(Optional<String> service, CompletableFuture<Void> ended) {}
 
-  private record Wait(Key key, CompletableFuture<Void> ended) {}
-
-  private final BiPredicate<Optional<String>, Scope> isPending;
+  private final Predicate<Optional<String>> isPending;
   private final Set<Wait> waits = ConcurrentHashMap.newKeySet();
 
   /**
@@ -39,7 +37,7 @@ final class AnswerWaits {
   private final CoalescedTask recheck =
       new CoalescedTask("the wait for a service", this::endAnswered, SharedThreads.EXECUTOR);
 
-  AnswerWaits(BiPredicate<Optional<String>, Scope> isPending) {
+  AnswerWaits(Predicate<Optional<String>> isPending) {
     this.isPending = isPending;
   }
 
@@ -47,14 +45,14 @@ final class AnswerWaits {
    * Returns a future that completes when loading finishes or times out. Canceling or completing it
    * does not affect other waiters.
    */
-  CompletableFuture<Void> await(Optional<String> service, Scope scope, Duration timeout) {
+  CompletableFuture<Void> await(Optional<String> service, Duration timeout) {
     if (timeout.compareTo(Duration.ZERO) <= 0 || waits.size() >= MAX_WAITS) {
       return Futures.DONE;
     }
-    Wait wait = new Wait(new Key(service.map(Names::lowerCase), scope), new CompletableFuture<>());
+    Wait wait = new Wait(service.map(Names::lowerCase), new CompletableFuture<>());
     waits.add(wait);
     wait.ended().whenComplete((done, cancelled) -> waits.remove(wait));
-    if (!isPending.test(service, scope)) { // the answer arrived before the waiter was added
+    if (!isPending.test(service)) { // the answer arrived before the waiter was added
       end(wait);
     }
     return SharedThreads.completeAfter(timeout, wait.ended(), null);
@@ -69,10 +67,10 @@ final class AnswerWaits {
 
   private void endAnswered() {
     waits.stream()
-        .collect(groupingBy(Wait::key))
+        .collect(groupingBy(Wait::service))
         .forEach(
-            (key, callers) -> {
-              if (!isPending.test(key.service(), key.scope())) {
+            (service, callers) -> {
+              if (!isPending.test(service)) {
                 callers.forEach(this::end);
               }
             });

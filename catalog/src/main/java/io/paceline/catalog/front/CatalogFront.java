@@ -8,10 +8,7 @@ import io.paceline.catalog.ServiceCatalog.ServiceListener;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.Subscription;
-import io.paceline.catalog.snapshot.Cause;
-import io.paceline.catalog.snapshot.Failover;
 import io.paceline.catalog.source.CatalogSource;
-import io.paceline.catalog.source.RemoteCatalogs;
 import io.paceline.catalog.source.RoundTrips;
 import io.paceline.catalog.source.SourceListener;
 import io.paceline.common.concurrent.Futures;
@@ -30,13 +27,12 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Paceline's implementation of {@link ServiceCatalog}. It combines the local datacenter's {@link
- * CatalogSource} with {@link RemoteCatalogs} for linked datacenters. It also implements watches and
- * lets callers wait for a service to load.
+ * Paceline's implementation of {@link ServiceCatalog}. It serves the snapshots of a {@link
+ * CatalogSource}, implements watches and lets callers wait for a service to load.
  *
- * <p>Services from Consul and linked datacenters are loaded on demand, in one of two ways. {@link
- * #load(String, Scope)} and lookups keep a service loaded until it becomes idle. {@link #retain}
- * and watches keep it loaded until the subscription is closed.
+ * <p>Services from Consul or from agents are loaded on demand, in one of two ways. {@link
+ * #load(String)} and lookups keep a service loaded until it becomes idle. {@link #retain} and
+ * watches keep it loaded until the subscription is closed.
  *
  * <p>The DNS and HTTP servers answer from snapshots and load only the data needed for each query.
  *
@@ -51,8 +47,6 @@ public class CatalogFront implements ServiceCatalog, AutoCloseable {
   private static final Duration DEFAULT_DEADLINE = Duration.ofSeconds(15);
 
   private final CatalogSource source;
-  private final RemoteCatalogs remotes;
-  private final LinkedSnapshots snapshots;
   private final CatalogWatches watches;
   private final HeapBudget heap;
   private final AnswerWaits waits;
@@ -62,48 +56,40 @@ public class CatalogFront implements ServiceCatalog, AutoCloseable {
   private volatile LocalCaller caller = new LocalCaller("", RoundTrips.UNKNOWN);
   private volatile boolean closed;
 
-  /** Creates a catalog without linked datacenters. The subclass must call {@link #subscribe}. */
+  /** Creates a catalog. The subclass must call {@link #subscribe}. */
   protected CatalogFront(CatalogSource source) {
-    this(source, RemoteCatalogs.NONE, new HeapBudget());
+    this(source, new HeapBudget());
   }
 
   @SuppressWarnings("this-escape") // AnswerWaits does not call back until a load is requested
-  private CatalogFront(CatalogSource source, RemoteCatalogs remotes, HeapBudget heap) {
+  private CatalogFront(CatalogSource source, HeapBudget heap) {
     this.heap = heap;
     this.source = source;
-    this.remotes = remotes;
     this.waits = new AnswerWaits(this::isPending);
-    this.snapshots = new LinkedSnapshots(source, remotes);
-    this.watches = new CatalogWatches(snapshots::current);
+    this.watches = new CatalogWatches(source::snapshot);
   }
 
-  /** Returns a catalog without linked datacenters. Closing it closes the source. */
+  /** Returns a catalog that reads from the source. Closing it closes the source. */
   public static CatalogFront open(CatalogSource source) {
-    return open(source, RemoteCatalogs.NONE);
-  }
-
-  /** Returns a catalog with linked datacenters. Closing it closes the source. */
-  public static CatalogFront open(CatalogSource source, RemoteCatalogs remotes) {
-    return open(source, remotes, new HeapBudget());
+    return open(source, new HeapBudget());
   }
 
   /**
    * Returns a catalog for a cluster member. Servers backed by this catalog share the member's
    * {@link #heap} budget.
    */
-  public static CatalogFront open(CatalogSource source, RemoteCatalogs remotes, HeapBudget heap) {
-    CatalogFront front = new CatalogFront(source, remotes, heap);
+  public static CatalogFront open(CatalogSource source, HeapBudget heap) {
+    CatalogFront front = new CatalogFront(source, heap);
     front.subscribe();
     return front;
   }
 
-  /** Subscribes to the sources. Call this once the catalog is fully constructed. */
+  /** Subscribes to the source. Call this once the catalog is fully constructed. */
   protected final void subscribe() {
     // Wrap the callback so that an Error thrown by an application's executor cannot kill a source's
     // thread.
     Runnable onChange = LoggedTask.of(this::onChange);
     closedWithThis.add(source.subscribe(new SourceListener(onChange, this::delivered)));
-    closedWithThis.add(remotes.subscribe(onChange));
   }
 
   /**
@@ -117,11 +103,11 @@ public class CatalogFront implements ServiceCatalog, AutoCloseable {
   }
 
   /**
-   * Returns a second catalog that has the same linked datacenters but a different source for the
-   * local datacenter. Closing this catalog also closes the second one.
+   * Returns a second catalog that has the same caller and heap budget, but a different source.
+   * Closing this catalog also closes the second one.
    */
   public CatalogFront withSource(CatalogSource other) {
-    CatalogFront derived = open(other, remotes, heap);
+    CatalogFront derived = open(other, heap);
     derived.caller = caller;
     closedWithThis.add(derived::close);
     return derived;
@@ -142,7 +128,7 @@ public class CatalogFront implements ServiceCatalog, AutoCloseable {
     caller = new LocalCaller(name, roundTrips);
   }
 
-  /** Returns the catalog source for the local datacenter. */
+  /** Returns the source that this catalog reads from. */
   public CatalogSource source() {
     return source;
   }
@@ -173,7 +159,7 @@ public class CatalogFront implements ServiceCatalog, AutoCloseable {
 
   @Override
   public CatalogSnapshot snapshot() {
-    return snapshots.current();
+    return source.snapshot();
   }
 
   @Override
@@ -183,63 +169,32 @@ public class CatalogFront implements ServiceCatalog, AutoCloseable {
 
   @Override
   public CompletableFuture<Void> load(String service) {
-    return load(service, Scope.EVERYWHERE);
-  }
-
-  /** Loads a service from the given datacenters. */
-  public CompletableFuture<Void> load(String service, Scope scope) {
-    return load(service, scope, DEFAULT_DEADLINE);
+    return load(service, DEFAULT_DEADLINE);
   }
 
   /**
    * Loads a service, waiting no longer than the timeout. A zero timeout starts the load without
    * waiting for it.
    */
-  public CompletableFuture<Void> load(String service, Scope scope, Duration timeout) {
+  public CompletableFuture<Void> load(String service, Duration timeout) {
     requireOpen();
-    return request(service, scope)
-        ? waits.await(Optional.of(service), scope, timeout)
-        : Futures.DONE;
+    return source.request(service) ? waits.await(Optional.of(service), timeout) : Futures.DONE;
   }
 
-  /** Loads all services and nodes from the given datacenters. */
-  public CompletableFuture<Void> loadAll(Scope scope) {
-    return loadAll(scope, DEFAULT_DEADLINE);
+  /** Loads all services and nodes. */
+  public CompletableFuture<Void> loadAll() {
+    return loadAll(DEFAULT_DEADLINE);
   }
 
   /** Loads all services and nodes, waiting no longer than the timeout. */
-  public CompletableFuture<Void> loadAll(Scope scope, Duration timeout) {
+  public CompletableFuture<Void> loadAll(Duration timeout) {
     requireOpen();
-    return requestAll(scope) ? waits.await(Optional.empty(), scope, timeout) : Futures.DONE;
+    return source.requestAll() ? waits.await(Optional.empty(), timeout) : Futures.DONE;
   }
 
-  /**
-   * Requests a service from every source in the scope, without short-circuiting. Returns whether
-   * any response is pending.
-   */
-  private boolean request(String service, Scope scope) {
-    boolean linked = scope != Scope.LOCAL && remotes.request(service);
-    boolean local = scope == Scope.LINKED ? isJoining() : source.request(service);
-    return linked || local;
-  }
-
-  private boolean requestAll(Scope scope) {
-    boolean linked = scope != Scope.LOCAL && remotes.requestAll();
-    boolean local = scope == Scope.LINKED ? isJoining() : source.requestAll();
-    return linked || local;
-  }
-
-  /**
-   * Returns whether the member is still joining. Until it has joined, it cannot know whether the
-   * cluster has gateways.
-   */
-  private boolean isJoining() {
-    return Cause.LOADING.explains(source.snapshot().sourceFreshness());
-  }
-
-  /** Returns whether a load is pending. Reissues the request to reach newly found gateways. */
-  private boolean isPending(Optional<String> service, Scope scope) {
-    return !closed && (service.isPresent() ? request(service.get(), scope) : requestAll(scope));
+  /** Returns whether a load is pending. */
+  private boolean isPending(Optional<String> service) {
+    return !closed && (service.isPresent() ? source.request(service.get()) : source.requestAll());
   }
 
   /** Returns whether the catalog is closed. */
@@ -248,47 +203,26 @@ public class CatalogFront implements ServiceCatalog, AutoCloseable {
   }
 
   /** Keeps a service loaded until the subscription is closed. */
-  public Subscription retain(String service, Scope scope) {
-    return switch (scope) {
-      case LOCAL -> source.retain(service);
-      case LINKED -> remotes.retain(service);
-      case EVERYWHERE -> source.retain(service).and(remotes.retain(service));
-    };
+  public Subscription retain(String service) {
+    return source.retain(service);
   }
 
   /** Keeps all services and nodes loaded until the subscription is closed. */
-  public Subscription retainAll(Scope scope) {
-    return switch (scope) {
-      case LOCAL -> source.retainAll();
-      case LINKED -> remotes.retainAll();
-      case EVERYWHERE -> source.retainAll().and(remotes.retainAll());
-    };
+  public Subscription retainAll() {
+    return source.retainAll();
   }
 
   @Override
   public ServiceView lookup(String service) {
-    return preferred(service, Failover.ANY);
+    requireOpen();
+    source.request(service);
+    return snapshot().service(service);
   }
 
   @Override
   public ServiceView lookup(String service, Predicate<? super ServiceEntry> filter) {
-    ServiceView view = preferred(service, filter);
+    ServiceView view = lookup(service);
     return ServiceView.of(view.service(), view.select(filter), view.freshness());
-  }
-
-  private ServiceView preferred(String service, Predicate<? super ServiceEntry> filter) {
-    return Failover.preferred(snapshotFor(service), service, filter);
-  }
-
-  /**
-   * Requests a service from all datacenters and returns the current snapshot without waiting.
-   *
-   * @throws IllegalStateException if the catalog is closed
-   */
-  public CatalogSnapshot snapshotFor(String service) {
-    requireOpen();
-    request(service, Scope.EVERYWHERE);
-    return snapshot();
   }
 
   /**
@@ -308,9 +242,7 @@ public class CatalogFront implements ServiceCatalog, AutoCloseable {
 
   @Override
   public Subscription watch(String service, ServiceListener listener, Executor executor) {
-    return watches
-        .watch(service, listener, new ListenerExecutor(executor))
-        .and(retain(service, Scope.EVERYWHERE));
+    return watches.watch(service, listener, new ListenerExecutor(executor)).and(retain(service));
   }
 
   @Override
@@ -320,7 +252,7 @@ public class CatalogFront implements ServiceCatalog, AutoCloseable {
 
   @Override
   public Subscription watchAll(Consumer<? super CatalogSnapshot> listener, Executor executor) {
-    return watchLoaded(listener, executor).and(retainAll(Scope.LOCAL));
+    return watchLoaded(listener, executor).and(retainAll());
   }
 
   /**

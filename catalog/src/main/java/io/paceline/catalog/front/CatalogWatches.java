@@ -10,7 +10,6 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.snapshot.Difference;
-import io.paceline.catalog.snapshot.Failover;
 import io.paceline.common.concurrent.CoalescedTask;
 import io.paceline.common.concurrent.SharedThreads;
 import java.util.Queue;
@@ -204,13 +203,13 @@ final class CatalogWatches {
     @Override
     boolean isAffectedBy(CatalogSnapshot snapshot) {
       ServiceView before = published;
-      published = Failover.preferred(snapshot, service, Failover.ANY);
+      published = snapshot.service(service);
       return before == null || differs(before, published);
     }
 
     @Override
     void deliver() {
-      ServiceView view = Failover.preferred(current, service, Failover.ANY);
+      ServiceView view = current.service(service);
       ServiceView before = delivered;
       delivered = view;
       if (before == null || !before.freshness().equals(view.freshness())) {
@@ -235,7 +234,7 @@ final class CatalogWatches {
 
     /**
      * Returns whether two views differ. Comparing references is not enough, because a service with
-     * no usable instances may yield a new view on every lookup.
+     * no instances may yield a new view on every lookup.
      */
     private static boolean differs(ServiceView a, ServiceView b) {
       boolean sameEntries = a.entries() == b.entries() || (a.isEmpty() && b.isEmpty());

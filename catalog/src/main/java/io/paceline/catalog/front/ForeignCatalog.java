@@ -5,7 +5,6 @@ import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.snapshot.Cause;
-import io.paceline.catalog.snapshot.Failover;
 import io.paceline.catalog.source.CatalogSource;
 import io.paceline.catalog.source.ForwardedLookups;
 import io.paceline.catalog.source.SourceListener;
@@ -43,7 +42,7 @@ final class ForeignCatalog extends CatalogFront {
   }
 
   @Override
-  public CompletableFuture<Void> load(String service, Scope scope, Duration timeout) {
+  public CompletableFuture<Void> load(String service, Duration timeout) {
     return SharedThreads.completeAfter(timeout, catalog.load(service).copy(), null);
   }
 
@@ -52,8 +51,8 @@ final class ForeignCatalog extends CatalogFront {
    * this.
    */
   @Override
-  public synchronized CompletableFuture<Void> loadAll(Scope scope, Duration timeout) {
-    if (scope == Scope.LINKED || !isLoadable(catalog.snapshot())) {
+  public synchronized CompletableFuture<Void> loadAll(Duration timeout) {
+    if (!isLoadable(catalog.snapshot())) {
       return Futures.DONE;
     }
     if (allLoaded == null) {
@@ -126,11 +125,6 @@ final class ForeignCatalog extends CatalogFront {
     @Override
     public CompletableFuture<Void> caughtUp() {
       return Futures.DONE;
-    }
-
-    @Override
-    public Failover.Permission failover(String service) {
-      return Failover.Permission.ALLOWED;
     }
 
     @Override

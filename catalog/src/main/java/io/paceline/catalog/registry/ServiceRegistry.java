@@ -100,8 +100,8 @@ public interface ServiceRegistry {
    * a second for its listeners to return. If this node registers with Consul, the changes must
    * reach the Consul servers too.
    *
-   * <p>Does not wait for suspect or restarting members, members without a catalog (Serf, Consul),
-   * or other datacenters. Each call costs two small datagrams per member.
+   * <p>Does not wait for suspect or restarting members, or for members without a catalog (Serf,
+   * Consul). Each call costs two small datagrams per member.
    *
    * @return a future that completes within {@link Acknowledgements#TIME_LIMIT} and lists any
    *     receivers that have not acknowledged. It fails only if the node is closed

@@ -22,8 +22,6 @@ public final class ListenException extends BindException {
     DNS,
     /** The HTTP port. */
     HTTP,
-    /** The port for cross-datacenter traffic. */
-    WAN,
     /** The agent's port for metrics and probes. */
     METRICS
   }

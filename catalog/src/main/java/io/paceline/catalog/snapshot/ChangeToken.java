@@ -1,9 +1,7 @@
 package io.paceline.catalog.snapshot;
 
-import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.ServiceView;
 import java.lang.ref.WeakReference;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,25 +28,6 @@ public final class ChangeToken extends WeakReference<Object> {
    */
   public static Object ofView(ServiceView view) {
     return view.isEmpty() ? view.freshness() : of(view);
-  }
-
-  /**
-   * Returns a token for a service's state in the linked datacenters. The token changes whenever a
-   * remote change affects responses for that service.
-   */
-  public static Object ofRemotes(CatalogSnapshot snapshot, String service) {
-    if (snapshot.remotes().isEmpty()) {
-      return List.of();
-    }
-    return List.of(
-        snapshot.failoverOrder(service).isEmpty(),
-        snapshot.freshness(service),
-        snapshot.remotes().stream()
-            .map(
-                one ->
-                    List.of(
-                        one.name(), one.allowsFailover(), ofView(one.catalog().service(service))))
-            .toList());
   }
 
   @Override

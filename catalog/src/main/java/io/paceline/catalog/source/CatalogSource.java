@@ -3,14 +3,12 @@ package io.paceline.catalog.source;
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.Subscription;
-import io.paceline.catalog.snapshot.Failover;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Supplies the local datacenter's services to a {@code CatalogFront}. The source publishes
- * snapshots, and the front tells it which services are in use. Sources do not implement watches or
- * wait for data to load.
+ * Supplies the services to a {@code CatalogFront}. The source publishes snapshots, and the front
+ * tells it which services are in use. Sources do not implement watches or wait for data to load.
  *
  * <p>There are deliberately no default methods, so a wrapper cannot forget to delegate one.
  * Implementations must be thread-safe and non-blocking.
@@ -47,9 +45,6 @@ public interface CatalogSource extends AutoCloseable {
    * published before this call. The future never fails.
    */
   CompletableFuture<Void> caughtUp();
-
-  /** Returns whether a service may fail over to linked datacenters. */
-  Failover.Permission failover(String service);
 
   /**
    * Returns an interface for forwarding lookups to the Consul servers, or empty if this source is

@@ -3,7 +3,6 @@ package io.paceline.catalog.source;
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.Subscription;
-import io.paceline.catalog.snapshot.Failover;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.common.concurrent.Futures;
 import java.util.List;
@@ -84,11 +83,6 @@ public final class MemorySource implements CatalogSource {
   @Override
   public CompletableFuture<Void> caughtUp() {
     return Futures.DONE;
-  }
-
-  @Override
-  public Failover.Permission failover(String service) {
-    return Failover.Permission.ALLOWED;
   }
 
   @Override

@@ -42,11 +42,6 @@ public final class Multiset<E extends Comparable<E>> {
     return size;
   }
 
-  /** Returns whether an element occurs at least once. */
-  public boolean contains(E element) {
-    return counts.get(element) != null;
-  }
-
   /** Returns a view of the distinct elements in ascending order. Takes constant time. */
   public List<E> elements() {
     return counts.values(Counted::element);

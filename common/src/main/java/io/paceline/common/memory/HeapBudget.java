@@ -10,15 +10,15 @@ import java.util.Set;
  * reserve and borrows any additional memory from a common pool, so the total granted never exceeds
  * {@value #TOTAL_PERCENT} % of the heap. Thread-safe.
  *
- * <p>The local and imported catalogs may borrow the whole pool. Any other share may borrow only
- * half of what is available, so that a cache or a connection flood cannot block catalog updates.
+ * <p>The catalog may borrow the whole pool. Any other share may borrow only half of what is
+ * available, so that a cache or a connection flood cannot block catalog updates.
  */
 public final class HeapBudget {
   /**
    * The percentage of the heap available to all shares combined. The rest is left for the program
    * itself, fixed-size buffers and garbage.
    */
-  static final int TOTAL_PERCENT = 83;
+  static final int TOTAL_PERCENT = 78;
 
   private final long heapBytes;
 
@@ -89,8 +89,7 @@ public final class HeapBudget {
    */
   synchronized long room(HeapShare share) {
     long available = Math.max(0, unlentBytes + borrowedBytes(share));
-    boolean isCatalog = share == HeapShare.REPLICAS || share == HeapShare.WAN_TOPICS;
-    long loan = isCatalog ? available : available / 2;
+    long loan = share == HeapShare.REPLICAS ? available : available / 2;
     long limit = Math.min(share.bytes(heapBytes), share.reservedBytes(heapBytes) + loan);
     return limit - usedBytes[share.ordinal()];
   }

@@ -1,9 +1,9 @@
 package io.paceline.common.memory;
 
 /**
- * The parts of the heap that peers, clients and other datacenters can fill (ADR 91). Each is
- * limited to a percentage of the heap. If a share declares two percentages, the first is
- * guaranteed, and the share can grow to the second by borrowing from its {@link HeapBudget}.
+ * The parts of the heap that peers and clients can fill (ADR 91). Each is limited to a percentage
+ * of the heap. If a share declares two percentages, the first is guaranteed, and the share can grow
+ * to the second by borrowing from its {@link HeapBudget}.
  */
 public enum HeapShare {
   /** Services replicated from other members. */
@@ -14,15 +14,6 @@ public enum HeapShare {
   MEMBERS(3, 10),
   /** Gossip stream messages that are waiting to be handled or sent. */
   GOSSIP_STREAMS(4, 8),
-  /** Imported instances, WAN subscriptions, and the data copied to serve those subscriptions. */
-  WAN_TOPICS(1, 29),
-  /**
-   * Like {@link #WAN_TOPICS}, but for datacenter-wide reads. This share never borrows, so that it
-   * cannot take memory from imports.
-   */
-  WAN_SCANS(3),
-  /** Unsent and partly received messages on the WAN port. */
-  WAN_QUEUES(1, 3),
   /** Open HTTP connections, including room for one small request each. */
   HTTP_CONNECTIONS(3, 8),
   /** HTTP request bodies and large request headers. */

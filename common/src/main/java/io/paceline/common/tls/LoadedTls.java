@@ -1,18 +1,10 @@
 package io.paceline.common.tls;
 
-import io.paceline.common.validation.Names;
-import java.security.cert.CertPathBuilderException;
-import java.security.cert.CertPathValidatorException;
-import java.security.cert.CertificateException;
-import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
-import java.time.Instant;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
@@ -28,11 +20,6 @@ record LoadedTls(
     SSLContext context,
     List<X509Certificate> chain,
     @Nullable X509TrustManager trust) {
-  /** The JDK's name for the TLS 1.3 key exchange, which requires a signing key. */
-  private static final String KEY_EXCHANGE = "UNKNOWN";
-
-  /** The subject alternative name type for DNS names (RFC 5280, section 4.2.1.6). */
-  private static final Integer DNS_NAME = 2;
 
   /**
    * Returns the validity periods of our certificate ({@code own}) and the CA ({@code ca}), if they
@@ -41,7 +28,8 @@ record LoadedTls(
   Map<String, CertificateDates> dates() {
     Map<String, CertificateDates> dates = new LinkedHashMap<>();
     if (!chain.isEmpty()) {
-      dates.put("own", CertificateDates.ofChain(ownName(), chain));
+      dates.put(
+          "own", CertificateDates.ofChain("the certificate in " + files.certificate(), chain));
     }
     if (trust != null) {
       X509Certificate ca = authority(trust.getAcceptedIssuers());
@@ -63,58 +51,5 @@ record LoadedTls(
   private boolean isIssuer(X509Certificate ca) {
     return chain.stream()
         .anyMatch(each -> each.getIssuerX500Principal().equals(ca.getSubjectX500Principal()));
-  }
-
-  /** See {@link PemTls#unfitness}. */
-  Optional<String> unfitness(Optional<String> dnsName, Instant now) {
-    Optional<String> unnamed =
-        dnsName
-            .filter(name -> !hasName(chain.get(0), name))
-            .map(name -> ownName() + " lacks the DNS name " + name);
-    if (CertificateDates.ofChain(ownName(), chain).problem(now).isPresent()) {
-      // Skip chain verification, because the JDK would only report the invalid dates.
-      return unnamed;
-    }
-    return rejection(ownName(), chain, true)
-        .or(() -> rejection(ownName(), chain, false))
-        .or(() -> unnamed);
-  }
-
-  /** Verifies a client or server chain against the CA file, and returns the error, if any. */
-  Optional<String> rejection(String name, List<X509Certificate> presented, boolean asClient) {
-    X509Certificate[] array = presented.toArray(X509Certificate[]::new);
-    try {
-      if (trust != null && asClient) {
-        trust.checkClientTrusted(array, KEY_EXCHANGE);
-      } else if (trust != null) {
-        trust.checkServerTrusted(array, KEY_EXCHANGE);
-      }
-      return Optional.empty();
-    } catch (CertificateException e) {
-      boolean noPath =
-          e.getCause() instanceof CertPathBuilderException
-              || e.getCause() instanceof CertPathValidatorException;
-      return Optional.of(
-          noPath
-              ? "%s is issued by \"%s\", and cannot be verified with the CAs in %s"
-                  .formatted(name, array[array.length - 1].getIssuerX500Principal(), files.ca())
-              : name + " is not usable: " + e.getMessage());
-    }
-  }
-
-  static boolean hasName(X509Certificate certificate, String dnsName) {
-    try {
-      Collection<List<?>> names = certificate.getSubjectAlternativeNames();
-      return names != null
-          && names.stream()
-              .filter(each -> DNS_NAME.equals(each.get(0)))
-              .anyMatch(each -> Names.equal(dnsName, (String) each.get(1)));
-    } catch (CertificateParsingException e) {
-      return false;
-    }
-  }
-
-  private String ownName() {
-    return "the certificate in " + files.certificate();
   }
 }

@@ -71,7 +71,7 @@ record PemBundle(@Nullable PemFile ca, @Nullable PemFile certificate, @Nullable 
     return factory.getKeyManagers();
   }
 
-  static PrivateKeyEntry keyEntry(PemFile certificate, PemFile key)
+  private static PrivateKeyEntry keyEntry(PemFile certificate, PemFile key)
       throws IOException, GeneralSecurityException {
     Certificate[] chain = certificate.certificates().toArray(Certificate[]::new);
     PrivateKey privateKey = PemKey.parse(key);

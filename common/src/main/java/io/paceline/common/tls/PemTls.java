@@ -3,14 +3,10 @@ package io.paceline.common.tls;
 import io.paceline.common.files.FollowedFile;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore.PrivateKeyEntry;
-import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -18,7 +14,6 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
-import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,8 +21,7 @@ import org.slf4j.LoggerFactory;
 /**
  * TLS keys and trusted CAs, loaded from PEM files that may be replaced at runtime. The factory
  * methods throw an {@link IOException} if a file is unusable. After that, errors are logged and the
- * last valid files stay in use. A change does not affect open connections, but their owner can
- * revalidate them with {@link #distrust}.
+ * last valid files stay in use. A change does not affect open connections.
  *
  * <p>Thread-safe. There is no background thread. Instead, the calling thread reads the files, at
  * most once a second.
@@ -36,7 +30,6 @@ public final class PemTls {
   private static final Logger log = LoggerFactory.getLogger(PemTls.class);
 
   private static final Duration WARNING_INTERVAL = Duration.ofDays(1);
-  private static final String PEER = "the peer's certificate";
   private static final String[] PROTOCOLS = {"TLSv1.3", "TLSv1.2"};
 
   private final boolean hasCa;
@@ -69,28 +62,16 @@ public final class PemTls {
     return new PemTls(ca, certificate, key, System::nanoTime);
   }
 
-  /** Reads a private key and its certificate chain, without watching for changes. */
-  public static PrivateKeyEntry readKeyEntry(Path certificate, Path key)
-      throws IOException, GeneralSecurityException {
-    return PemBundle.keyEntry(PemFile.read(certificate), PemFile.read(key));
-  }
-
   /**
    * Returns an engine for an accepted connection. If a CA file is configured, the client must
    * present a certificate.
    */
   public SSLEngine serverEngine() {
-    SSLEngine engine = engine(false);
+    SSLEngine engine = current.get().context().createSSLEngine();
+    engine.setUseClientMode(false);
+    engine.setEnabledProtocols(PROTOCOLS);
     engine.setNeedClientAuth(hasCa);
     return engine;
-  }
-
-  /**
-   * Returns an engine for an outgoing connection. It verifies the server's certificate chain, but
-   * not its host name.
-   */
-  public SSLEngine clientEngine() {
-    return engine(true);
   }
 
   /** Returns a context that uses the latest files for each new engine or socket factory. */
@@ -126,53 +107,6 @@ public final class PemTls {
           .filter(text -> warned.putIfAbsent(text, now) == null)
           .ifPresent(text -> log.warn("{}", text));
     }
-  }
-
-  /**
-   * Returns why a peer with the same CA file would reject this process's certificate for {@link
-   * #mutual} TLS, as either client or server. Possible reasons are the issuer, the key usage and a
-   * missing DNS name. Dates are not checked.
-   */
-  public Optional<String> unfitness(Optional<String> dnsName) {
-    return current.get().unfitness(dnsName, Instant.now());
-  }
-
-  /**
-   * Revalidates the peer's certificate against the current CA file and time. Returns the reason if
-   * it is no longer trusted, or empty if it is trusted or the handshake is still in progress.
-   */
-  public Optional<String> distrust(SSLEngine connection, Instant now) {
-    List<X509Certificate> chain = peerChain(connection);
-    return chain.isEmpty()
-        ? Optional.empty()
-        : CertificateDates.ofChain(PEER, chain)
-            .problem(now)
-            .or(() -> current.get().rejection(PEER, chain, !connection.getUseClientMode()));
-  }
-
-  /**
-   * Returns whether the peer has presented a certificate with exactly this DNS name, ignoring case.
-   */
-  public static boolean isCertifiedAs(SSLEngine connection, String dnsName) {
-    List<X509Certificate> chain = peerChain(connection);
-    return !chain.isEmpty() && LoadedTls.hasName(chain.get(0), dnsName);
-  }
-
-  private static List<X509Certificate> peerChain(SSLEngine connection) {
-    try {
-      return Stream.of(connection.getSession().getPeerCertificates())
-          .map(X509Certificate.class::cast)
-          .toList();
-    } catch (SSLPeerUnverifiedException e) {
-      return List.of();
-    }
-  }
-
-  private SSLEngine engine(boolean isClient) {
-    SSLEngine engine = current.get().context().createSSLEngine();
-    engine.setUseClientMode(isClient);
-    engine.setEnabledProtocols(PROTOCOLS);
-    return engine;
   }
 
   private static @Nullable PemFile read(@Nullable Path file) throws IOException {

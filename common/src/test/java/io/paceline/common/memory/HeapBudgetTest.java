@@ -17,7 +17,7 @@ class HeapBudgetTest {
 
   @Test
   @Promise("L8")
-  void full_shares_get_their_reserves_and_leave_a_sixth_of_the_heap_whichever_fills_first() {
+  void full_shares_get_their_reserves_and_leave_a_fifth_of_the_heap_whichever_fills_first() {
     for (long heapBytes : List.of(32L << 20, 96L << 20, 1L << 30)) {
       List<HeapShare> order = new ArrayList<>(Arrays.asList(HeapShare.values()));
       for (int first = 0; first < order.size(); first++) {
@@ -28,7 +28,7 @@ class HeapBudgetTest {
               .isBetween(heapBytes / 100 * share.reservedPercent, share.bytes(heapBytes));
         }
         assertThat(filled.usage().stream().mapToLong(HeapUsage::bytes).sum())
-            .isEqualTo(heapBytes / 100 * 83);
+            .isEqualTo(heapBytes / 100 * 78);
       }
     }
   }
@@ -56,13 +56,13 @@ class HeapBudgetTest {
 
   @Test
   void utilization_is_complete_when_the_largest_sender_is_rejected() {
-    FairBudget<String> imports = new FairBudget<>(budget.open(HeapShare.WAN_TOPICS, 1_000));
-    imports.take("small", 100);
-    imports.take("large", 200);
-    assertThat(budget.usage()).contains(new HeapUsage(HeapShare.WAN_TOPICS, 300, 50));
+    FairBudget<String> senders = new FairBudget<>(budget.open(HeapShare.REPLICAS, 1_000));
+    senders.take("small", 100);
+    senders.take("large", 200);
+    assertThat(budget.usage()).contains(new HeapUsage(HeapShare.REPLICAS, 300, 50));
 
-    imports.take("large", imports.room("large"));
-    assertThat(budget.usage()).contains(new HeapUsage(HeapShare.WAN_TOPICS, 550, 100));
+    senders.take("large", senders.room("large"));
+    assertThat(budget.usage()).contains(new HeapUsage(HeapShare.REPLICAS, 550, 100));
   }
 
   private static long fill(HeapAccount account) {

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.pkitesting.CertificateBuilder.Algorithm;
 import io.paceline.testing.Interop;
-import io.paceline.testing.Promise;
 import io.paceline.testing.RealProgram;
 import io.paceline.testing.TestCa;
 import io.paceline.testing.TestCa.Issued;
@@ -15,8 +14,6 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
-import java.time.Duration;
-import java.time.Instant;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
@@ -62,7 +59,7 @@ final class PemTlsTest {
     Process openssl = new ProcessBuilder(command.split(" ")).directory(directory.toFile()).start();
     assertThat(openssl.onExit().join().exitValue()).isZero();
     Issued own = new Issued(directory.resolve("own.pem"), directory.resolve("own.key"));
-    assertThat(handshake(PemTls.client(own.certificate()).clientEngine(), server(own)))
+    assertThat(handshake(PemTls.client(own.certificate()).context().createSSLEngine(), server(own)))
         .isEqualTo("CN=own");
   }
 
@@ -121,15 +118,15 @@ final class PemTlsTest {
   }
 
   @Test
-  @Promise("W1")
   void mutual_tls_requires_a_certificate_of_the_authority_from_both_sides() throws IOException {
     PemTls server = mutual(ca.file(), first);
     PemTls stranger = mutual(ca.file(), new TestCa(directory, "other").issue("stranger"));
-    assertThat(handshake(mutual(ca.file(), second).clientEngine(), server)).isEqualTo("CN=first");
+    assertThat(handshake(mutual(ca.file(), second).context().createSSLEngine(), server))
+        .isEqualTo("CN=first");
     assertThatThrownBy(() -> subject(server)).isInstanceOf(SSLException.class);
-    assertThatThrownBy(() -> handshake(stranger.clientEngine(), server))
+    assertThatThrownBy(() -> handshake(stranger.context().createSSLEngine(), server))
         .isInstanceOf(SSLException.class);
-    assertThatThrownBy(() -> handshake(server.clientEngine(), stranger))
+    assertThatThrownBy(() -> handshake(server.context().createSSLEngine(), stranger))
         .isInstanceOf(SSLException.class);
   }
 
@@ -157,25 +154,6 @@ final class PemTlsTest {
     nowNanos += 1_000_000_000;
     assertThatThrownBy(() -> handshake(client.createSSLEngine("first", 1), server))
         .isInstanceOf(SSLException.class);
-  }
-
-  @Test
-  @Promise("W1")
-  void peer_of_an_open_connection_is_distrusted_once_it_expires_or_its_ca_is_removed()
-      throws IOException {
-    PemTls client = mutual(ca.file(), first);
-    SSLEngine connection = client.clientEngine();
-    handshake(connection, server(second));
-    Instant now = Instant.now();
-    assertThat(client.distrust(connection, now)).isEmpty();
-    assertThat(client.distrust(connection, now.plus(Duration.ofDays(9_999))).orElseThrow())
-        .startsWith("the peer's certificate expired at");
-
-    overwrite(ca.file(), new TestCa(directory, "other").file());
-    nowNanos += 1_000_000_000;
-
-    assertThat(client.distrust(connection, now).orElseThrow())
-        .contains("\"CN=ca\", and cannot be verified");
   }
 
   private PemTls server(Issued files) throws IOException {
@@ -209,7 +187,7 @@ final class PemTlsTest {
   }
 
   private String subject(PemTls server) throws IOException {
-    return handshake(PemTls.client(ca.file()).clientEngine(), server);
+    return handshake(PemTls.client(ca.file()).context().createSSLEngine(), server);
   }
 
   /** Performs a handshake and returns the subject of the server's certificate. */

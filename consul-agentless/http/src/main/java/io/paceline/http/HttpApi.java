@@ -23,7 +23,6 @@ import io.paceline.http.cluster.ClusterApi;
 import io.paceline.http.cluster.ConsulMemberView;
 import io.paceline.http.cluster.CoordinateApi;
 import io.paceline.http.cluster.KeyringApi;
-import io.paceline.http.cluster.MemberJson;
 import io.paceline.http.cluster.MembersApi;
 import io.paceline.http.cluster.SelfApi;
 import io.paceline.http.events.EventApi;
@@ -48,7 +47,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
@@ -135,8 +133,6 @@ public final class HttpApi implements HttpHandler {
     private CheckTargets checkTargets = CheckTargets.THIS_HOST;
     private Function<String, RoundTrips> roundTripsFrom = from -> RoundTrips.UNKNOWN;
     private Optional<DefaultGossipNode> gossip = Optional.empty();
-    private Supplier<CompletionStage<List<MemberJson>>> gateways =
-        () -> CompletableFuture.completedStage(List.of());
     private Optional<PassThrough> passThrough = Optional.empty();
 
     private Optional<ConsulAcls> acls = Optional.empty();
@@ -184,12 +180,6 @@ public final class HttpApi implements HttpHandler {
     public Builder gossip(DefaultGossipNode value) {
       gossip = Optional.of(value);
       return roundTripsFrom(value::roundTrips);
-    }
-
-    /** Sets the source of the gateways that {@code /v1/agent/members?wan} lists. Default: none. */
-    public Builder gateways(Supplier<CompletionStage<List<MemberJson>>> value) {
-      gateways = value;
-      return this;
     }
 
     /**
@@ -274,7 +264,7 @@ public final class HttpApi implements HttpHandler {
         DefaultGossipNode member = gossip.get();
         ConsulMemberView members = new ConsulMemberView(agent, /* server= */ passThrough.isEmpty());
         new SelfApi(agent, member, members, version, clientAddress).addTo(routes);
-        new MembersApi(agent, member, members, gateways).addTo(routes);
+        new MembersApi(agent, member, members).addTo(routes);
         new ClusterApi(member, datacenter).addTo(routes);
         new KeyringApi(member, datacenter).addTo(routes);
         new CoordinateApi(agent, member, blocking).addTo(routes);

@@ -27,7 +27,7 @@ class RejectedRequestsTest {
     "PUT, agent/force-leave/b, 500, No node found",
     "GET, coordinate/node/b, 404, no coordinate",
     "PUT, coordinate/update, 400, Vec must have 8 numbers",
-    "PUT, agent/join/127.0.0.1?wan=1, 501, --wan-join",
+    "PUT, agent/join/127.0.0.1?wan=1, 501, no WAN pool",
     "GET, health/service/web?peer=dc1, 501, ?dc=",
     "PUT, agent/token/default, 501, ACL",
     "GET, snapshot, 501, servers",

@@ -4,7 +4,6 @@ import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.Subscription;
-import io.paceline.catalog.snapshot.Failover;
 import io.paceline.catalog.source.CatalogSource;
 import io.paceline.catalog.source.ForwardedLookups;
 import io.paceline.catalog.source.MemorySource;
@@ -159,11 +158,6 @@ public final class MergedSource implements CatalogSource {
   @Override
   public Subscription retainAll() {
     return consul.retainAll();
-  }
-
-  @Override
-  public Failover.Permission failover(String service) {
-    return ownership.failover(service);
   }
 
   @Override

@@ -1,6 +1,5 @@
 package io.paceline.consul.merge;
 
-import io.paceline.catalog.snapshot.Failover;
 import io.paceline.consul.read.ConsulNames;
 
 /**
@@ -31,17 +30,5 @@ record Ownership(boolean showsGossip, SharedServices shared, ConsulNames names) 
       return Owner.CONSUL;
     }
     return complete ? Owner.GOSSIP : Owner.UNKNOWN;
-  }
-
-  /**
-   * Allows failover only for services that can be served from gossip. Any member can link another
-   * datacenter, so failing over a Consul-owned service would bypass Consul's ACLs.
-   */
-  Failover.Permission failover(String service) {
-    return switch (of(service)) {
-      case BOTH, GOSSIP -> Failover.Permission.ALLOWED;
-      case CONSUL -> Failover.Permission.DENIED;
-      case UNKNOWN -> Failover.Permission.UNKNOWN;
-    };
   }
 }

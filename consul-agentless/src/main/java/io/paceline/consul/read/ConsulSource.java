@@ -4,7 +4,6 @@ import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.Subscription;
-import io.paceline.catalog.snapshot.Failover;
 import io.paceline.catalog.source.CatalogSource;
 import io.paceline.catalog.source.ForwardedLookups;
 import io.paceline.catalog.source.MemorySource;
@@ -184,12 +183,6 @@ public final class ConsulSource implements CatalogSource {
   @Override
   public CompletableFuture<Void> caughtUp() {
     return overlayCaughtUp.get().thenCompose(called -> run(() -> {}));
-  }
-
-  @Override
-  public Failover.Permission failover(String service) {
-    // Failing over to imported instances would bypass Consul's ACLs.
-    return Failover.Permission.DENIED;
   }
 
   @Override

@@ -12,7 +12,6 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.front.CatalogFront;
-import io.paceline.catalog.front.Scope;
 import io.paceline.catalog.registry.local.ManagedRegistry;
 import io.paceline.catalog.snapshot.Cause;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
@@ -65,7 +64,7 @@ final class MergeEngineTest {
   @Promise("A2")
   void member_that_cannot_find_its_cluster_still_answers_for_consul() {
     gossip.freshness(Cause.UNAVAILABLE.unknown("no seed has responded"));
-    merged.retainAll(Scope.LOCAL);
+    merged.retainAll();
     consul.put("catalog/deregister", "{\"Node\":\"ext\"}");
 
     assertThat(lookUp("db").isAbsent()).isTrue();
@@ -77,7 +76,7 @@ final class MergeEngineTest {
   @Test
   void member_that_has_stopped_waiting_for_its_cluster_still_lists_consul() {
     gossip.freshness(Cause.UNAVAILABLE.neverComplete(0, "no seed has responded"));
-    merged.retainAll(Scope.LOCAL);
+    merged.retainAll();
 
     assertThat(lookUp("db").entries()).isNotEmpty();
     assertThat(merged.snapshot().freshness())
@@ -176,7 +175,7 @@ final class MergeEngineTest {
   }
 
   private int membersConsultedForOneChange(int port) {
-    merged.retainAll(Scope.LOCAL);
+    merged.retainAll();
     reader.pass(20);
     gossip.consulted = 0;
     gossip.put("api", port);

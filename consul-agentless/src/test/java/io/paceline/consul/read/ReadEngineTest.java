@@ -4,7 +4,6 @@ import static io.paceline.consul.read.ReadingProcess.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.Subscription;
-import io.paceline.catalog.front.Scope;
 import io.paceline.catalog.source.CatalogSource;
 import io.paceline.catalog.source.ForwardedLookups;
 import io.paceline.consul.client.ConsulResponse;
@@ -49,7 +48,7 @@ final class ReadEngineTest {
   }
 
   private Subscription followEverything() {
-    Subscription lists = reader.catalog.retainAll(Scope.LOCAL);
+    Subscription lists = reader.catalog.retainAll();
     reader.within(5, () -> reader.catalog.snapshot().freshness().isCurrent());
     return lists;
   }
@@ -57,7 +56,7 @@ final class ReadEngineTest {
   private List<String> useServices(int count) {
     List<String> names = IntStream.range(0, count).mapToObj(i -> "s" + i).toList();
     names.forEach(name -> put(consul, name, 80));
-    names.forEach(name -> reader.catalog.retain(name, Scope.LOCAL));
+    names.forEach(name -> reader.catalog.retain(name));
     reader.pass(50);
     reader.driver.requests.clear();
     return names;
@@ -112,7 +111,7 @@ final class ReadEngineTest {
 
   @Test
   void service_that_is_no_longer_used_becomes_unknown_but_a_watched_one_stays() {
-    reader.catalog.retain("db", Scope.LOCAL);
+    reader.catalog.retain("db");
     reader.current("web");
     reader.pass(IDLE_SECONDS);
 
@@ -199,7 +198,7 @@ final class ReadEngineTest {
   @Test
   void first_queries_have_a_short_wait_because_a_server_counts_aborted_ones() {
     put(consul, "db", 80);
-    reader.catalog.retain("db", Scope.LOCAL);
+    reader.catalog.retain("db");
     reader.pass(35);
     assertThat(reader.requests("wait="))
         .hasSize(3)
@@ -353,7 +352,7 @@ final class ReadEngineTest {
   @Test
   void names_that_do_not_exist_make_room_for_others() {
     reader.current("web");
-    reader.catalog.retain("watched", Scope.LOCAL);
+    reader.catalog.retain("watched");
     IntStream.range(0, 62).forEach(i -> reader.current("typo" + i));
     reader.pass(31);
 
@@ -609,7 +608,7 @@ final class ReadEngineTest {
             consul, ConsulToken.NONE, ConsulCatalogConfig.builder().consistency(mode).build());
     // Force the reader to use a follower.
     reader.driver.silentServers.add(leader.address());
-    reader.catalog.retain("web", Scope.LOCAL);
+    reader.catalog.retain("web");
     reader.pass(30);
 
     reader.driver.requests.clear();

@@ -8,7 +8,6 @@ import io.paceline.catalog.registry.local.ManagedRegistry;
 import io.paceline.catalog.registry.local.OriginRegistry;
 import io.paceline.catalog.snapshot.Origin;
 import io.paceline.common.concurrent.OwnedThreads;
-import io.paceline.common.concurrent.SharedThreads;
 import io.paceline.common.ratelimit.TokenBucket;
 import io.paceline.common.validation.RequiredLibraries;
 import io.paceline.dns.config.MdnsConfig;
@@ -131,8 +130,9 @@ public final class MdnsDriver implements AutoCloseable {
     importer = new Importer(config.browsedServices(), node, catalog, registry, incomplete);
     nextScan = config.browse().isEmpty() ? MdnsResponder.NEVER : 0;
     watch =
-        this.catalog.watchLoaded(
-            new LocalWatch(config.publish(), this::onChange), SharedThreads.EXECUTOR);
+        config.publish().stream()
+            .map(service -> this.catalog.watch(service, event -> onChange()))
+            .reduce(() -> {}, Subscription::and);
     thread.newThread(this::run).start();
   }
 

@@ -3,10 +3,8 @@ package io.paceline.dns.records;
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.NodeEntry;
-import io.paceline.catalog.RemoteDatacenter;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.snapshot.ChangeToken;
-import java.util.List;
 
 /**
  * The catalog data that a cached response depends on. The response is valid until it expires or the
@@ -39,16 +37,6 @@ public interface CacheDependency {
     return now -> token.refersTo(now.service(service));
   }
 
-  /**
-   * Returns a dependency on a service across all datacenters, including datacenters where it has no
-   * instances.
-   */
-  static CacheDependency ofService(CatalogSnapshot snapshot, String service) {
-    CacheDependency here = of(snapshot.service(service));
-    Object remotes = ChangeToken.ofRemotes(snapshot, service);
-    return now -> here.isIn(now) && ChangeToken.ofRemotes(now, service).equals(remotes);
-  }
-
   /** Returns a dependency that ignores the catalog and expires at the given time. */
   static CacheDependency until(long epochMillis) {
     return of(catalog -> true, epochMillis);
@@ -76,7 +64,7 @@ public interface CacheDependency {
         Math.min(validUntilEpochMillis(), other.validUntilEpochMillis()));
   }
 
-  /** Returns a dependency on a node in the local catalog and on the catalog's freshness. */
+  /** Returns a dependency on a node and on the catalog's freshness. */
   static CacheDependency of(NodeEntry node, Freshness freshness) {
     String name = node.name();
     ChangeToken token = ChangeToken.of(node);
@@ -85,23 +73,10 @@ public interface CacheDependency {
             && now.node(name).filter(token::refersTo).isPresent();
   }
 
-  /** Returns a dependency on the nodes of all datacenters. */
+  /** Returns a dependency on the list of nodes. */
   static CacheDependency ofNodes(CatalogSnapshot snapshot) {
-    ChangeToken local = ChangeToken.of(snapshot.nodes());
-    List<ChangeToken> remote = remoteNodes(snapshot);
-    return now -> local.refersTo(now.nodes()) && remoteNodes(now).equals(remote);
-  }
-
-  private static List<ChangeToken> remoteNodes(CatalogSnapshot snapshot) {
-    return snapshot.remotes().isEmpty()
-        ? List.of()
-        : snapshot.remotes().stream().map(one -> ChangeToken.of(one.catalog().nodes())).toList();
-  }
-
-  static CacheDependency of(RemoteDatacenter remote) {
-    String name = remote.name();
-    ChangeToken token = ChangeToken.of(remote);
-    return now -> now.remote(name).filter(token::refersTo).isPresent();
+    ChangeToken token = ChangeToken.of(snapshot.nodes());
+    return now -> token.refersTo(now.nodes());
   }
 
   static CacheDependency of(CatalogSnapshot whole) {

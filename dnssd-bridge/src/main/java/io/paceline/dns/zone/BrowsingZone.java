@@ -60,7 +60,7 @@ final class BrowsingZone implements Zone {
     @Override
     public Candidates instances(String service) {
       ServiceView view = lookup.service(service);
-      return new Candidates(view.entries(), lookup.context(), 0, CacheDependency.of(view));
+      return new Candidates(view.entries(), lookup.context(), CacheDependency.of(view));
     }
 
     @Override

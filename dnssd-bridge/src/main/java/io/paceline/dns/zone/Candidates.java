@@ -11,15 +11,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param entries the instances, regardless of health
  * @param context the client's selection context, relative to the instances' datacenter
- * @param distance the linked datacenter's 1-based position in the failover order, or 0 if the
- *     lookup did not fail over
  * @param dependency the catalog data that the entries depend on, or null if they must not be cached
  */
 record Candidates(
-    List<ServiceEntry> entries,
-    SelectionContext context,
-    int distance,
-    @Nullable CacheDependency dependency) {
+    List<ServiceEntry> entries, SelectionContext context, @Nullable CacheDependency dependency) {
 
   /**
    * Returns the cache dependency for a selection. It also expires when draining or warm-up changes

@@ -1,14 +1,11 @@
 package io.paceline.dns.zone;
 
-import io.paceline.catalog.CatalogSnapshot;
-import io.paceline.catalog.RemoteDatacenter;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceFilter;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.Transport;
 import io.paceline.catalog.balancer.eligibility.SelectionContext;
 import io.paceline.catalog.balancer.eligibility.SelectionPolicy;
-import io.paceline.catalog.snapshot.Failover;
 import io.paceline.catalog.source.RoundTrips;
 import io.paceline.common.validation.Names;
 import io.paceline.dns.config.DnsConfig;
@@ -31,12 +28,6 @@ import org.xbill.DNS.Type;
  */
 final class ConsulZone implements Zone {
   private static final String ANY_TRANSPORT = "_tcp";
-
-  /**
-   * The SRV priority for local instances, as in Consul. Linked datacenters get successively higher
-   * values, in failover order.
-   */
-  private static final int LOCAL_PRIORITY = 1;
 
   private final Name origin;
   private final HostNames hosts;
@@ -66,13 +57,6 @@ final class ConsulZone implements Zone {
     }
     if (hosts.isForeign(name, lookup) && !lookup.forwarded().isFederated(name.datacenter())) {
       lookup.dependOnSources();
-      lookup.read().add(lookup.catalog().remotesFreshness());
-      if (name.kind() == ConsulName.Kind.SERVICE
-          && !lookup.catalog().remotesFreshness().isCurrent()) {
-        // Called only for its side effect, which makes the query wait for the datacenter to appear
-        // and respond.
-        service(name, lookup);
-      }
       return null;
     }
     return switch (name.kind()) {
@@ -140,11 +124,8 @@ final class ConsulZone implements Zone {
    * changes.
    */
   private static Candidates forwarded(Lookup lookup, List<ServiceEntry> entries) {
-    return new Candidates(entries, withoutRoundTrips(lookup), 0, null);
-  }
-
-  private static SelectionContext withoutRoundTrips(Lookup lookup) {
-    return lookup.context().toBuilder().roundTrips(RoundTrips.UNKNOWN).build();
+    SelectionContext context = lookup.context().toBuilder().roundTrips(RoundTrips.UNKNOWN).build();
+    return new Candidates(entries, context, null);
   }
 
   private @Nullable ServiceRecords records(
@@ -156,12 +137,10 @@ final class ConsulZone implements Zone {
     }
     Duration ttl = ownTtl.orElse(settings.serviceTtl(entries.get(0).instance().service()));
     long seconds = Math.max(0, Math.min(ttl.toSeconds(), Integer.MAX_VALUE));
-    int priority = LOCAL_PRIORITY + candidates.distance();
     return new ServiceRecords(
         lookup,
         selected.entries(),
         selected.weights(),
-        priority,
         hosts,
         settings,
         seconds,
@@ -200,55 +179,20 @@ final class ConsulZone implements Zone {
 
   private @Nullable ServiceRecords select(
       ConsulName name, Lookup lookup, String service, Predicate<ServiceEntry> wanted) {
-    ServiceRecords found =
-        records(lookup, candidates(name, lookup, service, wanted), Optional.empty());
-    if (found == null) {
-      dependOnFailover(name, lookup, service);
-    }
-    return found;
+    return records(lookup, candidates(name, lookup, service, wanted), Optional.empty());
   }
 
-  /**
-   * Makes a negative result's freshness depend on every datacenter that the lookup could fail over
-   * to.
-   */
-  private static void dependOnFailover(ConsulName name, Lookup lookup, String service) {
-    if (name.datacenter().isEmpty()) {
-      lookup.read().add(lookup.catalog().freshness(service));
-    }
-  }
-
-  /** Returns the matching instances in the queried datacenter or its failover target. */
+  /** Returns the matching instances in the queried datacenter. */
   private Candidates candidates(
       ConsulName name, Lookup lookup, String service, Predicate<ServiceEntry> wanted) {
-    if (hosts.isForeign(name, lookup) && lookup.forwarded().isFederated(name.datacenter())) {
+    if (hosts.isForeign(name, lookup)) {
       List<ServiceEntry> all = lookup.forwarded().service(name.datacenter(), service);
       return forwarded(lookup, all.stream().filter(wanted).toList());
     }
-    CatalogSnapshot catalog = lookup.catalog();
-    RemoteDatacenter remote = hosts.linked(name, lookup);
-    List<ServiceEntry> entries = List.of();
-    if (!hosts.isDatacenter(name.datacenter(), lookup.index())) {
-      lookup.loads().start(service, true);
-    } else {
-      entries =
-          lookup
-              .service(service)
-              .select(wanted.and(entry -> hosts.isIn(entry.node(), name.datacenter())));
-    }
-    if (name.datacenter().isEmpty()) {
-      lookup.loads().start(service, !Failover.staysLocal(entries));
-      Predicate<ServiceEntry> usable = wanted.and(ServiceFilter.atLeast(policy.worstHealth()));
-      remote = Failover.target(entries, catalog.failoverOrder(service), service, usable);
-    }
-    var dependency = CacheDependency.ofService(catalog, service);
-    if (remote == null) {
-      return new Candidates(entries, lookup.context(), 0, dependency);
-    }
-    ServiceView imported = remote.catalog().service(service);
-    lookup.read().add(imported.freshness());
-    int distance = 1 + catalog.remotes().indexOf(remote);
-    return new Candidates(imported.select(wanted), withoutRoundTrips(lookup), distance, dependency);
+    ServiceView view = lookup.service(service);
+    List<ServiceEntry> entries =
+        view.select(wanted.and(entry -> hosts.isIn(entry.node(), name.datacenter())));
+    return new Candidates(entries, lookup.context(), CacheDependency.of(view));
   }
 
   private static boolean hasTagBelow(ServiceEntry entry, String tag) {
@@ -277,27 +221,15 @@ final class ConsulZone implements Zone {
 
     @Override
     public Candidates instances(String service) {
-      Candidates found = candidates(queried, lookup, service, entry -> true);
-      if (found.entries().stream().noneMatch(ServiceFilter.atLeast(policy.worstHealth()))) {
-        dependOnFailover(queried, lookup, service);
-      }
-      return found;
+      return candidates(queried, lookup, service, entry -> true);
     }
 
     @Override
     public Stream<ServiceEntry> allInstances() {
-      RemoteDatacenter remote = hosts.linked(queried, lookup);
-      if (remote == null) {
-        lookup.dependOnLists();
-        return entries(lookup.catalog()).filter(e -> hosts.isIn(e.node(), queried.datacenter()));
-      }
-      lookup.loads().startAllLinked();
-      lookup.read().add(remote.catalog().freshness());
-      return entries(remote.catalog());
-    }
-
-    private static Stream<ServiceEntry> entries(CatalogSnapshot catalog) {
-      return catalog.services().stream().flatMap(view -> view.entries().stream());
+      lookup.dependOnLists();
+      return lookup.catalog().services().stream()
+          .flatMap(view -> view.entries().stream())
+          .filter(entry -> hosts.isIn(entry.node(), queried.datacenter()));
     }
   }
 

@@ -2,7 +2,6 @@ package io.paceline.dns.zone;
 
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.NodeEntry;
-import io.paceline.catalog.RemoteDatacenter;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.common.validation.Names;
 import io.paceline.dns.config.DnsConfig;
@@ -52,23 +51,9 @@ final class HostNames {
     return name.isEmpty() || Names.equal(name, datacenter);
   }
 
-  /**
-   * Returns whether the name refers to a datacenter that is neither in the gossip pool nor linked.
-   */
+  /** Returns whether the name refers to a datacenter that is not in the gossip pool. */
   boolean isForeign(ConsulName name, Zone.Lookup lookup) {
-    return !isDatacenter(name.datacenter(), lookup.index()) && linked(name, lookup) == null;
-  }
-
-  /**
-   * Returns the linked datacenter that a name specifies, or null if there is none. A datacenter in
-   * the gossip pool takes precedence over a linked one.
-   */
-  @Nullable RemoteDatacenter linked(ConsulName name, Zone.Lookup lookup) {
-    return linked(name.datacenter(), lookup);
-  }
-
-  private @Nullable RemoteDatacenter linked(String name, Zone.Lookup lookup) {
-    return isDatacenter(name, lookup.index()) ? null : lookup.catalog().remote(name).orElse(null);
+    return !isDatacenter(name.datacenter(), lookup.index());
   }
 
   /** Returns whether a node is in the given datacenter. An empty name means the local one. */
@@ -107,8 +92,8 @@ final class HostNames {
   /** Returns whether {@link #node} would resolve this node's name to a different address. */
   private boolean isShadowed(NodeEntry node, Zone.Lookup lookup) {
     String in = datacenterOf(node);
-    RemoteDatacenter remote = linked(in, lookup);
-    return (remote == null ? lookup.catalog() : remote.catalog())
+    return lookup
+        .catalog()
         .node(node.name())
         .filter(found -> isIn(found, in) && !found.address().equals(node.address()))
         .isPresent();
@@ -132,10 +117,6 @@ final class HostNames {
       return NameRecords.NONE;
     }
     String wanted = String.join(".", name.labels());
-    RemoteDatacenter remote = linked(name, lookup);
-    if (remote != null) {
-      return remoteNode(wanted, remote, lookup);
-    }
     if (isForeign(name, lookup)) {
       return uncached(lookup.forwarded().node(name.datacenter(), wanted), lookup);
     }
@@ -172,29 +153,6 @@ final class HostNames {
 
   private @Nullable NameRecords uncached(Optional<NodeEntry> node, Zone.Lookup lookup) {
     return node.map(found -> new NodeRecords(lookup.name(), found, ttl, null)).orElse(null);
-  }
-
-  /**
-   * Looks up a node in a linked datacenter. Remote nodes are only loaded along with their services,
-   * and the client may have gotten this name from another agent, so a miss triggers a load of all
-   * linked services (rule X4).
-   */
-  private @Nullable NameRecords remoteNode(
-      String name, RemoteDatacenter remote, Zone.Lookup lookup) {
-
-    Optional<NodeEntry> node = remote.catalog().node(name);
-    if (node.isPresent()) {
-      // Use the datacenter's freshness, since this node is known even if the full node list isn't.
-      lookup.read().add(remote.freshness());
-      return new NodeRecords(lookup.name(), node.get(), ttl, CacheDependency.of(remote));
-    }
-    lookup.read().add(remote.catalog().freshness());
-    lookup.loads().startAllLinked();
-    String suffix = "." + Names.lowerCase(name);
-    boolean above =
-        remote.catalog().nodes().stream()
-            .anyMatch(one -> Names.lowerCase(one.name()).endsWith(suffix));
-    return lookup.withoutRecords(above);
   }
 
   /** Returns the records for an {@code addr} lookup, decoding the address from the name. */

@@ -2,7 +2,6 @@ package io.paceline.dns.zone;
 
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.front.CatalogFront;
-import io.paceline.catalog.front.Scope;
 import io.paceline.catalog.source.ForwardedLookups;
 import java.time.Duration;
 import java.util.HashMap;
@@ -15,9 +14,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Loads the services that a query needs from the catalog's sources ({@link ServiceCatalog#load})
- * and tracks which loads the query must wait for. A query waits at most once per service. Each
- * instance serves a single query.
+ * Loads the services that a query needs from the catalog's source ({@link ServiceCatalog#load}) and
+ * tracks which loads the query must wait for. A query waits at most once per service. Each instance
+ * serves a single query.
  */
 public final class ServiceLoads {
   /** The load timeout. Stub resolvers time out after 5 s and should get SERVFAIL before then. */
@@ -36,25 +35,16 @@ public final class ServiceLoads {
   /**
    * Starts loading a service.
    *
-   * @param needed true if the response depends on the service, or false to prefetch it for failover
+   * @param needed true if the response depends on the service, or false if the load only keeps it
+   *     from expiring
    */
   void start(String service, boolean needed) {
-    await(service, catalog.load(service, Scope.EVERYWHERE, timeout(needed)), needed);
+    await(service, catalog.load(service, timeout(needed)), needed);
   }
 
-  /** Loads a service like {@link #start}, but only in the local datacenter. */
-  void startLocal(String service, boolean needed) {
-    await("local " + service, catalog.load(service, Scope.LOCAL, timeout(needed)), needed);
-  }
-
-  /** Loads all services and nodes in the local datacenter; see {@link #start}. */
-  void startAllLocal(boolean needed) {
-    await("all local", catalog.loadAll(Scope.LOCAL, timeout(needed)), needed);
-  }
-
-  /** Loads all services and nodes in the linked datacenters. */
-  void startAllLinked() {
-    await("all linked", catalog.loadAll(Scope.LINKED, timeout(true)), true);
+  /** Loads all services and nodes; see {@link #start}. */
+  void startAll(boolean needed) {
+    await("all services", catalog.loadAll(timeout(needed)), needed);
   }
 
   private Duration timeout(boolean needed) {

@@ -23,12 +23,13 @@ record ServiceRecords(
     Zone.Lookup lookup,
     List<ServiceEntry> entries,
     List<Integer> weights,
-    int priority,
     HostNames hosts,
     DnsConfig settings,
     long ttl,
     @Nullable CacheDependency dependency)
     implements NameRecords {
+  /** The priority of every SRV record, as in Consul. */
+  private static final int PRIORITY = 1;
 
   @Override
   public RecordSet of(int type) {
@@ -149,7 +150,7 @@ record ServiceRecords(
       if (target != null) {
         int port = entry.instance().port();
         var srv =
-            new SRVRecord(lookup.name(), DClass.IN, ttl, priority, weights.get(i), port, target);
+            new SRVRecord(lookup.name(), DClass.IN, ttl, PRIORITY, weights.get(i), port, target);
         servers.add(new Server(entry, srv));
       }
     }

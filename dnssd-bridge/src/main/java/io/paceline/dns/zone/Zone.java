@@ -42,10 +42,10 @@ interface Zone {
       ServiceLoads loads,
       DataRead read) {
 
-    /** Returns a service's view from the local catalog and records its freshness. */
+    /** Returns a service's view from the catalog and records its freshness. */
     ServiceView service(String service) {
       ServiceView view = catalog.service(service);
-      loads.startLocal(service, view.freshness().isUnknown());
+      loads.start(service, view.freshness().isUnknown());
       read.add(view.freshness());
       return view;
     }
@@ -59,7 +59,7 @@ interface Zone {
      * necessary.
      */
     void dependOnLists() {
-      loads.startAllLocal(catalog.freshness().isUnknown());
+      loads.startAll(catalog.freshness().isUnknown());
       read.add(catalog.freshness());
     }
 
@@ -69,7 +69,7 @@ interface Zone {
      */
     void dependOnSources() {
       if (catalog.sourceFreshness().isUnknown()) {
-        loads.startAllLocal(true);
+        loads.startAll(true);
       }
       read.add(catalog.sourceFreshness());
     }

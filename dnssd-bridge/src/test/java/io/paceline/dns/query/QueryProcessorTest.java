@@ -3,6 +3,7 @@ package io.paceline.dns.query;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.Unpooled;
+import io.paceline.catalog.snapshot.Cause;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.query.QueryOutcome.Answered;
 import io.paceline.dns.query.QueryOutcome.AwaitsHosts;
@@ -12,7 +13,6 @@ import io.paceline.dns.query.QueryOutcome.Dropped;
 import io.paceline.dns.query.QueryOutcome.Forwarded;
 import io.paceline.dns.resolve.HostQuery;
 import io.paceline.dns.wire.DnsQuery;
-import io.paceline.testing.fakes.FakeDatacenters;
 import io.paceline.testing.fakes.FakeSource;
 import java.util.List;
 import java.util.Map;
@@ -56,10 +56,10 @@ class QueryProcessorTest {
   }
 
   @Test
-  void queries_that_wait_for_an_import_are_limited() {
-    var world = new FakeDatacenters();
-    world.linkSlowly("dc2");
-    var server = new WireExchange(config.build(), world.catalog);
+  void queries_that_wait_for_a_load_are_limited() {
+    var loading = new FakeSource();
+    loading.freshness(Cause.LOADING.unknown("joining")).pending(true);
+    var server = new WireExchange(config.build(), loading.front());
     var first = (Deferred) ask(server, "first.service.consul");
     for (int i = 1; i < QueryProcessor.AWAITING_LOAD_MAX; i++) {
       assertThat(ask(server, "s" + i + ".service.consul")).isInstanceOf(AwaitsLoad.class);

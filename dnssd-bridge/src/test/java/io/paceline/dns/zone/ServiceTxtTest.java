@@ -1,7 +1,6 @@
 package io.paceline.dns.zone;
 
 import static io.paceline.catalog.HealthStatus.CRITICAL;
-import static io.paceline.catalog.HealthStatus.PASSING;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,7 +13,6 @@ import io.paceline.dns.ConsulVectorCatalog;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.query.WireExchange;
 import io.paceline.testing.Promise;
-import io.paceline.testing.fakes.FakeDatacenters;
 import io.paceline.testing.fakes.FakeSource;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -70,21 +68,6 @@ class ServiceTxtTest {
         .instance(web(82).tags("v2").checks(List.of(ConsulVectorCatalog.check(CRITICAL))));
 
     assertThat(txt(server, name)).containsExactly(List.of(TARGET, "srv-port=81"));
-  }
-
-  @Test
-  void records_follow_a_failover_to_another_datacenter() {
-    var world = new FakeDatacenters();
-    var linked = new WireExchange(DnsConfig.builder().build(), world.catalog);
-    world.put("dc1", FakeDatacenters.web(PASSING).attributes(path("/near")));
-    world.put("dc2", FakeDatacenters.web(PASSING).attributes(path("/far")));
-    List<String> far = List.of("srv-target=n.node.dc2.consul.", "srv-port=80", "path=/far");
-
-    assertThat(txt(linked, WEB))
-        .containsExactly(List.of("srv-target=n.node.dc1.consul.", "srv-port=80", "path=/near"));
-    assertThat(txt(linked, "web.service.dc2.consul")).containsExactly(far);
-    world.remove("dc1", "web");
-    assertThat(txt(linked, WEB)).containsExactly(far);
   }
 
   @Test

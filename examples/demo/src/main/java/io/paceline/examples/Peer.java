@@ -15,22 +15,19 @@ import java.util.regex.Pattern;
 /** An agent of the demo, in a separate process, on free loopback ports. */
 final class Peer implements AutoCloseable {
   private static final Pattern BANNER =
-      Pattern.compile(
-          "(\\S+) is up: gossip (\\S+), DNS \\S+:(\\d+), HTTP ([^\\s,]+)(?:, WAN \\S+:(\\d+))?");
+      Pattern.compile("(\\S+) is up: gossip (\\S+), DNS \\S+:(\\d+), HTTP ([^\\s,]+)");
   private static final int MILLIS_MAX = 60_000;
 
   private final DemoProcess process;
   private final String gossip;
   private final int dnsPort;
   private final String http;
-  private final int wanPort;
 
   private Peer(DemoProcess process, Matcher banner) {
     this.process = process;
     this.gossip = banner.group(2);
     this.dnsPort = Integer.parseInt(banner.group(3));
     this.http = banner.group(4);
-    this.wanPort = banner.group(5) == null ? 0 : Integer.parseInt(banner.group(5));
   }
 
   /** Runs {@code paceline agent} with this program's class path and waits until it is listening. */
@@ -59,11 +56,6 @@ final class Peer implements AutoCloseable {
   /** Returns the HTTP address as {@code HOST:PORT}. */
   String http() {
     return http;
-  }
-
-  /** Returns the WAN port, or 0 if the agent is not a gateway candidate. */
-  int wanPort() {
-    return wanPort;
   }
 
   /** Registers a service, like {@code paceline register --name … --port …}. */

@@ -49,8 +49,6 @@ public abstract class Metric {
      */
     BUCKET,
     /** The sum of all observations in the histogram with this name, in nanoseconds. */
-    SUM_NANOS,
-    /** A current duration, in nanoseconds. */
-    GAUGE_NANOS
+    SUM_NANOS
   }
 }

@@ -31,7 +31,6 @@ import io.paceline.gossip.engine.RestartingPeers;
 import io.paceline.gossip.message.Coordinate;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.node.AddressMonitor;
-import io.paceline.gossip.node.DatacenterLinks;
 import io.paceline.gossip.node.GossipSecurity;
 import io.paceline.gossip.node.NodeCatalog;
 import io.paceline.gossip.node.NodeEvents;
@@ -64,7 +63,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -79,7 +77,6 @@ public final class DefaultGossipNode implements GossipNode {
   private final NodeStore store;
   private final NodeEvents events;
   private final NettyDriver driver;
-  private final DatacenterLinks links;
   private final NodeCatalog catalog;
   private final NodeQueries queries;
   private final boolean hasKeys;
@@ -91,27 +88,19 @@ public final class DefaultGossipNode implements GossipNode {
   /** Whether gossip has started. Until then, a leave would not reach any peer. */
   private volatile boolean gossiping;
 
-  private DefaultGossipNode(GossipConfig config, NodeStore store, DatacenterLinks links)
-      throws IOException {
+  private DefaultGossipNode(GossipConfig config, NodeStore store) throws IOException {
     this.config = config;
     this.store = store;
     this.events = new NodeEvents(store, this::onNameLost);
     Optional<StoredKeys> keys = store.keys(config.keys());
     this.driver = NettyDriver.bind(config.driver(keys.map(StoredKeys::ring)), events);
-    this.links = links;
     this.catalog =
         new NodeCatalog(
-            config.node(),
-            driver,
-            events,
-            links.catalogs(),
-            store,
-            config.checkTargets(),
-            config.serviceValidator());
+            config.node(), driver, events, store, config.checkTargets(), config.serviceValidator());
     this.announcedTags =
         new AnnouncedTags(
             config.tags(),
-            tags -> config.announced(tags, links.tags()),
+            config::announced,
             tags -> driver.command(new Command.SetTags(tags), () -> null));
     this.rules = new RequestRules(config.node());
     this.queries = new NodeQueries(driver, events, rules);
@@ -123,19 +112,16 @@ public final class DefaultGossipNode implements GossipNode {
             config.network(),
             config.allowList(),
             driver,
-            events,
-            links);
+            events);
 
     try {
       PeerAddress address = addresses.choose();
       config.requireAllowed("address", address.ip());
       config.security().warnIfOpen(driver.address(), keys.isPresent());
-      links.bind(config.datacenter(), new DatacenterLinks.NodeParts(driver, events, store));
       startEngine(keys, address);
       addresses.start();
     } catch (IOException | RuntimeException e) {
       catalog.close();
-      links.close();
       driver.close();
       throw e;
     }
@@ -145,7 +131,7 @@ public final class DefaultGossipNode implements GossipNode {
   private void startEngine(Optional<StoredKeys> stored, PeerAddress address) throws IOException {
     EngineConfig engineConfig =
         config
-            .engine(address, stored.isPresent(), links.tags())
+            .engine(address, stored.isPresent())
             .lastEpoch(store.lastEpoch())
             .startTime(Instant.now())
             .build();
@@ -183,13 +169,7 @@ public final class DefaultGossipNode implements GossipNode {
    * servers start before it joins the cluster.
    */
   public static DefaultGossipNode bind(GossipConfig config) throws IOException {
-    return bind(config, DatacenterLinks.NONE);
-  }
 
-  /** Like {@link #bind(GossipConfig)}, for a node with links to other datacenters. */
-  @SuppressWarnings("exports")
-  public static DefaultGossipNode bind(GossipConfig config, DatacenterLinks links)
-      throws IOException {
     RequiredLibraries.of("gossip")
         .requireNetty()
         .requireEpoll()
@@ -197,7 +177,7 @@ public final class DefaultGossipNode implements GossipNode {
     config.requireReachableSeeds();
     NodeStore store = NodeStore.open(config.node(), config.dataDir(), config.agent());
     try {
-      return OwnedThreads.startAside(() -> new DefaultGossipNode(config, store, links));
+      return OwnedThreads.startAside(() -> new DefaultGossipNode(config, store));
     } catch (IOException | RuntimeException e) {
       store.close();
       throw e;
@@ -212,7 +192,6 @@ public final class DefaultGossipNode implements GossipNode {
     gossiping = true;
     store.onGossipStarted();
     driver.receive();
-    links.start();
     if (config.hasSeeds()) {
       join(
           new Command.Join(config.withPort(config.join()), config.providers().kinds()),
@@ -432,11 +411,7 @@ public final class DefaultGossipNode implements GossipNode {
 
   @Override
   public CompletableFuture<List<Metric>> metrics() {
-    return driver
-        .read(engine -> NodeMetrics.of(engine.metrics(), driver, members(), catalog))
-        .thenCombine(
-            links.metrics(),
-            (own, linked) -> Stream.concat(own.stream(), linked.stream()).toList());
+    return driver.read(engine -> NodeMetrics.of(engine.metrics(), driver, members(), catalog));
   }
 
   /**
@@ -527,7 +502,6 @@ public final class DefaultGossipNode implements GossipNode {
         () -> {
           addresses.close();
           catalog.close();
-          links.close();
           driver.command(new Command.Stop(), () -> null);
           driver.close();
           events.close();

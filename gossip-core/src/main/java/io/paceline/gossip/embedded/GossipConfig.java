@@ -19,7 +19,6 @@ import io.paceline.gossip.engine.RestartingPeers;
 import io.paceline.gossip.host.Cidr;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.node.GossipSecurity;
-import io.paceline.gossip.replication.CatalogPeer;
 import io.paceline.gossip.replication.CatalogProtocol;
 import io.paceline.gossip.serf.SerfConfig;
 import io.paceline.gossip.swim.SwimConfig;
@@ -194,9 +193,8 @@ public abstract class GossipConfig {
         reconnectTimeout().orElse(preset.tombstoneTimeout()));
   }
 
-  final EngineConfig.Builder engine(
-      PeerAddress address, boolean hasKeys, Map<String, String> linkTags) {
-    return EngineConfig.builder(node(), address, announced(tags(), linkTags), swim())
+  final EngineConfig.Builder engine(PeerAddress address, boolean hasKeys) {
+    return EngineConfig.builder(node(), address, announced(tags()), swim())
         .serf(serf())
         .allowList(allowList())
         .authenticated(hasKeys && encryption() == Encryption.REQUIRE);
@@ -215,13 +213,12 @@ public abstract class GossipConfig {
   }
 
   /**
-   * Returns the full set of tags to announce, combining the node's own tags with its link tags.
+   * Returns the full set of tags to announce, including those that the node adds to its own.
    *
    * @throws IllegalArgumentException if the tags are too large
    */
-  final Map<String, String> announced(Map<String, String> own, Map<String, String> linkTags) {
+  final Map<String, String> announced(Map<String, String> own) {
     Map<String, String> all = new LinkedHashMap<>(own);
-    all.putAll(linkTags);
     all.remove(CatalogProtocol.AGENT_TAG);
     if (agent()) {
       all.put(CatalogProtocol.AGENT_TAG, "1");
@@ -247,11 +244,6 @@ public abstract class GossipConfig {
         .flatMap(ModuleDescriptor::rawVersion)
         .or(() -> Optional.ofNullable(GossipConfig.class.getPackage().getImplementationVersion()))
         .orElse("dev");
-  }
-
-  /** Returns the datacenter that the node announces at startup. */
-  final String datacenter() {
-    return CatalogPeer.datacenter(announced(tags(), Map.of()));
   }
 
   /** Adds the default port to seeds that have none. */
@@ -286,7 +278,7 @@ public abstract class GossipConfig {
     security().requireEncryption(bind());
     seedProviders().forEach(this::requireSeparable);
     // Validate the user's tags together with the ones that the node adds.
-    announced(tags(), Map.of());
+    announced(tags());
   }
 
   /**

@@ -34,11 +34,6 @@ public record MetricFamily(
     return new MetricFamily(name, Kind.GAUGE, description, Map.of());
   }
 
-  /** Creates a gauge measured in nanoseconds. */
-  public static MetricFamily duration(String name, String description) {
-    return new MetricFamily(name, Kind.GAUGE_NANOS, description, Map.of());
-  }
-
   /**
    * Creates a duration histogram. To report a bucket, call {@link #of} with its count and its upper
    * bound in seconds.

@@ -36,7 +36,6 @@ public final class AddressMonitor implements AutoCloseable {
   private final Predicate<InetAddress> allowed;
   private final NettyDriver driver;
   private final NodeEvents events;
-  private final DatacenterLinks links;
   private final OwnedThreads thread;
   private final LoggingScheduler executor;
 
@@ -56,14 +55,12 @@ public final class AddressMonitor implements AutoCloseable {
       Optional<String> network,
       Predicate<InetAddress> allowed,
       NettyDriver driver,
-      NodeEvents events,
-      DatacenterLinks links) {
+      NodeEvents events) {
     this.advertise = advertise;
     this.network = network;
     this.allowed = allowed;
     this.driver = driver;
     this.events = events;
-    this.links = links;
     this.thread = new OwnedThreads("paceline-" + nodeName + "-addresses");
     this.executor = new LoggingScheduler(thread);
   }
@@ -118,7 +115,6 @@ public final class AddressMonitor implements AutoCloseable {
     InetAddress next = found.get();
     LOG.info(
         "this host has lost the address {}; using {}", DisplayText.of(lost), DisplayText.of(next));
-    links.onAddressReplaced(lost, next);
     if (!isWildcard()) {
       driver.rebind(next);
     }

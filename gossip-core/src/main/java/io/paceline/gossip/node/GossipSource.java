@@ -5,7 +5,6 @@ import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.snapshot.Cause;
-import io.paceline.catalog.snapshot.Failover;
 import io.paceline.catalog.source.CatalogSource;
 import io.paceline.catalog.source.ForwardedLookups;
 import io.paceline.catalog.source.MemorySource;
@@ -83,11 +82,6 @@ final class GossipSource implements CatalogSource {
   @Override
   public CompletableFuture<Void> caughtUp() {
     return Futures.DONE;
-  }
-
-  @Override
-  public Failover.Permission failover(String service) {
-    return Failover.Permission.ALLOWED;
   }
 
   @Override

@@ -6,7 +6,6 @@ import io.paceline.catalog.registry.local.LocalRegistry;
 import io.paceline.catalog.registry.local.ManagedRegistry;
 import io.paceline.catalog.registry.local.RegistryOwner;
 import io.paceline.catalog.registry.local.StoredService;
-import io.paceline.catalog.source.RemoteCatalogs;
 import io.paceline.catalog.source.RoundTrips;
 import io.paceline.gossip.engine.Command;
 import io.paceline.gossip.engine.GossipEngine;
@@ -38,13 +37,11 @@ public final class NodeCatalog implements AutoCloseable {
       String nodeName,
       NettyDriver driver,
       NodeEvents events,
-      RemoteCatalogs remotes,
       NodeStore store,
       Predicate<? super InetAddress> checkTargets,
       Consumer<ServiceInstance> validator) {
     this.driver = driver;
-    this.front =
-        CatalogFront.open(new GossipSource(events.catalog(), driver), remotes, driver.heap());
+    this.front = CatalogFront.open(new GossipSource(events.catalog(), driver), driver.heap());
     this.store = store;
     this.validator = validator;
     this.prober = new NettyProber(nodeName, checkTargets);

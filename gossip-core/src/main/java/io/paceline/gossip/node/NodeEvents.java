@@ -62,7 +62,6 @@ public final class NodeEvents implements EngineOwner {
   private final Consumer<PeerAddress> onNameLost;
 
   private volatile @Nullable NodeState state;
-  private volatile @Nullable EngineOwner links;
   private volatile @Nullable AckTracker acks;
   private volatile @Nullable InetSocketAddress nameConflictWinner;
 
@@ -73,14 +72,6 @@ public final class NodeEvents implements EngineOwner {
   public NodeEvents(NodeStore store, Consumer<PeerAddress> onNameLost) {
     this.store = store;
     this.onNameLost = onNameLost;
-  }
-
-  /**
-   * Registers the WAN links to receive state updates and membership events. Must be called before
-   * the engine starts.
-   */
-  public void feed(EngineOwner fed) {
-    links = fed;
   }
 
   /** Starts tracking acks. Must be called once, before the engine starts. */
@@ -104,10 +95,6 @@ public final class NodeEvents implements EngineOwner {
         || last.catalog().freshness().isCurrent() != current) {
       store.keepPeers(newState.members(), current);
     }
-    EngineOwner fed = links;
-    if (fed != null) {
-      fed.onState(newState);
-    }
     coordinates.publish(newState.membersWithCoordinate());
   }
 
@@ -115,10 +102,6 @@ public final class NodeEvents implements EngineOwner {
   public void onEvent(EngineEvent event) {
     if (event instanceof EngineEvent.Membership membership) {
       feeds.forEach(feed -> feed.offer(membership.event()));
-      EngineOwner fed = links;
-      if (fed != null) {
-        fed.onEvent(event);
-      }
     } else if (event instanceof EngineEvent.UserEventReceived received) {
       feeds.forEach(feed -> feed.offer(received.event()));
       earlyEvents.values().forEach(early -> early.add(received.event()));

@@ -83,7 +83,7 @@ public final class NodeMetrics {
   private static final MetricFamily FAULTS =
       counter(
               "paceline.gossip.faults",
-              "Errors on the gossip and WAN ports. The kind label is a phrase such as 'malformed"
+              "Errors on the gossip ports. The kind label is a phrase such as 'malformed"
                   + " packet: UNDECRYPTABLE'. Each label value appears only after that error"
                   + " first occurs. A value that begins with 'bug:' indicates a bug in Paceline.")
           .tag("kind");

@@ -79,8 +79,6 @@ public final class NodeProblems {
       case REPLICAS -> "the services of other members";
       case REGISTRATIONS -> "the services of this member";
       case MEMBERS -> "the members";
-      case WAN_TOPICS -> "the imported and exported services";
-      case WAN_SCANS -> "the reads of whole datacenters";
       case HTTP_CONNECTIONS, DNS_CONNECTIONS -> "the connections of clients";
       default -> "the buffered messages";
     };

@@ -62,7 +62,7 @@ public record CatalogPeer(
    * Returns the datacenter named in a member's tags, or Consul's default datacenter if the tag is
    * missing or invalid.
    */
-  public static String datacenter(Map<String, String> tags) {
+  static String datacenter(Map<String, String> tags) {
     String tag = tags.getOrDefault("dc", "");
     return Names.isValid(tag) ? tag : "dc1";
   }

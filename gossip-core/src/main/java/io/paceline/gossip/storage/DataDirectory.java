@@ -3,7 +3,6 @@ package io.paceline.gossip.storage;
 import io.paceline.catalog.registry.local.StoredService;
 import io.paceline.common.files.AtomicFile;
 import io.paceline.common.files.FileProblem;
-import io.paceline.common.memory.HeapShare;
 import io.paceline.common.validation.Names;
 import io.paceline.gossip.host.DataDirectoryException;
 import io.paceline.gossip.wire.Keyring;
@@ -41,7 +40,6 @@ import org.slf4j.LoggerFactory;
  * epoch          the catalog epoch of the previous run
  * registrations  the services that the node registered, their checks and last results
  * peers          addresses of peers, including failed ones, for rejoining the cluster
- * datacenters    the pool's state, and the linked datacenters with gateways and exported names
  * keyring        Serf's keyring file, with the changes that operators made
  * key-file-hash  hash of the configured keys that the node was started with
  * key-time       Lamport time of the last key change, so that a replay is rejected
@@ -58,13 +56,6 @@ final class DataDirectory implements AutoCloseable {
   private static final int SMALL_BYTES_MAX = 64 << 10;
   private static final int PEERS_BYTES_MAX = 1 << 20;
 
-  /**
-   * The maximum size of the datacenters file. Large enough for the routes and exported names, which
-   * take less space on disk than on the heap.
-   */
-  private static final int DATACENTERS_BYTES_MAX =
-      (4 << 20) + (int) HeapShare.WAN_TOPICS.bytesUpTo(1 << 30);
-
   private static final int REGISTRATIONS_BYTES_MAX =
       (int) Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 8);
 
@@ -79,7 +70,6 @@ final class DataDirectory implements AutoCloseable {
   private final AtomicFile epoch;
   private final AtomicFile registrations;
   private final AtomicFile peers;
-  private final AtomicFile datacenters;
   private final AtomicFile keyring;
   private final AtomicFile keyFileHash;
   private final AtomicFile keyTime;
@@ -90,7 +80,6 @@ final class DataDirectory implements AutoCloseable {
     this.epoch = new AtomicFile(directory.resolve("epoch"));
     this.registrations = new AtomicFile(directory.resolve("registrations"));
     this.peers = new AtomicFile(directory.resolve("peers"));
-    this.datacenters = new AtomicFile(directory.resolve("datacenters"));
     this.keyring = new AtomicFile(directory.resolve("keyring"));
     this.keyFileHash = new AtomicFile(directory.resolve("key-file-hash"));
     this.keyTime = new AtomicFile(directory.resolve("key-time"));
@@ -225,14 +214,6 @@ final class DataDirectory implements AutoCloseable {
 
   void writePeers(StoredPeers stored) throws IOException {
     peers.write(CheckedLines.format(stored.format()));
-  }
-
-  List<String> datacenters() throws IOException {
-    return readLines(datacenters, DATACENTERS_BYTES_MAX, line -> line);
-  }
-
-  void writeDatacenters(List<String> lines) throws IOException {
-    datacenters.write(CheckedLines.format(lines));
   }
 
   /** Returns the Lamport time of the last key change, or 0 if none is known. */

@@ -41,10 +41,8 @@ public final class NodeStore implements AutoCloseable {
   private final LoggingScheduler writer;
   private final LatestWriter peersWriter;
   private final LatestWriter epochWriter;
-  private final LatestWriter datacentersWriter;
 
   private volatile long epoch;
-  private volatile List<String> datacenters = List.of();
   private volatile ClusterView cluster = new ClusterView(List.of(), false);
   private volatile boolean gossiping;
   private volatile int membersWritten;
@@ -66,12 +64,6 @@ public final class NodeStore implements AutoCloseable {
     this.epochWriter =
         new LatestWriter(
             writer, "the epoch", () -> 0, () -> requireNonNull(directory).writeEpoch(epoch));
-    this.datacentersWriter =
-        new LatestWriter(
-            writer,
-            "the datacenters",
-            () -> 0,
-            () -> requireNonNull(directory).writeDatacenters(datacenters));
   }
 
   public static NodeStore open(String nodeName, Optional<Path> directory, boolean agent)
@@ -98,11 +90,6 @@ public final class NodeStore implements AutoCloseable {
         directory == null ? Map.of() : directory.registrations(nodeName);
     mayHaveRegistrations = agent || !stored.isEmpty();
     return stored;
-  }
-
-  /** Returns the pool state and linked datacenters saved by the previous run. */
-  public List<String> lastDatacenters() throws IOException {
-    return directory == null ? List.of() : directory.datacenters();
   }
 
   /**
@@ -194,13 +181,6 @@ public final class NodeStore implements AutoCloseable {
         "could not write to the data directory; nothing was changed: " + reason, e);
   }
 
-  public void keepDatacenters(List<String> lines) {
-    datacenters = lines;
-    if (directory != null) {
-      datacentersWriter.touch();
-    }
-  }
-
   /**
    * Persists the member list in the background. {@code current} indicates whether the catalog is up
    * to date.
@@ -261,7 +241,6 @@ public final class NodeStore implements AutoCloseable {
     writerThread.join(Duration.ofSeconds(5));
     epochWriter.flush();
     peersWriter.flush();
-    datacentersWriter.flush();
     if (directory != null) {
       directory.close();
     }

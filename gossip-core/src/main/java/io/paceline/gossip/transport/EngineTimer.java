@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * a task until a poll reads no datagrams. {@link #ROUNDS_MAX} caps the number of rounds, so that a
  * packet flood cannot postpone deadlines indefinitely.
  */
-public final class EngineTimer {
+final class EngineTimer {
   /** How late the timer must fire for the delay to count as a process pause. */
   private static final long LATE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
@@ -36,7 +36,7 @@ public final class EngineTimer {
   private boolean draining;
   private boolean active;
 
-  public EngineTimer(EventLoop loop, LongSupplier nextDeadline, Runnable onDeadline) {
+  EngineTimer(EventLoop loop, LongSupplier nextDeadline, Runnable onDeadline) {
     this.loop = loop;
     this.nextDeadline = nextDeadline;
     this.onDeadline = onDeadline;
@@ -47,7 +47,7 @@ public final class EngineTimer {
    * sooner; otherwise an idle member would wake up for the timeouts of pings that were already
    * acked.
    */
-  public void arm() {
+  void arm() {
     long deadline = nextDeadline.getAsLong();
     if (draining || deadline == NEVER || (armed != null && armedAtNanos == deadline)) {
       return;
@@ -61,7 +61,7 @@ public final class EngineTimer {
   }
 
   /** Records that data was read from a socket during the current event loop iteration. */
-  public void onSocketActivity() {
+  void onSocketActivity() {
     active = true;
   }
 

@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * stream loop handles TCP I/O and decoding, so that a multi-megabyte push/pull never delays an ack.
  * To bound its workload, the stream loop decodes one message at a time.
  */
-public final class EventLoops implements AutoCloseable {
+final class EventLoops implements AutoCloseable {
   /** The Netty transport type. */
   enum Io {
     EPOLL,
@@ -119,7 +119,7 @@ public final class EventLoops implements AutoCloseable {
     return engineGroup.next();
   }
 
-  public EventLoop streams() {
+  EventLoop streams() {
     return streamGroup.next();
   }
 
@@ -138,7 +138,7 @@ public final class EventLoops implements AutoCloseable {
    * @param acceptor the event loop for the listening socket
    * @param onStream configures each accepted stream; runs on the stream loop
    */
-  public ServerBootstrap server(EventLoop acceptor, int backlog, Consumer<Channel> onStream) {
+  ServerBootstrap server(EventLoop acceptor, int backlog, Consumer<Channel> onStream) {
     return new ServerBootstrap()
         .group(acceptor, streamGroup)
         .channel(io == Io.EPOLL ? EpollServerSocketChannel.class : NioServerSocketChannel.class)
@@ -155,7 +155,7 @@ public final class EventLoops implements AutoCloseable {
   }
 
   /** Returns a bootstrap for an outgoing TCP connection on the stream loop. */
-  public Bootstrap client(int connectTimeoutMillis) {
+  Bootstrap client(int connectTimeoutMillis) {
     return new Bootstrap()
         .group(streamGroup)
         .channel(streamChannel())

@@ -78,15 +78,6 @@ public final class NettyDriver implements AutoCloseable {
       Predicate<InetAddress> allowed,
       SeedProviders seedProviders) {}
 
-  /** The resources that this driver shares with the WAN links to other datacenters. */
-  public record Shared(
-      Settings settings,
-      EventLoops loops,
-      Faults faults,
-      Predicate<InetAddress> isMember,
-      Supplier<InetSocketAddress> bound,
-      HeapBudget heap) {}
-
   /** Creates an engine. */
   @FunctionalInterface
   public interface EngineFactory {
@@ -304,8 +295,14 @@ public final class NettyDriver implements AutoCloseable {
     return loops.engine().inEventLoop() || loops.streams().inEventLoop();
   }
 
-  public Shared shared() {
-    return new Shared(settings, loops, faults, this::isMember, this::address, heap);
+  /** Returns the settings that the driver was bound with. */
+  public Settings settings() {
+    return settings;
+  }
+
+  /** Returns the thread that serves the TCP streams. The test kit blocks it to pause a node. */
+  public Executor streamLoop() {
+    return loops.streams();
   }
 
   /** Returns traffic received and sent since startup. */

@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
  * thread, so a hung lookup does not delay the others. Idle threads exit. Note that the JVM caches
  * DNS results for 30 seconds, unless overridden by {@code networkaddress.cache.ttl}.
  */
-public final class SeedResolver implements AutoCloseable {
+final class SeedResolver implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SeedResolver.class);
 
   static final Duration TIME_LIMIT = Duration.ofSeconds(30);
@@ -56,7 +56,7 @@ public final class SeedResolver implements AutoCloseable {
    *     the advertised one, since a host has several addresses and a name often resolves to both
    *     IPv4 and IPv6
    */
-  public record Found(List<PeerAddress> others, boolean local) {
+  record Found(List<PeerAddress> others, boolean local) {
     static final Found NOTHING = new Found(List.of(), false);
 
     /**
@@ -83,20 +83,6 @@ public final class SeedResolver implements AutoCloseable {
   // guarded by this
   private final Map<String, Lookup> running = new HashMap<>();
   private final Map<String, TokenBucket> logsByProvider = new HashMap<>();
-
-  /**
-   * Creates a resolver that treats every seed as a host and assumes that none of them refers to
-   * this process.
-   */
-  public SeedResolver(String name, Faults faults) {
-    this(
-        name,
-        SeedProviders.NONE,
-        () -> new InetSocketAddress(0),
-        () -> new InetSocketAddress(0),
-        faults,
-        TIME_LIMIT);
-  }
 
   /**
    * Creates a resolver. {@code bound} supplies the address that this process listens on, which may
@@ -131,7 +117,7 @@ public final class SeedResolver implements AutoCloseable {
    * Resolves a seed asynchronously and passes the possibly empty result to {@code then} on an
    * arbitrary thread.
    */
-  public void resolve(String seed, Consumer<Found> then) {
+  void resolve(String seed, Consumer<Found> then) {
     lookup(seed)
         .whenComplete(
             (found, failure) -> {

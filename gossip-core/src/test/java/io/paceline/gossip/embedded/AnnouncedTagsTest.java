@@ -19,7 +19,7 @@ class AnnouncedTagsTest {
   private final AnnouncedTags tags =
       new AnnouncedTags(
           Map.of("own", "1"),
-          own -> config.announced(own, Map.of()),
+          own -> config.announced(own),
           all -> {
             announced = all;
             return Futures.DONE;
@@ -41,7 +41,7 @@ class AnnouncedTagsTest {
   void an_agent_with_the_largest_accepted_tags_can_still_announce_a_restart() {
     GossipConfig agent = config.toBuilder().agent(true).build();
     AnnouncedTags full =
-        new AnnouncedTags(Map.of(), own -> agent.announced(own, Map.of()), all -> Futures.DONE);
+        new AnnouncedTags(Map.of(), own -> agent.announced(own), all -> Futures.DONE);
     assertThatIllegalArgumentException()
         .isThrownBy(
             () ->

@@ -11,7 +11,6 @@ import io.paceline.gossip.wire.WireOptions;
 import io.paceline.testing.Promise;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -131,7 +130,7 @@ final class GossipConfigTest {
   @Test
   void the_profile_reaches_the_engine() {
     GossipConfig config = GossipConfig.lan("a").profile(GossipProfile.WAN).build();
-    assertThat(config.engine(PeerAddress.of(config.bind()), false, Map.of()).build().swim())
+    assertThat(config.engine(PeerAddress.of(config.bind()), false).build().swim())
         .isEqualTo(SwimConfig.wideArea());
   }
 

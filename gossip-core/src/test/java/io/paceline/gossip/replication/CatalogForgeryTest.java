@@ -50,7 +50,9 @@ class CatalogForgeryTest {
     for (Node node : cluster.running()) {
       assertThat(node.shown()).as("seed %s", seed).containsExactly(truth);
       assertThat(node.catalog.snapshot().freshness().isCurrent()).as("seed %s", seed).isTrue();
-      assertThat(node.catalog.snapshot().freshness("web").isCurrent()).as("seed %s", seed).isTrue();
+      assertThat(node.catalog.snapshot().service("web").freshness().isCurrent())
+          .as("seed %s", seed)
+          .isTrue();
     }
   }
 
@@ -124,7 +126,8 @@ class CatalogForgeryTest {
             .mapToObj(i -> CatalogRecord.tombstone("t" + i, i))
             .toList();
     forge(new LogBlock("n1", new LogId(9, 7), 0, 0, count, true, records));
-    assertThat(cluster.node("n2").catalog.snapshot().freshness("web").isCurrent()).isFalse();
+    assertThat(cluster.node("n2").catalog.snapshot().service("web").freshness().isCurrent())
+        .isFalse();
 
     assertHeals("web/n1/w1:80");
   }

@@ -28,8 +28,6 @@ import org.junit.jupiter.api.io.TempDir;
 class ReleasedDataDirectoryTest {
   private static final Bytes CONFIGURED_KEY = Bytes.wrap(new byte[32]);
   private static final Bytes ROTATED_KEY = Bytes.wrap(new byte[16]);
-  private static final List<String> DATACENTERS =
-      List.of("ReleasedWanMessagesTest covers these lines");
   private static final StoredPeers PEERS =
       new StoredPeers(
           List.of(
@@ -75,7 +73,6 @@ class ReleasedDataDirectoryTest {
         directory.claim("n1");
         assertThat(directory.epoch()).isEqualTo(17);
         assertThat(directory.peers()).isEqualTo(PEERS);
-        assertThat(directory.datacenters()).isEqualTo(DATACENTERS);
         assertThat(directory.registrations("n1").values())
             .singleElement()
             .usingRecursiveComparison()
@@ -96,7 +93,6 @@ class ReleasedDataDirectoryTest {
       directory.claim("n1");
       directory.writeEpoch(17);
       directory.writePeers(PEERS);
-      directory.writeDatacenters(DATACENTERS);
       directory.writeRegistrations(List.of(SERVICE));
       StoredKeys keys = keys(directory);
       keys.install(ROTATED_KEY);

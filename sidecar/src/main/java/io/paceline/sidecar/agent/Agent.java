@@ -26,7 +26,6 @@ import io.paceline.secrets.KeyFileException;
 import io.paceline.settings.AgentlessConfig;
 import io.paceline.settings.Settings;
 import io.paceline.sidecar.api.AgentProcessApi;
-import io.paceline.sidecar.api.DatacentersApi;
 import io.paceline.sidecar.api.DiagnosticsApi;
 import io.paceline.sidecar.api.LivenessApi;
 import io.paceline.sidecar.api.MetricsApi;
@@ -120,11 +119,7 @@ public final class Agent implements AutoCloseable {
       files = parts.add(new AgentFiles(options, defined, paceline.consul()));
       metricsApi =
           new MetricsApi(
-              paceline.gossipNode(),
-              paceline.catalog(),
-              paceline.wan()::isReady,
-              this::otherMetrics,
-              this::startupWait);
+              paceline.gossipNode(), paceline.catalog(), this::otherMetrics, this::startupWait);
       liveness = liveness();
       OwnerToken owner = parts.add(new OwnerToken(data));
       CompletableFuture<HttpServer> listening = new CompletableFuture<>();
@@ -235,7 +230,6 @@ public final class Agent implements AutoCloseable {
   private HttpApi api(AgentOptions options, CheckedOptions checked, OwnerTokenApi owner) {
     DefaultGossipNode node = paceline.gossipNode();
     String domain = checked.member().dns().orElseThrow().domain().replaceFirst("\\.$", "");
-    DatacentersApi datacenters = new DatacentersApi(paceline.wan(), paceline.catalog());
     HttpApi.Builder api =
         HttpApi.builder(paceline.catalog(), paceline.registry(), node.name())
             .datacenter(paceline.datacenter())
@@ -243,8 +237,6 @@ public final class Agent implements AutoCloseable {
             .clientAddress(checked.httpBind().getAddress())
             .checkTargets(checked.checkTargets())
             .gossip(node)
-            .gateways(datacenters::gateways)
-            .routes(datacenters::addTo)
             .routes(new AgentProcessApi(files::reload, this::leave)::addTo)
             .routes(metricsApi::addTo)
             .routes(liveness::addTo)
@@ -396,11 +388,6 @@ public final class Agent implements AutoCloseable {
     while (!metricsApi.isReady() && deadline - System.nanoTime() > 0) {
       Thread.sleep(20);
     }
-  }
-
-  /** Returns the WAN address, or empty if the agent is not a gateway candidate. */
-  public Optional<InetSocketAddress> wanAddress() {
-    return paceline.wan().address();
   }
 
   /**

@@ -61,8 +61,6 @@ final class AgentFiles implements AutoCloseable {
     this.services = services;
     this.consul = consul;
     certificates = new TreeMap<>(options.files().certificates());
-    // The WAN gateway monitors its own certificate.
-    certificates.remove("wan");
     for (PemTls tls : certificates.values()) {
       thread.scheduleWithFixedDelay(() -> tls.warnOfExpiry(Instant.now()), 0, 1, TimeUnit.MINUTES);
     }

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Rebinds servers that listen on an interface or CIDR block when the host's address on that network
- * changes. The gossip and WAN ports are handled separately by the gossip node. Thread-safe.
+ * changes. The gossip ports are handled separately by the gossip node. Thread-safe.
  */
 final class ListenerMonitor implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(ListenerMonitor.class);

@@ -14,7 +14,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -32,7 +31,6 @@ public final class MetricsApi {
 
   private final GossipNode node;
   private final ServiceCatalog catalog;
-  private final BooleanSupplier linksReady;
   private final Supplier<List<Metric>> others;
   private final Supplier<Optional<String>> startupWait;
 
@@ -40,20 +38,17 @@ public final class MetricsApi {
    * Creates the metrics and readiness endpoints.
    *
    * @param catalog the merged catalog that clients read
-   * @param linksReady returns whether the links to other datacenters have finished starting
    * @param startupWait describes the source of local services that the agent is still waiting for,
    *     if any
    */
   public MetricsApi(
       GossipNode node,
       ServiceCatalog catalog,
-      BooleanSupplier linksReady,
       Supplier<List<Metric>> others,
       Supplier<Optional<String>> startupWait) {
     this.startupWait = startupWait;
     this.node = node;
     this.catalog = catalog;
-    this.linksReady = linksReady;
     this.others = others;
   }
 
@@ -86,11 +81,6 @@ public final class MetricsApi {
       return HttpReply.text(503, "waiting for " + awaited.get() + "\n");
     }
     Freshness freshness = catalog.snapshot().sourceFreshness();
-    if (!freshness.isUnknown() && !linksReady.getAsBoolean()) {
-      return HttpReply.text(
-          503,
-          "waiting for the first data from the local cluster and from its linked datacenters\n");
-    }
     return switch (freshness.state()) {
       case CURRENT -> HttpReply.text(200, "ready\n");
       case STALE -> HttpReply.text(200, "ready, but stale: " + freshness.reason() + "\n");

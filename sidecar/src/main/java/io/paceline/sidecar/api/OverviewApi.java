@@ -4,7 +4,6 @@ import com.google.gson.annotations.SerializedName;
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.front.CatalogFront;
-import io.paceline.catalog.front.Scope;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.embedded.DefaultGossipNode;
@@ -73,7 +72,7 @@ public final class OverviewApi {
   private CompletableFuture<Void> loadDownServices() {
     return CompletableFuture.allOf(
         history.down().stream()
-            .map(one -> catalog.load(one.service(), Scope.LOCAL))
+            .map(one -> catalog.load(one.service()))
             .toArray(CompletableFuture<?>[]::new));
   }
 

@@ -67,9 +67,7 @@ final class PrometheusScrape {
       case GAUGE ->
           name.endsWith("_info")
               ? info(InfoSnapshot.builder().name(name.replace("_info", "")).help(help), first)
-              : gauge(GaugeSnapshot.builder().name(name).help(help), same, 1);
-      case GAUGE_NANOS ->
-          gauge(GaugeSnapshot.builder().name(name + "_seconds").help(help), same, NANOS_PER_SECOND);
+              : gauge(GaugeSnapshot.builder().name(name).help(help), same);
       case BUCKET, SUM_NANOS ->
           histogram(HistogramSnapshot.builder().name(name + "_seconds").help(help), same);
     };
@@ -87,12 +85,12 @@ final class PrometheusScrape {
     return family.build();
   }
 
-  private MetricSnapshot gauge(GaugeSnapshot.Builder family, List<Metric> same, double divisor) {
+  private MetricSnapshot gauge(GaugeSnapshot.Builder family, List<Metric> same) {
     for (Metric metric : same) {
       family.dataPoint(
           GaugeDataPointSnapshot.builder()
               .labels(labels(metric.tags()))
-              .value(metric.value() / divisor)
+              .value((double) metric.value())
               .build());
     }
     return family.build();

@@ -7,7 +7,6 @@ import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.front.CatalogFront;
-import io.paceline.catalog.front.Scope;
 import io.paceline.common.concurrent.Futures;
 import io.paceline.common.hash.RendezvousRank;
 import io.paceline.common.validation.Names;
@@ -110,7 +109,7 @@ public final class ServiceMetrics {
     if (inGossip.stream().anyMatch(ServiceMetrics::isHealthy)) {
       return inGossip;
     }
-    Futures.logFailure(catalog.load(service, Scope.LOCAL));
+    Futures.logFailure(catalog.load(service));
     List<ServiceEntry> all = catalog.snapshot().service(service).entries();
     return all.stream().anyMatch(ServiceMetrics::isHealthy) ? all : inGossip;
   }

@@ -69,7 +69,6 @@ final class AgentCommand implements Callable<Integer> {
         + DisplayText.of(agent.dnsAddress())
         + ", HTTP "
         + DisplayText.of(agent.httpAddress())
-        + agent.wanAddress().map(wan -> ", WAN " + DisplayText.of(wan)).orElse("")
         + agent.metricsAddress().map(at -> ", metrics " + DisplayText.of(at)).orElse("");
   }
 

@@ -1,6 +1,5 @@
 package io.paceline.sidecar.cli;
 
-import io.paceline.common.concurrent.NativeImage;
 import io.paceline.catalog.server.ListenException;
 import io.paceline.common.concurrent.NativeImage;
 import io.paceline.gossip.host.DataDirectoryException;
@@ -62,7 +61,6 @@ public final class PacelineCommand implements Runnable {
                   WhyCommand.class,
                   MembersCommand.class,
                   ServicesCommand.class,
-                  DatacentersCommand.class,
                   WatchCommand.class,
                   MonitorCommand.class,
                   RttCommand.class)),
@@ -83,8 +81,7 @@ public final class PacelineCommand implements Runnable {
                   QueryCommand.class)),
           new Group(
               "Manage secrets",
-              List.of(
-                  KeygenCommand.class, KeysCommand.class, TokengenCommand.class, TlsCommand.class)),
+              List.of(KeygenCommand.class, KeysCommand.class, TokengenCommand.class)),
           new Group(
               "Other commands",
               List.of(VersionCommand.class, CompletionCommand.class, HelpCommand.class)));
@@ -215,8 +212,8 @@ public final class PacelineCommand implements Runnable {
 
   /**
    * Suggests a correction for a mistyped option. We prefer this to picocli's suggestions, which
-   * only compare prefixes and would offer --join for Consul's --join-wan. A -file suffix is
-   * ignored, so that Consul's --config-file matches --config.
+   * only compare prefixes. A -file suffix is ignored, so that Consul's --config-file matches
+   * --config.
    */
   private static Optional<String> similarOption(String typed, CommandLine command) {
     if (!typed.matches("--\\w.*")) {
@@ -261,7 +258,6 @@ public final class PacelineCommand implements Runnable {
   private static String flag(ListenException.Protocol protocol) {
     return switch (protocol) {
       case GOSSIP -> "--bind";
-      case WAN -> "--wan-bind";
       case DNS -> "--dns";
       case HTTP -> "--http";
       case METRICS -> "--metrics";

@@ -4,7 +4,6 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
-import io.paceline.wan.config.WanConfig;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -76,9 +75,6 @@ final class RegisterCommand implements Runnable {
       defaultValue = "tcp")
   private String transport = "tcp";
 
-  @Option(names = "--wan-export", description = "share this instance with linked datacenters")
-  private boolean export;
-
   @Mixin private final AgentConnection agent = new AgentConnection();
 
   @Override
@@ -103,9 +99,6 @@ final class RegisterCommand implements Runnable {
     body.addProperty("Transport", transport);
     JsonArray tagArray = new JsonArray();
     tags.forEach(tagArray::add);
-    if (export && !tags.contains(WanConfig.EXPORT_TAG)) {
-      tagArray.add(WanConfig.EXPORT_TAG);
-    }
     body.add("Tags", tagArray);
     body.add("Attributes", attributeObject());
     if (!check.isEmpty()) {

@@ -40,7 +40,6 @@ public final class AgentSettings {
           "Multicast DNS",
           "HTTP",
           "Consul",
-          "Other datacenters",
           "Kubernetes",
           "Security",
           "Files and logging");

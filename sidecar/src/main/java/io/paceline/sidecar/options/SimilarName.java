@@ -13,9 +13,9 @@ public final class SimilarName {
   private SimilarName() {}
 
   /**
-   * Returns the shortest name that contains all the typed words. For example, Consul's {@code
-   * join_wan} matches {@code wan-join}. If there is no such name, returns the shortest name that is
-   * one typo away.
+   * Returns the shortest name that contains all the typed words. For example, {@code file_key}
+   * matches {@code key-file}. If there is no such name, returns the shortest name that is one typo
+   * away.
    */
   public static Optional<String> find(String typed, Collection<String> names) {
     List<String> words = words(typed);

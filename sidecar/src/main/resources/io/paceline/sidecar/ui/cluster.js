@@ -45,7 +45,7 @@ export class Cluster {
         this.history.sort(newestFirst); // member events and user events arrive as separate lists
         this.history.length = Math.min(this.history.length, HISTORY_MAX);
         break;
-      default: // either 'datacenters', which only invalidates cached responses, or an unknown event
+      default: // an unknown event
     }
   }
 

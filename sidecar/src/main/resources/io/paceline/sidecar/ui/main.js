@@ -2,7 +2,6 @@
 
 import { Answers, follow, hasToken, TokenWanted, useToken } from './agent.js';
 import { Cluster } from './cluster.js';
-import { isLinked } from './datacenters.js';
 import { copyName } from './dns.js';
 import { el, plain, show } from './dom.js';
 import { isAlarm, sentence } from './history.js';
@@ -12,7 +11,7 @@ import * as views from './views.js';
 const RETRY_MAX = 15_000;
 const CLOCK = 15_000; // refreshes relative times such as "2 minutes ago"
 
-const VIEWS = { '': 'Overview', services: 'Services', members: 'Members', datacenters: 'Datacenters', history: 'History' };
+const VIEWS = { '': 'Overview', services: 'Services', members: 'Members', history: 'History' };
 const [nav, main, search, connection, announcements, dialog] = [
   'nav', 'main', 'search', 'connection', 'announcements', 'token',
 ].map(
@@ -53,11 +52,9 @@ function drawNow() {
     draw();
   }
   const troubles = seen.troubles();
-  const hasWan = isLinked(seen.wan) || troubles.datacenters.length > 0;
-  const tabs = Object.entries(VIEWS).filter(([view]) => view !== 'datacenters' || hasWan);
   show(
     nav,
-    tabs.map(([view, title]) =>
+    Object.entries(VIEWS).map(([view, title]) =>
       tab(view, title, at.view === view && !search.value, troubles[view] ?? []),
     ),
   );

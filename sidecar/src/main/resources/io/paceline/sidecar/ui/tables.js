@@ -114,10 +114,6 @@ const TAGS = { title: 'Tags', cell: (instance) => tags(instance.tags) };
 export const instanceTable = (instances) =>
   table('Instances', [INSTANCE, SERVICE, STATUS, MEMBER, ADDRESS, TAGS], instances);
 
-/** Instances in another datacenter, whose nodes have no view here. */
-export const remoteTable = (instances) =>
-  table('Remote instances', [INSTANCE, STATUS, { title: 'Node', cell: ({ node }) => node }, ADDRESS, TAGS], instances);
-
 /** Renders the instances on one member. */
 export const servedTable = (instances) =>
   table('Instances on this member', [INSTANCE, SERVICE, STATUS, ADDRESS, TAGS], instances);

@@ -1,7 +1,6 @@
 // The page's views. Each is a function of the cluster state and the agent's responses.
 
 import { isTrouble, withServiceEvents } from './cluster.js';
-import { failover, wanTrouble, wanTroubles } from './datacenters.js';
 import { dnsNames } from './dns.js';
 import { el, section } from './dom.js';
 import { timeline } from './history.js';
@@ -10,8 +9,6 @@ import { distance, roundTripMap } from './map.js';
 import { badge, shape } from './status.js';
 import { instanceTable, lastSeen, memberTable, memberTags, servedTable, serverTable, serviceTable } from './tables.js';
 import { ago, count, milliseconds } from './words.js';
-
-export { datacenters } from './datacenters.js';
 
 const TROUBLES_MAX = 12;
 const SERVICES_MAX = 36;
@@ -38,7 +35,6 @@ export class Seen {
       byName.get(one.node)?.instances.push(one);
     }
     this.history = withServiceEvents(cluster.history, this.overview?.Events);
-    this.wan = { Datacenters: [], Links: [], Problems: [], ...this.#readFresh('/v1/paceline/datacenters') };
     this.self = read('/v1/agent/self', 0)?.Config ?? {};
   }
 
@@ -78,7 +74,6 @@ export class Seen {
       ].filter(Boolean),
       members: this.members.filter(isTrouble),
       services: this.services.filter(isTrouble),
-      datacenters: wanTroubles(this.wan),
     };
   }
 }
@@ -100,7 +95,7 @@ export function overview(seen) {
  * listed under that member.
  */
 function verdict(seen) {
-  const { agent, members, services, datacenters } = seen.troubles();
+  const { agent, members, services } = seen.troubles();
   const failed = members.filter(({ status }) => status === 'failed').length;
   const dead = services.filter(({ serving }) => serving === 0).length;
   const troubled = new Set(members.map(({ name }) => name));
@@ -112,7 +107,6 @@ function verdict(seen) {
     ...agent.map((text) => el('li', { key: text }, shape('warning'), `${seen.self.NodeName ?? 'This agent'}: ${text}`)),
     ...members.map((member) => memberTrouble(member, seen)),
     ...others.filter(({ serving }) => serving === 0).map(serviceTrouble),
-    ...datacenters.map(wanTrouble),
     ...others.filter(({ serving }) => serving > 0).map(serviceTrouble),
   ];
   const worst = failed + dead > 0 ? 'critical' : troubles.length > 0 ? 'warning' : 'passing';
@@ -243,16 +237,15 @@ const gone = (what, name) => [el('h1', {}, name), el('p', { class: 'quiet' }, `T
 
 export function service(seen, { name }) {
   const found = seen.services.find((one) => one.name === name);
-  const remote = failover(seen, name);
   if (!found) {
-    return remote ? [el('h1', {}, name), remote] : gone('service', name);
+    return gone('service', name);
   }
   const title = el('h1', {}, name, badge(found.status));
   const domain = seen.overview.DNSDomain;
   const shown = found.instances.filter(({ status }) => status !== 'lost');
   const names = domain && section('DNS names', dnsNames({ ...found, instances: shown }, domain));
   if (found.status === 'down') {
-    return [title, el('p', { class: 'sums' }, 'No instances left: ', lastSeen(found)), remote, names];
+    return [title, el('p', { class: 'sums' }, 'No instances left: ', lastSeen(found)), names];
   }
   const health = seen.readNow(`/v1/health/service/${encodeURIComponent(name)}`);
   const entry = ({ node, name: id }) => health.find(({ Node: { Node: at }, Service: { ID } }) => at === node && ID === id);
@@ -271,7 +264,6 @@ export function service(seen, { name }) {
   return [
     title,
     el('p', { class: 'sums' }, `${found.serving} of ${count(found.instances.length, 'instance')} available`),
-    remote,
     names,
     section('Instances', serverTable(found.instances, checks, weights)),
     past.length > 0 && section('History', timeline(past.slice(0, FOUND_MAX))),

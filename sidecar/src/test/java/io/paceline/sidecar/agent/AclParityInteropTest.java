@@ -184,7 +184,6 @@ class AclParityInteropTest {
             "GET paceline/members",
             "GET paceline/why/srv1",
             "GET paceline/rtt/srv1",
-            "GET paceline/datacenters",
             "PUT paceline/tags",
             "PUT paceline/query/uptime",
             "PUT paceline/drain",

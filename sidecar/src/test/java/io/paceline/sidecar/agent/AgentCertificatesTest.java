@@ -8,7 +8,6 @@ import static org.awaitility.Awaitility.await;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import io.netty.pkitesting.CertificateBuilder.KeyUsage;
 import io.paceline.common.tls.PemTls;
 import io.paceline.sidecar.cli.Agents;
 import io.paceline.testing.TestCa;
@@ -29,9 +28,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 class AgentCertificatesTest {
-  private static final String WAN =
-      "--wan-datacenters dc1 --wan-bind 127.0.0.1:0"
-          + " --wan-ca-file %1$s --wan-cert-file %2$s --wan-key-file %3$s";
   private static final String HTTP = "--http-cert-file %2$s --http-key-file %3$s";
   private static final String CONSUL =
       "--consul 127.0.0.1:1 --consul-ca-file %1$s --consul-cert-file %2$s --consul-key-file %3$s";
@@ -45,7 +41,7 @@ class AgentCertificatesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {WAN, HTTP, CONSUL})
+  @ValueSource(strings = {HTTP, CONSUL})
   void validate_rejects_a_certificate_that_is_not_valid_now(String use) throws IOException {
     assertThat(Agents.error(4, options(use, valid("old", -9, -1)))).contains("old.pem expired at");
     assertThat(Agents.error(4, options(use, valid("early", 1, 9))))
@@ -53,22 +49,8 @@ class AgentCertificatesTest {
   }
 
   @Test
-  void validate_rejects_a_certificate_that_peers_would_reject() throws IOException {
-    assertThat(wanError(new TestCa(directory, "other").issue("foreign"), ""))
-        .contains("foreign.pem is issued by \"CN=other\"", ca.file().toString());
-    assertThat(wanError(ca.issue("server", it -> it.addExtendedKeyUsageServerAuth()), ""))
-        .contains("TLS client authentication");
-    assertThat(wanError(ca.issue("client", it -> it.addExtendedKeyUsageClientAuth()), ""))
-        .contains("TLS server authentication");
-    assertThat(wanError(ca.issue("crl", it -> it.setKeyUsage(true, KeyUsage.cRLSign)), ""))
-        .contains("digital signatures");
-    assertThat(wanError(ca.issue("gateway.berlin.paceline"), " --dc paris --wan-verify-names"))
-        .contains("lacks the DNS name gateway.paris.paceline");
-  }
-
-  @Test
   void every_certificate_has_a_metric_and_a_warning_before_it_expires() throws IOException {
-    String all = String.join(" ", WAN, HTTP, CONSUL);
+    String all = String.join(" ", HTTP, CONSUL);
     ListAppender<ILoggingEvent> log = new ListAppender<>();
     log.list = new CopyOnWriteArrayList<>();
     log.start();
@@ -76,7 +58,7 @@ class AgentCertificatesTest {
     logger.addAppender(log);
     try (Agent agent = Agents.start("a", options(all, valid("soon", -300, 20)))) {
       String metrics = metrics(agent);
-      for (String use : List.of("wan", "http", "consul")) {
+      for (String use : List.of("http", "consul")) {
         assertThat(metrics)
             .containsPattern("paceline_tls_expiry_timestamp_seconds.*\"own\".*use=\"" + use + '"');
       }
@@ -85,7 +67,7 @@ class AgentCertificatesTest {
               () ->
                   assertThat(log.list)
                       .filteredOn(line -> line.getFormattedMessage().contains("soon.pem expires"))
-                      .hasSize(3));
+                      .hasSize(2));
     } finally {
       logger.detachAppender(log);
     }
@@ -104,10 +86,6 @@ class AgentCertificatesTest {
     Instant now = Instant.now();
     return ca.issue(
         name, it -> it.notBefore(now.plus(firstDay, DAYS)).notAfter(now.plus(lastDay, DAYS)));
-  }
-
-  private String wanError(Issued files, String more) {
-    return Agents.error(4, options(WAN, files) + more);
   }
 
   private String options(String use, Issued files) {

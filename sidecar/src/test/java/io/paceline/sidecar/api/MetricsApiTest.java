@@ -70,7 +70,7 @@ class MetricsApiTest {
 
   private static HttpReply get(GossipNode node, String path, String accept) {
     Router.Builder routes = Router.builder();
-    new MetricsApi(node, node.catalog(), () -> true, List::of, Optional::empty).addTo(routes);
+    new MetricsApi(node, node.catalog(), List::of, Optional::empty).addTo(routes);
     HttpCaller caller =
         new HttpCaller(
             Map.of("Accept", accept)::get, token -> false, Identity.IN_PROCESS, AuditLog.NONE);

@@ -45,11 +45,6 @@ class MetricsReferenceTest {
                   + " reported as lost, but only by agents that were running at the time."),
           new Section("Gossip", "paceline_gossip", ""),
           new Section("Catalog", "paceline_catalog|paceline_checks|paceline_heap", ""),
-          new Section(
-              "Linked datacenters",
-              "paceline_wan",
-              "A member reports these metrics only if it is aware of a gateway, a [linked"
-                  + " datacenter](../how-to/link-datacenters.md) or a problem with a link."),
           new Section("DNS", "paceline_dns|paceline_mdns", ""),
           new Section("Consul", "paceline_consul", ""),
           new Section("Kubernetes", "paceline_kubernetes", ""),

@@ -41,12 +41,11 @@ class PrometheusScrapeTest {
   void durations_are_in_seconds_and_target_info_is_a_gauge() {
     List<Metric> metrics =
         List.of(
-            Metric.of("x.lag", "What it means.", Map.of(), Kind.GAUGE_NANOS, 1_500_000_000),
             Metric.of("x.cpu", "What it means.", Map.of(), Kind.COUNTER_NANOS, 250_000_000),
             Metric.of("target.info", "What it means.", Map.of("a", "b"), Kind.GAUGE, 1));
 
     assertThat(PrometheusScrape.reply("n", metrics).body().utf8().lines())
-        .contains("x_lag_seconds{node=\"n\"} 1.5", "x_cpu_seconds_total{node=\"n\"} 0.25")
+        .contains("x_cpu_seconds_total{node=\"n\"} 0.25")
         .contains("# TYPE target_info gauge", "target_info{a=\"b\",node=\"n\"} 1");
   }
 }

@@ -39,7 +39,6 @@ class PacelineCommandTest {
         "agent",
         "keygen",
         "tokengen",
-        "tls",
         "join",
         "maint",
         "reload",
@@ -126,8 +125,6 @@ class PacelineCommandTest {
         .containsSubsequence("Cluster:", "--join", "DNS:", "--dns", "HTTP:", "--http")
         .containsSubsequence(
             "Consul:", "--consul", "Security:", "--key-file", "Files", "--data-dir")
-        .containsSubsequence(
-            "--dc", "Other datacenters:", "--wan-join", "--wan-export", "--wan-ca-file")
         .contains("--help-all")
         .doesNotContain("--dns-node-ttl");
     assertThat(out.toString().lines()).hasSizeLessThan(60).allMatch(line -> line.length() <= 80);
@@ -222,8 +219,8 @@ class PacelineCommandTest {
 
   @Test
   void an_unknown_option_gets_the_shortest_option_that_has_all_its_words() {
-    assertThat(run("validate", "--join-wan", "far")).isEqualTo(2);
-    assertThat(err.toString()).contains("did you mean --wan-join?");
+    assertThat(run("validate", "--domain-dns", "far")).isEqualTo(2);
+    assertThat(err.toString()).contains("did you mean --dns-domain?");
     assertThat(run("validate", "--http-cert=file")).isEqualTo(2);
     assertThat(err.toString()).contains("did you mean --http-cert-file?");
     assertThat(run("validate", "--config-file", "file")).isEqualTo(2);

@@ -79,7 +79,7 @@ final class ConsulDifferences {
           difference(".*/agent/self", "$.Member.DelegateCur", "Serf's protocol 5, Consul pins 4"),
           difference(".*/agent/members", "$[].DelegateCur", "Serf's protocol 5, Consul pins 4"),
           difference(
-              ".*/agent/members\\?wan=1", "$ size", "an agent without a WAN port is no gateway"),
+              ".*/agent/members\\?wan=1", "$ size", "like a client agent, it is in no WAN pool"),
           difference(".*/status/leader", "$", "the gossip address: there is no RPC port"),
           difference(".*/status/peers", "$[]", "the gossip address: there is no RPC port"),
           difference(

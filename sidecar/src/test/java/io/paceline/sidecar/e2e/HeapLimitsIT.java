@@ -13,7 +13,6 @@ import io.paceline.gossip.message.Message.Alive;
 import io.paceline.gossip.message.Message.Ping;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.Versions;
-import io.paceline.gossip.node.DatacenterLinks;
 import io.paceline.gossip.wire.Keyring;
 import io.paceline.gossip.wire.PacketCodec;
 import io.paceline.gossip.wire.SerfCodec;
@@ -24,8 +23,6 @@ import io.paceline.testing.Extended;
 import io.paceline.testing.Promise;
 import io.paceline.testing.agent.PacelineJar;
 import io.paceline.testing.agent.RunningAgent;
-import io.paceline.wan.Wan;
-import io.paceline.wan.config.WanConfig;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -82,7 +79,6 @@ final class HeapLimitsIT {
 
     fillRegistrations();
     fillReplicas();
-    fillImports();
     fillCaches();
     fillMembers();
     fillResponses();
@@ -105,10 +101,7 @@ final class HeapLimitsIT {
             PacelineJar.programWith("-Xmx128m", "-XX:+ExitOnOutOfMemoryError"),
             directory,
             "agent",
-            "--key-file=" + key,
-            "--wan-datacenters=east,west",
-            "--wan-bind=127.0.0.1:0",
-            "--wan-import=*");
+            "--key-file=" + key);
     held.add(agent);
     agent.awaitReady();
   }
@@ -141,20 +134,6 @@ final class HeapLimitsIT {
         .until(
             () ->
                 get("/v1/paceline/overview").content().toString().contains("heap share REPLICAS"));
-  }
-
-  private void fillImports() throws IOException {
-    for (String datacenter : List.of("east", "west")) {
-      WanConfig wan =
-          WanConfig.builder()
-              .datacenters(List.of("dc1"))
-              .bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-              .join(List.of(agent.wan()))
-              .exports(List.of("*"))
-              .build();
-      offer(start(GossipConfig.local(datacenter).tag("dc", datacenter), new Wan(wan)), 40);
-    }
-    awaitLog("could not import");
   }
 
   /**
@@ -257,11 +236,6 @@ final class HeapLimitsIT {
       stall(dnsAddress(), queries.array());
       stall(agent.http(), (head + "Padding: " + "x".repeat(15_000)).getBytes(US_ASCII));
     }
-    byte[] frame = ByteBuffer.allocate(60_000).put((byte) 'P').putShort((short) 65_000).array();
-    for (int i = 0; i < 200; i++) {
-      stall(agent.wan(), frame);
-    }
-    awaitLog("WAN link too slow");
     awaitLog("stream closed: too little memory");
     awaitLog("connection closed: too little memory");
   }
@@ -279,12 +253,8 @@ final class HeapLimitsIT {
   }
 
   private DefaultGossipNode start(GossipConfig.Builder config) throws IOException {
-    return start(config, DatacenterLinks.NONE);
-  }
 
-  private DefaultGossipNode start(GossipConfig.Builder config, DatacenterLinks links)
-      throws IOException {
-    DefaultGossipNode node = DefaultGossipNode.bind(config.bind("127.0.0.1", 0).build(), links);
+    DefaultGossipNode node = DefaultGossipNode.bind(config.bind("127.0.0.1", 0).build());
     node.startGossip();
     held.add(node::abort);
     return node;

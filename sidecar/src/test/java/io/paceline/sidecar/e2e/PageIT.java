@@ -1,7 +1,6 @@
 package io.paceline.sidecar.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.paceline.http.access.Permissions;
 import io.paceline.http.server.HttpTokens;
@@ -81,35 +80,6 @@ class PageIT {
     assertThat(agent.cli("force-leave", "--prune", "b").exitCode()).isZero();
     browser.go("#/");
     browser.awaitText("h1", "No problems"::equals);
-  }
-
-  @Test
-  void shows_linked_datacenters_and_where_a_service_is_served() {
-    try (RunningAgent far =
-            RunningAgent.start(
-                directory, "far", "--dc=dc2", "--wan-datacenters=dc1", "--wan-export=web");
-        RunningAgent near =
-            RunningAgent.start(
-                directory, "near", "--wan-datacenters=dc2", "--wan-join", far.wan())) {
-      CatalogCalls api = new CatalogCalls();
-      api.register(far, "web-far", 80);
-      // Wait for the service to be imported, or the browser would log a 500 error.
-      await()
-          .untilAsserted(
-              () -> assertThat(api.get(near, "/v1/paceline/choose/web")).contains("web-far"));
-      browser.open("http://" + near.http() + "/ui/#/services/web");
-      browser.awaitText("main", text -> text.contains("web-far"));
-      assertThat(browser.text("main h2")).isEqualToIgnoringCase("Served by dc2");
-      browser.click("nav a[href='#/datacenters']");
-      browser.awaitText("main", text -> text.contains("linked") && text.contains("bytes"));
-      assertThat(browser.barriers()).isEqualTo(List.of());
-
-      far.kill();
-      browser.go("#/");
-      browser.awaitText(".troubles", text -> text.contains("dc2 is stale"));
-      // Leave the page before its agent stops.
-      browser.open("about:blank");
-    }
   }
 
   @Test

@@ -248,12 +248,6 @@ class AgentOptionsTest {
                 options.metricsAddress().orElseThrow()))
         .map(address -> PeerAddress.of(address).toString())
         .containsExactly("127.0.0.1:1", "127.0.0.1:2", "127.0.0.1:3", "127.0.0.1:4");
-    assertThat(
-            Agents.member("--bind 127.0.0.2 --wan-bind 5 --wan-datacenters dc1")
-                .wan()
-                .orElseThrow()
-                .bind())
-        .contains(new InetSocketAddress("127.0.0.2", 5));
   }
 
   @ParameterizedTest

@@ -115,7 +115,7 @@ class OptionSourcesTest {
           jion: a               | :1:1: unknown key "jion"; did you mean "join"?
           data_dir: a           | did you mean "data-dir"?
           dataDir: a            | did you mean "data-dir"?
-          join_wan: a           | did you mean "wan-join"?
+          domain_dns: a         | did you mean "dns-domain"?
           dns_config: {negative_ttl: 1s} | :1:14: unknown key "dns_config.negative_ttl"; did you mean "dns-negative-ttl"?
           dns_config: {alow_stale: true} | did you mean "dns-allow-stale"?
           dns_config: true      | :1:13: "dns_config" takes a mapping

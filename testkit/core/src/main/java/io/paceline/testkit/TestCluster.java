@@ -92,7 +92,7 @@ public final class TestCluster implements AutoCloseable {
    *     if the node is closed or has peers
    */
   public static TestCluster around(Paceline application) {
-    String label = TestNode.driverOf(application).shared().settings().wire().label();
+    String label = TestNode.driverOf(application).settings().wire().label();
     if (!label.startsWith(LABEL_PREFIX)) {
       throw new IllegalArgumentException(
           application.name() + " was started without TestCluster.isolate(builder)");
@@ -262,8 +262,8 @@ public final class TestCluster implements AutoCloseable {
    * a separate group. This method does not block.
    *
    * <p><b>Stub services keep responding</b>, because their requests come from the test rather than
-   * from a node. Health checks, DNS and links to other datacenters are also unaffected. Use {@link
-   * TestNode#pause} to simulate an unresponsive service.
+   * from a node. Health checks and DNS are also unaffected. Use {@link TestNode#pause} to simulate
+   * an unresponsive service.
    *
    * @throws IllegalArgumentException if no node is given, or one belongs to another cluster
    * @throws IllegalStateException if the cluster is closed

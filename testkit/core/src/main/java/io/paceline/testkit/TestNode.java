@@ -112,9 +112,7 @@ public final class TestNode {
           }
         });
     driver
-        .shared()
-        .loops()
-        .streams()
+        .streamLoop()
         .execute(
             () -> {
               streamsStopped.complete(null);

@@ -25,11 +25,9 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Verifies that the protocol engines are deterministic and that only the transports use sockets.
+ * Verifies that the protocol engines are deterministic and that only the transport uses sockets.
  */
-@AnalyzeClasses(
-    packages = {"io.paceline.gossip", "io.paceline.wan"},
-    importOptions = DoNotIncludeTests.class)
+@AnalyzeClasses(packages = "io.paceline.gossip", importOptions = DoNotIncludeTests.class)
 final class EngineArchitectureTest {
   /** Packages with injected time and randomness, so that runs are reproducible. */
   private static final String[] ENGINE = {
@@ -37,8 +35,7 @@ final class EngineArchitectureTest {
     "io.paceline.gossip.swim",
     "io.paceline.gossip.serf",
     "io.paceline.gossip.replication",
-    "io.paceline.gossip.engine",
-    "io.paceline.wan.engine"
+    "io.paceline.gossip.engine"
   };
 
   @ArchTest
@@ -56,10 +53,10 @@ final class EngineArchitectureTest {
               Keyring.class);
 
   @ArchTest
-  static final ArchRule onlyTheTransportsKnowSockets =
+  static final ArchRule onlyTheTransportKnowsSockets =
       noClasses()
           .that()
-          .resideOutsideOfPackages("io.paceline.gossip.transport", "io.paceline.wan.transport")
+          .resideOutsideOfPackage("io.paceline.gossip.transport")
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage("io.netty.channel..", "io.netty.bootstrap..");

@@ -2,8 +2,6 @@ package io.paceline.catalog.balancer.engine;
 
 import static java.util.Objects.requireNonNull;
 
-import io.paceline.catalog.CatalogSnapshot;
-import io.paceline.catalog.Freshness;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.Subscription;
@@ -38,7 +36,6 @@ import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -78,21 +75,17 @@ public final class Balancer {
   /**
    * A roster and the inputs it was built from.
    *
-   * @param version the snapshot version
-   * @param anywhere the combined freshness of all sources that could provide the service
-   * @param isKept whether the roster's instances were carried over from an earlier snapshot
+   * @param view the catalog's view. While it is unknown, the roster may have an earlier one
    */
-  private record State(
-      long version,
-      List<Origin> origins,
-      Freshness anywhere,
-      long ejectionChanges,
-      boolean isKept,
-      Roster roster) {
-    boolean shows(List<Origin> others) {
-      return origins.size() == others.size()
-          && IntStream.range(0, others.size())
-              .allMatch(i -> origins.get(i).shows(others.get(i).view()));
+  private record State(ServiceView view, long ejectionChanges, Roster roster) {
+    /**
+     * Returns whether the view is unchanged. Comparing references is not enough, because each
+     * lookup of a missing service returns a new view.
+     */
+    @SuppressWarnings("ReferenceEquality") // non-empty views are replaced only when they change
+    boolean shows(ServiceView other) {
+      return view == other
+          || (view.isEmpty() && other.isEmpty() && view.freshness().equals(other.freshness()));
     }
   }
 
@@ -252,13 +245,12 @@ public final class Balancer {
 
   /** Like {@link #noInstance()}, for a call with the given routing. */
   public NoInstanceException noInstance(Routing routing) {
-    State now = state();
-    if (!now.anywhere.isCurrent()) {
+    ServiceView view = state().view;
+    if (!view.freshness().isCurrent()) {
       return new NoInstanceException(
           Reason.UNKNOWN,
-          "the instances of " + service + " are not known: " + now.anywhere.reason());
+          "the instances of " + service + " are not known: " + view.freshness().reason());
     }
-    ServiceView view = now.roster.origin().view();
     if (view.isEmpty()) {
       return new NoInstanceException(Reason.ABSENT, "the catalog has no service " + service);
     }
@@ -410,15 +402,15 @@ public final class Balancer {
 
   private State state() {
     // Request the service each time, because sources stop watching unused services.
-    CatalogSnapshot snapshot = catalog.snapshotFor(service);
+    ServiceView view = catalog.lookup(service);
     State last = state;
-    return last != null
-            && last.version == snapshot.version()
-            && last.origins.get(0).shows(snapshot.service(service))
-            && last.ejectionChanges == ejectionChanges.get()
-            && last.roster.isCurrent()
-        ? last
-        : renew();
+    return last != null && isCurrent(last, view) ? last : renew();
+  }
+
+  private boolean isCurrent(State last, ServiceView view) {
+    return last.shows(view)
+        && last.ejectionChanges == ejectionChanges.get()
+        && last.roster.isCurrent();
   }
 
   /**
@@ -428,31 +420,19 @@ public final class Balancer {
   private synchronized State renew() {
     // Read this first, so that a concurrent change is not missed.
     long changes = ejectionChanges.get();
-    CatalogSnapshot snapshot = catalog.snapshot();
-    List<Origin> origins = Origin.allOf(service, snapshot);
-    Freshness anywhere = snapshot.freshness(service);
+    ServiceView view = catalog.snapshot().service(service);
     State last = state;
+    if (last != null && isCurrent(last, view)) {
+      return last;
+    }
     Roster before = last == null ? null : last.roster;
-    boolean isUnchanged =
-        last != null
-            && !last.isKept
-            && last.shows(origins)
-            && last.anywhere.equals(anywhere)
-            && last.ejectionChanges == changes
-            && last.roster.isCurrent();
-    Roster roster = isUnchanged ? requireNonNull(before) : new Roster(this, origins, null, before);
-    boolean isKept = false;
-    if (!isUnchanged && roster.size() == 0) {
+    Roster roster = new Roster(this, view, before);
+    if (roster.size() == 0 && view.isUnknown() && before != null && before.size() > 0) {
       // Trying the last known instances is better than failing outright.
-      List<Origin> kept =
-          before != null && before.size() > 0 && before.origin().isUnknownIn(snapshot)
-              ? List.of(before.origin())
-              : List.of();
-      isKept = !kept.isEmpty();
-      roster = new Roster(this, isKept ? kept : origins, anywhere, before);
+      roster = new Roster(this, before.view().withFreshness(view.freshness()), before);
     }
     baseline.instances(roster.size());
-    State renewed = new State(snapshot.version(), origins, anywhere, changes, isKept, roster);
+    State renewed = new State(view, changes, roster);
     state = renewed;
     return renewed;
   }

@@ -95,7 +95,6 @@ final class InstanceLoad {
    * component.
    */
   record Identity(
-      String datacenter,
       String node,
       String id,
       String address,
@@ -106,7 +105,6 @@ final class InstanceLoad {
     static Identity of(ServiceEntry entry) {
       ServiceInstance instance = entry.instance();
       return new Identity(
-          entry.node().datacenter(),
           entry.node().name(),
           instance.id(),
           entry.address(),
@@ -228,7 +226,7 @@ final class InstanceLoad {
   /**
    * Ejects the instance if it is hung, and returns whether it was newly ejected. The ejection lasts
    * until the instance responds or a trial call is due. Raising the cost is not enough, because
-   * cost has no effect on hash-based routing or on zone and datacenter failover.
+   * cost has no effect on hash-based routing or on failover between zones.
    */
   boolean ejectIfHung(long nowNanos) {
     Call unanswered = trial;

@@ -1,19 +1,13 @@
 package io.paceline.catalog.balancer.engine;
 
-import static java.util.Objects.requireNonNull;
-
-import io.paceline.catalog.Freshness;
 import io.paceline.catalog.HealthStatus;
-import io.paceline.catalog.RemoteDatacenter;
 import io.paceline.catalog.ServiceEntry;
-import io.paceline.catalog.ServiceFilter;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.balancer.Routing;
 import io.paceline.catalog.balancer.eligibility.SelectionContext;
 import io.paceline.catalog.balancer.eligibility.Selector;
 import io.paceline.catalog.balancer.eligibility.Shares;
 import io.paceline.catalog.balancer.engine.InstanceLoad.Identity;
-import io.paceline.catalog.snapshot.Failover;
 import io.paceline.catalog.source.RoundTrips;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -30,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * A snapshot of a service's instances, their load and ejection state, and the resulting candidates.
  * All work that scales with the number of instances is done here, once per change. Thread-safe.
  *
- * <p>Ejected instances are treated as unhealthy, so ejection can shift traffic to another subset,
- * zone or datacenter without any additional logic.
+ * <p>Ejected instances are treated as unhealthy, so ejection can shift traffic to another subset or
+ * zone without any additional logic.
  */
 @SuppressWarnings("ReferenceEquality") // an entry is replaced only when it has changed
 final class Roster {
@@ -46,60 +40,37 @@ final class Roster {
   private final long atNanos;
   private final boolean isOverloaded;
 
-  /** The instances, keyed by origin name and listed in view order. */
-  private final Map<String, List<Chosen>> instances = new HashMap<>();
+  private final ServiceView view;
+
+  /** The instances, in view order. */
+  private final List<Chosen> instances;
 
   private final Map<Identity, InstanceLoad> ejected = new HashMap<>();
 
   /** The time until the next ejection ends, or 0 if no instance is ejected. */
   private final long validNanos;
 
-  /** The datacenter that would get the calls if no instance were ejected. */
-  private final Origin home;
-
-  private final Origin active;
   private final Candidates unfiltered;
   private final Map<Filters, Candidates> filtered = new ConcurrentHashMap<>();
 
-  /**
-   * Creates a roster, carrying over the load statistics from the previous one.
-   *
-   * @param origins the datacenters, in failover order
-   * @param freshness overrides the views' freshness if not null
-   */
-  Roster(
-      Balancer balancer,
-      List<Origin> origins,
-      @Nullable Freshness freshness,
-      @Nullable Roster last) {
+  /** Creates a roster, carrying over the load statistics from the previous one. */
+  Roster(Balancer balancer, ServiceView view, @Nullable Roster last) {
     this.balancer = balancer;
     this.settings = balancer.settings();
     this.atNanos = settings.nanoTime().getAsLong();
     this.isOverloaded = balancer.baseline().isOverloaded();
-    for (Origin origin : origins) {
-      instances.put(
-          origin.name(),
-          carryOver(last == null ? List.of() : last.instancesOf(origin), origin.view()));
-    }
+    this.view = view;
+    this.instances = carryOver(last == null ? List.of() : last.instances);
     this.validNanos = findEjected();
-    this.home = preferred(origins, entry -> false).orElse(origins.get(0));
-    this.active =
-        preferred(origins, this::isEjected)
-            .or(() -> preferred(origins, this::isUnreachable))
-            .orElse(home);
-    Candidates all = select(active, settings.filter());
-    this.unfiltered =
-        freshness == null
-            ? all
-            : new Candidates(all.selection().withFreshness(freshness), all.chosen(), all.turn());
+    this.unfiltered = select(settings.filter());
     if (last != null) {
       unfiltered.continueFrom(last.unfiltered);
     }
   }
 
-  /** Returns the datacenter that calls are currently routed to. */
-  Origin origin() {
-    return active;
+  /** Returns the view that this roster was built from. */
+  ServiceView view() {
+    return view;
   }
 
   /** Returns the number of candidates for a call without a filter. */
@@ -157,15 +128,11 @@ final class Roster {
 
   // Loads and ejections.
 
-  private List<Chosen> instancesOf(Origin origin) {
-    return instances.getOrDefault(origin.name(), List.of());
-  }
-
   /**
    * Builds the new instance list, reusing objects from the previous one. Both lists are sorted, so
    * unchanged instances need no lookup or allocation.
    */
-  private List<Chosen> carryOver(List<Chosen> before, ServiceView view) {
+  private List<Chosen> carryOver(List<Chosen> before) {
     List<Chosen> all = new ArrayList<>(view.entries().size());
     int at = 0;
     for (ServiceEntry entry : view.entries()) {
@@ -199,15 +166,13 @@ final class Roster {
   /** Fills {@link #ejected}, and returns the time until the next ejection ends. */
   private long findEjected() {
     long first = 0;
-    for (List<Chosen> datacenter : instances.values()) {
-      for (Chosen instance : datacenter) {
-        // Check every instance for a hang now, so that simultaneous hangs trigger only one rebuild.
-        instance.load().ejectIfHung(atNanos);
-        long left = instance.load().ejectionLeftNanos(atNanos);
-        if (left > 0) {
-          ejected.put(Identity.of(instance.entry()), instance.load());
-          first = first == 0 ? left : Math.min(first, left);
-        }
+    for (Chosen instance : instances) {
+      // Check every instance for a hang now, so that simultaneous hangs trigger only one rebuild.
+      instance.load().ejectIfHung(atNanos);
+      long left = instance.load().ejectionLeftNanos(atNanos);
+      if (left > 0) {
+        ejected.put(Identity.of(instance.entry()), instance.load());
+        first = first == 0 ? left : Math.min(first, left);
       }
     }
     return first;
@@ -220,27 +185,10 @@ final class Roster {
 
   // Selection.
 
-  /**
-   * Picks a datacenter using the failover rule, ignoring excluded instances. Returns empty if no
-   * datacenter has a usable instance.
-   */
-  private Optional<Origin> preferred(List<Origin> origins, Predicate<ServiceEntry> isExcluded) {
-    Predicate<ServiceEntry> wanted =
-        ServiceFilter.atLeast(settings.policy().worstHealth())
-            .and(settings.filter())
-            .and(isExcluded.negate());
-    List<RemoteDatacenter> remotes =
-        origins.stream().skip(1).map(it -> requireNonNull(it.remote())).toList();
-    RemoteDatacenter target =
-        Failover.target(origins.get(0).view().entries(), remotes, balancer.service(), wanted);
-    return Optional.of(origins.get(target == null ? 0 : 1 + remotes.indexOf(target)))
-        .filter(it -> it.view().entries().stream().anyMatch(wanted));
-  }
-
   private Candidates matching(Filters filters) {
-    Predicate<ServiceEntry> allowed = filters.required.orElse(Failover.ANY).and(settings.filter());
+    Predicate<ServiceEntry> allowed = filters.required.orElse(entry -> true).and(settings.filter());
     if (filters.preferred.isPresent()) {
-      Candidates preferred = select(active, allowed.and(filters.preferred.get()));
+      Candidates preferred = select(allowed.and(filters.preferred.get()));
       // Use the preferred instances unless they are all ejected or draining. The selector returns
       // such instances only as a last resort.
       if (preferred.selection().entries().stream()
@@ -248,16 +196,12 @@ final class Roster {
         return preferred;
       }
     }
-    Candidates required = select(active, allowed);
-    return required.chosen().isEmpty() ? select(home, allowed) : required;
+    return select(allowed);
   }
 
-  private Candidates select(Origin origin, Predicate<? super ServiceEntry> filter) {
-    // Use RTT estimates only for the local datacenter. They are keyed by node name, and names are
-    // not unique across datacenters.
-    RoundTrips roundTrips =
-        origin.remote() == null ? balancer.catalog().caller().roundTrips() : RoundTrips.UNKNOWN;
-    Shares shares = shares(origin.view().select(filter), settings.context(roundTrips));
+  private Candidates select(Predicate<? super ServiceEntry> filter) {
+    RoundTrips roundTrips = balancer.catalog().caller().roundTrips();
+    Shares shares = shares(view.select(filter), settings.context(roundTrips));
     long validUntil = shares.validUntilEpochMillis();
     if (validNanos > 0) {
       long untilReturn = TimeUnit.NANOSECONDS.toMillis(validNanos) + 1;
@@ -265,16 +209,15 @@ final class Roster {
     }
     // Find the Chosen for each selected entry. This takes two passes, because the selection lists
     // near instances before far ones, with each group in view order.
-    List<Chosen> all = instancesOf(origin);
     List<Chosen> chosen = new ArrayList<>(shares.size());
-    for (int i = 0; i < 2 * all.size() && chosen.size() < shares.size(); i++) {
-      Chosen next = all.get(i % all.size());
+    for (int i = 0; i < 2 * instances.size() && chosen.size() < shares.size(); i++) {
+      Chosen next = instances.get(i % instances.size());
       if (next.entry() == shares.entries().get(chosen.size())) {
         chosen.add(next);
       }
     }
     return new Candidates(
-        new Selection(shares, validUntil, origin.view().freshness()), chosen, balancer.newTurn());
+        new Selection(shares, validUntil, view.freshness()), chosen, balancer.newTurn());
   }
 
   /**

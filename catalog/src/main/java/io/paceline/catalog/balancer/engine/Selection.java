@@ -27,10 +27,6 @@ public final class Selection {
     this.freshness = freshness;
   }
 
-  Selection withFreshness(Freshness value) {
-    return new Selection(shares, validUntilEpochMillis, value);
-  }
-
   Shares shares() {
     return shares;
   }

@@ -2,7 +2,6 @@ package io.paceline.http.catalog;
 
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.NodeEntry;
-import io.paceline.catalog.RemoteDatacenter;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.source.ForwardedLookups;
 import io.paceline.common.validation.Names;
@@ -32,19 +31,18 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /** Serves the cluster's nodes and services under {@code /v1/catalog/}. */
 public final class CatalogApi {
   private final LocalAgent agent;
   private final BlockingQueries blocking;
-  private final ImportingReads imports;
+  private final LoadingReads loading;
   private final LatestInput nodes = new LatestInput();
 
   public CatalogApi(LocalAgent agent, BlockingQueries blocking) {
     this.agent = agent;
     this.blocking = blocking;
-    this.imports = new ImportingReads(agent);
+    this.loading = new LoadingReads(agent);
   }
 
   public void addTo(Router.Builder routes) {
@@ -56,17 +54,11 @@ public final class CatalogApi {
     routes.get(
         "/v1/catalog/nodes",
         Permission.READ,
-        imports.ofAll(
+        loading.ofAll(
             call ->
                 blocking.answer(
-                    call,
-                    this::nodes,
-                    now -> nodes.token(List.of(now.nodes(), now.freshness(), now.remotes())))));
-    HttpHandler listing = call -> blocking.answer(call, this::services, CatalogSnapshot::version);
-    routes.get(
-        "/v1/catalog/services",
-        Permission.READ,
-        call -> (usesDirectory(call) ? listing : imports.ofAll(listing)).handle(call));
+                    call, this::nodes, now -> nodes.token(List.of(now.nodes(), now.freshness())))));
+    get(routes, "/v1/catalog/services", this::services);
     get(routes, "/v1/catalog/node/", this::node);
     get(routes, "/v1/catalog/node-services/", this::nodeServices);
     for (String mesh : List.of("catalog/connect/", "health/connect/", "health/ingress/")) {
@@ -78,7 +70,7 @@ public final class CatalogApi {
   private void getService(Router.Builder routes, String path, Function<HttpCall, HttpReply> read) {
     HttpHandler handler =
         call -> blocking.answer(call, read, now -> CatalogRead.inputs(now, call.rest()));
-    routes.get(path, Permission.READ, imports.ofService(handler));
+    routes.get(path, Permission.READ, loading.ofService(handler));
   }
 
   /** Adds a GET route whose response may depend on any part of the catalog. */
@@ -86,7 +78,7 @@ public final class CatalogApi {
     routes.get(
         path,
         Permission.READ,
-        imports.ofAll(call -> blocking.answer(call, read, CatalogSnapshot::version)));
+        loading.ofAll(call -> blocking.answer(call, read, CatalogSnapshot::version)));
   }
 
   private CompletableFuture<List<String>> federated() {
@@ -104,22 +96,16 @@ public final class CatalogApi {
 
   /**
    * Lists the datacenters in this order: the local datacenter, other datacenters in the gossip pool
-   * (by name), linked datacenters (in failover order), and datacenters known only to the Consul
-   * servers.
+   * (by name), and datacenters known only to the Consul servers.
    */
   private HttpReply datacenters(HttpCall call, List<String> federated) {
     if (agent.catalog().sourceFreshness().isUnknown()) {
       CatalogRead.requireCurrent(agent.catalog().sourceFreshness());
     }
-    CatalogRead.requireCurrent(agent.catalog().remotesFreshness());
     TreeSet<String> others = new TreeSet<>(Names.ORDER);
     others.addAll(agent.poolDatacenters().of(agent.catalog()));
     others.remove(agent.datacenter());
     List<String> ordered = new ArrayList<>(others);
-    agent.catalog().remotes().stream()
-        .map(RemoteDatacenter::name)
-        .filter(name -> !others.contains(name))
-        .forEach(ordered::add);
     ordered.add(0, agent.datacenter());
     federated.stream().filter(name -> !Datacenters.isKnown(name, agent)).forEach(ordered::add);
     return HttpReply.json(call, ordered);
@@ -139,19 +125,9 @@ public final class CatalogApi {
     return read.reply(nodes.stream().map(NodeJson::of).toList());
   }
 
-  /** Returns whether the request is for a linked datacenter's unfiltered service list. */
-  private boolean usesDirectory(HttpCall call) {
-    return Datacenters.mayBeLinked(call, agent, agent.catalog())
-        && Stream.of("filter", "node-meta", "peer")
-            .allMatch(name -> call.parameter(name).orElse("").isEmpty());
-  }
-
   /** Lists each service name with the union of its instances' tags. */
   HttpReply services(HttpCall call) {
     CatalogRead read = CatalogRead.ofListing(call, agent);
-    if (read.isRemote() && usesDirectory(call)) {
-      return read.replyOfDirectory();
-    }
     Map<String, TreeSet<String>> tagsByService = new TreeMap<>(Names.ORDER);
     Predicate<ServiceEntry> filter = ConsulFilters.of(call, ConsulFilters.CATALOG_SERVICE);
     for (ServiceEntry entry : read.everything().stream().filter(filter).toList()) {

@@ -3,13 +3,11 @@ package io.paceline.http.catalog;
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.NodeEntry;
-import io.paceline.catalog.RemoteDatacenter;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceFilter;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.snapshot.Cause;
 import io.paceline.catalog.snapshot.ChangeToken;
-import io.paceline.catalog.snapshot.Failover;
 import io.paceline.catalog.snapshot.MemberNode;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.catalog.source.RoundTrips;
@@ -50,44 +48,17 @@ public final class CatalogRead {
   private final CatalogSnapshot catalog;
   private final String datacenter;
   private final Duration maxStale;
-  private final Optional<RemoteDatacenter> remote;
-
-  /** The combined freshness of the other datacenters that were considered during failover. */
-  private final Freshness others;
 
   /** The requested cluster peer, or empty. As in Consul, an unknown peer has no nodes. */
   private final String peer;
 
   public CatalogRead(HttpCall call, LocalAgent agent) {
-    this(call, agent, agent.catalog());
-  }
-
-  private CatalogRead(HttpCall call, LocalAgent agent, CatalogSnapshot local) {
-    this(call, agent, local, Datacenters.linked(call, agent, local), Freshness.CURRENT);
-  }
-
-  private CatalogRead(
-      HttpCall call,
-      LocalAgent agent,
-      CatalogSnapshot local,
-      Optional<RemoteDatacenter> remote,
-      Freshness others) {
-    this.peer = call.parameter("peer").orElse("");
-    // Reject ?peer= if it may name a linked datacenter. Returning an empty list would make a
-    // working link look broken.
-    if (!peer.isEmpty()
-        && (Datacenters.isKnown(peer, agent) || !local.remotesFreshness().isCurrent())) {
-      throw new HttpProblem(
-          501, "Paceline has no cluster peering; read a linked datacenter with ?dc=");
-    }
-    this.others = others;
     this.call = call;
-    this.maxStale = maxStale(call);
     this.agent = agent;
-    this.remote = remote;
-    this.catalog = remote.map(RemoteDatacenter::catalog).orElse(local);
-    this.datacenter =
-        remote.map(RemoteDatacenter::name).orElseGet(() -> Datacenters.requireKnown(call, agent));
+    this.catalog = agent.catalog();
+    this.maxStale = maxStale(call);
+    this.datacenter = Datacenters.requireKnown(call, agent);
+    this.peer = call.parameter("peer").orElse("");
   }
 
   /**
@@ -108,41 +79,7 @@ public final class CatalogRead {
    * response.
    */
   public static Object inputs(CatalogSnapshot catalog, String service) {
-    return List.of(
-        ChangeToken.ofView(catalog.service(service)),
-        ChangeToken.ofRemotes(catalog, service),
-        catalog.remotesFreshness());
-  }
-
-  /**
-   * Redirects this read to a failover datacenter if needed, unless it specifies {@code ?dc=}.
-   *
-   * @param usable an instance filter, applied in addition to the query parameters
-   */
-  public CatalogRead withFailover(String service, Predicate<ServiceEntry> usable) {
-    boolean alone = catalog.remotes().isEmpty() && catalog.remotesFreshness().isCurrent();
-    if (alone || !Datacenters.isOpen(call)) {
-      return this;
-    }
-    Predicate<ServiceEntry> wanted = tags().and(entry -> matches(entry.node())).and(usable);
-    List<ServiceEntry> local = service(service);
-    RemoteDatacenter target =
-        Failover.target(local, catalog.failoverOrder(service), service, wanted);
-    if (target != null) {
-      Freshness here = catalog.service(service).freshness();
-      return new CatalogRead(call, agent, catalog, Optional.of(target), here);
-    }
-    return local.stream().anyMatch(wanted)
-        ? this
-        : new CatalogRead(call, agent, catalog, remote, catalog.freshness(service));
-  }
-
-  /**
-   * Returns whether this read targets a linked datacenter, whose nodes are outside the local gossip
-   * pool.
-   */
-  boolean isRemote() {
-    return remote.isPresent();
+    return ChangeToken.ofView(catalog.service(service));
   }
 
   public CatalogSnapshot catalog() {
@@ -172,7 +109,7 @@ public final class CatalogRead {
   /** Finds a node that matches the query. The agent's name is an alias for its Consul node. */
   public Optional<NodeEntry> node(String name) {
     Stream<NodeEntry> own =
-        Names.equal(name, agent.name()) && !isRemote()
+        Names.equal(name, agent.name())
             ? catalog.nodes().stream().filter(node -> MemberNode.isOf(agent.name(), node))
             : Stream.empty();
     return catalog.node(name).or(own::findFirst).filter(this::admits);
@@ -218,7 +155,7 @@ public final class CatalogRead {
   }
 
   private String near() {
-    return isRemote() ? "" : call.parameter("near").orElse("");
+    return call.parameter("near").orElse("");
   }
 
   /** Resolves a {@code ?near} value to its catalog node name. Unknown names are returned as is. */
@@ -269,7 +206,7 @@ public final class CatalogRead {
    * Builds the response for one service. A non-empty result is served even if it may be incomplete.
    */
   public HttpReply replyOfService(String service, List<?> body) {
-    Freshness freshness = catalog.service(service).freshness().and(others);
+    Freshness freshness = catalog.service(service).freshness();
     if (body.isEmpty()) {
       requireCurrent(freshness);
     }
@@ -316,11 +253,6 @@ public final class CatalogRead {
             .map(ServiceView::freshness)
             .filter(one -> one.isStale() && Cause.LIMIT.explains(one))
             .reduce(catalog.freshness(), Freshness::and));
-  }
-
-  /** Returns the services of the linked datacenter, with their tags. */
-  HttpReply replyOfDirectory() {
-    return replyOfList(remote.orElseThrow().directory(), remote.orElseThrow().directoryFreshness());
   }
 
   private HttpReply replyOfList(@Nullable Object body, Freshness freshness) {

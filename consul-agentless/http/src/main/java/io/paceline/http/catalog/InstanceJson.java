@@ -12,10 +12,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * An instance as returned by the {@code /v1/paceline/} endpoints. The datacenter and staleness
- * fields are present only for remote instances.
- */
+/** An instance as returned by the {@code /v1/paceline/} endpoints. */
 public record InstanceJson(
     String service,
     @SerializedName("ID") String id,
@@ -28,14 +25,12 @@ public record InstanceJson(
     Map<String, String> meta,
     String status,
     boolean suspect,
-    @Nullable String datacenter,
-    @Nullable Boolean stale,
     @Nullable String zone,
     @Nullable String warmUp,
     @Nullable String drainingUntil) {
 
-  /** Converts an entry from the local datacenter or a linked one. */
-  public static InstanceJson of(ServiceEntry entry, boolean remote) {
+  /** Converts a catalog entry. */
+  public static InstanceJson of(ServiceEntry entry) {
     ServiceInstance instance = entry.instance();
     ServiceExtras extras = ServiceExtras.of(instance);
     return new InstanceJson(
@@ -50,8 +45,6 @@ public record InstanceJson(
         instance.meta(),
         instance.health().text(),
         entry.isSuspect(),
-        remote ? entry.node().datacenter() : null,
-        remote ? entry.isStale() : null,
         extras.zone(),
         extras.warmUp(),
         extras.drainingUntil());

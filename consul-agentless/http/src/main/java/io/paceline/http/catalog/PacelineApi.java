@@ -3,7 +3,6 @@ package io.paceline.http.catalog;
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceEntry;
-import io.paceline.catalog.ServiceFilter;
 import io.paceline.catalog.balancer.eligibility.SelectionContext;
 import io.paceline.catalog.balancer.eligibility.SelectionPolicy;
 import io.paceline.catalog.balancer.eligibility.SelectionPolicy.Locality;
@@ -31,29 +30,28 @@ public final class PacelineApi {
   }
 
   public void addTo(Router.Builder routes) {
-    ImportingReads imports = new ImportingReads(agent);
+    LoadingReads loading = new LoadingReads(agent);
     routes
         .get(
             "/v1/paceline/services",
             Permission.READ,
-            imports.ofNamed(
+            loading.ofNamed(
                 call -> blocking.answer(call, this::services, CatalogSnapshot::version)))
         .get(
             "/v1/paceline/choose/",
             Permission.READ,
-            imports.ofService(
-                call -> true, call -> CompletableFuture.completedStage(choose(call))));
+            loading.ofService(call -> CompletableFuture.completedStage(choose(call))));
   }
 
   /** Returns several services in one response. Consul needs one request per service. */
   private HttpReply services(HttpCall call) {
     CatalogRead read = new CatalogRead(call, agent);
     List<ServiceEntry> entries = read.named();
-    return read.replyOfNamed(entries, json(read, entries));
+    return read.replyOfNamed(entries, json(entries));
   }
 
-  private static List<?> json(CatalogRead read, List<ServiceEntry> entries) {
-    return CatalogRead.converted(entries, entry -> InstanceJson.of(entry, read.isRemote()));
+  private static List<?> json(List<ServiceEntry> entries) {
+    return CatalogRead.converted(entries, InstanceJson::of);
   }
 
   /**
@@ -65,13 +63,11 @@ public final class PacelineApi {
   private HttpReply choose(HttpCall call) {
     String name = call.requireRest("service name");
     SelectionPolicy policy = policy(call);
-    CatalogRead read =
-        new CatalogRead(call, agent)
-            .withFailover(name, ServiceFilter.atLeast(policy.worstHealth()));
+    CatalogRead read = new CatalogRead(call, agent);
     List<ServiceEntry> chosen =
         Selector.select(read.service(name), policy, context(call, read))
             .shuffled(max(call), ThreadLocalRandom.current());
-    return read.replyOfService(name, json(read, chosen));
+    return read.replyOfService(name, json(chosen));
   }
 
   /** Builds the selection policy. Locality applies only with {@code ?near} or {@code ?zone}. */

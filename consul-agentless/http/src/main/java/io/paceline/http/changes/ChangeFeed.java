@@ -4,7 +4,6 @@ import com.google.gson.annotations.SerializedName;
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.Freshness;
-import io.paceline.catalog.RemoteDatacenter;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.snapshot.Difference;
 import io.paceline.catalog.snapshot.MemberNode;
@@ -47,7 +46,6 @@ final class ChangeFeed {
   enum Topic {
     MEMBERS,
     SERVICES,
-    DATACENTERS,
     HISTORY,
     EVENTS
   }
@@ -59,7 +57,6 @@ final class ChangeFeed {
 
   private List<Member> members = List.of();
   private CatalogSnapshot catalog = new SnapshotBuilder().snapshot();
-  private List<RemoteDatacenter> remotes = List.of();
   private long historyPosition;
   private boolean ready;
 
@@ -117,10 +114,6 @@ final class ChangeFeed {
       CatalogSnapshot before = catalog;
       catalog = source.catalog();
       all = Stream.concat(all, withFreshness(before, ofServices(before, catalog, service)));
-    }
-    if (topics.contains(Topic.DATACENTERS) && !remotes.equals(source.catalog().remotes())) {
-      remotes = source.catalog().remotes();
-      all = Stream.concat(all, Stream.of(event("datacenters", Map.of())));
     }
     all = Stream.concat(all, nextHistory());
     if (!ready) {
@@ -209,7 +202,7 @@ final class ChangeFeed {
         ? event(
             "service-gone",
             new Gone(entry.instance().service(), entry.instance().id(), entry.node().name()))
-        : event("service", InstanceJson.of(entry, false));
+        : event("service", InstanceJson.of(entry));
   }
 
   private record Gone(String service, @SerializedName("ID") String id, String node) {}

@@ -4,7 +4,6 @@ import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.front.CatalogFront;
-import io.paceline.catalog.front.Scope;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.http.access.Permission;
@@ -69,9 +68,7 @@ public final class ChangesApi {
     String service = call.parameter("service").orElse("");
     Subscription retained =
         topics.contains(ChangeFeed.Topic.SERVICES)
-            ? (service.isEmpty()
-                ? services.retainAll(Scope.LOCAL)
-                : services.retain(service, Scope.LOCAL))
+            ? (service.isEmpty() ? services.retainAll() : services.retain(service))
             : () -> {};
     HttpStream stream =
         new HttpStream(
@@ -93,10 +90,7 @@ public final class ChangesApi {
         topics.add(ChangeFeed.Topic.valueOf(name.toUpperCase(Locale.ROOT)));
       } catch (IllegalArgumentException e) {
         throw new HttpProblem(
-            400,
-            "?topic must be members, services, datacenters, history or events, not \""
-                + name
-                + "\"");
+            400, "?topic must be members, services, history or events, not \"" + name + "\"");
       }
     }
     return topics.isEmpty() ? EnumSet.allOf(ChangeFeed.Topic.class) : topics;

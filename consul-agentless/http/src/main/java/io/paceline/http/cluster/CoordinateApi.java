@@ -15,7 +15,7 @@ import io.paceline.http.access.Permission;
 import io.paceline.http.blocking.BlockingQueries;
 import io.paceline.http.blocking.LatestInput;
 import io.paceline.http.catalog.CatalogRead;
-import io.paceline.http.catalog.ImportingReads;
+import io.paceline.http.catalog.LoadingReads;
 import io.paceline.http.local.Datacenters;
 import io.paceline.http.local.LocalAgent;
 import io.paceline.http.registration.ScopedRegistry;
@@ -61,7 +61,7 @@ public final class CoordinateApi {
   }
 
   public void addTo(Router.Builder routes) {
-    HttpHandler read = new ImportingReads(agent).ofAll(this::read);
+    HttpHandler read = new LoadingReads(agent).ofAll(this::read);
     routes
         .get("/v1/coordinate/nodes", Permission.READ, read)
         .get("/v1/coordinate/node/", Permission.READ, read)
@@ -86,8 +86,6 @@ public final class CoordinateApi {
   }
 
   private HttpReply indexedContent(HttpCall call) {
-    // Reject linked datacenters, because their coordinates are not available here.
-    Datacenters.requireKnown(call, agent);
     CatalogRead read = new CatalogRead(call, agent);
     Map<Boolean, List<String>> names =
         read.nodes().stream()
@@ -97,8 +95,6 @@ public final class CoordinateApi {
   }
 
   private HttpReply reply(HttpCall call, Map<String, Coordinate> members) {
-    // Reject linked datacenters, because their coordinates are not available here.
-    Datacenters.requireKnown(call, agent);
     CatalogRead read = new CatalogRead(call, agent);
     Map<String, Coord> shown = external();
     members.forEach((name, at) -> shown.put(name, Coord.of(at)));

@@ -1,11 +1,9 @@
 package io.paceline.http.cluster;
 
-import io.paceline.catalog.HostAndPort;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.http.filter.FilterSchema;
 import java.util.Map;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** A member in {@code /v1/agent/members}. The extra {@code Suspect} field is omitted if false. */
@@ -31,27 +29,6 @@ public record MemberJson(
           .map("Tags", MemberJson::tags)
           .number("Status", MemberJson::status)
           .build();
-
-  /**
-   * Presents a gateway as a Consul WAN member. Gateways do not use Serf's WAN protocol, so all
-   * version fields are 0.
-   */
-  public static MemberJson ofGateway(
-      String name, String datacenter, HostAndPort address, boolean isReachable) {
-    return new MemberJson(
-        name + "." + datacenter,
-        address.host(),
-        address.port(),
-        new TreeMap<>(Map.of("dc", datacenter, "role", "gateway")),
-        status(isReachable ? MemberStatus.ALIVE : MemberStatus.FAILED),
-        0,
-        0,
-        0,
-        0,
-        0,
-        0,
-        null);
-  }
 
   public static MemberJson of(Member member) {
     return new MemberJson(

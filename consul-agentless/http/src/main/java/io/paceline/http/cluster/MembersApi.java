@@ -17,25 +17,17 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /** Serves Consul's member list, status and join endpoints. */
 public final class MembersApi {
   private final LocalAgent agent;
   private final GossipNode node;
   private final ConsulMemberView view;
-  private final Supplier<CompletionStage<List<MemberJson>>> gateways;
 
-  public MembersApi(
-      LocalAgent agent,
-      GossipNode node,
-      ConsulMemberView view,
-      Supplier<CompletionStage<List<MemberJson>>> gateways) {
+  public MembersApi(LocalAgent agent, GossipNode node, ConsulMemberView view) {
     this.agent = agent;
     this.node = node;
     this.view = view;
-    this.gateways = gateways;
   }
 
   public void addTo(Router.Builder routes) {
@@ -52,24 +44,21 @@ public final class MembersApi {
             call -> CompletableFuture.completedStage(peers(call)));
   }
 
-  /** Lists the members, or the gateways of all datacenters if {@code ?wan} is set. */
+  /** Lists the members. As on a Consul client agent, the WAN pool ({@code ?wan}) is empty. */
   private CompletionStage<HttpReply> members(HttpCall call) {
     Predicate<MemberJson> filter = ConsulFilters.of(call, MemberJson.FILTER);
-    CompletionStage<Stream<MemberJson>> members =
+    List<MemberJson> members =
         call.has("wan")
-            ? gateways.get().thenApply(List::stream)
-            : CompletableFuture.completedStage(node.members().stream().map(view::show));
-    return members.thenApply(all -> HttpReply.json(call, all.filter(filter).toList()));
+            ? List.of()
+            : node.members().stream().map(view::show).filter(filter).toList();
+    return CompletableFuture.completedStage(HttpReply.json(call, members));
   }
 
   /** Joins via the given address. As in Consul, joining the agent's own address succeeds. */
   private CompletionStage<HttpReply> join(HttpCall call) {
     String address = call.requireRest("address");
     if (call.has("wan")) {
-      throw new HttpProblem(
-          501,
-          "Paceline cannot link a datacenter through this request; start the agent with"
-              + " --wan-join");
+      throw new HttpProblem(501, "Paceline has no WAN pool; only Consul's servers can join one");
     }
     // If the address has no port, try both this agent's port (as Consul does) and the default port
     // (as --join does).

@@ -12,7 +12,7 @@ import io.paceline.http.blocking.BlockingQueries;
 import io.paceline.http.blocking.LatestInput;
 import io.paceline.http.blocking.Watchers;
 import io.paceline.http.catalog.CatalogRead;
-import io.paceline.http.catalog.ImportingReads;
+import io.paceline.http.catalog.LoadingReads;
 import io.paceline.http.filter.ConsulFilters;
 import io.paceline.http.filter.ConsulFilters.HealthEntry;
 import io.paceline.http.local.LocalAgent;
@@ -35,7 +35,7 @@ public final class HealthApi {
   private final LocalAgent agent;
   private final BlockingQueries blocking;
   private final Watchers watchers;
-  private final ImportingReads imports;
+  private final LoadingReads loading;
   private final LatestInput members = new LatestInput();
   private final LatestInput checks = new LatestInput();
   private volatile LocalOutputs outputs;
@@ -44,16 +44,13 @@ public final class HealthApi {
     this.agent = agent;
     this.blocking = blocking;
     this.watchers = watchers;
-    this.imports = new ImportingReads(agent);
+    this.loading = new LoadingReads(agent);
     this.outputs = new LocalOutputs(agent.name(), List.of());
   }
 
   public void addTo(Router.Builder routes) {
-    routes.get(
-        "/v1/health/service/",
-        Permission.READ,
-        imports.ofService(CatalogRead::passing, ofService(this::service)));
-    routes.get("/v1/health/checks/", Permission.READ, imports.ofService(ofService(this::checks)));
+    routes.get("/v1/health/service/", Permission.READ, loading.ofService(ofService(this::service)));
+    routes.get("/v1/health/checks/", Permission.READ, loading.ofService(ofService(this::checks)));
     get(routes, "/v1/health/node/", this::node);
     get(routes, "/v1/health/state/", this::state);
     get(routes, "/v1/paceline/health", this::everything);
@@ -80,7 +77,7 @@ public final class HealthApi {
                     List.of(
                         withChecks(now.version(), ChangeToken.of(outputs())),
                         agent.registry().nodeChecks()));
-    routes.get(path, Permission.READ, imports.ofAll(watchers.tracking(held)));
+    routes.get(path, Permission.READ, loading.ofAll(watchers.tracking(held)));
   }
 
   /** Combines catalog cache inputs with the state that {@link ShownChecks} depends on. */
@@ -99,10 +96,7 @@ public final class HealthApi {
     return current;
   }
 
-  /**
-   * Lists a service's instances. Only a request with {@code ?passing} fails over to another
-   * datacenter, because monitoring tools need to see failing instances.
-   */
+  /** Lists a service's instances. */
   HttpReply service(HttpCall call) {
     call.requireRest("service name");
     CatalogRead read = new CatalogRead(call, agent);
@@ -111,12 +105,6 @@ public final class HealthApi {
         entry -> DrainCheck.addedTo(entry.instance()).health().compareTo(worst) <= 0;
     Predicate<HealthEntry> filter = ConsulFilters.of(call, ConsulFilters.HEALTH);
     ShownChecks shown = new ShownChecks(agent, outputs());
-    if (CatalogRead.passing(call)) {
-      read =
-          read.withFailover(
-              call.rest(),
-              healthy.and(entry -> filter.test(new HealthEntry(entry, shown.of(entry)))));
-    }
     List<HealthEntry> entries =
         read.service(call.rest()).stream()
             .filter(healthy)

@@ -18,10 +18,8 @@ import io.paceline.http.local.LocalAgent;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -41,7 +39,6 @@ public final class ShownChecks {
   private final String self;
   private final LocalOutputs outputs;
   private final List<Member> members;
-  private final Set<String> linked = new LinkedHashSet<>();
 
   /** Creates a registry-only view, which is sufficient for {@link #ofAgent}. */
   public ShownChecks(ManagedRegistry registry, String self) {
@@ -56,17 +53,13 @@ public final class ShownChecks {
     this.self = agent.name();
     this.outputs = outputs;
     this.members = agent.members();
-    agent.catalog().remotes().forEach(remote -> linked.add(remote.name()));
   }
 
   /** Returns the checks that determine an instance's health. */
   List<CheckJson> of(ServiceEntry entry) {
     List<CheckJson> checks = new ArrayList<>();
     for (CheckReport check : DrainCheck.addedTo(entry.instance()).checks()) {
-      checks.add(
-          isRemote(entry.node())
-              ? CheckJson.of(entry.instance(), check)
-              : timed(CheckJson.of(entry.instance(), outputs.newest(entry, check))));
+      checks.add(timed(CheckJson.of(entry.instance(), outputs.newest(entry, check))));
     }
     boolean known = checks.stream().anyMatch(check -> check.checkId().equals(SERF_HEALTH.id()));
     // Add serfHealth for gossip members. Instances from Consul already include their node checks.
@@ -111,7 +104,7 @@ public final class ShownChecks {
     for (CheckReport check : at.checks()) {
       put(checks, CheckJson.ofNode(node, check));
     }
-    if (node.equals(self) && !isRemote(at)) {
+    if (node.equals(self)) {
       registry.nodeChecks().forEach(check -> put(checks, timed(CheckJson.ofNode(node, check))));
     }
     entries.stream().flatMap(entry -> of(entry).stream()).forEach(check -> put(checks, check));
@@ -136,24 +129,17 @@ public final class ShownChecks {
     return checks;
   }
 
-  private boolean isRemote(NodeEntry node) {
-    return linked.contains(node.datacenter());
-  }
-
-  /** Returns whether a node is a member. In linked datacenters, this is inferred from tags. */
+  /** Returns whether a node is a member. */
   private boolean isMember(NodeEntry node) {
-    return isRemote(node)
-        ? MemberNode.isMember(node)
-        : Members.find(members, node.name()).isPresent();
+    return Members.find(members, node.name()).isPresent();
   }
 
   /** Returns whether a Consul node belongs to a live member, and so should show serfHealth. */
   private boolean isOfAliveMember(NodeEntry node) {
-    return !isRemote(node)
-        && MemberNode.registrant(node)
-            .flatMap(name -> Members.find(members, name))
-            .filter(member -> member.status().isUp())
-            .isPresent();
+    return MemberNode.registrant(node)
+        .flatMap(name -> Members.find(members, name))
+        .filter(member -> member.status().isUp())
+        .isPresent();
   }
 
   private static void put(Map<List<String>, CheckJson> checks, CheckJson check) {

@@ -77,10 +77,7 @@ record RoutePermissions(ManagedRegistry registry) {
           needs(call -> Stream.of(readService(call.rest()), readNode("")));
       case "/v1/paceline/services", "/v1/paceline/overview", "/v1/paceline/changes" ->
           needs(call -> READ_ALL.stream());
-      case "/v1/paceline/members",
-          "/v1/paceline/why/",
-          "/v1/paceline/rtt/",
-          "/v1/paceline/datacenters" ->
+      case "/v1/paceline/members", "/v1/paceline/why/", "/v1/paceline/rtt/" ->
           needs(call -> Stream.of(readNode("")));
       default -> Optional.empty();
     };

@@ -21,10 +21,7 @@ public final class UnsupportedApi {
         "Paceline has no servers; send this request to Consul's servers, if you have any",
         "operator/",
         "snapshot");
-    refuse(
-        routes,
-        "Paceline has no WAN coordinates; /v1/paceline/datacenters has the round trips",
-        "coordinate/datacenters");
+    refuse(routes, "Paceline has no WAN coordinates", "coordinate/datacenters");
     routes.get(
         "/v1/agent/metrics/stream",
         Permission.READ,

@@ -8,7 +8,6 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.Suspicion;
 import io.paceline.catalog.front.CatalogFront;
-import io.paceline.catalog.snapshot.Failover;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.catalog.source.CatalogSource;
 import io.paceline.catalog.source.ForwardedLookups;
@@ -144,11 +143,6 @@ public final class FakeSource implements CatalogSource {
   @Override
   public CompletableFuture<Void> caughtUp() {
     return published.caughtUp();
-  }
-
-  @Override
-  public Failover.Permission failover(String service) {
-    return published.failover(service);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.paceline.testing.fakes;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
@@ -8,15 +9,16 @@ import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.balancer.CallOutcome;
 import io.paceline.catalog.balancer.Routing;
 import io.paceline.catalog.balancer.ServiceChooser;
 import io.paceline.catalog.front.CatalogFront;
-import io.paceline.catalog.front.Scope;
 import io.paceline.catalog.snapshot.Cause;
+import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.catalog.source.CatalogSource;
-import io.paceline.catalog.source.RemoteCatalogs;
-import io.paceline.common.concurrent.SharedThreads;
+import io.paceline.catalog.source.MemorySource;
+import io.paceline.catalog.source.SourceListener;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -24,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -42,7 +45,7 @@ final class CatalogFrontTest {
               (proxy, method, arguments) -> method.invoke(catalog, arguments));
 
   @ParameterizedTest
-  @ValueSource(classes = {ServiceCatalog.class, CatalogSource.class, RemoteCatalogs.class})
+  @ValueSource(classes = {ServiceCatalog.class, CatalogSource.class})
   void an_implementation_cannot_omit_a_method(Class<?> type) {
     assertThat(type.getMethods()).noneMatch(Method::isDefault);
   }
@@ -50,8 +53,7 @@ final class CatalogFrontTest {
   @Test
   void a_listing_waits_for_all_services_of_an_application_catalog() {
     source.freshness(Cause.NOT_LOADED.unknown("not read yet"));
-    CompletableFuture<Void> loaded =
-        CatalogFront.of(wrapper).loadAll(Scope.LOCAL, Duration.ofHours(1));
+    CompletableFuture<Void> loaded = CatalogFront.of(wrapper).loadAll(Duration.ofHours(1));
     assertThat(loaded).isNotDone();
 
     source.freshness(Freshness.CURRENT);
@@ -131,16 +133,32 @@ final class CatalogFrontTest {
   }
 
   @Test
-  void a_request_reaches_only_the_datacenters_of_its_scope() {
-    FakeDatacenters world = new FakeDatacenters();
-    world.put("dc2", ServiceInstance.builder("db").port(80));
-    CatalogFront linked = world.over(source);
+  void watch_never_starts_with_an_older_state_than_a_lookup_has_returned() {
+    MemorySource joining = new MemorySource();
+    SnapshotBuilder builder = new SnapshotBuilder();
+    builder.freshness(Cause.UNAVAILABLE.unknown("joining"));
+    joining.publish(builder.snapshot());
+    AtomicReference<Runnable> beforeTheCatalog = new AtomicReference<>(() -> {});
+    joining.subscribe(SourceListener.of(() -> requireNonNull(beforeTheCatalog.get()).run()));
+    ServiceCatalog front = CatalogFront.open(joining);
+    List<ServiceView> lookedUp = new ArrayList<>();
+    List<CatalogEvent> first = new ArrayList<>();
+    Runnable lookUpAndWatch =
+        () -> {
+          lookedUp.add(front.lookup("web"));
+          front.watch("web", first::add, Runnable::run).close();
+        };
 
-    assertThat(linked.loadAll(Scope.LINKED)).isDone();
-    assertThat(source.wasRequested()).isFalse();
-    assertThat(linked.load("web", Scope.LOCAL)).isDone();
-    assertThat(source.wasRequested()).isTrue();
-    assertThat(world.imported).containsExactly(FakeDatacenters.ALL);
+    lookUpAndWatch.run();
+    // Repeat the lookup and watch after the source has applied the change, but before it notifies
+    // the catalog.
+    beforeTheCatalog.set(lookUpAndWatch);
+    joining.publish(new SnapshotBuilder().snapshot());
+
+    assertThat(lookedUp).extracting(ServiceView::isUnknown).containsExactly(true, false);
+    assertThat(first)
+        .extracting(event -> ((CatalogEvent.Current) event).view().isUnknown())
+        .containsExactly(true, false);
   }
 
   @Test
@@ -167,37 +185,5 @@ final class CatalogFrontTest {
     stopped.set(false);
     source.put("n2", ServiceInstance.builder("web").port(80).build());
     assertThat(own).filteredOn(CatalogEvent.Registered.class::isInstance).hasSize(2);
-  }
-
-  /**
-   * In production, linked datacenters are updated on the gossip event loop and Consul services on a
-   * different thread.
-   */
-  @Test
-  void a_listener_that_blocks_the_thread_of_one_source_does_not_block_the_other() {
-    FakeDatacenters world = new FakeDatacenters();
-    CompletableFuture<Void> blocked = new CompletableFuture<>();
-    CompletableFuture<Void> released = new CompletableFuture<>();
-    world
-        .over(source)
-        .watch(
-            "web",
-            event -> {
-              if (event instanceof CatalogEvent.Registered) {
-                blocked.complete(null);
-                released.join();
-              }
-            },
-            Runnable::run);
-    try {
-      SharedThreads.EXECUTOR.execute(
-          () -> source.put("n", ServiceInstance.builder("web").port(80).build()));
-      assertThat(blocked).succeedsWithin(TIMEOUT);
-
-      Runnable link = () -> world.put("dc2", ServiceInstance.builder("db").port(80));
-      assertThat(CompletableFuture.runAsync(link, SharedThreads.EXECUTOR)).succeedsWithin(TIMEOUT);
-    } finally {
-      released.complete(null);
-    }
   }
 }

@@ -168,7 +168,7 @@ public final class EmbeddedMember {
     }
     return Reply.of(
         healthy.stream().map(one -> new Endpoint(one.address(), one.instance().port())).toList(),
-        !current || healthy.stream().anyMatch(ServiceEntry::isStale),
+        !current,
         freshness.toString());
   }
 

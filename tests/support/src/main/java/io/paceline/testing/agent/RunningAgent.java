@@ -18,9 +18,7 @@ import java.util.regex.Pattern;
  */
 public final class RunningAgent implements AutoCloseable {
   private static final Pattern BANNER =
-      Pattern.compile(
-          "(\\S+) is up: gossip (\\S+), DNS (\\S+), HTTP ([^\\s,]+)(?:, WAN"
-              + " (?<wan>[^\\s,]+))?.*\\R");
+      Pattern.compile("(\\S+) is up: gossip (\\S+), DNS (\\S+), HTTP ([^\\s,]+).*\\R");
 
   private final String name;
   private final ChildProcess process;
@@ -111,10 +109,6 @@ public final class RunningAgent implements AutoCloseable {
   /** Returns the full URL for an HTTP API path. */
   public String url(String path) {
     return "http://" + http() + path;
-  }
-
-  public String wan() {
-    return banner.group("wan");
   }
 
   /**
