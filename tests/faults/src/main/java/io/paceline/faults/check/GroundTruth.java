@@ -6,10 +6,10 @@ import static java.util.stream.Collectors.toList;
 import io.paceline.faults.history.Fact;
 import io.paceline.faults.history.Fact.Addressed;
 import io.paceline.faults.history.Fact.Changed;
-import io.paceline.faults.history.Fact.Configured;
 import io.paceline.faults.history.Fact.Delayed;
 import io.paceline.faults.history.Fact.Outage;
 import io.paceline.faults.history.Fact.Phase;
+import io.paceline.faults.history.Fact.ReadsConsul;
 import io.paceline.faults.history.Fact.Watching;
 import io.paceline.faults.history.Instance;
 import io.paceline.faults.history.Observer;
@@ -36,7 +36,7 @@ public final class GroundTruth {
   private final List<Fact> history;
   private final List<Phase> phases;
   private final Map<String, String> datacenters; // keyed by member
-  private final List<Configured> configured;
+  private final List<String> consulReaders;
   private final long roundTripMillis;
   private final List<Outage> outages;
   private final Map<Instance, List<Changed>> changes;
@@ -56,7 +56,7 @@ public final class GroundTruth {
         .map(Watching::observer)
         .filter(Observer::isMember)
         .forEach(observer -> datacenters.put(observer.host(), observer.datacenter()));
-    configured = facts(Configured.class).toList();
+    consulReaders = facts(ReadsConsul.class).map(ReadsConsul::host).toList();
     roundTripMillis = facts(Delayed.class).mapToLong(Delayed::roundTripMillis).max().orElse(0);
     addresses = index(facts(Addressed.class), Addressed::host);
     outages =
@@ -130,11 +130,7 @@ public final class GroundTruth {
   }
 
   boolean readsConsul(String host) {
-    return configuredAs(Configured.Part.READS_CONSUL).contains(host);
-  }
-
-  private List<String> configuredAs(Configured.Part part) {
-    return configured.stream().filter(one -> one.part() == part).map(Configured::host).toList();
+    return consulReaders.contains(host);
   }
 
   /** Returns the announced restart that contains this outage, if any. */

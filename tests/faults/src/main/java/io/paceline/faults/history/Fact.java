@@ -20,16 +20,11 @@ public sealed interface Fact {
     }
   }
 
-  /** A member was configured with a role that affects which answers are expected. */
-  record Configured(long atMillis, String host, Part part) implements Fact {
-    public enum Part {
-      /** The member answers from the Consul catalog. */
-      READS_CONSUL
-    }
-
+  /** A member answers from the Consul catalog. */
+  record ReadsConsul(long atMillis, String host) implements Fact {
     @Override
     public String describe() {
-      return host + " is configured as " + part;
+      return host + " reads from Consul";
     }
   }
 

@@ -2,8 +2,8 @@ package io.paceline.faults.testbed;
 
 import static java.util.Objects.requireNonNull;
 
-import io.paceline.faults.history.Fact.Configured;
 import io.paceline.faults.history.Fact.Outage;
+import io.paceline.faults.history.Fact.ReadsConsul;
 import io.paceline.faults.history.Observer;
 import io.paceline.faults.history.Recorder;
 import io.paceline.faults.testbed.Applications.Check;
@@ -155,7 +155,7 @@ public final class Testbed implements AutoCloseable {
       machine.useFakeClock();
     }
     if (pool == paris && !modes.contains(Mode.SOURCE_GOSSIP)) {
-      recorder.add(new Configured(recorder.nowMillis(), name, Configured.Part.READS_CONSUL));
+      recorder.add(new ReadsConsul(recorder.nowMillis(), name));
     }
 
     Registrar ofDatabase = role == Role.SEED ? ServiceFiles.of(machine, directory) : daemon;

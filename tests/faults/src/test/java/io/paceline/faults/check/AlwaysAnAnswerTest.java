@@ -13,8 +13,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.paceline.faults.history.Fact.Addressed;
 import io.paceline.faults.history.Fact.Answered;
 import io.paceline.faults.history.Fact.Changed;
-import io.paceline.faults.history.Fact.Configured;
 import io.paceline.faults.history.Fact.Outage;
+import io.paceline.faults.history.Fact.ReadsConsul;
 import io.paceline.faults.history.Fact.Watching;
 import io.paceline.faults.history.Instance;
 import io.paceline.faults.history.Observer;
@@ -66,7 +66,7 @@ class AlwaysAnAnswerTest {
 
   @Test
   void consul_is_on_the_path_of_a_member_that_reads_it() {
-    history.add(new Configured(0, "peer", Configured.Part.READS_CONSUL));
+    history.add(new ReadsConsul(0, "peer"));
     history.outage(10, 20, Outage.CONSUL, Outage.Kind.UNREACHABLE);
     history.answers(PEER, STALE, 48, 50);
 
@@ -75,7 +75,7 @@ class AlwaysAnAnswerTest {
 
   @Test
   void a_service_may_be_unknown_while_its_only_instance_is_on_the_way_to_consul() {
-    history.add(new Configured(0, "owner", Configured.Part.READS_CONSUL));
+    history.add(new ReadsConsul(0, "owner"));
     history.change(10, new Instance("web", 81, "owner", "owner"), Changed.State.HEALTHY);
     history.change(12, HandMadeHistory.WEB, Changed.State.DEAD);
     history.answers(PEER, UNKNOWN, 11, 13, 15).answers(PEER, STALE, 14);

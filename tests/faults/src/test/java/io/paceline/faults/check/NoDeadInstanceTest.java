@@ -11,8 +11,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.faults.history.Fact.Addressed;
 import io.paceline.faults.history.Fact.Changed;
-import io.paceline.faults.history.Fact.Configured;
 import io.paceline.faults.history.Fact.Outage;
+import io.paceline.faults.history.Fact.ReadsConsul;
 import io.paceline.faults.history.Fact.Watching;
 import io.paceline.faults.history.Instance;
 import io.paceline.faults.history.Notice;
@@ -147,7 +147,7 @@ class NoDeadInstanceTest {
     for (String member : List.of("owner", "third")) {
       history.add(new Watching(0, new Observer(member, "paris", Observer.Api.DNS), List.of()));
     }
-    history.add(new Configured(0, "peer", Configured.Part.READS_CONSUL));
+    history.add(new ReadsConsul(0, "peer"));
     history.outage(10, 200, "owner", Outage.Kind.DOWN).outage(10, 60, "peer", Outage.Kind.DOWN);
     history.change(20, WEB, Changed.State.DEAD).answers(PEER, SHOWN, 69, 70, 109, 110);
     assertThat(history.violations(guarantee)).containsExactly(70, 109, 110);
