@@ -16,7 +16,6 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.balancer.ServiceChooser;
-import io.paceline.consul.settings.ConsulCatalogConfig;
 import io.paceline.testing.Allocation;
 import io.paceline.testing.ConsulProcess;
 import io.paceline.testing.Interop;
@@ -55,8 +54,7 @@ final class ServiceCatalogContractTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final AtomicInteger NAMES = new AtomicInteger();
 
-  private static final ConsulCatalogConfig SHORT_IDLE =
-      ConsulCatalogConfig.builder().idle(Duration.ofSeconds(2)).build();
+  private static final Duration SHORT_IDLE = Duration.ofSeconds(2);
 
   private static @Nullable ConsulProcess sharedServer;
 
@@ -357,7 +355,9 @@ final class ServiceCatalogContractTest {
   }
 
   private static Paceline.Builder withConsul(Paceline.Builder builder) throws IOException {
-    PacelineInternals.customizations(builder).consulReads.add(reads -> SHORT_IDLE.toBuilder());
+    PacelineInternals.customizations(builder)
+        .consulServers
+        .add(servers -> servers.idle(SHORT_IDLE));
     return builder.consul(consul().http()).consulRegister(false);
   }
 

@@ -5,10 +5,8 @@ import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.embedded.ConsulConnection;
 import io.paceline.consul.embedded.NodeRegistration;
 import io.paceline.consul.settings.ClientConfig;
-import io.paceline.consul.settings.ConsulCatalogConfig;
 import io.paceline.consul.settings.RegistrationConfig;
 import java.io.IOException;
-import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,24 +15,18 @@ import org.jspecify.annotations.Nullable;
  * client fails over to a server that has not failed recently. Thread-safe.
  */
 public final class ConsulServers implements AutoCloseable {
-  private final ConsulCatalogConfig reads;
-  private final Duration sessionTtl;
+
   private final ConsulConnection connection;
   private @Nullable ServiceCatalog catalog; // guarded by this
 
   private ConsulServers(ConsulConfig config) throws IOException {
-    ConsulCatalogConfig.Builder builder = ConsulCatalogConfig.builder();
-    config.consistency().ifPresent(builder::consistency);
-    config.maxStale().ifPresent(builder::maxStale);
-    reads = builder.build();
-    sessionTtl = RegistrationConfig.sessionTtlOrDefault(config.sessionTtl());
     connection = ConsulConnection.of(ClientConfig.load(config));
   }
 
   /**
    * Creates the client without connecting.
    *
-   * @throws IllegalArgumentException if a setting is invalid
+   * @throws IllegalArgumentException if the token is invalid
    * @throws IOException if a token or TLS file is unreadable or invalid
    */
   public static ConsulServers of(ConsulConfig config) throws IOException {
@@ -62,14 +54,13 @@ public final class ConsulServers implements AutoCloseable {
    */
   public synchronized ServiceCatalog catalog() {
     if (catalog == null) {
-      catalog = connection.startCatalog(reads);
+      catalog = connection.startCatalog();
     }
     return catalog;
   }
 
   NodeRegistration startRegistration(String node, String advertise) {
-    return NodeRegistration.start(
-        connection, RegistrationConfig.builder(node, advertise).sessionTtl(sessionTtl).build());
+    return NodeRegistration.start(connection, RegistrationConfig.of(node, advertise));
   }
 
   /** Closes the catalog and aborts in-flight requests. */

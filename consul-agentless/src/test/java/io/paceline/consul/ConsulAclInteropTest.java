@@ -5,11 +5,11 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.front.CatalogFront;
+import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.embedded.ConsulConnection;
 import io.paceline.consul.embedded.NodeRegistration;
 import io.paceline.consul.reap.FencedWrites;
 import io.paceline.consul.settings.ClientConfig;
-import io.paceline.consul.settings.ConsulCatalogConfig;
 import io.paceline.consul.settings.ConsulToken;
 import io.paceline.consul.settings.RegistrationConfig;
 import io.paceline.consul.status.ConsulException;
@@ -75,10 +75,19 @@ final class ConsulAclInteropTest {
    * Returns a connection that uses a token with the given policy. Blocking queries use a short wait
    * time because ACL rule changes don't wake them.
    */
+  private static ConsulConfig.Builder settings() {
+    return ConsulConfig.builder(consul.http()).sessionTtl(Duration.ofSeconds(2));
+  }
+
   private static ConsulConnection servers(String policy) throws Exception {
+    return servers(policy, settings());
+  }
+
+  private static ConsulConnection servers(String policy, ConsulConfig.Builder settings)
+      throws Exception {
     String token = consul.put("/v1/acl/token", "{\"Policies\":[{\"Name\":\"" + policy + "\"}]}");
     return ConsulConnection.of(
-        ClientConfig.builder(consul.http())
+        ClientConfig.builder(settings.build())
             .token(ConsulToken.of(value(token, "SecretID")))
             .connectTimeout(Duration.ofSeconds(2))
             .requestTimeout(Duration.ofSeconds(10))
@@ -88,11 +97,7 @@ final class ConsulAclInteropTest {
 
   private static NodeRegistration start(ConsulConnection servers, String member) {
     return NodeRegistration.start(
-        servers,
-        RegistrationConfig.builder(member, "127.0.0.1")
-            .expectedProcesses(1)
-            .sessionTtl(Duration.ofSeconds(2))
-            .build());
+        servers, RegistrationConfig.builder(member, "127.0.0.1").expectedProcesses(1).build());
   }
 
   private static void register(NodeRegistration registration, String id) throws Exception {
@@ -111,8 +116,7 @@ final class ConsulAclInteropTest {
     allow("own-a", String.format(OWN, "a"));
     try (ConsulConnection servers = servers("own-a");
         NodeRegistration registration = start(servers, "a");
-        CatalogFront catalog =
-            servers.startCatalog(ConsulCatalogConfig.builder().followAll(true).build())) {
+        CatalogFront catalog = servers.startFullCatalog()) {
       register(registration, "a1");
       register(registration, "a2");
       eventually(() -> catalog.lookup("shop-a").entries().size() == 2);
@@ -159,11 +163,9 @@ final class ConsulAclInteropTest {
   @Test
   void token_that_loses_its_permissions_loses_no_cached_data() throws Exception {
     allow("own-b", String.format(OWN, "b"));
-    try (ConsulConnection servers = servers("own-b");
+    try (ConsulConnection servers = servers("own-b", settings().maxStale(Duration.ofSeconds(1)));
         NodeRegistration registration = start(servers, "b");
-        CatalogFront catalog =
-            servers.startCatalog(
-                ConsulCatalogConfig.builder().maxStale(Duration.ofSeconds(1)).build())) {
+        CatalogFront catalog = servers.startCatalog()) {
       register(registration, "b1");
       eventually(() -> !catalog.lookup("shop-b").isEmpty());
 

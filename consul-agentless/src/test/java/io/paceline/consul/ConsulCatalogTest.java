@@ -8,9 +8,9 @@ import static org.awaitility.Awaitility.await;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.front.CatalogFront;
 import io.paceline.consul.client.ScriptedServer;
+import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.embedded.ConsulConnection;
 import io.paceline.consul.settings.ClientConfig;
-import io.paceline.consul.settings.ConsulCatalogConfig;
 import io.paceline.testing.Extended;
 import java.io.IOException;
 import java.time.Duration;
@@ -35,13 +35,14 @@ final class ConsulCatalogTest {
     server = new ScriptedServer(ScriptedServer.always(200, ONE, "X-Consul-Index: 5"));
     servers =
         ConsulConnection.of(
-            ClientConfig.builder(server.address().toString())
+            ClientConfig.builder(
+                    ConsulConfig.builder(server.address().toString()).maxStale(SHORT).build())
                 .connectTimeout(SHORT)
                 .requestTimeout(SHORT)
                 .blockingQueryWait(SHORT)
                 .bodyBytesMax(64 * 1024)
                 .build());
-    catalog = servers.startCatalog(ConsulCatalogConfig.builder().maxStale(SHORT).build());
+    catalog = servers.startCatalog();
   }
 
   @AfterEach
@@ -117,7 +118,7 @@ final class ConsulCatalogTest {
     server.script(
         (request, out) ->
             !isProbe(request.path()) || !ScriptedServer.write(out, 200, "[]", "Connection: close"));
-    CatalogFront other = servers.startCatalog(ConsulCatalogConfig.DEFAULT);
+    CatalogFront other = servers.startCatalog();
     var watch = other.watch("other", event -> {}, Runnable::run);
     await().until(() -> queries() > 0);
     watch.close();
@@ -131,8 +132,7 @@ final class ConsulCatalogTest {
   void closed_servers_start_no_catalog() {
     servers.close();
 
-    assertThatIllegalStateException()
-        .isThrownBy(() -> servers.startCatalog(ConsulCatalogConfig.DEFAULT));
+    assertThatIllegalStateException().isThrownBy(() -> servers.startCatalog());
   }
 
   @Test
@@ -147,8 +147,7 @@ final class ConsulCatalogTest {
         (request, out) ->
             ScriptedServer.write(
                 out, 200, request.path().contains("datacenters") ? "[\"dc1\"]" : dump));
-    try (CatalogFront all =
-        servers.startCatalog(ConsulCatalogConfig.builder().followAll(true).build())) {
+    try (CatalogFront all = servers.startFullCatalog()) {
       ServiceView web = current(all, "web");
       assertThat(web.entries()).as("neither the invalid nor the imported instance").hasSize(1);
       for (String invalid : List.of("[]", "{}", dump.substring(0, 60))) {

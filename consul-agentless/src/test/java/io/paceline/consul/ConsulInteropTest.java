@@ -16,13 +16,13 @@ import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.Weights;
 import io.paceline.catalog.front.CatalogFront;
 import io.paceline.consul.client.ConsulRequest;
+import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.config.ReadConsistency;
 import io.paceline.consul.embedded.ConsulConnection;
 import io.paceline.consul.embedded.NodeRegistration;
 import io.paceline.consul.mapping.NodeIdentity;
 import io.paceline.consul.reap.FencedWrites;
 import io.paceline.consul.settings.ClientConfig;
-import io.paceline.consul.settings.ConsulCatalogConfig;
 import io.paceline.consul.settings.RegistrationConfig;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
@@ -78,7 +78,7 @@ class ConsulInteropTest {
     running = consul;
     // Each test gets its own node and service.
     member = "m" + Integer.toHexString(test.getDisplayName().hashCode());
-    servers = ConsulConnection.of(ClientConfig.of(consul.address().toString()));
+    servers = connection(settings());
   }
 
   @AfterEach
@@ -88,11 +88,16 @@ class ConsulInteropTest {
     }
   }
 
+  private ConsulConfig.Builder settings() {
+    return ConsulConfig.builder(consul.address().toString()).sessionTtl(Duration.ofSeconds(2));
+  }
+
+  private static ConsulConnection connection(ConsulConfig.Builder settings) {
+    return ConsulConnection.of(ClientConfig.builder(settings.build()).build());
+  }
+
   private RegistrationConfig config() {
-    return RegistrationConfig.builder(member, "127.0.0.9")
-        .expectedProcesses(1)
-        .sessionTtl(Duration.ofSeconds(2))
-        .build();
+    return RegistrationConfig.builder(member, "127.0.0.9").expectedProcesses(1).build();
   }
 
   private String node() {
@@ -125,7 +130,7 @@ class ConsulInteropTest {
     consul.close();
     consul = startServer();
     running = consul;
-    servers = ConsulConnection.of(ClientConfig.of(consul.address().toString()));
+    servers = connection(settings());
     // Wait for the server's last startup write, which may come after it is ready.
     await().until(() -> consul.log().contains("anti-entropy synced"));
   }
@@ -134,7 +139,7 @@ class ConsulInteropTest {
   void service_whose_name_is_no_clean_path_is_read() throws Exception {
     try (NodeRegistration registration = NodeRegistration.start(servers, config())) {
       get(registration.register(ServiceInstance.builder("a//b").id("unclean").port(80).build()));
-      ServiceCatalog catalog = servers.startCatalog(ConsulCatalogConfig.DEFAULT);
+      ServiceCatalog catalog = servers.startCatalog();
 
       await().untilAsserted(() -> assertThat(catalog.lookup("a//b").entries()).hasSize(1));
     }
@@ -157,7 +162,7 @@ class ConsulInteropTest {
             .checks(List.of(check))
             .build();
     try (NodeRegistration registration = NodeRegistration.start(servers, config());
-        CatalogFront catalog = servers.startCatalog(ConsulCatalogConfig.DEFAULT)) {
+        CatalogFront catalog = servers.startCatalog()) {
       get(registration.register(written));
       assertThat(consul.status(node(), liveness())).isEqualTo("passing");
 
@@ -300,7 +305,7 @@ class ConsulInteropTest {
   void watcher_is_notified_of_instances_that_come_change_and_go() throws Exception {
     List<CatalogEvent> events = new CopyOnWriteArrayList<>();
     try (NodeRegistration registration = NodeRegistration.start(servers, config());
-        CatalogFront catalog = servers.startCatalog(ConsulCatalogConfig.DEFAULT)) {
+        CatalogFront catalog = servers.startCatalog()) {
       catalog.watch("s-" + member, events::add, ForkJoinPool.commonPool());
       // Wait for the initial state first, or it would already include the instance.
       await()
@@ -333,8 +338,8 @@ class ConsulInteropTest {
 
   @Test
   void catalog_that_follows_all_shows_the_servers_own_service() throws Exception {
-    ConsulCatalogConfig all = ConsulCatalogConfig.builder().followAll(true).build();
-    try (CatalogFront catalog = servers.startCatalog(all)) {
+
+    try (CatalogFront catalog = servers.startFullCatalog()) {
       await().until(() -> catalog.snapshot().services().size() > 0);
       ServiceView view = current(catalog, "consul");
       assertThat(view.entries()).hasSize(1);
@@ -345,8 +350,8 @@ class ConsulInteropTest {
   @Test
   void each_consistency_is_answered() throws Exception {
     for (ReadConsistency consistency : ReadConsistency.values()) {
-      ConsulCatalogConfig config = ConsulCatalogConfig.builder().consistency(consistency).build();
-      try (CatalogFront catalog = servers.startCatalog(config)) {
+      try (ConsulConnection own = connection(settings().consistency(consistency));
+          CatalogFront catalog = own.startCatalog()) {
         assertThat(current(catalog, "consul").entries()).as("%s", consistency).hasSize(1);
       }
     }
@@ -374,7 +379,7 @@ class ConsulInteropTest {
   void what_a_restored_snapshot_does_not_have_is_there_again_soon() throws Exception {
     byte[] before = consul.snapshot();
     try (NodeRegistration registration = NodeRegistration.start(servers, config());
-        CatalogFront catalog = servers.startCatalog(ConsulCatalogConfig.DEFAULT)) {
+        CatalogFront catalog = servers.startCatalog()) {
       get(registration.register(service("a")));
       await().until(() -> !catalog.lookup("s-" + member).isEmpty());
       consul.restore(before);
@@ -389,15 +394,14 @@ class ConsulInteropTest {
   @Test
   void server_that_stops_answering_loses_no_cached_data() throws Exception {
     ClientConfig impatient =
-        ClientConfig.builder(consul.address().toString())
+        ClientConfig.builder(settings().maxStale(Duration.ofSeconds(2)).build())
             .connectTimeout(Duration.ofSeconds(1))
             .requestTimeout(Duration.ofSeconds(1))
             .blockingQueryWait(Duration.ofSeconds(1))
             .build();
-    ConsulCatalogConfig config =
-        ConsulCatalogConfig.builder().maxStale(Duration.ofSeconds(2)).build();
+
     try (ConsulConnection own = ConsulConnection.of(impatient);
-        CatalogFront catalog = own.startCatalog(config)) {
+        CatalogFront catalog = own.startCatalog()) {
       current(catalog, "consul");
       consul.pause();
       try {

@@ -12,7 +12,6 @@ import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.embedded.ConsulConnection;
 import io.paceline.consul.embedded.NodeRegistration;
 import io.paceline.consul.settings.ClientConfig;
-import io.paceline.consul.settings.ConsulCatalogConfig;
 import io.paceline.consul.settings.RegistrationConfig;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
@@ -121,13 +120,11 @@ final class ConsulTlsInteropTest {
 
   @Test
   void name_that_all_servers_share_is_verified_in_place_of_their_addresses() throws Exception {
-    ClientConfig config = ClientConfig.load(withCertificate("127.0.0.2").build());
-    try (ConsulConnection servers =
-        ConsulConnection.of(config.toBuilder().tlsServerName("server.dc1.consul").build())) {
+    ConsulConfig.Builder config = withCertificate("127.0.0.2");
+    try (ConsulConnection servers = servers(config.tlsServerName("server.dc1.consul"))) {
       assertThat(servers.group().call(READ).body()).contains("srv1");
     }
-    try (ConsulConnection servers =
-        ConsulConnection.of(config.toBuilder().tlsServerName("server.dc2.consul").build())) {
+    try (ConsulConnection servers = servers(config.tlsServerName("server.dc2.consul"))) {
       ConsulException refused =
           catchThrowableOfType(ConsulException.class, () -> servers.group().call(READ));
       assertThat(refused).hasMessageContaining("server.dc2.consul");
@@ -160,7 +157,7 @@ final class ConsulTlsInteropTest {
         RegistrationConfig.builder("tls-1", "127.0.0.1").expectedProcesses(1).build();
     try (ConsulConnection servers = servers(withCertificate("localhost"));
         NodeRegistration registration = NodeRegistration.start(servers, config);
-        CatalogFront catalog = servers.startCatalog(ConsulCatalogConfig.DEFAULT)) {
+        CatalogFront catalog = servers.startCatalog()) {
       registration
           .register(io.paceline.catalog.ServiceInstance.builder("tls-web").port(1).build())
           .get();

@@ -10,7 +10,6 @@ import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.embedded.ConsulConnection;
 import io.paceline.consul.embedded.NodeRegistration;
 import io.paceline.consul.settings.ClientConfig;
-import io.paceline.consul.settings.ConsulCatalogConfig;
 import io.paceline.consul.settings.RegistrationConfig;
 import io.paceline.testing.ConsulOverHttp;
 import io.paceline.testing.ConsulProcess;
@@ -109,8 +108,8 @@ final class FailoverInteropTest {
     RegistrationConfig own =
         RegistrationConfig.builder("failover", "127.0.0.1").expectedProcesses(1).build();
     try (NodeRegistration registration = NodeRegistration.start(servers, own);
-        CatalogFront catalog = servers.startCatalog(ConsulCatalogConfig.DEFAULT);
-        CatalogFront single = servers.startCatalog(ConsulCatalogConfig.DEFAULT)) {
+        CatalogFront catalog = servers.startCatalog();
+        CatalogFront single = servers.startCatalog()) {
       registerAll(registration, 1);
       awaitTrue(() -> !single.lookup("s0").isEmpty());
       awaitTrue(() -> shown(catalog, 1) == WATCHES);

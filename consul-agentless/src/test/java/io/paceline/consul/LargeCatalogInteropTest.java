@@ -10,7 +10,6 @@ import io.paceline.catalog.front.CatalogFront;
 import io.paceline.consul.embedded.ConsulConnection;
 import io.paceline.consul.mapping.HealthResponse;
 import io.paceline.consul.settings.ClientConfig;
-import io.paceline.consul.settings.ConsulCatalogConfig;
 import io.paceline.testing.Extended;
 import java.time.Duration;
 import java.util.List;
@@ -95,8 +94,7 @@ final class LargeCatalogInteropTest {
   @Test
   void one_query_follows_every_kind_of_change() throws Exception {
     try (ConsulConnection servers = servers();
-        CatalogFront catalog =
-            servers.startCatalog(ConsulCatalogConfig.builder().followAll(true).build())) {
+        CatalogFront catalog = servers.startFullCatalog()) {
       ServiceView untouched = current(catalog, "s0");
       assertThat(catalog.snapshot().services()).as("with the service consul").hasSize(SERVICES + 1);
 
@@ -116,7 +114,7 @@ final class LargeCatalogInteropTest {
   void five_hundred_services_in_use_need_neither_their_own_connections_nor_the_whole_catalog()
       throws Exception {
     try (ConsulConnection servers = servers();
-        CatalogFront catalog = servers.startCatalog(ConsulCatalogConfig.DEFAULT)) {
+        CatalogFront catalog = servers.startCatalog()) {
       var watch = catalog.watch("s1", event -> {}, Runnable::run);
       IntStream.range(0, 500).forEach(i -> catalog.lookup("s" + i));
       for (int i = 0; i < 500; i++) {

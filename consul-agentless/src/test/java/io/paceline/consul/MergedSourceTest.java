@@ -24,7 +24,6 @@ import io.paceline.consul.merge.SharedServices;
 import io.paceline.consul.read.ConsulFront;
 import io.paceline.consul.read.ServiceNameStore;
 import io.paceline.consul.settings.ClientConfig;
-import io.paceline.consul.settings.ConsulCatalogConfig;
 import io.paceline.gossip.embedded.DefaultGossipNode;
 import io.paceline.gossip.embedded.GossipConfig;
 import io.paceline.testing.Extended;
@@ -106,7 +105,7 @@ final class MergedSourceTest {
             stored = names;
           }
         };
-    ConsulFront catalog = servers.startCatalog(ConsulCatalogConfig.DEFAULT);
+    ConsulFront catalog = servers.startCatalog();
     consul = catalog;
     merged =
         CatalogFront.open(
@@ -325,7 +324,7 @@ final class MergedSourceTest {
     server.put("api", "paceline-peer", 80);
     MovingPeer peers = new MovingPeer();
     peers.moveTo("10.9.9.9");
-    consul = servers.startCatalog(ConsulCatalogConfig.DEFAULT);
+    consul = servers.startCatalog();
     merged = CatalogFront.open(MergedSource.startWithoutGossipServices(peers, consul, ""));
     awaitPorts("api", 80);
 
@@ -410,7 +409,7 @@ final class MergedSourceTest {
     if (withGossipServices) {
       merge(Set.of("api"));
     } else {
-      consul = servers.startCatalog(ConsulCatalogConfig.DEFAULT);
+      consul = servers.startCatalog();
       merged =
           CatalogFront.open(
               MergedSource.startWithoutGossipServices(GossipCluster.of(node), consul, ""));

@@ -3,8 +3,6 @@ package io.paceline.settings;
 import io.paceline.consul.config.ServiceSource;
 import io.paceline.consul.merge.SharedServices;
 import io.paceline.consul.settings.ClientConfig;
-import io.paceline.consul.settings.ConsulCatalogConfig;
-import java.time.Duration;
 import java.util.Map;
 
 /**
@@ -12,17 +10,14 @@ import java.util.Map;
  *
  * @param shared the services that have instances in both gossip and Consul
  * @param register whether the member registers its services and reports dead peers
- * @param sessionTtl the TTL of the member's liveness session
  * @param needsDatacenter whether the member must be in the same datacenter as the servers. This is
  *     false if no datacenter is configured and neither gossip nor DNS needs one
  */
 public record AgentlessConfig(
     ClientConfig servers,
-    ConsulCatalogConfig reads,
     ServiceSource source,
     SharedServices shared,
     boolean register,
-    Duration sessionTtl,
     boolean needsDatacenter,
     Map<String, String> nodeMeta,
     Map<String, String> taggedAddresses) {

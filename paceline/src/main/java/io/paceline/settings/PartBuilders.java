@@ -1,7 +1,7 @@
 package io.paceline.settings;
 
+import io.paceline.consul.config.ConsulConfig;
 import io.paceline.catalog.HostAndPort;
-import io.paceline.consul.settings.ConsulCatalogConfig;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.gossip.embedded.GossipConfig;
 import java.net.BindException;
@@ -13,9 +13,10 @@ import java.util.List;
 final class PartBuilders {
   final GossipConfig.Builder gossip;
   final DnsConfig.Builder dns = DnsConfig.builder();
-  final ConsulCatalogConfig.Builder reads = ConsulCatalogConfig.builder();
+  final ConsulConfig.Builder consul;
 
-  PartBuilders(String name) {
+  PartBuilders(String name, List<String> consulServers) {
+consul = ConsulConfig.builder(consulServers.toArray(String[]::new));
     gossip = GossipConfig.lan(name);
   }
 

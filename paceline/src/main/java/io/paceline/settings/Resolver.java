@@ -5,12 +5,12 @@ import static io.paceline.settings.Customizations.apply;
 import io.paceline.common.tls.PemTls;
 import io.paceline.common.validation.DisplayText;
 import io.paceline.consul.cluster.ClusterMember;
+import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.config.ReadConsistency;
 import io.paceline.consul.config.ServiceSource;
 import io.paceline.consul.merge.SharedServices;
 import io.paceline.consul.settings.ClientConfig;
 import io.paceline.consul.settings.ConsulAddress;
-import io.paceline.consul.settings.ConsulCatalogConfig;
 import io.paceline.consul.settings.RegistrationConfig;
 import io.paceline.consul.sync.RegistrySync;
 import io.paceline.dns.config.DnsConfig;
@@ -25,7 +25,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -62,7 +61,7 @@ public final class Resolver {
     this.custom = custom;
     name = values.get(Settings.NODE).orElseGet(() -> defaultName(UUID.randomUUID()));
     datacenter = values.get(Settings.DC).orElse(defaultDatacenter);
-    builders = new PartBuilders(name);
+    builders = new PartBuilders(name, values.list(Settings.CONSUL));
   }
 
   /**
@@ -293,7 +292,7 @@ public final class Resolver {
    */
   private static boolean refusesStale(AgentlessConfig consul) {
     return consul.source() == ServiceSource.CONSUL
-        && consul.reads().consistency() != ReadConsistency.STALE;
+        && consul.servers().settings().consistency() != ReadConsistency.STALE;
   }
 
   private Optional<MdnsConfig> mdns() throws IOException {
@@ -320,16 +319,14 @@ public final class Resolver {
     if (!values.has(Settings.CONSUL)) {
       return Optional.empty();
     }
-    ConsulCatalogConfig reads = values.naming(Settings.CONSUL_MAX_STALE, builders.reads::build);
+
     return Optional.of(
         new AgentlessConfig(
-            consulServers().build(),
-            apply(custom.consulReads, reads.toBuilder()).build(),
+            apply(custom.consulServers, consulServers()).build(),
             values.get(Settings.CATALOG_SOURCE).orElse(ServiceSource.BOTH),
             values.naming(
                 Settings.CONSUL_MERGE, () -> SharedServices.of(values.list(Settings.CONSUL_MERGE))),
             values.get(Settings.CONSUL_REGISTER).orElse(true),
-            values.naming(Settings.CONSUL_SESSION_TTL, this::sessionTtl),
             asksForGossip() || values.has(Settings.DNS) || values.has(Settings.DC),
             values.naming(Settings.CONSUL_NODE_META, this::nodeMeta),
             values.get(Settings.CONSUL_TAGGED_ADDRESS).orElse(Map.of())));
@@ -342,40 +339,26 @@ public final class Resolver {
     return values.get(Settings.TAG).orElse(Map.of());
   }
 
-  private Duration sessionTtl() {
-    return RegistrationConfig.sessionTtlOrDefault(values.get(Settings.CONSUL_SESSION_TTL));
-  }
-
   private ClientConfig.Builder consulServers() throws IOException {
-    boolean hasFiles =
-        values.hasAllOrNone(Settings.CONSUL_CERT_FILE, Settings.CONSUL_KEY_FILE)
-            || values.has(Settings.CONSUL_CA_FILE);
-    boolean tls = hasFiles || values.has(Settings.CONSUL_TLS_SERVER_NAME);
-    ClientConfig.Builder servers =
-        values.naming(
-            Settings.CONSUL, () -> ClientConfig.builder(values.list(Settings.CONSUL), tls));
-    values.get(Settings.CONSUL_MAX_WATCHES).ifPresent(servers::maxWatches);
-    values.get(Settings.CONSUL_TLS_SERVER_NAME).ifPresent(servers::tlsServerName);
+    values.hasAllOrNone(Settings.CONSUL_CERT_FILE, Settings.CONSUL_KEY_FILE);
+    ConsulConfig settings = values.naming(Settings.CONSUL, builders.consul::build);
+    ClientConfig.Builder servers = ClientConfig.builder(settings);
     values.get(Settings.CONSUL_TOKEN).ifPresent(servers::token);
     if (values.has(Settings.CONSUL_TOKEN_FILE)) {
       Path file = required(Settings.CONSUL_TOKEN_FILE);
       servers.token(values.files().followToken(Settings.CONSUL_TOKEN_FILE, file));
     }
-    if (hasFiles) {
-      PemTls files = readConsulTls();
-      values.files().certificates().put("consul", files);
-      servers.tls(files.context());
+    Optional<PemTls> tls = readConsulTls(settings);
+    if (tls.isPresent()) {
+      values.files().certificates().put("consul", tls.get());
+      servers.tls(tls.get().context());
     }
     return servers;
   }
 
-  private PemTls readConsulTls() throws KeyFileException {
-    Path ca = values.get(Settings.CONSUL_CA_FILE).orElse(null);
+  private static Optional<PemTls> readConsulTls(ConsulConfig settings) throws KeyFileException {
     try {
-      return values.has(Settings.CONSUL_CERT_FILE)
-          ? PemTls.mutual(
-              ca, required(Settings.CONSUL_CERT_FILE), required(Settings.CONSUL_KEY_FILE))
-          : PemTls.client(ca);
+      return ClientConfig.readTls(settings);
     } catch (IOException e) {
       throw new KeyFileException("could not use Consul's TLS files: " + e.getMessage());
     }

@@ -335,24 +335,24 @@ public final class Settings {
   public static final Setting<Path> CONSUL_CA_FILE =
       consul("consul-ca-file", FILE, "CA certificates for verifying the servers, in PEM format")
           .details("The member always verifies the host name.")
-          .byDefault("the JVM trust store");
+          .byDefault("the JVM trust store").sets((to, file) -> to.consul.caFile(file));
 
   public static final Setting<Path> CONSUL_CERT_FILE =
       consul(
               "consul-cert-file",
               FILE,
               "client certificate for servers that require one, in PEM format")
-          .details("'consul tls cert create -client' generates a suitable certificate.");
+          .details("'consul tls cert create -client' generates a suitable certificate.").sets((to, file) -> to.consul.certFile(file));
 
   public static final Setting<Path> CONSUL_KEY_FILE =
-      consul("consul-key-file", FILE, "private key for --consul-cert-file, in PEM format");
+      consul("consul-key-file", FILE, "private key for --consul-cert-file, in PEM format").sets((to, file) -> to.consul.keyFile(file));
 
   public static final Setting<String> CONSUL_TLS_SERVER_NAME =
       consul("consul-tls-server-name", NAME, "name to verify in the server certificates")
           .details(
               "Use 'server.dc1.consul' for certificates from 'consul tls cert create -server'."
                   + " Those certificates do not contain the servers' addresses.")
-          .byDefault("the host of each address");
+          .byDefault("the host of each address").sets((to, name) -> to.consul.tlsServerName(name));
 
   public static final Setting<ServiceSource> CATALOG_SOURCE =
       consul(
@@ -380,7 +380,7 @@ public final class Settings {
               "'stale' corresponds to Consul's 'allow_stale'. Stale reads work even when"
                   + " the servers have no leader.")
           .byDefault("stale")
-          .sets((to, mode) -> to.reads.consistency(mode));
+          .sets((to, mode) -> to.consul.consistency(mode));
 
   public static final Setting<Duration> CONSUL_MAX_STALE =
       consul("consul-max-stale", TIME, "how far a server may lag behind its leader")
@@ -388,7 +388,7 @@ public final class Settings {
               "If a server exceeds this limit, the member switches to another one and serves"
                   + " cached data in the meantime.")
           .byDefault("30s")
-          .sets((to, time) -> to.reads.maxStale(time));
+          .sets((to, time) -> to.consul.maxStale(time));
 
   public static final Setting<Integer> CONSUL_MAX_WATCHES =
       consul(
@@ -398,7 +398,7 @@ public final class Settings {
           .details(
               "Once the limit is reached, the member watches any additional services by polling."
                   + " The default is 64. If the servers are behind a proxy or load balancer, the"
-                  + " default is 0, because all clients then share one connection limit.");
+                  + " default is 0, because all clients then share one connection limit.").sets((to, count) -> to.consul.maxWatches(count));
 
   public static final Setting<Boolean> CONSUL_REGISTER =
       consul("consul-register", BOOLEAN, "whether to register this member's services in Consul")
@@ -413,7 +413,7 @@ public final class Settings {
               "If the member is killed, it is considered failed after twice the TTL, unless"
                   + " gossip detects the failure sooner. By default, the Consul servers require a"
                   + " TTL of at least 10s.")
-          .byDefault("25s");
+          .byDefault("25s").sets((to, ttl) -> to.consul.sessionTtl(ttl));
 
   public static final Setting<Map<String, String>> CONSUL_NODE_META =
       consul(

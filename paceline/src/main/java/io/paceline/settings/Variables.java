@@ -1,7 +1,6 @@
 package io.paceline.settings;
 
 import io.paceline.catalog.HostAndPort;
-import io.paceline.consul.settings.ClientConfig;
 import io.paceline.consul.settings.ConsulAddress;
 import io.paceline.consul.settings.ConsulToken;
 import java.net.URLEncoder;
@@ -137,7 +136,7 @@ public final class Variables {
       return address;
     }
     boolean tls = CONSUL_TLS.values().stream().anyMatch(values::has);
-    String url = ClientConfig.builder(List.of(address), tls).build().servers().get(0).toString();
+    String url = ConsulAddress.parse(address, tls).toString();
     String encoded =
         URLEncoder.encode(auth.get(), StandardCharsets.UTF_8)
             .replace("+", "%20")

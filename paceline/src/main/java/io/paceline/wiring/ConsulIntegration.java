@@ -89,8 +89,7 @@ public final class ConsulIntegration {
     }
     ownNode = describeNode();
     members.registry().addAcknowledger(this::acknowledged);
-    catalog =
-        config.showsConsul() ? Optional.of(servers.startCatalog(config.reads())) : Optional.empty();
+    catalog = config.showsConsul() ? Optional.of(servers.startCatalog()) : Optional.empty();
     merged = settings.gossip().flatMap(this::besideGossip);
   }
 
@@ -120,7 +119,6 @@ public final class ConsulIntegration {
   private RegistrationConfig describeNode() {
     return RegistrationConfig.builder(members.localName(), address.get())
         .cluster(cluster)
-        .sessionTtl(config.sessionTtl())
         .meta(config.nodeMeta())
         .taggedAddresses(config.taggedAddresses())
         .build();

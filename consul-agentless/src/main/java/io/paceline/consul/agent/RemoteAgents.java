@@ -12,7 +12,6 @@ import io.paceline.consul.client.ServerKind;
 import io.paceline.consul.cluster.Cluster;
 import io.paceline.consul.read.ConsulSource;
 import io.paceline.consul.settings.ClientConfig;
-import io.paceline.consul.settings.ConsulCatalogConfig;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -26,7 +25,6 @@ import org.jspecify.annotations.Nullable;
 public final class RemoteAgents implements AutoCloseable {
   static final Acknowledgements NOT_ACKNOWLEDGED = Acknowledgements.of(0, List.of("the agent"));
 
-  private static final ConsulCatalogConfig READS = ConsulCatalogConfig.builder().build();
   private static final Duration RELEASE_MAX = Duration.ofSeconds(2);
 
   private final ServerGroup agents;
@@ -52,7 +50,7 @@ public final class RemoteAgents implements AutoCloseable {
   public RemoteAgents(ClientConfig config, Cluster local, String address) {
     this.agents = ServerGroup.of(ServerKind.AGENT, config);
     this.sharedThreads = SharedThreads.lease();
-    this.catalog = CatalogFront.open(new ConsulSource(agents, READS));
+    this.catalog = CatalogFront.open(new ConsulSource(agents, /* followAll= */ false));
     this.local = local;
     this.address = address;
   }
@@ -85,7 +83,7 @@ public final class RemoteAgents implements AutoCloseable {
   private void update() {
     List<ServiceInstance> instances = hasLeft ? List.of() : local.registry().registrations();
     if (engine == null && !instances.isEmpty()) {
-      engine = new LeaseEngine(agents, READS.maxStale());
+      engine = new LeaseEngine(agents, agents.config().settings().maxStale());
     }
     if (engine != null) {
       engine.update(instances.stream().map(this::atAgent).toList());

@@ -182,7 +182,9 @@ final class Dialer {
     SSLEngine engine;
     try {
       SSLContext context = config.tls().isPresent() ? config.tls().get() : SSLContext.getDefault();
-      engine = context.createSSLEngine(config.tlsServerName().orElse(server.host()), server.port());
+      engine =
+          context.createSSLEngine(
+              config.settings().tlsServerName().orElse(server.host()), server.port());
     } catch (NoSuchAlgorithmException | RuntimeException e) {
       ready.completeExceptionally(e);
       return;

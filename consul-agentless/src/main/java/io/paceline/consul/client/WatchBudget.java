@@ -3,8 +3,8 @@ package io.paceline.consul.client;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import io.netty.util.NetUtil;
+import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.config.ReadConsistency;
-import io.paceline.consul.settings.ClientConfig;
 import io.paceline.consul.settings.ConsulAddress;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
@@ -79,8 +79,8 @@ final class WatchBudget {
     if (servers.nanoTime() - expiresAt < 0 || request.isOpen()) {
       return;
     }
-    if (servers.config().maxWatches().isPresent() || !limited) {
-      set(servers.config().maxWatches().orElse(ClientConfig.WATCHES_MAX));
+    if (servers.config().settings().maxWatches().isPresent() || !limited) {
+      set(servers.config().settings().maxWatches().orElse(ConsulConfig.WATCHES_MAX));
       return;
     }
     ConsulRequest read =
@@ -91,7 +91,7 @@ final class WatchBudget {
     request.onResult(
         json -> {
           if (json instanceof JsonArray peers && !peers.isEmpty()) {
-            set(isDirect(servers.route(server), peers) ? ClientConfig.WATCHES_MAX : 0);
+            set(isDirect(servers.route(server), peers) ? ConsulConfig.WATCHES_MAX : 0);
           }
         },
         e -> {

@@ -6,7 +6,6 @@ import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.read.ConsulFront;
 import io.paceline.consul.read.ConsulSource;
 import io.paceline.consul.settings.ClientConfig;
-import io.paceline.consul.settings.ConsulCatalogConfig;
 import io.paceline.consul.status.ConsulException;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,11 +35,23 @@ public final class ConsulConnection implements AutoCloseable {
    *
    * @throws IllegalStateException if this client is closed
    */
-  public synchronized ConsulFront startCatalog(ConsulCatalogConfig config) {
+  public ConsulFront startCatalog() {
+    return start(/* followAll= */ false);
+  }
+
+  /**
+   * Like {@link #startCatalog}, but tracks all services and nodes from the start. The server
+   * resends the entire catalog on every change.
+   */
+  public ConsulFront startFullCatalog() {
+    return start(/* followAll= */ true);
+  }
+
+  private synchronized ConsulFront start(boolean followAll) {
     if (closed) {
       throw new IllegalStateException("the Consul client is closed");
     }
-    ConsulFront catalog = new ConsulFront(new ConsulSource(group, config));
+    ConsulFront catalog = new ConsulFront(new ConsulSource(group, followAll));
     catalogs.add(catalog);
     return catalog;
   }

@@ -14,7 +14,6 @@ import io.paceline.consul.client.ServerKind;
 import io.paceline.consul.config.ReadConsistency;
 import io.paceline.consul.settings.ClientConfig;
 import io.paceline.consul.settings.ConsulAddress;
-import io.paceline.consul.settings.ConsulCatalogConfig;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
 import java.time.Duration;
@@ -115,15 +114,14 @@ final class BlockingQuery {
   BlockingQuery(
       ServerKind kind,
       List<String> path,
-      ConsulCatalogConfig reads,
       ClientConfig config,
       Supplier<Duration> wait,
       Backoff backoff,
       long nowNanos) {
     this.kind = kind;
     this.path = path;
-    this.consistency = reads.consistency();
-    this.maxStale = reads.maxStale();
+    this.consistency = config.settings().consistency();
+    this.maxStale = config.settings().maxStale();
     this.config = config;
     this.wait = wait;
     this.backoff = backoff;

@@ -14,7 +14,6 @@ import io.paceline.common.validation.Names;
 import io.paceline.consul.client.Pending;
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.settings.ConsulAddress;
-import io.paceline.consul.settings.ConsulCatalogConfig;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -43,13 +42,21 @@ public final class ConsulSource implements CatalogSource {
   /** The engine, or null before startup and after closing. It is confined to the driver thread. */
   private @Nullable ReadEngine engine;
 
-  /** Starts following services. Close this source before closing the Consul client. */
-  public ConsulSource(ServerGroup servers, ConsulCatalogConfig config) {
+  /**
+   * Starts following services. Close this source before closing the Consul client.
+   *
+   * @param followAll whether to track all services and nodes from the start, in which case the
+   *     server resends the entire catalog on every change
+   */
+  public ConsulSource(ServerGroup servers, boolean followAll) {
     this.servers = servers;
-    this.interest = new Interest(config.idle(), servers::nanoTime);
-    this.lookups = new ServerLookups(servers, config.consistency(), this::probedServer);
+    this.interest = new Interest(servers.config().idle(), servers::nanoTime);
+    this.lookups =
+        new ServerLookups(servers, servers.config().settings().consistency(), this::probedServer);
     published.publish(SnapshotPublisher.initial(servers.kind()));
-    servers.driver().execute(() -> engine = new ReadEngine(servers, config, interest, published));
+    servers
+        .driver()
+        .execute(() -> engine = new ReadEngine(servers, followAll, interest, published));
   }
 
   public ServerGroup servers() {

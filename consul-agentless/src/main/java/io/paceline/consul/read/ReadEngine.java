@@ -11,10 +11,9 @@ import io.paceline.consul.client.Alarm;
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.client.ServerKind;
 import io.paceline.consul.client.WatchScheduler;
+import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.read.CatalogPart.Result;
-import io.paceline.consul.settings.ClientConfig;
 import io.paceline.consul.settings.ConsulAddress;
-import io.paceline.consul.settings.ConsulCatalogConfig;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -57,7 +56,8 @@ final class ReadEngine {
   private static final Duration AGENT_BACKOFF_LONGEST = Duration.ofSeconds(1);
 
   private final ServerGroup servers;
-  private final ConsulCatalogConfig config;
+  private final Duration maxStale;
+  private final boolean followAll;
   private final Interest interest;
   private final MemorySource published;
   private final ServerMonitor monitor;
@@ -76,15 +76,15 @@ final class ReadEngine {
   private boolean started;
 
   /** Creates and starts the engine. */
-  ReadEngine(
-      ServerGroup servers, ConsulCatalogConfig config, Interest interest, MemorySource published) {
+  ReadEngine(ServerGroup servers, boolean followAll, Interest interest, MemorySource published) {
     this.servers = servers;
-    this.config = config;
+    this.maxStale = servers.config().settings().maxStale();
+    this.followAll = followAll;
     this.interest = interest;
     this.published = published;
     this.tick = new Alarm(servers.driver(), this::onTick);
     this.update = new Alarm(servers.driver(), this::update);
-    this.monitor = new ServerMonitor(servers, config.maxStale(), this::onProbed);
+    this.monitor = new ServerMonitor(servers, maxStale, this::onProbed);
     this.catchUp = new CatchUpCheck(servers, monitor);
     this.sessions = new SessionWatch(servers, monitor, catchUp, this::onVerdict);
     this.publisher = new SnapshotPublisher(servers, published, sessions::corrected);
@@ -96,7 +96,7 @@ final class ReadEngine {
             catchUp,
             new ReconnectJitter(servers.random()));
     this.server = monitor.server();
-    if (config.followAll()) {
+    if (followAll) {
       interest.onWatch(ALL);
     }
     monitor.probe();
@@ -222,7 +222,7 @@ final class ReadEngine {
   }
 
   private Set<String> wanted() {
-    if (running.size() >= ClientConfig.WATCHES_MAX) {
+    if (running.size() >= ConsulConfig.WATCHES_MAX) {
       // Evict nonexistent services early, so that typos and DNS search-domain lookups don't take
       // connections away from real services.
       CatalogSnapshot shown = published.snapshot();
@@ -249,7 +249,7 @@ final class ReadEngine {
    */
   private Set<String> neededQueries(Set<String> wanted) {
     Set<String> needed = new LinkedHashSet<>(wanted);
-    boolean awaitsEverything = config.followAll() && !hasResult(ALL);
+    boolean awaitsEverything = followAll && !hasResult(ALL);
     needed.removeIf(name -> !name.equals(ALL) && (awaitsEverything || isCovered(name)));
     if (hasResult(ALL) && !wanted.stream().allMatch(this::canReplaceEverything)) {
       needed.add(ALL);
@@ -282,7 +282,6 @@ final class ReadEngine {
         new BlockingQuery(
             servers.kind(),
             part.path(),
-            config,
             servers.config(),
             servers::blockingWait,
             backoff,
@@ -341,7 +340,7 @@ final class ReadEngine {
   }
 
   private void publish() {
-    started = started || hasResult(ALL) || !config.followAll();
+    started = started || hasResult(ALL) || !followAll;
     LeaderContact contact = monitor.contact();
     ServerKind kind = servers.kind();
     if (contact == null || !started) {
@@ -350,8 +349,7 @@ final class ReadEngine {
     } else {
       publisher.publish(
           monitor.corrected(
-              contact.freshness(
-                  servers.nanoTime(), config.maxStale(), kind, monitor.failureReason())));
+              contact.freshness(servers.nanoTime(), maxStale, kind, monitor.failureReason())));
     }
   }
 

@@ -12,6 +12,7 @@ import io.paceline.consul.json.SessionJson;
 import io.paceline.consul.mapping.NodeIdentity;
 import io.paceline.consul.mapping.ServiceMeta;
 import io.paceline.consul.settings.RegistrationConfig;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -213,11 +214,11 @@ public final class OwnNode {
                 check -> check.checkId().equals(livenessId()) && "session".equals(check.type()));
   }
 
-  SessionJson.Create session() {
+  SessionJson.Create session(Duration ttl) {
     return new SessionJson.Create(
         name(),
         sessionName(),
-        config.sessionTtl().toMillis() + "ms",
+        ttl.toMillis() + "ms",
         /* behavior= */ "delete",
         /* lockDelay= */ "0s",
         /* nodeChecks= */ List.of(),

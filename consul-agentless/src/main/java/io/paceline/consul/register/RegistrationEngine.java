@@ -183,7 +183,7 @@ public final class RegistrationEngine implements AutoCloseable {
     this.node = new OwnNode(config, servers::knowsField);
     this.writer = new NodeWriter(servers, node, servers.requestDeadline());
     this.content = new NodeContent(node, writer, servers.driver());
-    this.session = new Session(servers, node, config.sessionTtl(), this::onSessionEnded);
+    this.session = new Session(servers, node, this::onSessionEnded);
     this.nextRound = new Alarm(servers.driver(), this::startRound);
     this.verify = new Task(this::isWritten, this::verify);
     this.write = new Task(this::hasSomethingToWrite, this::write);

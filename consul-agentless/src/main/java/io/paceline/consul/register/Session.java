@@ -43,10 +43,10 @@ final class Session {
    * Creates a session without opening it. {@code onEnded} runs if a renewal finds that Consul has
    * invalidated the session.
    */
-  Session(ServerGroup servers, OwnNode node, Duration ttl, Runnable onEnded) {
+  Session(ServerGroup servers, OwnNode node, Runnable onEnded) {
     this.servers = servers;
     this.node = node;
-    this.ttlNanos = ttl.toNanos();
+    this.ttlNanos = servers.config().settings().sessionTtl().toNanos();
     this.onEnded = onEnded;
     this.nextRenewal = new Alarm(servers.driver(), this::renewHeld);
   }
@@ -116,7 +116,7 @@ final class Session {
 
   private Pending<String> create() {
     return servers
-        .send(put(ConsulJson.write(node.session()), "session", "create"))
+        .send(put(ConsulJson.write(node.session(Duration.ofNanos(ttlNanos))), "session", "create"))
         .map(
             response -> {
               String created = response.as(SessionJson.class).id();

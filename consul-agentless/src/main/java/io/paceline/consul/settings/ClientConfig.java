@@ -11,17 +11,15 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 
 /**
- * Connection settings for the Consul servers. Immutable; {@code toString} omits the token's secret.
+ * A {@link ConsulConfig} whose addresses have been parsed and whose files have been read, together
+ * with the limits that only tests change. The engines read the user's settings from {@link
+ * #settings}. Immutable; {@code toString} omits the token's secret.
  */
 @AutoValue
 public abstract class ClientConfig {
-  /** The maximum number of blocking catalog queries that a process keeps open. */
-  public static final int WATCHES_MAX = 64;
-
   ClientConfig() {}
 
   /** Returns the default configuration for the given servers. */
@@ -34,57 +32,56 @@ public abstract class ClientConfig {
    *
    * @throws IOException if a file is unreadable or invalid
    */
-  public static ClientConfig load(ConsulConfig given) throws IOException {
-    boolean hasFiles = given.caFile().isPresent() || given.certFile().isPresent();
-    Builder config = builder(given.servers(), hasFiles || given.tlsServerName().isPresent());
-    given.maxWatches().ifPresent(config::maxWatches);
-    given.tlsServerName().ifPresent(config::tlsServerName);
-    given.token().map(ConsulToken::of).ifPresent(config::token);
-    if (given.tokenFile().isPresent()) {
-      config.token(ConsulToken.ofFile(given.tokenFile().get()));
+  public static ClientConfig load(ConsulConfig settings) throws IOException {
+    Builder config = builder(settings);
+    settings.token().map(ConsulToken::of).ifPresent(config::token);
+    if (settings.tokenFile().isPresent()) {
+      config.token(ConsulToken.ofFile(settings.tokenFile().get()));
     }
-    Path ca = given.caFile().orElse(null);
-    if (given.certFile().isPresent()) {
-      config.tls(
-          PemTls.mutual(ca, given.certFile().get(), given.keyFile().orElseThrow()).context());
-    } else if (ca != null) {
-      config.tls(PemTls.client(ca).context());
-    }
+    readTls(settings).map(PemTls::context).ifPresent(config::tls);
     return config.build();
   }
 
   /**
-   * Returns a builder for the given servers.
+   * Reads the TLS files, or returns empty if the settings name none.
    *
-   * @param tls whether TLS is configured, in which case addresses without a scheme default to HTTPS
+   * @throws IOException if a file is unreadable or invalid
    */
-  public static Builder builder(List<String> servers, boolean tls) {
-    List<ConsulAddress> parsed =
-        servers.stream().map(text -> ConsulAddress.parse(text, tls)).distinct().toList();
-    if (tls && !parsed.isEmpty() && parsed.stream().noneMatch(ConsulAddress::tls)) {
-      throw new IllegalArgumentException(
-          "TLS is configured, but every address begins with http://");
+  public static Optional<PemTls> readTls(ConsulConfig settings) throws IOException {
+    Path ca = settings.caFile().orElse(null);
+    if (settings.certFile().isPresent()) {
+      return Optional.of(
+          PemTls.mutual(ca, settings.certFile().get(), settings.keyFile().orElseThrow()));
     }
-    return builder().servers(parsed);
+    return ca == null ? Optional.empty() : Optional.of(PemTls.client(ca));
+  }
+
+  /** Returns a builder for the given servers, with the default settings. */
+  public static Builder builder(String... servers) {
+    return builder(ConsulConfig.of(servers));
   }
 
   /**
-   * Returns a builder for the given servers, with the default settings.
-   *
-   * @throws IllegalArgumentException if {@link ConsulAddress#parse} rejects an address
+   * Returns a builder that has no credentials yet, for callers that load the token and the TLS
+   * files themselves.
    */
-  public static Builder builder(String... servers) {
+  public static Builder builder(ConsulConfig settings) {
     return new AutoValue_ClientConfig.Builder()
-        .servers(Stream.of(servers).map(ConsulAddress::parse).distinct().toList())
+        .settings(settings)
+        .servers(ConsulAddress.allOf(settings))
         .token(ConsulToken.NONE)
         .connectTimeout(Duration.ofSeconds(2))
         .requestTimeout(Duration.ofSeconds(10))
         .blockingQueryWait(Duration.ofMinutes(5))
+        .idle(Duration.ofMinutes(10))
         .bodyBytesMax(32 << 20);
   }
 
   /** Returns a builder that is initialized with these settings. */
   public abstract Builder toBuilder();
+
+  /** Returns the settings as the user gave them. */
+  public abstract ConsulConfig settings();
 
   /** Returns the configured servers. */
   public abstract List<ConsulAddress> servers();
@@ -95,12 +92,6 @@ public abstract class ClientConfig {
   /** See {@link Builder#tls}. */
   public abstract Optional<SSLContext> tls();
 
-  /** See {@link Builder#tlsServerName}. */
-  public abstract Optional<String> tlsServerName();
-
-  /** See {@link Builder#maxWatches}. */
-  public abstract Optional<Integer> maxWatches();
-
   /** See {@link Builder#connectTimeout}. */
   public abstract Duration connectTimeout();
 
@@ -109,6 +100,9 @@ public abstract class ClientConfig {
 
   /** See {@link Builder#blockingQueryWait}. */
   public abstract Duration blockingQueryWait();
+
+  /** See {@link Builder#idle}. */
+  public abstract Duration idle();
 
   /** See {@link Builder#bodyBytesMax}. */
   public abstract int bodyBytesMax();
@@ -139,6 +133,8 @@ public abstract class ClientConfig {
   public abstract static class Builder {
     Builder() {}
 
+    abstract Builder settings(ConsulConfig value);
+
     abstract Builder servers(List<ConsulAddress> value);
 
     /**
@@ -153,16 +149,7 @@ public abstract class ClientConfig {
      */
     public abstract Builder tls(SSLContext value);
 
-    /**
-     * Sets the name to expect in server certificates, such as {@code server.dc1.consul} for
-     * certificates generated by {@code consul tls cert create}. Default: each server's host.
-     */
-    public abstract Builder tlsServerName(String value);
-
-    /** See {@link ConsulConfig.Builder#maxWatches}. */
-    public abstract Builder maxWatches(int value);
-
-    // Only tests change the next four settings.
+    // Only tests change the next five values.
 
     /** Sets the timeout for opening a connection or leasing one from the pool. Default: 2 s. */
     public abstract Builder connectTimeout(Duration value);
@@ -182,28 +169,18 @@ public abstract class ClientConfig {
     public abstract Builder blockingQueryWait(Duration value);
 
     /**
+     * Sets how long a catalog keeps tracking an unwatched service after its last lookup. Default:
+     * 10 min.
+     */
+    public abstract Builder idle(Duration value);
+
+    /**
      * Sets the maximum size of a buffered response. A response with 1,000 instances takes about 2
      * MB. Default: 32 MiB.
      */
     public abstract Builder bodyBytesMax(int value);
 
-    abstract ClientConfig autoBuild();
-
-    /**
-     * Builds the configuration.
-     *
-     * @throws IllegalArgumentException if a setting is invalid
-     */
-    public ClientConfig build() {
-      ClientConfig config = autoBuild();
-      if (config.servers().isEmpty()) {
-        throw new IllegalArgumentException("at least one Consul server is needed");
-      }
-      if (config.maxWatches().filter(count -> count < 0 || count > WATCHES_MAX).isPresent()) {
-        throw new IllegalArgumentException(
-            "the maximum number of watches must be 0 to " + WATCHES_MAX);
-      }
-      return config;
-    }
+    /** Builds the configuration. */
+    public abstract ClientConfig build();
   }
 }

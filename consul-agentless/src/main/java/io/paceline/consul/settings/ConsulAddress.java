@@ -2,10 +2,12 @@ package io.paceline.consul.settings;
 
 import com.google.auto.value.AutoValue;
 import io.paceline.catalog.HostAndPort;
+import io.paceline.consul.config.ConsulConfig;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.List;
 import java.util.Optional;
 
 /** The URL of a Consul server's HTTP API. Immutable; {@code toString} omits the credentials. */
@@ -80,9 +82,30 @@ public abstract class ConsulAddress {
   }
 
   /**
+   * Parses the addresses of a configuration's servers, omitting duplicates. An address without a
+   * scheme means HTTPS if any TLS setting is given.
+   *
+   * @throws IllegalArgumentException if an address is invalid, or if no address would use the TLS
+   *     settings
+   */
+  public static List<ConsulAddress> allOf(ConsulConfig config) {
+    boolean tls =
+        config.caFile().isPresent()
+            || config.certFile().isPresent()
+            || config.tlsServerName().isPresent();
+    List<ConsulAddress> parsed =
+        config.servers().stream().map(text -> parse(text, tls)).distinct().toList();
+    if (tls && !parsed.isEmpty() && parsed.stream().noneMatch(ConsulAddress::tls)) {
+      throw new IllegalArgumentException(
+          "TLS is configured, but every address begins with http://");
+    }
+    return parsed;
+  }
+
+  /**
    * Like {@link #parse(String)}, but an address without a scheme means HTTPS if {@code tls} is set.
    */
-  static ConsulAddress parse(String text, boolean tls) {
+  public static ConsulAddress parse(String text, boolean tls) {
     if (text.contains("/") || text.contains("@")) {
       if (!text.matches("(?is)https?://[^/?#].*")) {
         throw invalidUrl("it must begin with http://HOST or https://HOST");

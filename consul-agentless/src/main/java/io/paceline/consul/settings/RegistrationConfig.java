@@ -1,19 +1,14 @@
 package io.paceline.consul.settings;
 
 import com.google.auto.value.AutoValue;
-import io.paceline.common.validation.DisplayText;
 import io.paceline.consul.mapping.NodeIdentity;
 import io.paceline.consul.mapping.ServiceMeta;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /** The node that represents this process in Consul's catalog. Immutable. */
 @AutoValue
 public abstract class RegistrationConfig {
-
-  private static final Duration SESSION_TTL = Duration.ofSeconds(25);
 
   RegistrationConfig() {}
 
@@ -30,7 +25,6 @@ public abstract class RegistrationConfig {
         .cluster("")
         .meta(Map.of())
         .taggedAddresses(Map.of())
-        .sessionTtl(SESSION_TTL)
         .expectedProcesses(100);
   }
 
@@ -48,9 +42,6 @@ public abstract class RegistrationConfig {
 
   /** See {@link Builder#cluster}. */
   public abstract String cluster();
-
-  /** See {@link Builder#sessionTtl}. */
-  public abstract Duration sessionTtl();
 
   /** See {@link Builder#expectedProcesses}. */
   public abstract int expectedProcesses();
@@ -81,15 +72,6 @@ public abstract class RegistrationConfig {
     return NodeIdentity.sessionName(member());
   }
 
-  /**
-   * Validates and returns the given session TTL, or returns the default if none is given. May be
-   * called before the node is known.
-   */
-  public static Duration sessionTtlOrDefault(Optional<Duration> given) {
-    given.ifPresent(RegistrationConfig::requireValidTtl);
-    return given.orElse(SESSION_TTL);
-  }
-
   /** Validates and returns node metadata. May be called before the node is known. */
   public static Map<String, String> requireValidMeta(Map<String, String> meta) {
     ServiceMeta.check(meta);
@@ -100,13 +82,6 @@ public abstract class RegistrationConfig {
       }
     }
     return meta;
-  }
-
-  private static void requireValidTtl(Duration ttl) {
-    if (ttl.compareTo(Duration.ofSeconds(1)) < 0 || ttl.compareTo(Duration.ofHours(24)) > 0) {
-      throw new IllegalArgumentException(
-          "sessionTtl (" + DisplayText.of(ttl) + ") must be 1 s to 24 h");
-    }
   }
 
   /** A builder for {@link RegistrationConfig}. Not thread-safe. */
@@ -124,13 +99,6 @@ public abstract class RegistrationConfig {
      * Default: empty.
      */
     public abstract Builder cluster(String value);
-
-    /**
-     * Sets the TTL for this process's liveness session. If the session is not renewed for twice the
-     * TTL, Consul invalidates it and the process is considered failed. By default, servers require
-     * at least 10 s. Default: 25 s.
-     */
-    public abstract Builder sessionTtl(Duration value);
 
     /**
      * Sets how many processes are expected to register at the same time. Writes are jittered over a
@@ -163,7 +131,7 @@ public abstract class RegistrationConfig {
       if (address.equals("0.0.0.0") || address.equals("::")) {
         throw new IllegalArgumentException("address (" + address + ") must not be a wildcard");
       }
-      requireValidTtl(config.sessionTtl());
+
       return config;
     }
   }

@@ -22,10 +22,12 @@ import org.junit.jupiter.api.io.TempDir;
 final class ConfigBuildersTest {
   @Test
   void wrong_setting_is_rejected_by_name() {
-    RegistrationConfig registration = RegistrationConfig.of("a", "10.0.0.1");
+
     rejects("wildcard", () -> RegistrationConfig.of("a", "::"));
-    rejects("sessionTtl (0 s)", registration.toBuilder().sessionTtl(Duration.ZERO)::build);
-    rejects("server", ClientConfig::of);
+    rejects("sessionTtl (0 s)", () -> ConsulConfig.builder("a").sessionTtl(Duration.ZERO));
+    rejects("maxStale (0 s)", () -> ConsulConfig.builder("a").maxStale(Duration.ZERO));
+    rejects("maxWatches (65)", () -> ConsulConfig.builder("a").maxWatches(65));
+    rejects("server", ConsulConfig::of);
     rejects("keyFile", ConsulConfig.builder("a").certFile(Path.of("client.pem"))::build);
     rejects(
         "/v1/",
@@ -38,9 +40,7 @@ final class ConfigBuildersTest {
   void a_tls_setting_means_https() throws IOException {
     ConsulConfig config = ConsulConfig.builder("a").tlsServerName("server.dc1.consul").build();
     assertThat(ClientConfig.load(config).servers()).hasToString("[https://a:8501]");
-    rejects(
-        "http://",
-        () -> ClientConfig.load(ConsulConfig.builder("http://a").tlsServerName("b").build()));
+    rejects("http://", ConsulConfig.builder("http://a").tlsServerName("b")::build);
   }
 
   @Test

@@ -7,6 +7,7 @@ import io.paceline.consul.client.ConsulResponse;
 import io.paceline.consul.client.Pending;
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.client.ServerKind;
+import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.settings.ClientConfig;
 import io.paceline.consul.settings.ConsulAddress;
 import io.paceline.consul.settings.ConsulToken;
@@ -106,9 +107,13 @@ public final class VirtualDriver implements ConsulDriver {
 
   /** Returns a configuration with the addresses of all servers. */
   public static ClientConfig.Builder configFor(ConsulModel consul) {
-    return ClientConfig.of(
-        consul.servers().stream().map(ModelServer::address).toArray(String[]::new))
-        .toBuilder();
+    return ClientConfig.builder(settingsFor(consul).build());
+  }
+
+  /** Returns the default settings, with the addresses of all servers. */
+  public static ConsulConfig.Builder settingsFor(ConsulModel consul) {
+    return ConsulConfig.builder(
+        consul.servers().stream().map(ModelServer::address).toArray(String[]::new));
   }
 
   /** Returns a response without headers, for {@link #refusal}. */

@@ -6,7 +6,6 @@ import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.client.ServerKind;
 import io.paceline.consul.model.ConsulModel;
 import io.paceline.consul.model.VirtualDriver;
-import io.paceline.consul.settings.ConsulCatalogConfig;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -18,7 +17,7 @@ final class AgentPartTest {
   @Test
   void list_of_everything_does_not_report_a_stale_service_as_missing() {
     ServerGroup agents = new ServerGroup(ServerKind.AGENT, driver.servers().config(), driver);
-    ConsulSource source = new ConsulSource(agents, ConsulCatalogConfig.DEFAULT);
+    ConsulSource source = new ConsulSource(agents, /* followAll= */ false);
     source.requestAll();
 
     respondWith("[{\"Service\":{\"Service\":\"Web\"}}]");

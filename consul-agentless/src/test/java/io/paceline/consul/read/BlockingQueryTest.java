@@ -12,11 +12,11 @@ import io.paceline.consul.ManualClock;
 import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.ConsulResponse;
 import io.paceline.consul.client.ServerKind;
+import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.config.ReadConsistency;
 import io.paceline.consul.read.BlockingQuery.ConsulIndex;
 import io.paceline.consul.settings.ClientConfig;
 import io.paceline.consul.settings.ConsulAddress;
-import io.paceline.consul.settings.ConsulCatalogConfig;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
 import io.paceline.testing.Promise;
@@ -49,8 +49,7 @@ final class BlockingQueryTest {
     return new BlockingQuery(
         kind,
         List.of("health", "service", "web"),
-        ConsulCatalogConfig.builder().consistency(consistency).build(),
-        ClientConfig.of("a"),
+        ClientConfig.builder(ConsulConfig.builder("a").consistency(consistency).build()).build(),
         () -> Duration.ofSeconds(55),
         Backoff.withFullJitter(
             Duration.ofMillis(250), Duration.ofSeconds(30), new SplittableRandom(1)),

@@ -8,13 +8,12 @@ import io.paceline.catalog.source.CatalogSource;
 import io.paceline.catalog.source.ForwardedLookups;
 import io.paceline.consul.client.ConsulResponse;
 import io.paceline.consul.client.WireRequest.Reuse;
+import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.config.ReadConsistency;
 import io.paceline.consul.model.ConsulModel;
 import io.paceline.consul.model.ModelServer;
 import io.paceline.consul.model.VirtualDriver;
 import io.paceline.consul.model.VirtualDriver.Link;
-import io.paceline.consul.settings.ClientConfig;
-import io.paceline.consul.settings.ConsulCatalogConfig;
 import io.paceline.consul.settings.ConsulToken;
 import io.paceline.testing.Promise;
 import java.time.Duration;
@@ -65,7 +64,7 @@ final class ReadEngineTest {
   @Test
   void invalid_token_is_not_reported_as_a_missing_response() {
     consul.setToken("valid", "");
-    reader = new ReadingProcess(consul, ConsulToken.of("deleted"), ConsulCatalogConfig.DEFAULT);
+    reader = new ReadingProcess(consul, ConsulToken.of("deleted"));
     reader.pass(5);
     assertThat(reader.catalog.snapshot().sourceFreshness().reason()).contains("ACLs");
   }
@@ -168,7 +167,7 @@ final class ReadEngineTest {
 
   @Test
   void change_of_an_unused_service_costs_one_empty_read_for_each_polled_service() {
-    useServices(ClientConfig.WATCHES_MAX + 6);
+    useServices(ConsulConfig.WATCHES_MAX + 6);
     put(consul, "db", 81);
     reader.pass(20);
 
@@ -228,9 +227,7 @@ final class ReadEngineTest {
   }
 
   private void startBehindBalancer() {
-    reader =
-        new ReadingProcess(
-            consul, ClientConfig.of(VirtualDriver.BALANCER), ConsulCatalogConfig.DEFAULT);
+    reader = new ReadingProcess(consul, ConsulConfig.of(VirtualDriver.BALANCER));
     useServices(10);
   }
 
@@ -254,8 +251,8 @@ final class ReadEngineTest {
   @ParameterizedTest
   @CsvSource({"4, 5", "64, 10"})
   void configured_number_of_watches_applies_behind_a_balancer(int watches, int open) {
-    ClientConfig config = ClientConfig.builder(VirtualDriver.BALANCER).maxWatches(watches).build();
-    reader = new ReadingProcess(consul, config, ConsulCatalogConfig.DEFAULT);
+    ConsulConfig config = ConsulConfig.builder(VirtualDriver.BALANCER).maxWatches(watches).build();
+    reader = new ReadingProcess(consul, config);
     useServices(10);
     reader.pass(5);
 
@@ -336,7 +333,7 @@ final class ReadEngineTest {
   void queries_follow_a_name_that_moves_and_outlive_an_outage_of_dns() {
     ModelServer before = consul.servers().get(0);
     ModelServer after = consul.servers().get(1);
-    reader = new ReadingProcess(consul, ClientConfig.of("consul"), ConsulCatalogConfig.DEFAULT);
+    reader = new ReadingProcess(consul, ConsulConfig.of("consul"));
     reader.driver.dns.put("consul", List.of(before.address()));
     reader.current("web");
 
@@ -383,7 +380,7 @@ final class ReadEngineTest {
         service "db" { policy = "deny" }
         """);
     ConsulToken token = hasToken ? ConsulToken.of("no-db") : ConsulToken.NONE;
-    reader = new ReadingProcess(consul, token, ConsulCatalogConfig.DEFAULT);
+    reader = new ReadingProcess(consul, token);
     Runnable check =
         () -> {
           reader.within(5, () -> reader.catalog.lookup("db").freshness().reason().contains("ACLs"));
@@ -432,9 +429,7 @@ final class ReadEngineTest {
 
   @Test
   void catalog_that_was_never_read_is_unknown_and_not_ready() {
-    reader =
-        new ReadingProcess(
-            consul, ConsulToken.NONE, ConsulCatalogConfig.builder().followAll(true).build());
+    reader = new ReadingProcess(consul, ConsulToken.NONE, /* followAll= */ true);
     reader.driver.setLink(Link.REFUSED);
     reader.pass(60);
     assertThat(reader.catalog.lookup("web").isUnknown()).isTrue();
@@ -468,9 +463,7 @@ final class ReadEngineTest {
     ModelServer follower =
         consul.servers().stream().filter(one -> !one.equals(leader)).findFirst().orElseThrow();
     follower.setLag(Duration.ofMinutes(1));
-    reader =
-        new ReadingProcess(
-            consul, ClientConfig.of(follower.address()), ConsulCatalogConfig.DEFAULT);
+    reader = new ReadingProcess(consul, ConsulConfig.of(follower.address()));
     return follower;
   }
 
@@ -604,8 +597,7 @@ final class ReadEngineTest {
   void query_does_not_keep_waiting_at_a_leader_that_is_isolated(ReadConsistency mode) {
     ModelServer leader = consul.leader().orElseThrow();
     reader =
-        new ReadingProcess(
-            consul, ConsulToken.NONE, ConsulCatalogConfig.builder().consistency(mode).build());
+        new ReadingProcess(consul, VirtualDriver.settingsFor(consul).consistency(mode).build());
     // Force the reader to use a follower.
     reader.driver.silentServers.add(leader.address());
     reader.catalog.retain("web");

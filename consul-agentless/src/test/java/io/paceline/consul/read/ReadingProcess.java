@@ -3,10 +3,10 @@ package io.paceline.consul.read;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.ServiceView;
+import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.model.ConsulModel;
 import io.paceline.consul.model.VirtualDriver;
 import io.paceline.consul.settings.ClientConfig;
-import io.paceline.consul.settings.ConsulCatalogConfig;
 import io.paceline.consul.settings.ConsulToken;
 import java.time.Duration;
 import java.util.List;
@@ -19,17 +19,25 @@ public final class ReadingProcess {
   private final ConsulModel consul;
 
   public ReadingProcess(ConsulModel consul) {
-    this(consul, ConsulToken.NONE, ConsulCatalogConfig.DEFAULT);
+    this(consul, ConsulToken.NONE);
   }
 
-  public ReadingProcess(ConsulModel consul, ConsulToken token, ConsulCatalogConfig reads) {
-    this(consul, VirtualDriver.configFor(consul).token(token).build(), reads);
+  public ReadingProcess(ConsulModel consul, ConsulToken token) {
+    this(consul, token, /* followAll= */ false);
   }
 
-  public ReadingProcess(ConsulModel consul, ClientConfig config, ConsulCatalogConfig reads) {
+  public ReadingProcess(ConsulModel consul, ConsulToken token, boolean followAll) {
+    this(consul, VirtualDriver.configFor(consul).token(token).build(), followAll);
+  }
+
+  public ReadingProcess(ConsulModel consul, ConsulConfig settings) {
+    this(consul, ClientConfig.builder(settings).build(), /* followAll= */ false);
+  }
+
+  private ReadingProcess(ConsulModel consul, ClientConfig config, boolean followAll) {
     this.consul = consul;
     this.driver = new VirtualDriver(consul, config, 1);
-    this.catalog = new ConsulFront(new ConsulSource(driver.servers(), reads));
+    this.catalog = new ConsulFront(new ConsulSource(driver.servers(), followAll));
   }
 
   /** Registers a single-instance service on the "ext" node. */

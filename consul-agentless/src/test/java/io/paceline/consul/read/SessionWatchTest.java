@@ -7,11 +7,10 @@ import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceView;
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.client.ServerKind;
+import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.model.ConsulModel;
 import io.paceline.consul.model.ModelServer;
 import io.paceline.consul.model.VirtualDriver;
-import io.paceline.consul.settings.ClientConfig;
-import io.paceline.consul.settings.ConsulCatalogConfig;
 import io.paceline.consul.settings.ConsulToken;
 import io.paceline.testing.Promise;
 import java.time.Duration;
@@ -57,9 +56,7 @@ final class SessionWatchTest {
     }
     ReadingProcess reader =
         new ReadingProcess(
-            consul,
-            withAcls ? ConsulToken.of("reader") : ConsulToken.NONE,
-            ConsulCatalogConfig.builder().followAll(followAll).build());
+            consul, withAcls ? ConsulToken.of("reader") : ConsulToken.NONE, followAll);
     reader.current("web");
     reader.pass(45);
     assertThat(offers(reader.shown("web"))).isTrue();
@@ -117,9 +114,7 @@ final class SessionWatchTest {
     follower.setLag(Duration.ofMinutes(10));
     putOfMember(consul, "a", "web");
     openSession("a", 600);
-    ReadingProcess reader =
-        new ReadingProcess(
-            consul, ClientConfig.of(follower.address()), ConsulCatalogConfig.DEFAULT);
+    ReadingProcess reader = new ReadingProcess(consul, ConsulConfig.of(follower.address()));
     assertThat(offers(reader.current("web"))).isTrue();
 
     follower.setIsolated(true);
@@ -133,8 +128,7 @@ final class SessionWatchTest {
     putOfMember(consul, "a", "web");
     openSession("a", 600);
     ModelServer before = consul.servers().get(0);
-    ReadingProcess reader =
-        new ReadingProcess(consul, ClientConfig.of("consul"), ConsulCatalogConfig.DEFAULT);
+    ReadingProcess reader = new ReadingProcess(consul, ConsulConfig.of("consul"));
     reader.driver.dns.put("consul", List.of(before.address()));
     reader.current("web");
     reader.pass(5);
@@ -161,7 +155,7 @@ final class SessionWatchTest {
     putOfMember(consul, "a", "web");
     VirtualDriver driver = new VirtualDriver(consul, 1);
     ServerGroup agents = new ServerGroup(ServerKind.AGENT, driver.servers().config(), driver);
-    ConsulSource source = new ConsulSource(agents, ConsulCatalogConfig.DEFAULT);
+    ConsulSource source = new ConsulSource(agents, /* followAll= */ false);
 
     source.request("web");
     consul.time().runFor(Duration.ofSeconds(5));

@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import io.paceline.catalog.front.CatalogFront;
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.settings.ClientConfig;
-import io.paceline.consul.settings.ConsulCatalogConfig;
 import io.paceline.testing.ConsulOverHttp;
 import io.paceline.testing.ConsulProcess;
 import io.paceline.testing.Promise;
@@ -55,7 +54,7 @@ final class TokenlessAclInteropTest {
   }
 
   private static void assertHiddenServiceIsUnknown(ServerGroup servers) {
-    try (var catalog = CatalogFront.open(new ConsulSource(servers, ConsulCatalogConfig.DEFAULT))) {
+    try (var catalog = CatalogFront.open(new ConsulSource(servers, /* followAll= */ false))) {
       await()
           .atMost(Duration.ofSeconds(60))
           .untilAsserted(

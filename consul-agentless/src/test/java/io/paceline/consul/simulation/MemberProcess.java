@@ -4,6 +4,7 @@ import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.source.CatalogSource;
 import io.paceline.consul.cluster.ClusterMember;
+import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.embedded.ConsulConnection;
 import io.paceline.consul.embedded.NodeRegistration;
 import io.paceline.consul.gossip.VirtualCluster;
@@ -12,7 +13,7 @@ import io.paceline.consul.merge.SharedServices;
 import io.paceline.consul.model.VirtualDriver;
 import io.paceline.consul.read.ConsulFront;
 import io.paceline.consul.read.ServiceNameStore;
-import io.paceline.consul.settings.ConsulCatalogConfig;
+import io.paceline.consul.settings.ClientConfig;
 import io.paceline.consul.settings.ConsulToken;
 import io.paceline.consul.settings.RegistrationConfig;
 import io.paceline.consul.sync.RegistrySync;
@@ -40,21 +41,20 @@ final class MemberProcess {
 
   MemberProcess(World world, String name, Optional<VirtualNode> node) {
     this.node = node;
+    ConsulConfig settings =
+        VirtualDriver.settingsFor(world.consul)
+            .maxStale(Duration.ofSeconds(10))
+            .consistency(world.consistency)
+            .build();
     driver =
         new VirtualDriver(
             world.consul,
-            VirtualDriver.configFor(world.consul).token(ConsulToken.of(name)).build(),
+            ClientConfig.builder(settings).idle(IDLE).token(ConsulToken.of(name)).build(),
             world.random.nextLong());
     driver.latency = Duration.ofMillis(1 + world.random.nextInt(20));
     world.bug.putInto(driver);
     servers = new ConsulConnection(driver.servers());
-    ConsulFront consul =
-        servers.startCatalog(
-            ConsulCatalogConfig.builder()
-                .maxStale(Duration.ofSeconds(10))
-                .consistency(world.consistency)
-                .idle(IDLE)
-                .build());
+    ConsulFront consul = servers.startCatalog();
 
     if (node.isEmpty()) {
       registration =

@@ -59,7 +59,7 @@ class AgentOptionsTest {
         gossip.encryption(),
         gossip.tags(),
         member.dns(),
-        consul.reads(),
+        consul.servers().settings(),
         consul.source(),
         consul.register());
   }

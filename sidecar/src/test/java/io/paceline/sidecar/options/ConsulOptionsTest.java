@@ -48,8 +48,8 @@ class ConsulOptionsTest {
     assertThat(settings.servers().servers())
         .extracting(ConsulAddress::toString)
         .containsExactly("http://10.0.0.1:8500", "https://c2:444", "http://c3:8510");
-    assertThat(settings.reads().consistency()).isEqualTo(ReadConsistency.STALE);
-    assertThat(settings.reads().maxStale()).isEqualTo(Duration.ofSeconds(30));
+    assertThat(settings.servers().settings().consistency()).isEqualTo(ReadConsistency.STALE);
+    assertThat(settings.servers().settings().maxStale()).isEqualTo(Duration.ofSeconds(30));
     assertThat(settings.source()).isEqualTo(ServiceSource.BOTH);
     assertThat(settings.shared().contains("web")).isFalse();
     assertThat(settings.register()).isTrue();
@@ -65,8 +65,8 @@ class ConsulOptionsTest {
                 + " --consul-merge web,db --consul-merge api-*");
     assertThat(settings.source()).isEqualTo(ServiceSource.CONSUL);
     assertThat(List.of("web", "db", "api-orders")).allMatch(settings.shared()::contains);
-    assertThat(settings.reads().consistency()).isEqualTo(ReadConsistency.CONSISTENT);
-    assertThat(settings.reads().maxStale()).isEqualTo(Duration.ofMinutes(5));
+    assertThat(settings.servers().settings().consistency()).isEqualTo(ReadConsistency.CONSISTENT);
+    assertThat(settings.servers().settings().maxStale()).isEqualTo(Duration.ofMinutes(5));
   }
 
   @Test
@@ -85,7 +85,7 @@ class ConsulOptionsTest {
   void name_in_the_certificates_means_tls() throws IOException {
     ClientConfig servers = settings("--consul c --consul-tls-server-name server.dc1.x").servers();
     assertThat(servers.servers()).containsExactly(ConsulAddress.of(true, "c", 8501));
-    assertThat(servers.tlsServerName()).contains("server.dc1.x");
+    assertThat(servers.settings().tlsServerName()).contains("server.dc1.x");
   }
 
   @Test

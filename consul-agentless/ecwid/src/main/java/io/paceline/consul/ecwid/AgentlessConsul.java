@@ -6,8 +6,6 @@ import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.settings.ClientConfig;
 import io.paceline.consul.settings.RegistrationConfig;
 import java.io.IOException;
-import java.time.Duration;
-import java.util.Optional;
 
 /**
  * An Ecwid {@link ConsulClient} that needs no Consul agent. Services and checks registered through
@@ -35,22 +33,20 @@ public final class AgentlessConsul extends ConsulClient implements AutoCloseable
    * @throws IllegalArgumentException if no servers are given or an address is invalid
    */
   public static AgentlessConsul client(String... servers) {
-    return onDefaultNode(
-        ClientConfig.of(servers), RegistrationConfig.sessionTtlOrDefault(Optional.empty()));
+    return onDefaultNode(ClientConfig.of(servers));
   }
 
   /**
    * Creates a client for the given servers without contacting them. Registering the first service
    * creates a node named {@code paceline-HOST-SERVICEID}, which advertises the local address used
-   * to reach the servers. The {@code consistency} and {@code maxStale} settings are ignored,
-   * because each read specifies its own consistency mode.
+   * to reach the servers. The {@code consistency} and {@code maxStale} settings apply only to alias
+   * checks, because each read specifies its own consistency mode.
    *
    * @throws IllegalArgumentException if a setting is invalid
    * @throws IOException if a token or TLS file is unreadable or invalid
    */
   public static AgentlessConsul client(ConsulConfig config) throws IOException {
-    return onDefaultNode(
-        ClientConfig.load(config), RegistrationConfig.sessionTtlOrDefault(config.sessionTtl()));
+    return onDefaultNode(ClientConfig.load(config));
   }
 
   /**
@@ -63,16 +59,13 @@ public final class AgentlessConsul extends ConsulClient implements AutoCloseable
    */
   public static AgentlessConsul client(ConsulConfig config, String node, String advertise)
       throws IOException {
-    RegistrationConfig.Builder builder = RegistrationConfig.builder(node, advertise);
-    config.sessionTtl().ifPresent(builder::sessionTtl);
-    RegistrationConfig own = builder.build();
+    RegistrationConfig own = RegistrationConfig.of(node, advertise);
     return new AgentlessConsul(new InProcessAgent(ClientConfig.load(config), serviceId -> own));
   }
 
-  private static AgentlessConsul onDefaultNode(ClientConfig config, Duration sessionTtl) {
+  private static AgentlessConsul onDefaultNode(ClientConfig config) {
     return new AgentlessConsul(
-        new InProcessAgent(
-            config, serviceId -> DefaultNode.of(config, serviceId).sessionTtl(sessionTtl).build()));
+        new InProcessAgent(config, serviceId -> DefaultNode.of(config, serviceId)));
   }
 
   /**

@@ -8,7 +8,6 @@ import io.paceline.catalog.registry.local.StoredService;
 import io.paceline.catalog.snapshot.NodeRecord;
 import io.paceline.consul.embedded.ConsulConnection;
 import io.paceline.consul.embedded.NodeRegistration;
-import io.paceline.consul.settings.ConsulCatalogConfig;
 import io.paceline.consul.settings.ConsulToken;
 import io.paceline.consul.settings.RegistrationConfig;
 import java.util.List;
@@ -58,7 +57,7 @@ final class CatalogNode implements RegistryOwner, AutoCloseable {
   @Override
   public synchronized ServiceCatalog catalog() {
     if (catalog == null) {
-      catalog = servers.startCatalog(ConsulCatalogConfig.builder().followAll(true).build());
+      catalog = servers.startFullCatalog();
     }
     return catalog;
   }

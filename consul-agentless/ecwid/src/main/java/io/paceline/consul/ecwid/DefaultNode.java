@@ -16,10 +16,10 @@ final class DefaultNode {
    * Derives the node name from the host name and a service ID. Service IDs are unique per host and
    * survive restarts, so the resulting name is unique and stable.
    */
-  static RegistrationConfig.Builder of(ClientConfig config, String serviceId) {
+  static RegistrationConfig of(ClientConfig config, String serviceId) {
     try {
       String host = InetAddress.getLocalHost().getHostName();
-      return RegistrationConfig.builder(
+      return RegistrationConfig.of(
           serviceId.isEmpty() ? host : host + "-" + serviceId, config.sourceAddress());
     } catch (IOException e) {
       throw new IllegalArgumentException(

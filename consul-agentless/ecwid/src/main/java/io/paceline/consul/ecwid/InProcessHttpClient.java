@@ -80,13 +80,13 @@ final class InProcessHttpClient extends CloseableHttpClient {
   @Override
   public org.apache.http.params.HttpParams getParams() {
     throw new UnsupportedOperationException(
-        "the in-process client has no HTTP parameters; use ClientConfig");
+        "the in-process client has no HTTP parameters; use ConsulConfig");
   }
 
   @Override
   public org.apache.http.conn.ClientConnectionManager getConnectionManager() {
     throw new UnsupportedOperationException(
-        "the in-process client has no connection manager; use ClientConfig");
+        "the in-process client has no connection manager; use ConsulConfig");
   }
 
   @Override
