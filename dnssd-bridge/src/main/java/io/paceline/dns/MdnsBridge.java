@@ -8,9 +8,7 @@ import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.catalog.registry.local.ManagedRegistry;
 import io.paceline.dns.config.MdnsConfig;
 import io.paceline.dns.mdns.MdnsDriver;
-import java.net.InetAddress;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * Publishes selected local services over multicast DNS (RFC 6762) and imports selected service
@@ -26,7 +24,8 @@ public final class MdnsBridge implements AutoCloseable {
   }
 
   /**
-   * Returns a builder for a bridge on the given node.
+   * Starts a bridge, which announces the host as {@code paceline-NODE.local}. If a link is not
+   * available yet, the bridge keeps retrying.
    *
    * @param node the local node's name in the catalog
    * @param catalog the source of the instances to publish, which must include the registry's
@@ -34,9 +33,18 @@ public final class MdnsBridge implements AutoCloseable {
    * @param registry the local node's registry, which receives the imported instances
    * @throws IllegalArgumentException if the registry was not created by Paceline. Other registries
    *     cannot distinguish imports from the application's own instances
+   * @throws IllegalStateException if a required library is missing from the class path
    */
-  public static Builder builder(String node, ServiceCatalog catalog, ServiceRegistry registry) {
-    return new Builder(node, catalog, registry);
+  public static MdnsBridge start(
+      MdnsConfig config, String node, ServiceCatalog catalog, ServiceRegistry registry) {
+    requireNonNull(node, "node");
+    if (!(requireNonNull(registry, "registry") instanceof ManagedRegistry managed)) {
+      throw new IllegalArgumentException(
+          "the registry must belong to a member or an InMemoryCatalog, but is a "
+              + registry.getClass().getName());
+    }
+    return new MdnsBridge(
+        MdnsDriver.start(config, node, CatalogFront.of(catalog), managed, services -> {}));
   }
 
   /** Returns the published instance names, after conflict resolution. */
@@ -56,53 +64,5 @@ public final class MdnsBridge implements AutoCloseable {
   @Override
   public String toString() {
     return "MdnsBridge[" + driver.hostName().orElse("no host name") + "]";
-  }
-
-  /** A builder for {@link MdnsBridge}. Values are validated by {@link #start}. Not thread-safe. */
-  public static final class Builder {
-    private final String node;
-    private final CatalogFront catalog;
-    private final ManagedRegistry registry;
-    private List<String> publish = List.of();
-    private List<String> browse = List.of();
-
-    private Builder(String node, ServiceCatalog catalog, ServiceRegistry registry) {
-      this.node = requireNonNull(node, "node");
-      this.catalog = CatalogFront.of(catalog);
-      if (!(requireNonNull(registry, "registry") instanceof ManagedRegistry managed)) {
-        throw new IllegalArgumentException(
-            "the registry must belong to a member or an InMemoryCatalog, but is a "
-                + registry.getClass().getName());
-      }
-      this.registry = managed;
-    }
-
-    /** Sets the services to publish. Only instances on this node are published. Default: none. */
-    public Builder publish(String... services) {
-      publish = List.of(services);
-      return this;
-    }
-
-    /** Sets the service types to import, such as {@code _ipp._tcp}. Default: none. */
-    public Builder browse(String... types) {
-      browse = List.of(types);
-      return this;
-    }
-
-    /**
-     * Starts a bridge, which announces the host as {@code paceline-NODE.local}. If a link is not
-     * available yet, the bridge keeps retrying.
-     *
-     * @param link an address of the network interface to publish and browse on
-     * @param otherLinks one address of each additional interface to publish on
-     * @throws IllegalArgumentException if a type is invalid, or an address is a wildcard or a
-     *     multicast address
-     * @throws IllegalStateException if a required library is missing from the class path
-     */
-    public MdnsBridge start(InetAddress link, InetAddress... otherLinks) {
-      List<InetAddress> links = Stream.concat(Stream.of(link), Stream.of(otherLinks)).toList();
-      MdnsConfig config = new MdnsConfig(links, publish, browse);
-      return new MdnsBridge(MdnsDriver.start(config, node, catalog, registry, services -> {}));
-    }
   }
 }

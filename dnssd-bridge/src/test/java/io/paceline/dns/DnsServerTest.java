@@ -66,7 +66,8 @@ class DnsServerTest {
       throws IOException {
     DnsConfig config = config(address).bind(new InetSocketAddress(address, Ports.free())).build();
     try (UnicastServer server =
-        UnicastServer.start(config, ConsulVectorCatalog.load().front(), transport)) {
+        UnicastServer.start(
+            config, LoopbackDns.LIMITS, ConsulVectorCatalog.load().front(), transport)) {
       byte[] query = WireExchange.query("_web._tcp.service.consul", Type.SRV);
       assertThat(udp(server, query).getSection(Section.ANSWER)).hasSize(3);
       assertThat(udp(server, query).getSection(Section.ADDITIONAL)).hasSize(3);
@@ -89,7 +90,8 @@ class DnsServerTest {
     }
     for (String address : List.of("127.0.0.1", "::1")) {
       try (UnicastServer server =
-          UnicastServer.start(config(address).build(), catalog.front(), transport)) {
+          UnicastServer.start(
+              config(address).build(), LoopbackDns.LIMITS, catalog.front(), transport)) {
         Message whole = udp(server, WireExchange.query("web.service.consul", Type.SRV, 65_535));
         assertThat(whole.getSection(Section.ANSWER)).hasSize(90);
         assertThat(whole.getSection(Section.ADDITIONAL)).hasSize(91);
@@ -107,7 +109,8 @@ class DnsServerTest {
     List<DatagramSocket> clients = new ArrayList<>();
     DnsConfig config = config("::").bind(new InetSocketAddress("::", Ports.free())).build();
     try (UnicastServer server =
-        UnicastServer.start(config, ConsulVectorCatalog.load().front(), transport)) {
+        UnicastServer.start(
+            config, LoopbackDns.LIMITS, ConsulVectorCatalog.load().front(), transport)) {
       for (int c = 0; c < 4; c++) {
         DatagramSocket client = new DatagramSocket();
         clients.add(client);
@@ -140,7 +143,10 @@ class DnsServerTest {
   void port_in_use_is_an_error_that_names_the_address(NettyTransport transport) throws IOException {
     try (UnicastServer first = start(transport)) {
       DnsConfig same = DnsConfig.builder().bind(first.address()).build();
-      assertThatThrownBy(() -> UnicastServer.start(same, new FakeSource().front(), transport))
+      assertThatThrownBy(
+              () ->
+                  UnicastServer.start(
+                      same, LoopbackDns.LIMITS, new FakeSource().front(), transport))
           .isInstanceOf(BindException.class)
           .hasMessageContaining("DNS on 127.0.0.1:" + first.address().getPort());
     }
@@ -168,7 +174,8 @@ class DnsServerTest {
         new InetSocketAddress(InetAddress.getLoopbackAddress(), Ports.free());
     DnsConfig config = config("127.0.0.1").bind(address).build();
     UnicastServer server =
-        UnicastServer.start(config, ConsulVectorCatalog.load().front(), transport);
+        UnicastServer.start(
+            config, LoopbackDns.LIMITS, ConsulVectorCatalog.load().front(), transport);
     try (Socket open = connect(server)) {
       udp(server, WireExchange.query("web.service.consul", Type.A));
       server.close();
@@ -178,7 +185,7 @@ class DnsServerTest {
       assertThat(readEnd(open)).isTrue();
     }
     DnsConfig again = DnsConfig.builder().bind(address).build();
-    UnicastServer.start(again, new FakeSource().front(), transport).close();
+    UnicastServer.start(again, LoopbackDns.LIMITS, new FakeSource().front(), transport).close();
   }
 
   @EachTransport
@@ -212,7 +219,10 @@ class DnsServerTest {
     byte[] query = WireExchange.query("web.service.consul", Type.A);
     try (UnicastServer server =
         UnicastServer.start(
-            config("0.0.0.0").build(), ConsulVectorCatalog.load().front(), transport)) {
+            config("0.0.0.0").build(),
+            LoopbackDns.LIMITS,
+            ConsulVectorCatalog.load().front(),
+            transport)) {
       for (InetAddress each : destinations) {
         try (var client = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
           client.setSoTimeout(TIMEOUT_MILLIS);
@@ -238,25 +248,28 @@ class DnsServerTest {
   @Test
   void a_bare_port_is_bound_on_loopback() throws IOException {
     try (DnsServer server =
-        DnsServer.builder(ConsulVectorCatalog.load().front()).bind("0").start()) {
+        DnsServer.start(
+            DnsConfig.builder().bind("0").build(), ConsulVectorCatalog.load().front())) {
       assertThat(server.address().getAddress().isLoopbackAddress()).isTrue();
     }
   }
 
   @Test
-  void settings_of_the_builder_shape_the_responses() throws IOException {
-    try (DnsServer server =
-        DnsServer.builder(ConsulVectorCatalog.load().front())
+  void settings_shape_the_responses() throws IOException {
+    DnsConfig config =
+        DnsConfig.builder()
             .bind("127.0.0.1:0")
-            .domain("corp", "consul")
-            .browsingDomain("svc.example")
-            .reverseZone("10.in-addr.arpa")
+            .domain("corp")
+            .alternativeDomains(List.of("consul"))
+            .browsingDomains(List.of("svc.example"))
+            .reverseZones(List.of("10.in-addr.arpa"))
             .node("n1")
             .nodeTtl(Duration.ofSeconds(5))
-            .serviceTtl("W*", Duration.ofSeconds(6))
+            .serviceTtls(Map.of("W*", Duration.ofSeconds(6)))
             .negativeTtl(Duration.ofSeconds(7))
             .recordLimit(2)
-            .start()) {
+            .build();
+    try (DnsServer server = DnsServer.start(config, ConsulVectorCatalog.load().front())) {
       assertThat(ttls(server, "ns.corp", Type.A, Section.ANSWER)).containsExactly(5L);
       assertThat(ttls(server, "web.service.consul", Type.A, Section.ANSWER))
           .containsExactly(6L, 6L);
@@ -270,7 +283,7 @@ class DnsServerTest {
   @Test
   void a_node_without_a_datacenter_has_a_reverse_name() throws IOException {
     try (InMemoryCatalog catalog = InMemoryCatalog.create("n1", "10.0.0.1");
-        DnsServer server = DnsServer.builder(catalog).bind("0").start()) {
+        DnsServer server = DnsServer.start(DnsConfig.builder().bind("0").build(), catalog)) {
       assertThat(ttls(server, "1.0.0.10.in-addr.arpa", Type.PTR, Section.ANSWER)).hasSize(1);
     }
   }

@@ -43,7 +43,8 @@ final class LaterAddresses {
     for (NettyTransport transport : NettyTransports.all()) {
       number++;
       DnsConfig config = DnsConfig.builder().bind(new InetSocketAddress("::", 0)).build();
-      try (UnicastServer server = UnicastServer.start(config, catalog.front(), transport)) {
+      try (UnicastServer server =
+          UnicastServer.start(config, LoopbackDns.LIMITS, catalog.front(), transport)) {
         int port = server.address().getPort();
         for (String address : List.of("10.9.0." + number, "10.9.1." + number)) {
           run(ip, "address", "add", address + "/32", "dev", "lo");

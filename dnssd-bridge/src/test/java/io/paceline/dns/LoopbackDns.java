@@ -1,6 +1,7 @@
 package io.paceline.dns;
 
 import io.paceline.dns.config.DnsConfig;
+import io.paceline.dns.server.DnsLimits;
 import io.paceline.dns.server.NettyTransport;
 import io.paceline.dns.server.UnicastServer;
 import java.io.DataInputStream;
@@ -17,10 +18,12 @@ import org.xbill.DNS.Message;
 public final class LoopbackDns {
   public static final int TIMEOUT_MILLIS = 20_000;
 
+  public static final DnsLimits LIMITS = DnsLimits.DEFAULT.withEventLoops(2);
+
   private LoopbackDns() {}
 
   public static DnsConfig.Builder config(String address) {
-    return DnsConfig.builder().bind(new InetSocketAddress(address, 0)).eventLoops(2);
+    return DnsConfig.builder().bind(new InetSocketAddress(address, 0));
   }
 
   public static UnicastServer start(NettyTransport transport) throws IOException {
@@ -28,7 +31,16 @@ public final class LoopbackDns {
   }
 
   public static UnicastServer start(NettyTransport transport, DnsConfig config) throws IOException {
-    return UnicastServer.start(config, ConsulVectorCatalog.load().front(), transport);
+    return start(transport, config, LIMITS);
+  }
+
+  public static UnicastServer start(NettyTransport transport, DnsLimits limits) throws IOException {
+    return start(transport, config("127.0.0.1").build(), limits);
+  }
+
+  private static UnicastServer start(NettyTransport transport, DnsConfig config, DnsLimits limits)
+      throws IOException {
+    return UnicastServer.start(config, limits, ConsulVectorCatalog.load().front(), transport);
   }
 
   public static boolean readEnd(Socket socket) {

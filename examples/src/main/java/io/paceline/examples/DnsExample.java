@@ -3,6 +3,7 @@ package io.paceline.examples;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.inmemory.InMemoryCatalog;
 import io.paceline.dns.DnsServer;
+import io.paceline.dns.config.DnsConfig;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -16,8 +17,9 @@ public final class DnsExample {
 
   public static void main(String[] args) throws IOException {
     // region alone
+    DnsConfig config = DnsConfig.builder().bind("127.0.0.1:0").build();
     try (InMemoryCatalog catalog = InMemoryCatalog.create();
-        DnsServer server = DnsServer.builder(catalog).bind("127.0.0.1:0").start()) {
+        DnsServer server = DnsServer.start(config, catalog)) {
       catalog.register(
           ServiceInstance.builder("web").port(8080).attributes(Map.of("path", "/cart")).build());
 

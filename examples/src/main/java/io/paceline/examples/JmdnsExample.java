@@ -5,9 +5,11 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.balancer.ServiceChooser;
 import io.paceline.catalog.inmemory.InMemoryCatalog;
 import io.paceline.dns.MdnsBridge;
+import io.paceline.dns.config.MdnsConfig;
 import java.net.InetAddress;
 import java.net.SocketException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -28,13 +30,16 @@ public final class JmdnsExample {
   public static void main(String[] args) throws Exception {
     InetAddress link = InetAddress.getLoopbackAddress(); // selects the network interface
 
+    MdnsConfig config =
+        MdnsConfig.builder()
+            .links(List.of(link))
+            .publish(List.of("web")) // services of the catalog to announce
+            .browse(List.of("_ipp._tcp")) // service types to import into the catalog
+            .build();
     try (JmDNS jmdns = JmDNS.create(link, "office");
         InMemoryCatalog catalog = InMemoryCatalog.create();
         MdnsBridge bridge =
-            MdnsBridge.builder(catalog.node().name(), catalog, catalog.registry())
-                .publish("web") // services of the catalog to announce
-                .browse("_ipp._tcp") // service types to import into the catalog
-                .start(link)) {
+            MdnsBridge.start(config, catalog.node().name(), catalog, catalog.registry())) {
       // Paceline publishes a web service, and JmDNS discovers it.
       catalog.register(
           ServiceInstance.builder("web").port(8080).attributes(Map.of("path", "/cart")).build());

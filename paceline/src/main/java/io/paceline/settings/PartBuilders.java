@@ -1,8 +1,9 @@
 package io.paceline.settings;
 
-import io.paceline.consul.config.ConsulConfig;
 import io.paceline.catalog.HostAndPort;
+import io.paceline.consul.config.ConsulConfig;
 import io.paceline.dns.config.DnsConfig;
+import io.paceline.dns.config.MdnsConfig;
 import io.paceline.gossip.embedded.GossipConfig;
 import java.net.BindException;
 import java.net.InetAddress;
@@ -13,10 +14,11 @@ import java.util.List;
 final class PartBuilders {
   final GossipConfig.Builder gossip;
   final DnsConfig.Builder dns = DnsConfig.builder();
+  final MdnsConfig.Builder mdns = MdnsConfig.builder();
   final ConsulConfig.Builder consul;
 
   PartBuilders(String name, List<String> consulServers) {
-consul = ConsulConfig.builder(consulServers.toArray(String[]::new));
+    consul = ConsulConfig.builder(consulServers.toArray(String[]::new));
     gossip = GossipConfig.lan(name);
   }
 

@@ -282,7 +282,7 @@ public final class Resolver {
         && consul.filter(Resolver::refusesStale).isPresent()) {
       builders.dns.allowStale(false);
     }
-    return Optional.of(apply(custom.dns, builders.dns).build());
+    return Optional.of(builders.dns.build());
   }
 
   /**
@@ -308,9 +308,7 @@ public final class Resolver {
     if (links.isEmpty()) {
       return Optional.empty();
     }
-    return Optional.of(
-        new MdnsConfig(
-            links, values.list(Settings.MDNS_PUBLISH), values.list(Settings.MDNS_BROWSE)));
+    return Optional.of(builders.mdns.links(links).build());
   }
 
   // ---- Consul ----

@@ -18,6 +18,7 @@ import io.paceline.common.validation.Arguments;
 import io.paceline.consul.config.ReadConsistency;
 import io.paceline.consul.config.ServiceSource;
 import io.paceline.consul.settings.ConsulToken;
+import io.paceline.dns.config.DnsConfig;
 import io.paceline.gossip.cluster.Encryption;
 import io.paceline.gossip.cluster.GossipProfile;
 import io.paceline.gossip.host.Cidr;
@@ -43,9 +44,6 @@ import java.util.stream.Stream;
 public final class Settings {
   /** Consul's default datacenter name. */
   public static final String DEFAULT_DATACENTER = "dc1";
-
-  /** Consul's default DNS port. */
-  public static final int DNS_PORT = 8600;
 
   private static final List<Setting<?>> ALL = new ArrayList<>();
 
@@ -196,13 +194,18 @@ public final class Settings {
           .byDefault("off")
           .sets(
               (to, address) ->
-                  to.dns.bind(LocalAddress.parse(address, LocalAddress.loopback(DNS_PORT))));
+                  to.dns.bind(
+                      LocalAddress.parse(address, LocalAddress.loopback(DnsConfig.DEFAULT_PORT))));
 
   public static final Setting<List<String>> DNS_DOMAIN =
       dns("dns-domain", list("NAME"), "domains that the DNS server answers for")
           .details("Additional domains are aliases for the first one, like Consul's 'alt_domain'.")
           .byDefault("consul")
-          .sets((to, domains) -> to.dns.domains(domains));
+          .sets(
+              (to, domains) ->
+                  to.dns
+                      .domain(domains.get(0))
+                      .alternativeDomains(domains.subList(1, domains.size())));
 
   public static final Setting<Boolean> DNS_ONLY_PASSING =
       dns("dns-only-passing", SWITCH, "omit instances with warning status from DNS responses")
@@ -300,14 +303,16 @@ public final class Settings {
           .byDefault("off");
 
   public static final Setting<List<String>> MDNS_PUBLISH =
-      mdns("mdns-publish", list("SERVICE"), "local services to publish over multicast DNS");
+      mdns("mdns-publish", list("SERVICE"), "local services to publish over multicast DNS")
+          .sets((to, services) -> to.mdns.publish(services));
 
   public static final Setting<List<String>> MDNS_BROWSE =
       mdns(
               "mdns-browse",
               list("_TYPE._tcp"),
               "service types to import from multicast DNS into the catalog")
-          .details("The member browses the network of the first address in --mdns.");
+          .details("The member browses the network of the first address in --mdns.")
+          .sets((to, types) -> to.mdns.browse(types));
 
   // ---- Consul ----
 
@@ -335,24 +340,28 @@ public final class Settings {
   public static final Setting<Path> CONSUL_CA_FILE =
       consul("consul-ca-file", FILE, "CA certificates for verifying the servers, in PEM format")
           .details("The member always verifies the host name.")
-          .byDefault("the JVM trust store").sets((to, file) -> to.consul.caFile(file));
+          .byDefault("the JVM trust store")
+          .sets((to, file) -> to.consul.caFile(file));
 
   public static final Setting<Path> CONSUL_CERT_FILE =
       consul(
               "consul-cert-file",
               FILE,
               "client certificate for servers that require one, in PEM format")
-          .details("'consul tls cert create -client' generates a suitable certificate.").sets((to, file) -> to.consul.certFile(file));
+          .details("'consul tls cert create -client' generates a suitable certificate.")
+          .sets((to, file) -> to.consul.certFile(file));
 
   public static final Setting<Path> CONSUL_KEY_FILE =
-      consul("consul-key-file", FILE, "private key for --consul-cert-file, in PEM format").sets((to, file) -> to.consul.keyFile(file));
+      consul("consul-key-file", FILE, "private key for --consul-cert-file, in PEM format")
+          .sets((to, file) -> to.consul.keyFile(file));
 
   public static final Setting<String> CONSUL_TLS_SERVER_NAME =
       consul("consul-tls-server-name", NAME, "name to verify in the server certificates")
           .details(
               "Use 'server.dc1.consul' for certificates from 'consul tls cert create -server'."
                   + " Those certificates do not contain the servers' addresses.")
-          .byDefault("the host of each address").sets((to, name) -> to.consul.tlsServerName(name));
+          .byDefault("the host of each address")
+          .sets((to, name) -> to.consul.tlsServerName(name));
 
   public static final Setting<ServiceSource> CATALOG_SOURCE =
       consul(
@@ -398,7 +407,8 @@ public final class Settings {
           .details(
               "Once the limit is reached, the member watches any additional services by polling."
                   + " The default is 64. If the servers are behind a proxy or load balancer, the"
-                  + " default is 0, because all clients then share one connection limit.").sets((to, count) -> to.consul.maxWatches(count));
+                  + " default is 0, because all clients then share one connection limit.")
+          .sets((to, count) -> to.consul.maxWatches(count));
 
   public static final Setting<Boolean> CONSUL_REGISTER =
       consul("consul-register", BOOLEAN, "whether to register this member's services in Consul")
@@ -413,7 +423,8 @@ public final class Settings {
               "If the member is killed, it is considered failed after twice the TTL, unless"
                   + " gossip detects the failure sooner. By default, the Consul servers require a"
                   + " TTL of at least 10s.")
-          .byDefault("25s").sets((to, ttl) -> to.consul.sessionTtl(ttl));
+          .byDefault("25s")
+          .sets((to, ttl) -> to.consul.sessionTtl(ttl));
 
   public static final Setting<Map<String, String>> CONSUL_NODE_META =
       consul(

@@ -18,6 +18,7 @@ import io.paceline.consul.sync.RegistrySync;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.config.MdnsConfig;
 import io.paceline.dns.mdns.MdnsDriver;
+import io.paceline.dns.server.DnsLimits;
 import io.paceline.dns.server.UnicastServer;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.embedded.DefaultGossipNode;
@@ -59,6 +60,7 @@ public final class PacelineRuntime implements AutoCloseable {
   private final Optional<ConsulIntegration> consul;
   private final Optional<RemoteAgents> agents;
   private final CatalogFront catalog;
+  private final DnsLimits dnsLimits;
   private final Optional<UnicastServer> dns;
   private final Optional<MdnsConfig> mdnsConfig;
   private final Optional<Thread> shutdownHook;
@@ -73,6 +75,9 @@ public final class PacelineRuntime implements AutoCloseable {
     MemberConfig settings = resolved.config();
     datacenter = settings.datacenter();
     addressWithoutGossip = settings.address();
+    // An agent runs on every host, where a small footprint matters more than throughput.
+    boolean isAgent = settings.gossip().filter(GossipConfig::agent).isPresent();
+    dnsLimits = isAgent ? DnsLimits.DEFAULT.withEventLoops(1) : DnsLimits.DEFAULT;
     mdnsConfig = settings.mdns();
     leaveTimeout = settings.gossip().map(GossipConfig::leaveTimeout).orElse(Duration.ZERO);
     shutdownHook =
@@ -96,7 +101,7 @@ public final class PacelineRuntime implements AutoCloseable {
       agents = settings.agents().map(this::connect);
       catalog = shownCatalog();
       if (node.isEmpty()) {
-        catalog.setCaller(name(), RoundTrips.UNKNOWN);
+        catalog.setCaller(name(), member -> RoundTrips.UNKNOWN);
       }
       dns =
           settings.dns().isEmpty()
@@ -165,13 +170,13 @@ public final class PacelineRuntime implements AutoCloseable {
 
   private UnicastServer startDns(DnsConfig config, int ports) throws IOException {
     DnsConfig.Builder own = config.toBuilder().dc(datacenter).node(name());
-    node.ifPresent(member -> own.roundTrips(member::roundTrips));
+
     return servers.add(
         PortRange.listen(
             ListenException.Protocol.DNS,
             config.bind(),
             ports,
-            address -> UnicastServer.start(own.bind(address).build(), catalog)));
+            address -> UnicastServer.start(own.bind(address).build(), dnsLimits, catalog)));
   }
 
   public synchronized void activate() {

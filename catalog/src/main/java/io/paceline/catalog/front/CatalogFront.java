@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -53,7 +54,7 @@ public class CatalogFront implements ServiceCatalog, AutoCloseable {
   private final List<Subscription> closedWithThis = new CopyOnWriteArrayList<>();
 
   private final List<Supplier<CompletableFuture<Void>>> receivers = new CopyOnWriteArrayList<>();
-  private volatile LocalCaller caller = new LocalCaller("", RoundTrips.UNKNOWN);
+  private volatile LocalCaller caller = new LocalCaller("", member -> RoundTrips.UNKNOWN);
   private volatile boolean closed;
 
   /** Creates a catalog. The subclass must call {@link #subscribe}. */
@@ -124,8 +125,8 @@ public class CatalogFront implements ServiceCatalog, AutoCloseable {
   }
 
   /** Sets the member that reads this catalog. Call this before creating any chooser. */
-  public void setCaller(String name, RoundTrips roundTrips) {
-    caller = new LocalCaller(name, roundTrips);
+  public void setCaller(String name, Function<String, RoundTrips> roundTripsFrom) {
+    caller = new LocalCaller(name, roundTripsFrom);
   }
 
   /** Returns the source that this catalog reads from. */

@@ -1,13 +1,8 @@
 package io.paceline.dns.config;
 
 import com.google.auto.value.AutoValue;
-import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.HostAndPort;
-import io.paceline.catalog.balancer.eligibility.SelectionPolicy;
-import io.paceline.catalog.footprint.HeapSize;
-import io.paceline.catalog.source.RoundTrips;
 import io.paceline.common.concurrent.Unloading;
-import io.paceline.common.memory.HeapShare;
 import io.paceline.common.validation.Arguments;
 import io.paceline.common.validation.Names;
 import io.paceline.common.validation.RequiredLibraries;
@@ -20,13 +15,17 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.xbill.DNS.Name;
 
 /**
- * Settings for the unicast server; see {@code DnsServer.Builder} for details. Zone names are
- * returned with a trailing dot. Immutable.
+ * The settings of a DNS server. Each is named after the corresponding agent option, without the
+ * {@code dns} prefix. Zone names are returned with a trailing dot.
+ *
+ * <p>TTLs are whole seconds. They default to zero, as in Consul, so clients see changes
+ * immediately.
+ *
+ * <p>Immutable.
  */
 @AutoValue
 public abstract class DnsConfig {
@@ -51,7 +50,6 @@ public abstract class DnsConfig {
 
   /** Returns a builder with the default settings. */
   public static Builder builder() {
-    long connections = HeapShare.DNS_CONNECTIONS.bytes() / HeapSize.DNS_CONNECTION;
     return new AutoValue_DnsConfig.Builder()
         .bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), DEFAULT_PORT))
         .domain("consul.")
@@ -68,41 +66,49 @@ public abstract class DnsConfig {
         .recordLimit(100)
         .rateLimit(1_000)
         .recursors(List.of())
-        .near(false)
-        .roundTrips(member -> RoundTrips.UNKNOWN)
-        .eventLoops(Math.min(4, Runtime.getRuntime().availableProcessors()))
-        .recursorTimeout(Duration.ofSeconds(2))
-        .idleTimeout(Duration.ofSeconds(10))
-        .connectionsMax((int) Math.max(64, Math.min(4_096, connections)));
+        .near(false);
   }
 
+  /** Returns a builder that is initialized with these settings. */
   public abstract Builder toBuilder();
 
+  /** Returns the address to listen on. */
   public abstract InetSocketAddress bind();
 
+  /** Returns the domain for Consul-style names. */
   public abstract String domain();
 
+  /** Returns the domains that get the same answers as {@link #domain}. */
   public abstract List<String> alternativeDomains();
 
+  /** Returns the reverse zones that the server owns. */
   public abstract List<String> reverseZones();
 
+  /** Returns the datacenter for names that do not specify one. */
   public abstract String dc();
 
+  /** Returns the local node's name in the catalog, if it is set. */
   public abstract Optional<String> node();
 
+  /** Returns whether stale data is served. */
   public abstract boolean allowStale();
 
+  /** Returns how long stale data is served. */
   public abstract Duration maxStale();
 
+  /** Returns the TTL of node records. */
   public abstract Duration nodeTtl();
 
   /** Returns the TTLs keyed by lowercase service name or pattern. */
   public abstract Map<String, Duration> serviceTtls();
 
+  /** Returns the TTL of NXDOMAIN and NODATA responses. */
   public abstract Duration negativeTtl();
 
+  /** Returns whether instances in the warning state are omitted. */
   public abstract boolean onlyPassing();
 
+  /** Returns whether a service's TXT records include tags and metadata. */
   public abstract boolean txtTagsAndMeta();
 
   /**
@@ -117,30 +123,11 @@ public abstract class DnsConfig {
    */
   public abstract int rateLimit();
 
+  /** Returns the upstream resolvers. */
   public abstract List<String> recursors();
 
   /** Returns whether to prefer the instances with the shortest round trip from the client. */
   public abstract boolean near();
-
-  /**
-   * Returns a function that looks up round-trip times from a given member. The function must not
-   * block.
-   */
-  public abstract Function<String, RoundTrips> roundTrips();
-
-  /** Returns the thread count. UDP is multithreaded only with epoll and a port below 32768. */
-  public abstract int eventLoops();
-
-  public abstract Duration recursorTimeout();
-
-  /** Returns how long a TCP connection may stay open without progress (RFC 7766 section 6.2.3). */
-  public abstract Duration idleTimeout();
-
-  /**
-   * Returns the maximum number of TCP connections. A single client address may use up to a quarter
-   * of them.
-   */
-  public abstract int connectionsMax();
 
   abstract Optional<List<String>> configuredBrowsingDomains();
 
@@ -152,18 +139,6 @@ public abstract class DnsConfig {
   /** Returns the effective limit on records per type in a response. */
   public int recordsMax() {
     return recordLimit() == 0 ? Integer.MAX_VALUE : recordLimit();
-  }
-
-  /** Returns the policy that decides which instances are returned. */
-  public SelectionPolicy selection() {
-    SelectionPolicy.Builder policy = SelectionPolicy.builder();
-    if (near()) {
-      policy.locality(SelectionPolicy.Locality.SHORTEST_ROUND_TRIP);
-    }
-    if (onlyPassing()) {
-      policy.worstHealth(HealthStatus.PASSING);
-    }
-    return policy.build();
   }
 
   /**
@@ -253,70 +228,124 @@ public abstract class DnsConfig {
   public abstract static class Builder {
     Builder() {}
 
-    /** Sets all domains. The first is the primary domain, and the rest are alternatives. */
-    public Builder domains(List<String> all) {
-      Arguments.require(!all.isEmpty(), "domains", all, "not be empty");
-      return domain(all.get(0)).alternativeDomains(all.subList(1, all.size()));
-    }
-
+    /**
+     * Sets the domains that are dedicated to DNS service discovery (RFC 6763). Default: {@code
+     * dnssd} under the first domain, so that one forwarding rule covers both.
+     */
     public Builder browsingDomains(List<String> value) {
       return configuredBrowsingDomains(value);
     }
 
-    public Builder bind(String host, int port) {
-      return bind(new InetSocketAddress(host, port));
+    /**
+     * Sets the address to listen on: {@code HOST[:PORT]}, {@code PORT} for 127.0.0.1, or {@code
+     * :PORT} for all addresses. A host name is resolved immediately. Port 0 selects a port that is
+     * free for both UDP and TCP. Default: port 8600 on loopback.
+     *
+     * @throws IllegalArgumentException if the address is malformed
+     */
+    public Builder bind(String address) {
+      String text = address.matches("\\d+") ? "127.0.0.1:" + address : address;
+      HostAndPort local = HostAndPort.parseLocal(text, DEFAULT_PORT);
+      return bind(
+          local.host().isEmpty()
+              ? new InetSocketAddress(local.port())
+              : new InetSocketAddress(local.host(), local.port()));
     }
 
+    /** Sets the address to listen on, which must be resolved. See {@link #bind(String)}. */
     public abstract Builder bind(InetSocketAddress value);
 
+    /** Sets the domain for Consul-style names. Default: {@code consul}. */
     public abstract Builder domain(String value);
 
+    /**
+     * Sets additional domains, which get the same answers as the first (Consul: {@code
+     * alt_domain}). Default: none.
+     */
     public abstract Builder alternativeDomains(List<String> value);
 
+    /**
+     * Sets the reverse zones that this server owns, such as {@code 10.in-addr.arpa}. Reverse
+     * queries for addresses in the catalog are answered even without a zone. Default: none.
+     */
     public abstract Builder reverseZones(List<String> value);
 
+    /** Sets the datacenter to use for names that do not specify one. Default: {@code dc1}. */
     public abstract Builder dc(String value);
 
+    /**
+     * Sets the local node's name in the catalog. The node's address is advertised as the name
+     * server address. By default, the bound address is advertised.
+     */
     public abstract Builder node(String value);
 
+    /**
+     * Sets whether to serve stale data. Stale responses carry the "Stale Answer" extended error
+     * (RFC 8914). If false, the server returns SERVFAIL instead. Default: true.
+     */
     public abstract Builder allowStale(boolean value);
 
+    /**
+     * Sets how long stale data is served. After that, queries get SERVFAIL. Default: ten years, as
+     * in Consul.
+     */
     public abstract Builder maxStale(Duration value);
 
+    /** Sets the TTL for node address and TXT records. */
     public abstract Builder nodeTtl(Duration value);
 
+    /**
+     * Sets the TTLs of services, keyed by name. A name that ends in {@code *} matches all services
+     * with that prefix. An exact match takes precedence, followed by the longest matching prefix.
+     */
     public abstract Builder serviceTtls(Map<String, Duration> value);
 
+    /** Sets the TTL of NXDOMAIN and NODATA responses (RFC 2308). */
     public abstract Builder negativeTtl(Duration value);
 
+    /**
+     * Sets whether to omit instances in the warning state as well as critical ones. Default: false.
+     */
     public abstract Builder onlyPassing(boolean value);
 
+    /**
+     * Sets whether a service's TXT records include instance tags and metadata. Enabling this
+     * exposes them to any client that can reach the server. Default: false.
+     */
     public abstract Builder txtTagsAndMeta(boolean value);
 
+    /**
+     * Limits the number of records per type in a response; 0 means no limit. If there are more
+     * records, each client gets a stable subset. Default: 100, which matches BIND's default limit.
+     */
     public abstract Builder recordLimit(int value);
 
+    /**
+     * Limits how many UDP responses per second each event loop sends to a single IPv4 /24 or IPv6
+     * /56; 0 means no limit. Clients over the limit are told to use TCP. Clients with a private
+     * address or a valid cookie are exempt. Default: 1,000.
+     */
     public abstract Builder rateLimit(int value);
 
+    /**
+     * Sets up to 8 upstream resolvers, each as {@code HOST[:PORT]}, which are tried in order. Every
+     * client can use them, so restrict access with a firewall. By default, queries for other
+     * domains are refused.
+     */
     public abstract Builder recursors(List<String> value);
 
+    /**
+     * Sets whether to answer a cluster member with the instances that have the shortest round trip
+     * from it. This needs the catalog of a gossip member, because only that catalog knows the
+     * round-trip times. Default: false.
+     */
     public abstract Builder near(boolean value);
-
-    public abstract Builder roundTrips(Function<String, RoundTrips> value);
-
-    public abstract Builder eventLoops(int value);
-
-    // Only tests change the next three settings.
-
-    public abstract Builder recursorTimeout(Duration value);
-
-    public abstract Builder idleTimeout(Duration value);
-
-    public abstract Builder connectionsMax(int value);
 
     /**
      * Builds the configuration.
      *
      * @throws IllegalArgumentException if a setting is invalid, or a zone is configured twice
+     * @throws IllegalStateException if dnsjava is missing from the class path
      */
     public DnsConfig build() {
       RequiredLibraries.of("the DNS server").require("dnsjava", "dnsjava", "org.xbill.DNS.Name");

@@ -1,5 +1,6 @@
 package io.paceline.dns.config;
 
+import com.google.auto.value.AutoValue;
 import io.paceline.common.validation.Arguments;
 import io.paceline.common.validation.DisplayText;
 import io.paceline.common.validation.Names;
@@ -9,32 +10,30 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/**
- * The services to publish and the service types to import over multicast DNS. Immutable.
- *
- * @param links one address for each interface to publish on. All addresses on these interfaces are
- *     announced, but only the first link is browsed
- * @param publish the services whose local instances are published
- * @param browse the service types to import, such as {@code _ipp._tcp}
- */
-public record MdnsConfig(List<InetAddress> links, List<String> publish, List<String> browse) {
-
+/** The services to publish and the service types to import over multicast DNS. Immutable. */
+@AutoValue
+public abstract class MdnsConfig {
   /**
    * Matches a service type. More lenient than RFC 6335 section 5.1, because real devices use longer
    * names and underscores.
    */
   private static final Pattern TYPE = Pattern.compile("_[a-z0-9][a-z0-9_-]{0,61}\\._(tcp|udp)");
 
-  /**
-   * Lowercases the service types. Throws {@link IllegalArgumentException} if a value is invalid.
-   */
-  public MdnsConfig {
-    links = List.copyOf(links);
-    publish = List.copyOf(publish);
-    browse = browse.stream().map(Names::lowerCase).distinct().toList();
-    links.forEach(MdnsConfig::requireUnicast);
-    browse.forEach(MdnsConfig::requireType);
+  MdnsConfig() {}
+
+  /** Returns a builder that has no links yet, and neither publishes nor imports anything. */
+  public static Builder builder() {
+    return new AutoValue_MdnsConfig.Builder().links(List.of()).publish(List.of()).browse(List.of());
   }
+
+  /** Returns one address of each interface to publish on. */
+  public abstract List<InetAddress> links();
+
+  /** Returns the services whose local instances are published. */
+  public abstract List<String> publish();
+
+  /** Returns the service types to import, in lowercase. */
+  public abstract List<String> browse();
 
   /**
    * Returns the catalog service names for the browsed types, such as {@code ipp} for {@code
@@ -60,5 +59,54 @@ public record MdnsConfig(List<InetAddress> links, List<String> publish, List<Str
         "mDNS type",
         type,
         "be _NAME._tcp or _NAME._udp, with 1 to 62 letters, digits, hyphens and underscores");
+  }
+
+  /**
+   * A builder for {@link MdnsConfig}. A setter throws {@link IllegalArgumentException} for an
+   * invalid value. Not thread-safe.
+   */
+  @AutoValue.Builder
+  public abstract static class Builder {
+    Builder() {}
+
+    /**
+     * Sets one address of each network interface to publish on. All addresses of these interfaces
+     * are announced, but only the first link is browsed. At least one is required.
+     */
+    public Builder links(List<InetAddress> addresses) {
+      addresses.forEach(MdnsConfig::requireUnicast);
+      return setLinks(List.copyOf(addresses));
+    }
+
+    /** Sets the services to publish. Only instances on this node are published. Default: none. */
+    public Builder publish(List<String> services) {
+      return setPublish(List.copyOf(services));
+    }
+
+    /** Sets the service types to import, such as {@code _ipp._tcp}. Default: none. */
+    public Builder browse(List<String> types) {
+      List<String> lowercase = types.stream().map(Names::lowerCase).distinct().toList();
+      lowercase.forEach(MdnsConfig::requireType);
+      return setBrowse(lowercase);
+    }
+
+    /**
+     * Builds the configuration.
+     *
+     * @throws IllegalArgumentException if no link is set
+     */
+    public MdnsConfig build() {
+      MdnsConfig config = autoBuild();
+      Arguments.require(!config.links().isEmpty(), "mDNS links", config.links(), "not be empty");
+      return config;
+    }
+
+    abstract Builder setLinks(List<InetAddress> value);
+
+    abstract Builder setPublish(List<String> value);
+
+    abstract Builder setBrowse(List<String> value);
+
+    abstract MdnsConfig autoBuild();
   }
 }

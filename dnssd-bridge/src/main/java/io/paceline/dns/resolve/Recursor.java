@@ -17,11 +17,11 @@ import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.DatagramPacket;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import io.paceline.common.concurrent.LoggedTask;
-import io.paceline.dns.config.DnsConfig;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -47,7 +47,7 @@ public final class Recursor {
   /** The maximum number of in-flight queries. Each one holds a socket. */
   private static final int IN_FLIGHT_MAX = 512;
 
-  private final DnsConfig settings;
+  private final Duration timeout;
   private final List<RecursorAddress> configured;
   private final EventLoop loop;
   private final Function<InetAddress, ChannelFactory<? extends Channel>> udpSockets;
@@ -57,12 +57,13 @@ public final class Recursor {
   private int inFlight;
 
   public Recursor(
-      DnsConfig settings,
+      List<String> recursors,
+      Duration timeout,
       EventLoop loop,
       Function<InetAddress, ChannelFactory<? extends Channel>> udpSockets,
       ChannelFactory<? extends Channel> tcpSockets) {
-    this.settings = settings;
-    this.configured = settings.recursors().stream().map(RecursorAddress::of).toList();
+    this.timeout = timeout;
+    this.configured = recursors.stream().map(RecursorAddress::of).toList();
     this.loop = loop;
     this.udpSockets = udpSockets;
     this.tcpSockets = tcpSockets;
@@ -140,11 +141,7 @@ public final class Recursor {
       ChannelFuture connecting = bootstrap(server).connect(server);
       Channel opened = connecting.channel();
       channel = opened;
-      timer =
-          loop.schedule(
-              LoggedTask.of(this::tryNext),
-              settings.recursorTimeout().toNanos(),
-              TimeUnit.NANOSECONDS);
+      timer = loop.schedule(LoggedTask.of(this::tryNext), timeout.toNanos(), TimeUnit.NANOSECONDS);
       connecting.addListener(connected -> send(opened, connected.isSuccess()));
     }
 

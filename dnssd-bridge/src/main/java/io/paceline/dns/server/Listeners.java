@@ -14,7 +14,6 @@ import io.paceline.catalog.Transport;
 import io.paceline.catalog.server.ListenException;
 import io.paceline.catalog.server.ListenException.Protocol;
 import io.paceline.common.memory.HeapBudget;
-import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.query.DnsCounters;
 import java.io.IOException;
 import java.net.BindException;
@@ -66,15 +65,16 @@ final class Listeners {
 
   /** Listens for UDP and TCP. */
   static Listeners open(
-      DnsConfig config,
+      InetSocketAddress bind,
+      DnsLimits limits,
       NettyTransport transport,
       List<ServerLoop> loops,
       DnsCounters counters,
       HeapBudget heap)
       throws IOException {
-    var acceptor = new TcpAcceptor(loops, config, counters, heap);
+    var acceptor = new TcpAcceptor(loops, limits, counters, heap);
     var listeners = new Listeners(transport, loops, acceptor);
-    listeners.listenAt(config.bind());
+    listeners.listenAt(bind);
     return listeners;
   }
 

@@ -45,10 +45,20 @@ final class ServerLoop {
   private DnsQuery next = new DnsQuery();
 
   ServerLoop(
-      DnsConfig config, ThreadFactory threads, NettyTransport transport, QueryProcessor processor) {
+      DnsConfig config,
+      DnsLimits limits,
+      ThreadFactory threads,
+      NettyTransport transport,
+      QueryProcessor processor) {
     this.executor = transport.loop().apply(threads);
     this.processor = processor;
-    this.recursor = new Recursor(config, executor, transport.datagram(), transport.client());
+    this.recursor =
+        new Recursor(
+            config.recursors(),
+            limits.recursorTimeout(),
+            executor,
+            transport.datagram(),
+            transport.client());
     this.hosts = new HostResolver(processor.hosts(), recursor, executor);
     this.batch =
         transport.isBatched()

@@ -17,7 +17,6 @@ import io.paceline.common.memory.HeapBudget;
 import io.paceline.common.memory.HeapShare;
 import io.paceline.common.ratelimit.ConnectionSlots;
 import io.paceline.common.validation.DisplayText;
-import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.query.DnsCounters;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -43,23 +42,23 @@ final class TcpAcceptor extends ChannelInboundHandlerAdapter {
   private final FairBudget<InetAddress> backlogs;
 
   private final List<ServerLoop> loops;
-  private final DnsConfig settings;
+  private final DnsLimits limits;
   private final DnsCounters counters;
   private final ConnectionSlots slots;
 
   private int next;
 
-  TcpAcceptor(List<ServerLoop> loops, DnsConfig settings, DnsCounters counters, HeapBudget heap) {
+  TcpAcceptor(List<ServerLoop> loops, DnsLimits limits, DnsCounters counters, HeapBudget heap) {
     this.loops = loops;
-    this.settings = settings;
+    this.limits = limits;
     this.counters = counters;
     this.backlogs = new FairBudget<>(heap.open(HeapShare.DNS_BACKLOGS));
-    long bytesMax = (long) settings.connectionsMax() * HeapSize.DNS_CONNECTION;
+    long bytesMax = (long) limits.connectionsMax() * HeapSize.DNS_CONNECTION;
     this.slots =
         ConnectionSlots.withLimitPerAddress(
             heap.open(HeapShare.DNS_CONNECTIONS, bytesMax),
             HeapSize.DNS_CONNECTION,
-            settings.connectionsMax() / 4);
+            limits.connectionsMax() / 4);
   }
 
   @Override
@@ -73,7 +72,7 @@ final class TcpAcceptor extends ChannelInboundHandlerAdapter {
     InetAddress address = client.getAddress();
     ServerLoop loop = loops.get(next);
     next = (next + 1) % loops.size();
-    var connection = new TcpConnection(loop, channel, address, settings, counters, backlogs);
+    var connection = new TcpConnection(loop, channel, address, limits, counters, backlogs);
     if (!slots.take(address, connection)) {
       if (counters.mayLogConnectionLimit(System.nanoTime())) {
         log.warn(

@@ -15,7 +15,6 @@ import io.paceline.common.concurrent.LoggedTask;
 import io.paceline.common.memory.FairBudget;
 import io.paceline.common.ratelimit.ConnectionSlots;
 import io.paceline.common.validation.DisplayText;
-import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.query.DnsCounters;
 import io.paceline.dns.query.QueryOutcome;
 import io.paceline.dns.query.QueryOutcome.Answered;
@@ -74,14 +73,14 @@ final class TcpConnection extends ChannelInboundHandlerAdapter
       ServerLoop loop,
       Channel channel,
       InetAddress client,
-      DnsConfig settings,
+      DnsLimits limits,
       DnsCounters counters,
       FairBudget<InetAddress> backlogs) {
     this.backlogs = backlogs;
     this.loop = loop;
     this.channel = channel;
     this.client = client;
-    this.idleNanosMax = settings.idleTimeout().toNanos();
+    this.idleNanosMax = limits.idleTimeout().toNanos();
     this.counters = counters;
   }
 

@@ -45,22 +45,24 @@ public final class UnicastServer implements AutoCloseable {
 
   private final Listeners listeners;
 
-  private UnicastServer(DnsConfig config, CatalogFront catalog, NettyTransport transport)
+  private UnicastServer(
+      DnsConfig config, DnsLimits limits, CatalogFront catalog, NettyTransport transport)
       throws IOException {
     HeapBudget heap = catalog.heap();
     cache = ResponseCache.of(heap);
-    var responder = new DnsResponder(config);
+    var responder = new DnsResponder(config, catalog.caller().roundTripsFrom());
     var cookies = new ServerCookies(new SecureRandom(), Instant.now().getEpochSecond());
-    var edns = new EdnsWriter(cookies, config.idleTimeout());
-    for (int i = 0; i < config.eventLoops(); i++) {
+    var edns = new EdnsWriter(cookies, limits.idleTimeout());
+    for (int i = 0; i < limits.eventLoops(); i++) {
       var rateLimit = ResponseRateLimit.of(config, new SecureRandom());
       var processor =
           new QueryProcessor(
               responder, catalog, cache, config, edns, counters, rateLimit, new SplittableRandom());
-      loops.add(new ServerLoop(config, threads, transport, processor));
+      loops.add(new ServerLoop(config, limits, threads, transport, processor));
     }
     try {
-      listeners = Listeners.open(config, transport, List.copyOf(loops), counters, heap);
+      listeners =
+          Listeners.open(config.bind(), limits, transport, List.copyOf(loops), counters, heap);
     } catch (IOException e) {
       close();
       throw e;
@@ -74,7 +76,13 @@ public final class UnicastServer implements AutoCloseable {
    * @throws IllegalStateException if a required library is missing from the class path
    */
   public static UnicastServer start(DnsConfig config, CatalogFront catalog) throws IOException {
-    return start(config, catalog, bestTransport());
+    return start(config, DnsLimits.DEFAULT, catalog);
+  }
+
+  /** Starts a server with the given limits. */
+  public static UnicastServer start(DnsConfig config, DnsLimits limits, CatalogFront catalog)
+      throws IOException {
+    return start(config, limits, catalog, bestTransport());
   }
 
   private static NettyTransport bestTransport() {
@@ -85,9 +93,10 @@ public final class UnicastServer implements AutoCloseable {
 
   /** Starts a server on the given transport. */
   public static UnicastServer start(
-      DnsConfig config, CatalogFront catalog, NettyTransport transport) throws IOException {
+      DnsConfig config, DnsLimits limits, CatalogFront catalog, NettyTransport transport)
+      throws IOException {
     UnicastServer server =
-        OwnedThreads.startAside(() -> new UnicastServer(config, catalog, transport));
+        OwnedThreads.startAside(() -> new UnicastServer(config, limits, catalog, transport));
     log.info(
         "Serving DNS on {} for {}",
         NetUtil.toSocketAddressString(server.address()),

@@ -17,7 +17,7 @@ final class BrowsingZone implements Zone {
   BrowsingZone(Name origin, DnsConfig config, HostNames hosts) {
     this.origin = origin;
     this.hosts = hosts;
-    this.browsing = new BrowsingNames(hosts, config, config.selection());
+    this.browsing = new BrowsingNames(hosts, config, DnsResponder.selection(config));
   }
 
   @Override

@@ -40,7 +40,7 @@ final class ConsulZone implements Zone {
     this.hosts = hosts;
     this.settings = config;
     // Keep instances on suspect members, as Consul does.
-    this.policy = config.selection().toBuilder().suspectsEjected(false).build();
+    this.policy = DnsResponder.selection(config).toBuilder().suspectsEjected(false).build();
     this.browsing = new BrowsingNames(hosts, config, policy);
   }
 

@@ -2,7 +2,9 @@ package io.paceline.dns.zone;
 
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.Freshness;
+import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.balancer.eligibility.SelectionContext;
+import io.paceline.catalog.balancer.eligibility.SelectionPolicy;
 import io.paceline.catalog.source.RoundTrips;
 import io.paceline.common.validation.Names;
 import io.paceline.dns.config.DnsConfig;
@@ -17,6 +19,7 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.CNAMERecord;
 import org.xbill.DNS.Name;
@@ -35,6 +38,7 @@ public final class DnsResponder {
 
   private final ZoneAuthority authority;
   private final DnsConfig settings;
+  private final Function<String, RoundTrips> roundTripsFrom;
   private final String node;
 
   /** The fallback zone for addresses outside all configured reverse zones. */
@@ -43,12 +47,25 @@ public final class DnsResponder {
   /** The index of the most recently queried snapshot. */
   private volatile @Nullable CatalogIndex index;
 
-  public DnsResponder(DnsConfig config) {
+  public DnsResponder(DnsConfig config, Function<String, RoundTrips> roundTripsFrom) {
     this.zones = zones(config);
     this.authority = new ZoneAuthority(config);
     this.settings = config;
+    this.roundTripsFrom = roundTripsFrom;
     this.node = config.node().orElse("");
     this.anyAddress = new ReverseZone(Name.root, config);
+  }
+
+  /** Returns the policy that decides which instances are returned. */
+  static SelectionPolicy selection(DnsConfig config) {
+    SelectionPolicy.Builder policy = SelectionPolicy.builder();
+    if (config.near()) {
+      policy.locality(SelectionPolicy.Locality.SHORTEST_ROUND_TRIP);
+    }
+    if (config.onlyPassing()) {
+      policy.worstHealth(HealthStatus.PASSING);
+    }
+    return policy.build();
   }
 
   private static List<Zone> zones(DnsConfig config) {
@@ -264,8 +281,7 @@ public final class DnsResponder {
   private SelectionContext context(DnsQuestion question) {
     QuerySource source = question.source();
     String caller = source.name().isEmpty() ? node : source.name();
-    RoundTrips roundTrips =
-        source.isMember() ? settings.roundTrips().apply(caller) : RoundTrips.UNKNOWN;
+    RoundTrips roundTrips = source.isMember() ? roundTripsFrom.apply(caller) : RoundTrips.UNKNOWN;
     return SelectionContext.builder(Instant.ofEpochMilli(question.nowEpochMillis()))
         .caller(caller)
         .roundTrips(roundTrips)

@@ -9,7 +9,10 @@ import org.junit.jupiter.api.Test;
 
 class MdnsConfigTest {
   private static MdnsConfig browsing(String... types) {
-    return new MdnsConfig(List.of(InetAddress.getLoopbackAddress()), List.of(), List.of(types));
+    return MdnsConfig.builder()
+        .links(List.of(InetAddress.getLoopbackAddress()))
+        .browse(List.of(types))
+        .build();
   }
 
   @Test

@@ -85,12 +85,14 @@ final class MdnsPeer {
   }
 
   private static MdnsConfig config(List<String> browsed) {
-    return new MdnsConfig(
-        List.of(
-            NetUtil.createInetAddressFromIpAddressString(AvahiLink.PEER),
-            NetUtil.createInetAddressFromIpAddressString("10.98.0.1")),
-        List.of("web", "db"),
-        browsed);
+    return MdnsConfig.builder()
+        .links(
+            List.of(
+                NetUtil.createInetAddressFromIpAddressString(AvahiLink.PEER),
+                NetUtil.createInetAddressFromIpAddressString("10.98.0.1")))
+        .publish(List.of("web", "db"))
+        .browse(browsed)
+        .build();
   }
 
   /**

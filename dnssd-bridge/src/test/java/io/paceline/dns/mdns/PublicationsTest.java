@@ -30,7 +30,7 @@ class PublicationsTest {
 
   private final SnapshotBuilder catalog = new SnapshotBuilder();
   private final MdnsConfig config =
-      new MdnsConfig(List.of(ip("10.9.0.1")), List.of("web", "a_b"), List.of());
+      MdnsConfig.builder().links(List.of(ip("10.9.0.1"))).publish(List.of("web", "a_b")).build();
 
   private List<IpAddress> onLinks = List.of(IpAddress.parse("10.9.0.1"));
 

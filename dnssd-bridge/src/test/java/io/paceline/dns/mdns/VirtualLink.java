@@ -99,7 +99,10 @@ final class VirtualLink {
 
     void publish(ServiceInstance... instances) {
       MdnsConfig config =
-          new MdnsConfig(List.of(addresses.get(0).address()), List.of("web"), List.of());
+          MdnsConfig.builder()
+              .links(List.of(addresses.get(0).address()))
+              .publish(List.of("web"))
+              .build();
       var catalog = Catalogs.of(instances);
       Publications wanted =
           new Publications(config, node, addresses, name -> catalog.service(name).entries());

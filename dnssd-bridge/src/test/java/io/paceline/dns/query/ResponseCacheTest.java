@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.source.RoundTrips;
 import io.paceline.common.memory.HeapBudget;
 import io.paceline.common.memory.HeapShare;
 import io.paceline.dns.ConsulVector;
@@ -283,7 +284,7 @@ class ResponseCacheTest {
             new ServiceLoads(catalog.front()),
             0,
             0);
-    var responder = new DnsResponder(DnsConfig.builder().build());
+    var responder = new DnsResponder(DnsConfig.builder().build(), member -> RoundTrips.UNKNOWN);
     DnsResponse response = responder.respond(question, catalog.snapshot());
     ResponseBlocks blocks = ResponseEncoder.encode(query.name(), response);
     cache.store(query, response, blocks, catalog.snapshot(), 0);

@@ -8,6 +8,7 @@ import io.paceline.common.memory.HeapShare;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.query.QueryOutcome.Answered;
 import io.paceline.dns.query.QueryOutcome.Deferred;
+import io.paceline.dns.server.DnsLimits;
 import io.paceline.dns.wire.DnsQuery;
 import io.paceline.dns.wire.EdnsWriter;
 import io.paceline.dns.wire.ServerCookies;
@@ -38,10 +39,10 @@ public final class WireExchange {
 
   public WireExchange(DnsConfig config, CatalogFront catalog) {
     var cookies = new ServerCookies(new Random(7), NOW_SECONDS);
-    var edns = new EdnsWriter(cookies, config.idleTimeout());
+    var edns = new EdnsWriter(cookies, DnsLimits.DEFAULT.idleTimeout());
     processor =
         new QueryProcessor(
-            new DnsResponder(config),
+            new DnsResponder(config, catalog.caller().roundTripsFrom()),
             catalog,
             new ResponseCache(new HeapBudget().open(HeapShare.DNS_CACHE, 1 << 20)),
             config,

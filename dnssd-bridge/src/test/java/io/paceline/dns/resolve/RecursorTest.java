@@ -11,6 +11,7 @@ import io.paceline.dns.RawQuery;
 import io.paceline.dns.RemoteServer;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.query.WireExchange;
+import io.paceline.dns.server.DnsLimits;
 import io.paceline.dns.server.UnicastServer;
 import io.paceline.testing.fakes.FakeSource;
 import java.io.DataInputStream;
@@ -69,9 +70,9 @@ class RecursorTest {
         DnsConfig.builder()
             .bind(ANY_PORT)
             .recursors(Stream.of(recursors).map(NetUtil::toSocketAddressString).toList())
-            .recursorTimeout(Duration.ofSeconds(10))
             .build();
-    return UnicastServer.start(config, ConsulVectorCatalog.load().front());
+    DnsLimits limits = DnsLimits.DEFAULT.withRecursorTimeout(Duration.ofSeconds(10));
+    return UnicastServer.start(config, limits, ConsulVectorCatalog.load().front());
   }
 
   private static Message udp(UnicastServer server, byte[] query) throws IOException {
@@ -173,9 +174,9 @@ class RecursorTest {
                   List.of(
                       NetUtil.toSocketAddressString(
                           (InetSocketAddress) silent.getLocalSocketAddress())))
-              .recursorTimeout(Duration.ofMillis(50))
               .build();
-      try (UnicastServer server = UnicastServer.start(config, empty())) {
+      DnsLimits limits = DnsLimits.DEFAULT.withRecursorTimeout(Duration.ofMillis(50));
+      try (UnicastServer server = UnicastServer.start(config, limits, empty())) {
         byte[] query = WireExchange.query("n1.node.example", Type.A);
         assertThat(udp(server, query).getRcode()).isEqualTo(Rcode.SERVFAIL);
         assertThat(tcp(server, query).getRcode()).isEqualTo(Rcode.SERVFAIL);
@@ -195,10 +196,12 @@ class RecursorTest {
                   List.of(
                       NetUtil.toSocketAddressString(
                           (InetSocketAddress) silent.getLocalSocketAddress())))
-              .recursorTimeout(Duration.ofSeconds(4))
-              .idleTimeout(Duration.ofSeconds(3))
               .build();
-      try (UnicastServer server = UnicastServer.start(config, empty())) {
+      DnsLimits limits =
+          DnsLimits.DEFAULT
+              .withRecursorTimeout(Duration.ofSeconds(4))
+              .withIdleTimeout(Duration.ofSeconds(3));
+      try (UnicastServer server = UnicastServer.start(config, limits, empty())) {
         Message response = tcp(server, WireExchange.query("n1.node.example", Type.A));
         assertThat(response.getRcode()).isEqualTo(Rcode.SERVFAIL);
       }
@@ -242,12 +245,7 @@ class RecursorTest {
   @Test
   void recursor_without_an_address_is_rejected() {
 
-    assertThatThrownBy(
-            () ->
-                DnsConfig.builder()
-                    .recursors(List.of("resolver:x"))
-                    .recursorTimeout(Duration.ofSeconds(2))
-                    .build())
+    assertThatThrownBy(() -> DnsConfig.builder().recursors(List.of("resolver:x")).build())
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("its port must be a number");
   }

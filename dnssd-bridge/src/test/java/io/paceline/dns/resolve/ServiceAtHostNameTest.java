@@ -9,6 +9,7 @@ import io.paceline.dns.RawQuery;
 import io.paceline.dns.RemoteServer;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.query.WireExchange;
+import io.paceline.dns.server.DnsLimits;
 import io.paceline.dns.server.UnicastServer;
 import io.paceline.testing.fakes.FakeSource;
 import java.io.IOException;
@@ -58,8 +59,8 @@ class ServiceAtHostNameTest {
         DnsConfig.builder()
             .bind(ANY_PORT)
             .recursors(List.of(NetUtil.toSocketAddressString(recursor)))
-            .recursorTimeout(timeout)
             .build(),
+        DnsLimits.DEFAULT.withRecursorTimeout(timeout),
         catalog.front());
   }
 

@@ -63,9 +63,10 @@ class BatchedUdpHandlerTest {
     var catalog = new FakeSource().node("n1", "10.0.0.1", Map.of());
     catalog.instance(ServiceInstance.builder("web").id("i1").node("n1").port(80));
     var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-    var config = DnsConfig.builder().bind(address).eventLoops(1).build();
+    var config = DnsConfig.builder().bind(address).build();
     long fewest = Long.MAX_VALUE;
-    try (UnicastServer server = UnicastServer.start(config, catalog.front());
+    try (UnicastServer server =
+            UnicastServer.start(config, DnsLimits.DEFAULT.withEventLoops(1), catalog.front());
         DatagramSocket client = new DatagramSocket()) {
       client.setSoTimeout(TIMEOUT_MILLIS);
       client.connect(server.address());

@@ -1,7 +1,6 @@
 package io.paceline.dns.server;
 
 import static io.paceline.dns.LoopbackDns.TIMEOUT_MILLIS;
-import static io.paceline.dns.LoopbackDns.config;
 import static io.paceline.dns.LoopbackDns.connect;
 import static io.paceline.dns.LoopbackDns.framed;
 import static io.paceline.dns.LoopbackDns.readEnd;
@@ -13,6 +12,7 @@ import static io.paceline.dns.LoopbackDns.udp;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.paceline.dns.LoopbackDns;
 import io.paceline.dns.RawQuery;
 import io.paceline.dns.query.WireExchange;
 import io.paceline.testing.Interop;
@@ -103,7 +103,7 @@ class DnsTcpServerTest {
 
   @EachTransport
   void idle_connection_is_closed(NettyTransport transport) throws IOException {
-    var quick = config("127.0.0.1").idleTimeout(Duration.ofMillis(100)).build();
+    var quick = LoopbackDns.LIMITS.withIdleTimeout(Duration.ofMillis(100));
     try (UnicastServer server = start(transport, quick);
         Socket socket = connect(server)) {
       socket.getOutputStream().write(0); // a partial length prefix does not count as activity
@@ -116,7 +116,7 @@ class DnsTcpServerTest {
   @Promise("L8")
   void connection_beyond_the_limit_of_an_address_replaces_an_idle_one(NettyTransport transport)
       throws IOException {
-    var narrow = config("127.0.0.1").connectionsMax(4).build();
+    var narrow = LoopbackDns.LIMITS.withConnectionsMax(4);
     byte[] query = WireExchange.query("web.service.consul", Type.A);
     try (UnicastServer server = start(transport, narrow);
         Socket idle = connect(server)) {

@@ -17,7 +17,7 @@ class ServerLoopTest {
     DnsConfig config = DnsConfig.builder().build();
     var server = new WireExchange(config, new FakeSource().front());
     NettyTransport transport = NettyTransport.best();
-    var loop = new ServerLoop(config, Thread::new, transport, server.processor);
+    var loop = new ServerLoop(config, DnsLimits.DEFAULT, Thread::new, transport, server.processor);
     CompletableFuture<Void> busy = new CompletableFuture<>();
     loop.executor().execute(busy::join);
     Channel socket = transport.client().newChannel();

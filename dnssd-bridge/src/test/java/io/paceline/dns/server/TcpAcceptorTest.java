@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.paceline.common.memory.HeapBudget;
-import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.query.DnsCounters;
 import java.io.IOException;
 import java.util.List;
@@ -16,8 +15,7 @@ class TcpAcceptorTest {
   void failed_accept_pauses_the_socket_for_a_second() {
     var socket =
         new EmbeddedChannel(
-            new TcpAcceptor(
-                List.of(), DnsConfig.builder().build(), new DnsCounters(), new HeapBudget()));
+            new TcpAcceptor(List.of(), DnsLimits.DEFAULT, new DnsCounters(), new HeapBudget()));
     socket.freezeTime();
 
     socket.pipeline().fireExceptionCaught(new IOException("Too many open files"));

@@ -15,7 +15,9 @@ class UdpHandlerTest {
   void rejected_send_and_bug_are_counted_apart() {
     DnsConfig config = DnsConfig.builder().build();
     var server = new WireExchange(config, new FakeSource().front());
-    var loop = new ServerLoop(config, Thread::new, NettyTransport.best(), server.processor);
+    var loop =
+        new ServerLoop(
+            config, DnsLimits.DEFAULT, Thread::new, NettyTransport.best(), server.processor);
     var channel = new EmbeddedChannel(new UdpHandler(loop));
     try {
       channel.pipeline().fireExceptionCaught(new NoRouteToHostException());

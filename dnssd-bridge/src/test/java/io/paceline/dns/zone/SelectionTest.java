@@ -219,10 +219,8 @@ class SelectionTest {
    * and 50 ms to the others.
    */
   private void preferShortRoundTrips() {
-    server =
-        server(
-            config ->
-                config.near(true).roundTrips(member -> node -> node.equals(member) ? 0.001 : 0.05));
+    catalog.front().setCaller("n9", member -> node -> node.equals(member) ? 0.001 : 0.05);
+    server = server(config -> config.near(true));
   }
 
   @Test

@@ -49,7 +49,7 @@ public final class NodeCatalog implements AutoCloseable {
     registry.addAcknowledger(events.trackAcks(driver)::await);
     this.roundTrips =
         new EstimatedRoundTrips(() -> driver.read(GossipEngine::coordinates), System::nanoTime);
-    front.setCaller(nodeName, roundTrips.from(nodeName));
+    front.setCaller(nodeName, roundTrips::from);
   }
 
   public CatalogFront front() {

@@ -4,6 +4,7 @@ import io.paceline.Paceline;
 import io.paceline.common.tls.PemTls;
 import io.paceline.common.validation.DisplayText;
 import io.paceline.consul.settings.ConsulToken;
+import io.paceline.dns.config.DnsConfig;
 import io.paceline.gossip.embedded.GossipConfig;
 import io.paceline.gossip.host.LocalAddress;
 import io.paceline.http.access.Permissions;
@@ -71,7 +72,7 @@ public final class AgentOptions {
    * The maximum number of agents per host. This keeps the HTTP port range (from 8500) from
    * overlapping the DNS port range (from 8600).
    */
-  private static final int AGENTS_PER_HOST_MAX = Settings.DNS_PORT - AgentSettings.HTTP_PORT;
+  private static final int AGENTS_PER_HOST_MAX = DnsConfig.DEFAULT_PORT - AgentSettings.HTTP_PORT;
 
   /** The settings that can be changed without a restart. */
   private static final Set<Setting<?>> RELOADED =
@@ -229,7 +230,6 @@ public final class AgentOptions {
   public Paceline.Builder paceline() {
     // The agent handles signals itself, because leaving on a signal is configurable.
     Paceline.Builder builder = PacelineInternals.builder(values).shutdownHook(false);
-    PacelineInternals.customizations(builder).dns.add(dns -> dns.eventLoops(1));
     return PacelineInternals.customizeGossip(builder, this::asAgent);
   }
 

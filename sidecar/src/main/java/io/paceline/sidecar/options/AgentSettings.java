@@ -13,6 +13,7 @@ import static io.paceline.settings.ValueType.single;
 import static io.paceline.settings.ValueType.text;
 
 import ch.qos.logback.classic.Level;
+import io.paceline.dns.config.DnsConfig;
 import io.paceline.gossip.host.Cidr;
 import io.paceline.settings.Setting;
 import io.paceline.settings.Settings;
@@ -216,7 +217,7 @@ public final class AgentSettings {
   static final Map<Setting<?>, String> DEFAULTS =
       Map.of(
           Settings.DNS,
-          "127.0.0.1:" + Settings.DNS_PORT,
+          "127.0.0.1:" + DnsConfig.DEFAULT_PORT,
           HTTP,
           HTTP_ADDRESS,
           SKIP_LEAVE_ON_INTERRUPT,

@@ -3,7 +3,6 @@ package io.paceline.sidecar.options;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
 
-import io.paceline.catalog.balancer.eligibility.SelectionPolicy.Locality;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.sidecar.cli.Agents;
@@ -49,7 +48,7 @@ class DnsOptionsTest {
     assertThat(settings.maxStale()).isEqualTo(Duration.ofSeconds(30));
     assertThat(settings.recursors())
         .containsExactly("10.0.0.1", "10.0.0.2:5353", "::1", "[::1]", "[::1]:54");
-    assertThat(settings.selection().locality()).isEqualTo(Locality.SHORTEST_ROUND_TRIP);
+    assertThat(settings.near()).isTrue();
     assertThat(settings.onlyPassing()).isTrue();
     assertThat(settings.rateLimit()).isEqualTo(50);
     assertThat(settings.recordsMax()).isEqualTo(Integer.MAX_VALUE);

@@ -53,7 +53,7 @@ final class LargeService {
     try (CatalogFront catalog = CatalogFront.open(source);
         DatagramSocket client = new DatagramSocket();
         UnicastServer dns =
-            UnicastServer.start(DnsConfig.builder().bind("127.0.0.1", 0).build(), catalog)) {
+            UnicastServer.start(DnsConfig.builder().bind("127.0.0.1:0").build(), catalog)) {
       ServiceChooser chooser = ServiceChooser.builder(catalog, "web").build();
       client.connect(dns.address());
       client.setSoTimeout(TIMEOUT_MILLIS);
