@@ -594,6 +594,7 @@ components:
         Suspect: {type: boolean, description: Whether the member that owns the instance is suspected to have failed.}
         Zone: {type: string, description: "The failure domain, if the instance has one."}
         WarmUp: {$ref: '#/components/schemas/Duration', description: The time over which the instance's share of requests grows.}
+        StartedAt: {type: string, format: date-time, description: When the warm-up began.}
         DrainingUntil: {type: string, format: date-time, description: When the drain expires.}
 
     Acknowledgements:

@@ -3,7 +3,10 @@ package io.paceline.consul;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.consul.embedded.NodeRegistration;
 import io.paceline.consul.status.ConsulException;
+import java.time.Instant;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Registers this process's services directly with the Consul servers, on a node dedicated to this
@@ -21,6 +24,9 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class AgentlessRegistration implements AutoCloseable {
   private final NodeRegistration registration;
+
+  /** When each registered instance that has a warm-up period began to warm up, keyed by ID. */
+  private final Map<String, Instant> warmUpStarts = new ConcurrentHashMap<>();
 
   private AgentlessRegistration(NodeRegistration registration) {
     this.registration = registration;
@@ -49,11 +55,24 @@ public final class AgentlessRegistration implements AutoCloseable {
    * @throws IllegalArgumentException if Consul's rules forbid the instance
    */
   public CompletableFuture<Void> register(ServiceInstance instance) {
-    return registration.register(instance);
+    NodeRegistration.requireValid(instance);
+    return registration.register(withStartTime(instance));
+  }
+
+  /**
+   * Starts the warm-up at an instance's first registration, so that an update does not repeat it.
+   */
+  private ServiceInstance withStartTime(ServiceInstance instance) {
+    if (instance.warmUp().isZero() || instance.startedAt().isPresent()) {
+      return instance;
+    }
+    Instant start = warmUpStarts.computeIfAbsent(instance.id(), id -> Instant.now());
+    return instance.toBuilder().startedAt(start).build();
   }
 
   /** Deregisters the instance with the given ID. The result indicates whether it was registered. */
   public CompletableFuture<Boolean> deregister(String id) {
+    warmUpStarts.remove(id);
     return registration.deregister(id);
   }
 

@@ -6,17 +6,22 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.ScriptedServer;
+import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.config.ConsulConfig;
+import io.paceline.consul.mapping.HealthResponse;
 import io.paceline.consul.model.ConsulModel;
 import io.paceline.consul.model.ModelRequest;
 import io.paceline.consul.model.ModelResponse;
+import io.paceline.consul.settings.ClientConfig;
 import io.paceline.consul.status.ConsulException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -61,6 +66,27 @@ final class AgentlessRegistrationTest {
         .failsWithin(PATIENCE)
         .withThrowableThat()
         .withMessageContaining("closed");
+  }
+
+  @Test
+  void warm_up_starts_with_the_first_registration_and_an_update_does_not_repeat_it()
+      throws ConsulException {
+    ServiceInstance cold = WEB.toBuilder().warmUp(Duration.ofHours(1)).build();
+    try (AgentlessRegistration registration = start()) {
+      assertThat(registration.register(cold)).succeedsWithin(PATIENCE);
+      Instant start = shown().startedAt().orElseThrow();
+
+      assertThat(registration.register(cold.toBuilder().port(81).build())).succeedsWithin(PATIENCE);
+      assertThat(shown().startedAt()).contains(start);
+    }
+  }
+
+  /** Reads the instance from the server. */
+  private ServiceInstance shown() throws ConsulException {
+    try (ServerGroup reader = ServerGroup.of(ClientConfig.of(server.address().toString()))) {
+      String body = reader.call(ConsulRequest.get(PATIENCE, "health", "service", "web")).body();
+      return HealthResponse.parse(body).get(0).instance();
+    }
   }
 
   @Test

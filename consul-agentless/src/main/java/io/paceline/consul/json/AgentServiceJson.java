@@ -25,6 +25,7 @@ public record AgentServiceJson(
     @Nullable String transport,
     @Nullable String zone,
     @Nullable String warmUp,
+    @Nullable String startedAt,
     @Nullable String drainingUntil,
     @Nullable String contentHash,
     String datacenter) {
@@ -52,6 +53,7 @@ public record AgentServiceJson(
         extras.transport(),
         extras.zone(),
         extras.warmUp(),
+        extras.startedAt(),
         extras.drainingUntil(),
         contentHash,
         datacenter);

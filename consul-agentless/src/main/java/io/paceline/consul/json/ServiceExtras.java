@@ -15,6 +15,7 @@ public record ServiceExtras(
     @Nullable String transport,
     @Nullable String zone,
     @Nullable String warmUp,
+    @Nullable String startedAt,
     @Nullable String drainingUntil) {
 
   /**
@@ -31,6 +32,7 @@ public record ServiceExtras(
         instance.transport() == Transport.TCP ? null : instance.transport().label(),
         instance.zone().orElse(null),
         instance.warmUp().isZero() ? null : GoDuration.text(instance.warmUp()),
+        instance.startedAt().map(Instant::toString).orElse(null),
         instance.drainingUntil().map(Instant::toString).orElse(null));
   }
 }

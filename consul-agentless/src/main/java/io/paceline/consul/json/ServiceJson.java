@@ -2,6 +2,7 @@ package io.paceline.consul.json;
 
 import static java.util.Objects.requireNonNullElse;
 
+import com.google.auto.value.AutoBuilder;
 import com.google.gson.JsonObject;
 import com.google.gson.annotations.JsonAdapter;
 import com.google.gson.annotations.SerializedName;
@@ -65,29 +66,25 @@ public record ServiceJson(
    */
   public static ServiceJson of(ServiceInstance instance) {
     ServiceExtras extras = ServiceExtras.of(instance);
-    return new ServiceJson(
-        idAtNode(instance),
-        instance.service(),
-        instance.tags(),
-        instance.address().orElse(""),
-        ServiceAddressJson.shown(instance),
-        instance.meta(),
-        instance.port() == 0 ? null : instance.port(),
-        WeightsJson.of(instance.weights()),
-        instance.enableTagOverride(),
-        Proxy.NONE,
-        RawJson.EMPTY_OBJECT,
-        "",
-        extras.attributes(),
-        extras.transport(),
-        extras.zone(),
-        extras.warmUp(),
-        instance.startedAt().map(Instant::toString).orElse(null),
-        extras.drainingUntil(),
-        null,
-        null,
-        0L,
-        0L);
+    return commonFields(instance)
+        .id(idAtNode(instance))
+        .taggedAddresses(ServiceAddressJson.shown(instance))
+        .meta(instance.meta())
+        .port(instance.port() == 0 ? null : instance.port())
+        .weights(WeightsJson.of(instance.weights()))
+        .enableTagOverride(instance.enableTagOverride())
+        .proxy(Proxy.NONE)
+        .connect(RawJson.EMPTY_OBJECT)
+        .peerName("")
+        .attributes(extras.attributes())
+        .transport(extras.transport())
+        .zone(extras.zone())
+        .warmUp(extras.warmUp())
+        .startedAt(extras.startedAt())
+        .drainingUntil(extras.drainingUntil())
+        .createIndex(0L)
+        .modifyIndex(0L)
+        .build();
   }
 
   /**
@@ -98,29 +95,22 @@ public record ServiceJson(
    */
   public static ServiceJson forServers(
       ServiceInstance instance, Map<String, String> meta, Predicate<String> knowsField) {
-    return new ServiceJson(
-        instance.id(),
-        instance.service(),
-        instance.tags(),
-        instance.address().orElse(""),
-        knowsField.test("TaggedAddresses") ? ServiceAddressJson.shown(instance) : null,
-        meta,
-        instance.port(),
-        knowsField.test("Weights") ? WeightsJson.of(instance.weights()) : null,
-        instance.enableTagOverride() ? Boolean.TRUE : null,
-        null,
-        null,
-        null,
-        null,
-        null,
-        null,
-        null,
-        null,
-        null,
-        null,
-        null,
-        null,
-        null);
+    return commonFields(instance)
+        .id(instance.id())
+        .taggedAddresses(
+            knowsField.test("TaggedAddresses") ? ServiceAddressJson.shown(instance) : null)
+        .meta(meta)
+        .port(instance.port())
+        .weights(knowsField.test("Weights") ? WeightsJson.of(instance.weights()) : null)
+        .enableTagOverride(instance.enableTagOverride() ? Boolean.TRUE : null)
+        .build();
+  }
+
+  private static Builder commonFields(ServiceInstance instance) {
+    return new AutoBuilder_ServiceJson_Builder()
+        .service(instance.service())
+        .tags(instance.tags())
+        .address(instance.address().orElse(""));
   }
 
   /**
@@ -199,5 +189,55 @@ public record ServiceJson(
         locality,
         new JsonObject(),
         List.of());
+  }
+
+  /** Sets the fields by name. A nullable field that is not set is omitted from the JSON. */
+  @AutoBuilder
+  interface Builder {
+    Builder id(String value);
+
+    Builder service(String value);
+
+    Builder tags(List<String> value);
+
+    Builder address(String value);
+
+    Builder taggedAddresses(@Nullable Map<String, ServiceAddressJson> value);
+
+    Builder meta(Map<String, String> value);
+
+    Builder port(@Nullable Integer value);
+
+    Builder weights(@Nullable WeightsJson value);
+
+    Builder enableTagOverride(@Nullable Boolean value);
+
+    Builder proxy(@Nullable Proxy value);
+
+    Builder connect(@Nullable RawJson value);
+
+    Builder peerName(@Nullable String value);
+
+    Builder attributes(@Nullable Map<String, @Nullable String> value);
+
+    Builder transport(@Nullable String value);
+
+    Builder zone(@Nullable String value);
+
+    Builder warmUp(@Nullable String value);
+
+    Builder startedAt(@Nullable String value);
+
+    Builder drainingUntil(@Nullable String value);
+
+    Builder drain(@Nullable String value);
+
+    Builder locality(ServiceDefinitionJson.@Nullable Place value);
+
+    Builder createIndex(@Nullable Long value);
+
+    Builder modifyIndex(@Nullable Long value);
+
+    ServiceJson build();
   }
 }

@@ -39,6 +39,7 @@ public record ServiceNodeJson(
     @Nullable String serviceTransport,
     @Nullable String serviceZone,
     @Nullable String serviceWarmUp,
+    @Nullable String serviceStartedAt,
     @Nullable String serviceDrainingUntil,
     long createIndex,
     long modifyIndex) {
@@ -74,6 +75,7 @@ public record ServiceNodeJson(
         extras.transport(),
         extras.zone(),
         extras.warmUp(),
+        extras.startedAt(),
         extras.drainingUntil(),
         0,
         0);

@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * paceline-zone       eu-1a
  * paceline-draining   epoch milliseconds
  * paceline-warm-up    PT30S
+ * paceline-started    epoch milliseconds, when the warm-up began
  * paceline-txt-0 …    the strings of the TXT record, in order, decoded as UTF-8
  * </pre>
  */
@@ -37,6 +38,7 @@ public final class ServiceMeta {
   private static final String ZONE = PREFIX + "zone";
   private static final String DRAINING = PREFIX + "draining";
   private static final String WARM_UP = PREFIX + "warm-up";
+  private static final String STARTED = PREFIX + "started";
   private static final String TXT = PREFIX + "txt-";
 
   /** Consul's limits for service metadata. */
@@ -64,6 +66,7 @@ public final class ServiceMeta {
     if (!instance.warmUp().isZero()) {
       meta.put(WARM_UP, instance.warmUp().toString());
     }
+    instance.startedAt().ifPresent(start -> meta.put(STARTED, Long.toString(start.toEpochMilli())));
     List<String> strings = instance.attributes().strings().stream().map(Bytes::utf8).toList();
     for (int i = 0; i < strings.size(); i++) {
       meta.put(TXT + i, strings.get(i));
@@ -130,10 +133,8 @@ public final class ServiceMeta {
     if ("udp".equals(meta.get(TRANSPORT))) {
       into.transport(Transport.UDP);
     }
-    number(meta.get(DRAINING))
-        .filter(millis -> millis > 0)
-        .map(Instant::ofEpochMilli)
-        .ifPresent(into::drainingUntil);
+    time(meta.get(DRAINING)).ifPresent(into::drainingUntil);
+    time(meta.get(STARTED)).ifPresent(into::startedAt);
     duration(meta.get(WARM_UP)).ifPresent(into::warmUp);
     into.attributes(attributes(new ArrayList<>(strings.values())));
   }
@@ -154,9 +155,9 @@ public final class ServiceMeta {
             text.substring(0, equals), Bytes.utf8(text.substring(equals + 1)));
   }
 
-  private static Optional<Long> number(@Nullable String text) {
+  private static Optional<Instant> time(@Nullable String text) {
     return text != null && text.matches("[0-9]{1,18}")
-        ? Optional.of(Long.valueOf(text))
+        ? Optional.of(Long.valueOf(text)).filter(millis -> millis > 0).map(Instant::ofEpochMilli)
         : Optional.empty();
   }
 

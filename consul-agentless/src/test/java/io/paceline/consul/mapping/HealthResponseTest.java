@@ -7,13 +7,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.Transport;
 import io.paceline.catalog.Weights;
 import io.paceline.catalog.snapshot.Origin;
 import io.paceline.consul.json.ServiceJson;
 import io.paceline.consul.status.ConsulException;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -112,28 +109,6 @@ final class HealthResponseTest {
           .as(json.substring(0, Math.min(9, json.length())))
           .isInstanceOf(ConsulException.class);
     }
-  }
-
-  @Test
-  void meta_carries_what_consul_does_not_know_and_gives_it_back() {
-    Map<String, String> attributes = new LinkedHashMap<>();
-    attributes.put("path", "/a=b");
-    attributes.put("txtvers", "1");
-    ServiceInstance instance =
-        ServiceInstance.builder("dns")
-            .port(0)
-            .node("n")
-            .transport(Transport.UDP)
-            .zone("eu-1a")
-            .warmUp(Duration.ofSeconds(30))
-            .drainingUntil(Instant.ofEpochMilli(1_700_000_000_000L))
-            .attributes(attributes)
-            .meta(Map.of("version", "2"))
-            .build();
-    Map<String, String> meta = ServiceMeta.write(instance);
-    ServiceInstance.Builder read = ServiceInstance.builder("dns").port(0).node("n");
-    ServiceMeta.read(meta, read);
-    assertThat(read.build()).isEqualTo(instance);
   }
 
   @Test

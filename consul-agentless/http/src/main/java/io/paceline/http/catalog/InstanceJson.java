@@ -27,6 +27,7 @@ public record InstanceJson(
     boolean suspect,
     @Nullable String zone,
     @Nullable String warmUp,
+    @Nullable String startedAt,
     @Nullable String drainingUntil) {
 
   /** Converts a catalog entry. */
@@ -47,6 +48,7 @@ public record InstanceJson(
         entry.isSuspect(),
         extras.zone(),
         extras.warmUp(),
+        extras.startedAt(),
         extras.drainingUntil());
   }
 }
