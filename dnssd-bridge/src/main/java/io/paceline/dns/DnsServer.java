@@ -1,6 +1,5 @@
 package io.paceline.dns;
 
-
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.front.CatalogFront;
 import io.paceline.common.validation.DisplayText;

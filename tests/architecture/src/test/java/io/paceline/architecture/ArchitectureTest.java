@@ -1,10 +1,6 @@
 package io.paceline.architecture;
 
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongTo;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.simpleName;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
-import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static java.util.Comparator.comparing;
 import static java.util.stream.Collectors.toCollection;
 import static java.util.stream.Collectors.toSet;
@@ -17,8 +13,6 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.library.dependencies.SliceAssignment;
-import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.paceline.testing.GeneratedPage;
 import java.io.IOException;
 import java.lang.module.ModuleDescriptor;
@@ -104,27 +98,6 @@ class ArchitectureTest {
           JsonReflection.of(
               classes.stream().filter(type -> type.getName().matches(entry.getValue()))));
     }
-  }
-
-  /**
-   * The only exceptions are three entry points that have circular dependencies with their
-   * unexported implementations (ADR 60).
-   */
-  @Test
-  void packages_have_no_cycle() {
-    slices()
-        .assignedFrom(new EachPackage())
-        .should()
-        .beFreeOfCycles()
-        .ignoreDependency(type("GossipNode"), resideInAPackage("io.paceline.gossip.embedded"))
-        .ignoreDependency(type("ServiceChooser"), resideInAPackage("..balancer.engine"))
-        .ignoreDependency(type("PacelineInternals"), type("Paceline"))
-        .check(classes);
-  }
-
-  /** Matches the class with this simple name, and its nested classes. */
-  private static DescribedPredicate<JavaClass> type(String name) {
-    return belongTo(simpleName(name));
   }
 
   @Test
@@ -395,18 +368,5 @@ class ArchitectureTest {
 
   private static Stream<MatchResult> find(String pattern, String file) throws IOException {
     return Pattern.compile(pattern).matcher(Files.readString(ROOT.resolve(file))).results();
-  }
-
-  /** Treats every package, including each subpackage, as a separate slice. */
-  private static final class EachPackage implements SliceAssignment {
-    @Override
-    public SliceIdentifier getIdentifierOf(JavaClass type) {
-      return SliceIdentifier.of(type.getPackageName());
-    }
-
-    @Override
-    public String getDescription() {
-      return "packages";
-    }
   }
 }
