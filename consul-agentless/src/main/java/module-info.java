@@ -41,8 +41,6 @@ module io.paceline.consul {
   exports io.paceline.consul.json to
       io.paceline,
       io.paceline.http;
-  exports io.paceline.consul.merge to
-      io.paceline;
   exports io.paceline.consul.proxy to
       io.paceline.http;
   exports io.paceline.consul.read to

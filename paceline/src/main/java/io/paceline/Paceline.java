@@ -150,9 +150,8 @@ public final class Paceline implements AutoCloseable {
   }
 
   /**
-   * Returns the service catalog. {@link Builder#catalogSource} controls whether it includes
-   * services from Consul. If it does not, looking up the {@code consul} service returns the cluster
-   * members.
+   * Returns the service catalog. {@link Builder#catalogSource} selects Consul or gossip as its
+   * source. With gossip, looking up the {@code consul} service returns the cluster members.
    */
   public ServiceCatalog catalog() {
     return runtime.catalog();
@@ -548,17 +547,9 @@ public final class Paceline implements AutoCloseable {
       return set(Settings.CONSUL_TLS_SERVER_NAME, name);
     }
 
-    /** Sets the source of the instances in {@link Paceline#catalog}. Default: {@code BOTH}. */
+    /** Sets the source of the instances in {@link Paceline#catalog}. Default: {@code CONSUL}. */
     public Builder catalogSource(ServiceSource source) {
       return set(Settings.CATALOG_SOURCE, source);
-    }
-
-    /**
-     * Sets which services have instances in both gossip and Consul. Each entry is a name, a prefix
-     * such as {@code web*}, or {@code *}. Default: none.
-     */
-    public Builder consulMerge(String... services) {
-      return set(Settings.CONSUL_MERGE, List.of(services));
     }
 
     /** Sets the consistency mode for Consul catalog reads. Default: {@code STALE}. */

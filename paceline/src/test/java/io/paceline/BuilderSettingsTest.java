@@ -110,8 +110,8 @@ class BuilderSettingsTest {
         .isThrownBy(() -> Paceline.builder().environment(Map.of("PACELINE_PROFILE", "fast")))
         .withMessage("PACELINE_PROFILE must be lan, wan or local, not \"fast\"");
     assertThatIllegalArgumentException()
-        .isThrownBy(Paceline.builder().consulMerge("web")::validate)
-        .withMessage("consulMerge needs consul");
+        .isThrownBy(Paceline.builder().consulRegister(false)::validate)
+        .withMessage("consulRegister needs consul");
     assertThatIllegalArgumentException()
         .isThrownBy(Paceline.builder().dnsDomain("a..b")::validate)
         .withMessageStartingWith("dnsDomain: ");

@@ -112,17 +112,8 @@ final class ServiceCatalogContractTest {
     }
   }
 
-  /**
-   * A running configuration.
-   *
-   * @param owner registers instances in the source under test
-   * @param localOwner registers instances at a member, if the catalog has one
-   */
-  private record Setup(ServiceCatalog catalog, Owner owner, Owner localOwner) {
-    Setup(ServiceCatalog catalog, Owner owner) {
-      this(catalog, owner, owner);
-    }
-  }
+  /** A catalog under test, and the owner that registers instances in its source. */
+  private record Setup(ServiceCatalog catalog, Owner owner) {}
 
   @TestInstance(TestInstance.Lifecycle.PER_CLASS)
   abstract static class Contract {
@@ -258,7 +249,7 @@ final class ServiceCatalogContractTest {
 
     private void a_snapshot_does_not_change() throws IOException {
       CatalogSnapshot before = catalog.snapshot();
-      setup.localOwner().register(service, "a");
+      setup.owner().register(service, "a");
       eventually(() -> !catalog.lookup(service).isEmpty());
 
       assertThat(catalog.snapshot().version()).isGreaterThan(before.version());
@@ -298,7 +289,7 @@ final class ServiceCatalogContractTest {
 
     private void watch_of_all_shows_every_local_service(
         Function<Consumer<CatalogSnapshot>, Subscription> watchAll) throws IOException {
-      setup.localOwner().register(service, "a");
+      setup.owner().register(service, "a");
       AtomicReference<@Nullable CatalogSnapshot> seen = new AtomicReference<>();
       Subscription subscription = watchAll.apply(seen::set);
       try (subscription) {
@@ -313,7 +304,7 @@ final class ServiceCatalogContractTest {
 
     @Test
     void lookup_of_a_local_service_allocates_nothing() throws Exception {
-      setup.localOwner().register(service, "a");
+      setup.owner().register(service, "a");
       eventually(() -> !catalog.lookup(service).isEmpty());
       Callable<Boolean> lookups =
           () -> {
@@ -400,11 +391,11 @@ final class ServiceCatalogContractTest {
 
   @Nested
   @Interop
-  final class WithBoth extends Contract {
+  final class WithConsulAndGossip extends Contract {
     @Override
     Setup start() throws IOException {
       Paceline paceline = start(withConsul(gossip()));
-      return new Setup(paceline.catalog(), new ConsulServer(consul()), new Member(paceline));
+      return new Setup(paceline.catalog(), new ConsulServer(consul()));
     }
   }
 }

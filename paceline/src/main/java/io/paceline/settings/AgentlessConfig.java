@@ -1,14 +1,12 @@
 package io.paceline.settings;
 
 import io.paceline.consul.config.ServiceSource;
-import io.paceline.consul.merge.SharedServices;
 import io.paceline.consul.settings.ClientConfig;
 import java.util.Map;
 
 /**
  * Configures how a member uses the Consul servers.
  *
- * @param shared the services that have instances in both gossip and Consul
  * @param register whether the member registers its services and reports dead peers
  * @param needsDatacenter whether the member must be in the same datacenter as the servers. This is
  *     false if no datacenter is configured and neither gossip nor DNS needs one
@@ -16,14 +14,13 @@ import java.util.Map;
 public record AgentlessConfig(
     ClientConfig servers,
     ServiceSource source,
-    SharedServices shared,
     boolean register,
     boolean needsDatacenter,
     Map<String, String> nodeMeta,
     Map<String, String> taggedAddresses) {
 
-  /** Returns whether the member's catalog includes services from Consul. */
+  /** Returns whether the member answers from Consul. */
   public boolean showsConsul() {
-    return source != ServiceSource.GOSSIP;
+    return source == ServiceSource.CONSUL;
   }
 }

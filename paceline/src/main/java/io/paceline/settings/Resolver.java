@@ -8,7 +8,6 @@ import io.paceline.consul.cluster.ClusterMember;
 import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.config.ReadConsistency;
 import io.paceline.consul.config.ServiceSource;
-import io.paceline.consul.merge.SharedServices;
 import io.paceline.consul.settings.ClientConfig;
 import io.paceline.consul.settings.ConsulAddress;
 import io.paceline.consul.settings.RegistrationConfig;
@@ -172,7 +171,7 @@ public final class Resolver {
         offline && config.bind() == bind,
         Optional.empty(),
         dns(consul),
-        mdns(),
+        mdns(consul),
         consul,
         Optional.empty());
   }
@@ -287,15 +286,21 @@ public final class Resolver {
 
   /**
    * Returns whether DNS must refuse to serve stale data, like Consul's {@code allow_stale = false}.
-   * This is the case if stale reads are disabled and Consul is the only catalog source. A catalog
-   * that also includes gossip is still served, because gossip data is always fresh.
+   * This is the case if stale reads are disabled and the member answers from Consul.
    */
   private static boolean refusesStale(AgentlessConfig consul) {
-    return consul.source() == ServiceSource.CONSUL
+    return consul.showsConsul()
         && consul.servers().settings().consistency() != ReadConsistency.STALE;
   }
 
-  private Optional<MdnsConfig> mdns() throws IOException {
+  private Optional<MdnsConfig> mdns(Optional<AgentlessConfig> consul) throws IOException {
+    if (values.has(Settings.MDNS_BROWSE)
+        && consul.filter(AgentlessConfig::showsConsul).isPresent()) {
+      throw new IllegalArgumentException(
+          ("%s imports services into the gossip catalog, but this member answers from Consul;"
+                  + " set %s to gossip")
+              .formatted(values.name(Settings.MDNS_BROWSE), values.name(Settings.CATALOG_SOURCE)));
+    }
     List<InetAddress> links = new ArrayList<>();
     for (String link : values.list(Settings.MDNS)) {
       InetSocketAddress address = values.localAddress(Settings.MDNS, link, 0);
@@ -321,9 +326,7 @@ public final class Resolver {
     return Optional.of(
         new AgentlessConfig(
             apply(custom.consulServers, consulServers()).build(),
-            values.get(Settings.CATALOG_SOURCE).orElse(ServiceSource.BOTH),
-            values.naming(
-                Settings.CONSUL_MERGE, () -> SharedServices.of(values.list(Settings.CONSUL_MERGE))),
+            values.get(Settings.CATALOG_SOURCE).orElse(ServiceSource.CONSUL),
             values.get(Settings.CONSUL_REGISTER).orElse(true),
             asksForGossip() || values.has(Settings.DNS) || values.has(Settings.DC),
             values.naming(Settings.CONSUL_NODE_META, this::nodeMeta),

@@ -368,17 +368,11 @@ public final class Settings {
               "catalog-source",
               choice(ServiceSource.values()),
               "catalog to use for DNS, HTTP and Java lookups")
-          .byDefault("both");
-
-  public static final Setting<List<String>> CONSUL_MERGE =
-      consul(
-              "consul-merge",
-              list("SERVICE"),
-              "services whose gossip and Consul instances are merged")
           .details(
-              "Specify a name, a prefix such as 'web*', or '*' for all. If a service is"
-                  + " registered in Consul but is not listed here, the member returns only the"
-                  + " Consul instances, so that a gossip member cannot bypass Consul's ACLs.");
+              "The member answers from one catalog only, but registers its services in both."
+                  + " With 'consul', it does not return instances that are missing from Consul,"
+                  + " such as those of members that run without Consul.")
+          .byDefault("consul");
 
   public static final Setting<ReadConsistency> CONSUL_CONSISTENCY =
       consul(

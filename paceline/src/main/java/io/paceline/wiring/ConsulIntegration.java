@@ -3,23 +3,25 @@ package io.paceline.wiring;
 import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.registry.Acknowledgements;
 import io.paceline.catalog.source.CatalogSource;
+import io.paceline.catalog.source.SourceListener;
+import io.paceline.common.concurrent.SharedThreads;
 import io.paceline.consul.client.DatacenterCheck;
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.cluster.Cluster;
-import io.paceline.consul.config.ServiceSource;
 import io.paceline.consul.embedded.ConsulConnection;
 import io.paceline.consul.embedded.NodeRegistration;
-import io.paceline.consul.merge.MergedSource;
 import io.paceline.consul.read.ConsulFront;
-import io.paceline.consul.read.ServiceNameStore;
+import io.paceline.consul.read.ConsulSource;
 import io.paceline.consul.reap.DeadPeerReaper;
 import io.paceline.consul.settings.RegistrationConfig;
+import io.paceline.consul.sync.PeerDrains;
 import io.paceline.consul.sync.RegistrySync;
 import io.paceline.gossip.cluster.Metric;
 import io.paceline.gossip.embedded.DefaultGossipNode;
 import io.paceline.gossip.embedded.GossipConfig;
 import io.paceline.settings.AgentlessConfig;
 import io.paceline.settings.MemberConfig;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,17 +39,23 @@ import org.slf4j.LoggerFactory;
 public final class ConsulIntegration {
   private static final Logger log = LoggerFactory.getLogger(ConsulIntegration.class);
 
+  /**
+   * How long a client takes to read a change from Consul, whether it watches the service or polls
+   * up to 30 services.
+   */
+  private static final Duration READ_DELAY = Duration.ofSeconds(2);
+
   private final AgentlessConfig config;
   private final Cluster members;
   private final Supplier<String> address;
   private final String datacenter;
   private final String cluster;
+  private final boolean gossips;
   private final Parts parts;
 
   private final ConsulConnection servers;
   private volatile RegistrationConfig ownNode;
   private final Optional<ConsulFront> catalog;
-  private final Optional<CatalogSource> merged;
   private final CompletableFuture<Void> nodeWanted = new CompletableFuture<>();
   private final CompletableFuture<Void> nodeRegistered = new CompletableFuture<>();
   private final CompletableFuture<String> wrongDatacenter = new CompletableFuture<>();
@@ -78,6 +86,7 @@ public final class ConsulIntegration {
                 .orElseThrow();
     this.datacenter = settings.datacenter();
     this.cluster = settings.gossip().flatMap(GossipConfig::cluster).orElse("");
+    this.gossips = node.isPresent();
     this.parts = parts;
 
     servers = parts.add(ConsulConnection.of(config.servers()));
@@ -90,7 +99,7 @@ public final class ConsulIntegration {
     ownNode = describeNode();
     members.registry().addAcknowledger(this::acknowledged);
     catalog = config.showsConsul() ? Optional.of(servers.startCatalog()) : Optional.empty();
-    merged = settings.gossip().flatMap(this::besideGossip);
+    node.ifPresent(own -> catalog.ifPresent(shown -> connect(own, shown.source())));
   }
 
   private void onWrongDatacenter(String problem) {
@@ -107,13 +116,12 @@ public final class ConsulIntegration {
     return wrongDatacenter.copy();
   }
 
-  private Optional<CatalogSource> besideGossip(GossipConfig gossip) {
-    return catalog.map(
-        consul ->
-            parts.add(
-                config.source() == ServiceSource.BOTH
-                    ? merge(consul, gossip)
-                    : MergedSource.startWithoutGossipServices(members, consul, cluster)));
+  /** Makes the member's acknowledgments of drains refer to its answers from Consul (rule A2). */
+  private void connect(DefaultGossipNode node, ConsulSource consul) {
+    CatalogSource gossip = node.catalog().source();
+    node.acknowledgeOnlyIf(new PeerDrains(gossip, consul)::mayAcknowledge);
+    parts.add(gossip.subscribe(new SourceListener(() -> {}, consul::delivered)));
+    consul.trustAliveMembers(members, cluster);
   }
 
   private RegistrationConfig describeNode() {
@@ -122,16 +130,6 @@ public final class ConsulIntegration {
         .meta(config.nodeMeta())
         .taggedAddresses(config.taggedAddresses())
         .build();
-  }
-
-  private CatalogSource merge(ConsulFront consul, GossipConfig gossip) {
-    ServiceNameStore names =
-        gossip
-            .dataDir()
-            .map(data -> new StoredNames(data.resolve("consul-services")))
-            .<ServiceNameStore>map(file -> parts.add(new BackgroundNameStore(file)))
-            .orElse(ServiceNameStore.NONE);
-    return MergedSource.start(members, consul, config.shared(), cluster, names);
   }
 
   /** Starts writing to Consul, unless registration is disabled or the member has already left. */
@@ -180,23 +178,34 @@ public final class ConsulIntegration {
    */
   private CompletableFuture<Acknowledgements> acknowledged() {
     return sync.filter(running -> !ended)
-        .map(RegistrySync::acknowledged)
+        .map(running -> running.acknowledged().thenCompose(this::afterClientsHaveRead))
         .orElseGet(() -> CompletableFuture.completedFuture(Acknowledgements.NONE));
   }
 
-  /** Removes this member's node from Consul, blocking for at most 5 s. Later calls do nothing. */
+  /** Allows time for clients to read a change if, without gossip, they cannot be asked. */
+  private CompletableFuture<Acknowledgements> afterClientsHaveRead(Acknowledgements written) {
+    return gossips || !written.isComplete()
+        ? CompletableFuture.completedFuture(written)
+        : SharedThreads.completeAfter(READ_DELAY, new CompletableFuture<>(), written);
+  }
+
+  /**
+   * Drains the local services, and then removes this member's node from Consul. Each step blocks
+   * for at most 5 s. Later calls do nothing.
+   */
   synchronized void leave() {
     if (ended) {
       return;
     }
+    if (registration.isPresent()) {
+      Duration limit = Acknowledgements.TIME_LIMIT.plus(READ_DELAY);
+      SharedThreads.completeAfter(limit, members.registry().drainAll(), Acknowledgements.NONE)
+          .exceptionally(closedAlready -> Acknowledgements.NONE)
+          .join();
+    }
     ended = true;
     // Stop syncing first, to prevent writes to the node after it is removed.
     sync.ifPresent(RegistrySync::close);
-    if (registration.isPresent()) {
-      // Start draining now, so that slow Consul servers don't delay notifying peers. The gossip
-      // node waits for this drain when it leaves.
-      CompletableFuture<Acknowledgements> unused = members.registry().drainAll();
-    }
     if (registration.isPresent() && registration.get().leave()) {
       log.info("left Consul's catalog");
     }
@@ -205,14 +214,6 @@ public final class ConsulIntegration {
   /** Keeps the registrations in Consul by turning later {@link #leave} calls into no-ops. */
   void keepRegistrations() {
     ended = true;
-  }
-
-  /**
-   * Returns Consul's services merged with gossip, or empty if gossip is disabled or the member's
-   * catalog excludes Consul's services.
-   */
-  Optional<CatalogSource> merged() {
-    return merged;
   }
 
   /** Returns the configuration that the integration was started with. */
@@ -225,10 +226,7 @@ public final class ConsulIntegration {
     return servers;
   }
 
-  /**
-   * Returns the Consul-only catalog, or empty if the member is not configured to read services from
-   * Consul.
-   */
+  /** Returns Consul's catalog, or empty if the member answers from gossip. */
   public Optional<CatalogFront> catalog() {
     return catalog.map(Function.identity());
   }

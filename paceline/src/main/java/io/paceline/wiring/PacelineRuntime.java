@@ -163,7 +163,8 @@ public final class PacelineRuntime implements AutoCloseable {
     }
     CatalogSource source =
         consul
-            .flatMap(ConsulIntegration::merged)
+            .flatMap(ConsulIntegration::catalog)
+            .map(CatalogFront::source)
             .orElseGet(() -> new MemberServiceSource(gossipNode()));
     return parts.add(gossipNode().catalog().withSource(source));
   }

@@ -2,7 +2,6 @@ package io.paceline.wiring;
 
 import io.paceline.common.files.AtomicFile;
 import io.paceline.consul.json.ConsulJson;
-import io.paceline.consul.read.ServiceNameStore;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -17,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * Stores a list of names in a file in the data directory. Each write replaces the whole file, which
  * only its owner can read. Not thread-safe.
  */
-public final class StoredNames implements ServiceNameStore {
+public final class StoredNames {
   private static final Logger log = LoggerFactory.getLogger(StoredNames.class);
 
   private final Path file;
@@ -26,7 +25,7 @@ public final class StoredNames implements ServiceNameStore {
     this.file = file;
   }
 
-  @Override
+  /** Returns the stored names, or empty if the file is missing or unreadable. */
   public Optional<Set<String>> read() {
     if (!Files.exists(file)) {
       return Optional.empty();
@@ -40,7 +39,7 @@ public final class StoredNames implements ServiceNameStore {
     }
   }
 
-  @Override
+  /** Replaces the stored names. A failure is logged. */
   public void write(Set<String> names) {
     try {
       new AtomicFile(file).write(ConsulJson.write(names).getBytes(StandardCharsets.UTF_8));

@@ -34,7 +34,7 @@ class StartupFailureAnalyzerTest {
     "paceline.join=203.0.113.1, 203.0.113.1, paceline.bind",
     "paceline.data-dir=pom.xml, pom.xml, paceline.data-dir",
     "paceline.dns.domain=a..b, paceline.dns.domain: , Correct",
-    "paceline.consul.merge=web, paceline.consul.merge needs paceline.consul, Correct",
+    "paceline.consul.max-stale=1m, paceline.consul.max-stale needs paceline.consul, Correct",
     "paceline.registration.port=70000, 70000, paceline.registration"
   })
   void names_the_problem_and_the_property_to_change(

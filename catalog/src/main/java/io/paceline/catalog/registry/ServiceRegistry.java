@@ -98,13 +98,15 @@ public interface ServiceRegistry {
    * Asks the other members to acknowledge all changes completed so far. A member acknowledges once
    * the changes are visible in its lookups and its DNS and HTTP responses. It also waits up to half
    * a second for its listeners to return. If this node registers with Consul, the changes must
-   * reach the Consul servers too.
+   * reach the Consul servers too. A member that answers from Consul acknowledges once it has read
+   * the withdrawal of every drained, critical or removed instance. A process that uses Consul
+   * without gossip has no members to ask, so it waits another 2 s after the write.
    *
    * <p>Does not wait for suspect or restarting members, or for members without a catalog (Serf,
    * Consul). Each call costs two small datagrams per member.
    *
-   * @return a future that completes within {@link Acknowledgements#TIME_LIMIT} and lists any
-   *     receivers that have not acknowledged. It fails only if the node is closed
+   * @return a future that completes within {@link Acknowledgements#TIME_LIMIT}, plus those 2 s, and
+   *     lists any receivers that have not acknowledged. It fails only if the node is closed
    */
   CompletableFuture<Acknowledgements> acknowledged();
 

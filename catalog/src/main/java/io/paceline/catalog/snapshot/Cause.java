@@ -17,8 +17,6 @@ public enum Cause {
   UNAVAILABLE,
   /** The source is responding but may be missing some data. */
   INCOMPLETE,
-  /** A member's change has not been written to Consul yet. */
-  NOT_WRITTEN,
   /** The data exceeds a limit. */
   LIMIT,
   /** The local member has left or stopped. */

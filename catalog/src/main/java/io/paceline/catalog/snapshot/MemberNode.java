@@ -54,13 +54,6 @@ public final class MemberNode {
     }
   }
 
-  /** Returns whether the first node is a member, and the second is that member's node in Consul. */
-  public static boolean isRegisteredAs(NodeEntry member, NodeEntry inConsul) {
-    return isMember(member)
-        && registrant(inConsul).filter(member.name()::equals).isPresent()
-        && member.address().equals(inConsul.address());
-  }
-
   /**
    * Returns whether the entry is a synthetic instance that represents a member. Paceline omits
    * these from its own service listings.

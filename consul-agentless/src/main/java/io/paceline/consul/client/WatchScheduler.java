@@ -198,14 +198,11 @@ public final class WatchScheduler {
     return !agents && held.size() > 3;
   }
 
-  /**
-   * Signals that the result for this path is about to change. If its query is being polled,
-   * promotes it to a real blocking query when possible.
-   */
-  public void expectChange(List<String> path) {
+  /** Polls the parked query for this path ahead of its turn, unless a poll is already running. */
+  public void pollNow(List<String> path) {
     for (Read read : List.copyOf(parked)) {
-      if (read.request.segments().equals(path) && makeRoom()) {
-        hold(read);
+      if (read.request.segments().equals(path) && read.lane == null) {
+        enqueue(read);
       }
     }
   }

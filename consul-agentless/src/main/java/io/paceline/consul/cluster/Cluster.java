@@ -9,8 +9,8 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * A view of the gossip cluster, used for catalog merging, registration and reaping. Obtain one from
- * {@code GossipCluster.of(node)}. Thread-safe; no method blocks.
+ * A view of the gossip cluster, used for registration and reaping. Obtain one from {@code
+ * GossipCluster.of(node)}. Thread-safe; no method blocks.
  */
 public interface Cluster {
   /** Returns the name of the local member. */

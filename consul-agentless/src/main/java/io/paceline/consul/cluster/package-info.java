@@ -1,4 +1,4 @@
-/** A view of the gossip cluster, used for catalog merging, syncing and reaping. */
+/** A view of the gossip cluster, used for syncing and reaping. */
 @NullMarked
 package io.paceline.consul.cluster;
 

@@ -1,14 +1,12 @@
 package io.paceline.consul.config;
 
-/** Selects the source of service instances for a member that uses Consul. */
+/**
+ * Selects the catalog that a member with Consul answers from. The member registers its services in
+ * both catalogs, whichever it reads.
+ */
 public enum ServiceSource {
   /** Instances come only from gossip. */
   GOSSIP,
   /** Instances come only from Consul. */
-  CONSUL,
-  /**
-   * Instances come from Consul if Consul knows the service, and from gossip otherwise. A service
-   * that is configured to be merged gets instances from both sources.
-   */
-  BOTH
+  CONSUL
 }

@@ -4,6 +4,7 @@ import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.Subscription;
+import io.paceline.catalog.snapshot.MemberNode;
 import io.paceline.catalog.source.CatalogSource;
 import io.paceline.catalog.source.ForwardedLookups;
 import io.paceline.catalog.source.MemorySource;
@@ -13,6 +14,8 @@ import io.paceline.common.concurrent.SharedThreads;
 import io.paceline.common.validation.Names;
 import io.paceline.consul.client.Pending;
 import io.paceline.consul.client.ServerGroup;
+import io.paceline.consul.cluster.Cluster;
+import io.paceline.consul.cluster.ClusterMember;
 import io.paceline.consul.settings.ConsulAddress;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -63,11 +66,8 @@ public final class ConsulSource implements CatalogSource {
     return servers;
   }
 
-  /**
-   * Overlays this process's current instances on their entries in Consul. Passing null removes the
-   * overlay.
-   */
-  public void overlay(@Nullable OwnInstances own) {
+  /** Overlays this process's current instances on their entries in Consul. */
+  public void overlay(OwnInstances own) {
     withEngine(started -> started.overlay(own));
   }
 
@@ -80,39 +80,45 @@ public final class ConsulSource implements CatalogSource {
   }
 
   /**
-   * Sets a predicate that identifies nodes whose member is known to be running. These nodes are
-   * treated as alive regardless of session state.
+   * Skips the session check for the nodes of members that gossip shows to be alive (rule A6).
+   * Otherwise every member would have to watch a session list that grows with the cluster.
+   *
+   * @param cluster identifies this cluster's nodes in Consul
    */
-  public void trust(Predicate<NodeEntry> nodes) {
-    withEngine(started -> started.sessions().trust(nodes));
+  public void trustAliveMembers(Cluster peers, String cluster) {
+    Predicate<NodeEntry> hasAliveMember =
+        node ->
+            MemberNode.registrant(node)
+                .filter(name -> cluster.equals(node.meta().get("gossip")))
+                .flatMap(peers::member)
+                .filter(member -> member.status() == ClusterMember.Status.ALIVE)
+                .filter(member -> member.tags().containsKey(ClusterMember.ACCESS_TAG))
+                .isPresent();
+    withEngine(started -> started.sessions().trust(hasAliveMember));
+  }
+
+  /** Checks a polled service for changes ahead of its turn. A watched service is unaffected. */
+  public void pollNow(String service) {
+    withEngine(started -> started.pollNow(Names.lowerCase(service)));
   }
 
   /**
-   * Refreshes the service immediately if it is in use. Called when gossip reports that the service
-   * has changed.
+   * Returns a future that completes once the listeners have received the current answers, including
+   * the latest changes to this process's own instances. The future never fails.
    */
-  public void expectChange(String service) {
-    withEngine(started -> started.onChangeExpected(Names.lowerCase(service)));
+  public CompletableFuture<Void> delivered() {
+    return caughtUp().thenCompose(overlaid -> published.delivered());
   }
 
   /**
-   * Registers a listener that is called on the driver thread for each service that may change in
-   * the next snapshot. Catalog-wide freshness changes are not reported.
+   * Returns a future that completes on another thread once the driver thread has run its queued
+   * tasks or the client is closed. It never fails.
    */
-  public Subscription onServiceChange(Consumer<String> listener) {
-    withEngine(started -> started.publisher().serviceListeners().add(listener));
-    return () -> withEngine(started -> started.publisher().serviceListeners().remove(listener));
-  }
-
-  /**
-   * Runs a task on the driver thread. The returned future completes on another thread once the task
-   * finishes or the client is closed. It never fails.
-   */
-  public CompletableFuture<Void> run(Runnable task) {
+  private CompletableFuture<Void> afterQueuedTasks() {
     return closed
         ? Futures.DONE
         : servers
-            .submit(() -> Pending.done().thenRun(task::run))
+            .submit(Pending::done)
             .handleAsync((done, failure) -> null, SharedThreads.EXECUTOR);
   }
 
@@ -189,7 +195,7 @@ public final class ConsulSource implements CatalogSource {
 
   @Override
   public CompletableFuture<Void> caughtUp() {
-    return overlayCaughtUp.get().thenCompose(called -> run(() -> {}));
+    return overlayCaughtUp.get().thenCompose(called -> afterQueuedTasks());
   }
 
   @Override

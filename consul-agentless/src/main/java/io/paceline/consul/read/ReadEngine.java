@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Maintains a local copy of the parts of Consul's catalog that clients are using (rule A3).
@@ -112,15 +111,12 @@ final class ReadEngine {
     }
   }
 
-  /**
-   * Signals that a service is about to change, so that it is read promptly even if it is normally
-   * polled.
-   */
-  void onChangeExpected(String name) {
-    servers.watches().expectChange(partFor(name).path());
+  /** Polls the query that covers this service, unless the server holds that query open. */
+  void pollNow(String name) {
+    servers.watches().pollNow(partFor(running.containsKey(name) ? name : ALL).path());
   }
 
-  void overlay(@Nullable OwnInstances own) {
+  void overlay(OwnInstances own) {
     publisher.overlay(own);
     publish();
   }
@@ -131,10 +127,6 @@ final class ReadEngine {
 
   SessionWatch sessions() {
     return sessions;
-  }
-
-  SnapshotPublisher publisher() {
-    return publisher;
   }
 
   private void onTick() {

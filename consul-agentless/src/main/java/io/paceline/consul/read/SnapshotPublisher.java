@@ -16,13 +16,11 @@ import io.paceline.common.validation.Names;
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.client.ServerKind;
 import io.paceline.consul.read.CatalogPart.Result;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -52,7 +50,6 @@ final class SnapshotPublisher {
   /** The number of times each node appears in the results. */
   private final Map<String, Integer> nodeUses = new HashMap<>();
 
-  private final List<Consumer<String>> serviceListeners = new ArrayList<>();
   private Map<String, List<ServiceEntry>> everything = Map.of();
   private AsciiTrie<String> withOwnQuery = AsciiTrie.empty();
   private @Nullable OwnInstances own;
@@ -76,11 +73,6 @@ final class SnapshotPublisher {
     SnapshotBuilder empty = new SnapshotBuilder();
     empty.freshness(notRead(kind));
     return new Snapshot(0, empty.snapshot(), notRead(kind), false, AsciiTrie.empty());
-  }
-
-  /** Returns the listeners to notify when a service may change in the next snapshot. */
-  List<Consumer<String>> serviceListeners() {
-    return serviceListeners;
   }
 
   /** Returns the query's current result, or null if there is none. */
@@ -110,7 +102,6 @@ final class SnapshotPublisher {
         builder.freshness(query, now);
         withOwnQuery =
             withOwnQuery.get(query) == null ? withOwnQuery.with(query, query) : withOwnQuery;
-        announce(query);
       }
     }
     if (result != results.get(query)) {
@@ -208,16 +199,16 @@ final class SnapshotPublisher {
     }
   }
 
-  /** Overlays this process's instances on all results. Passing null removes the overlay. */
-  void overlay(@Nullable OwnInstances now) {
+  /** Overlays this process's instances on all results. */
+  void overlay(OwnInstances now) {
     OwnInstances before = own;
     own = now;
-    if (before == null || now == null) {
+    if (before == null) {
       results.keySet().forEach(this::refresh);
     } else {
       now.changedSince(before).forEach(service -> showService(Names.lowerCase(service)));
     }
-    if (before == null || now == null || !before.address().equals(now.address())) {
+    if (before == null || !before.address().equals(now.address())) {
       results.values().forEach(result -> result.nodes().forEach(this::showNode));
     }
   }
@@ -232,15 +223,10 @@ final class SnapshotPublisher {
     builder.replace(
         name,
         (own == null ? corrected : corrected.map(own::update).flatMap(Optional::stream)).toList());
-    announce(name);
   }
 
   private void showNode(NodeEntry node) {
     builder.putNode(own == null ? node : own.update(node));
-  }
-
-  private void announce(String service) {
-    serviceListeners.forEach(listener -> listener.accept(service));
   }
 
   /** Publishes only if something changed, so that listeners are not woken needlessly. */

@@ -315,6 +315,5 @@ public final class RegistrySync implements AutoCloseable {
     closed = true;
     watch.close();
     update.close();
-    servers.driver().execute(() -> catalog.ifPresent(shown -> shown.overlay(null)));
   }
 }

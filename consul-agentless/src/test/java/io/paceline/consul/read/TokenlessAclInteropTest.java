@@ -10,16 +10,14 @@ import io.paceline.testing.ConsulOverHttp;
 import io.paceline.testing.ConsulProcess;
 import io.paceline.testing.Promise;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.api.Test;
 
 /** Tests a tokenless client against a real server whose ACLs hide the "db" service. */
 @ConsulOverHttp
 final class TokenlessAclInteropTest {
   private static final String ACLS =
       """
-      -hcl=acl{enabled=true default_policy="%s" tokens{initial_management="boss" default="boss"}}\
+      -hcl=acl{enabled=true default_policy="deny" tokens{initial_management="boss" default="boss"}}\
       """;
   private static final String POLICY =
       """
@@ -28,28 +26,21 @@ final class TokenlessAclInteropTest {
       """;
   private static final String ANONYMOUS = "/v1/acl/token/00000000-0000-0000-0000-000000000002";
 
-  @ParameterizedTest
-  @ValueSource(strings = {"allow", "deny"})
+  @Test
   @Promise("C2")
-  void a_hidden_name_is_not_left_to_gossip(String defaultPolicy) throws Exception {
-    try (ConsulProcess consul = ConsulProcess.startDev(ACLS.formatted(defaultPolicy));
+  void hidden_service_is_unknown_rather_than_missing() throws Exception {
+    try (ConsulProcess consul = ConsulProcess.startDev(ACLS);
         ServerGroup servers = ServerGroup.of(ClientConfig.of(consul.http()))) {
       consul.put(
           "/v1/catalog/register",
           "{\"Node\":\"ext\",\"Address\":\"10.9.9.9\",\"Service\":{\"Service\":\"db\"}}");
-      assertThat(readNames(servers).isComplete())
-          .as("known to be complete while nothing is hidden")
-          .isEqualTo(defaultPolicy.equals("allow"));
 
       consul.put("/v1/acl/policy", POLICY);
       consul.put(ANONYMOUS, "{\"Policies\":[{\"Name\":\"no-db\"}]}");
       consul.put("/v1/agent/token/default", "{\"Token\":\"\"}");
       assertThat(consul.get("/v1/catalog/services")).contains("consul").doesNotContain("db");
 
-      assertThat(readNames(servers).isComplete()).isFalse();
-      if (defaultPolicy.equals("deny")) {
-        assertHiddenServiceIsUnknown(servers);
-      }
+      assertHiddenServiceIsUnknown(servers);
     }
   }
 
@@ -63,13 +54,5 @@ final class TokenlessAclInteropTest {
                 assertThat(catalog.lookup("other").isAbsent()).isTrue();
               });
     }
-  }
-
-  private static ConsulNames readNames(ServerGroup servers) {
-    ConsulNames names = new ConsulNames(ServiceNameStore.NONE);
-    CompletableFuture<Void> read = new CompletableFuture<>();
-    servers.driver().execute(() -> new NameList(servers, names, () -> read.complete(null)));
-    assertThat(read).succeedsWithin(Duration.ofSeconds(60));
-    return names;
   }
 }

@@ -39,12 +39,9 @@ final class ConsulOutage {
     return time.now() - changedAt >= duration.toNanos();
   }
 
-  /**
-   * Returns whether this outage last changed state at least {@code margin} before {@code other}
-   * did.
-   */
-  boolean precedes(ConsulOutage other, Duration margin) {
-    return other.changedAt - changedAt >= margin.toNanos();
+  /** Returns whether this outage last changed state no later than {@code other} did. */
+  boolean precedes(ConsulOutage other) {
+    return other.changedAt - changedAt >= 0;
   }
 
   /** Returns whether the component has been up for at least the given duration. */

@@ -21,9 +21,9 @@ import java.util.stream.Stream;
  * Checks the members' answers against the ground truth, following the rules in
  * docs/explanation/guarantees.md.
  *
- * <p>A guarantee's time bound is reset only by the outages listed for that guarantee. Gossiping
- * members learn about each other directly, so a Consul outage doesn't excuse a wrong answer about
- * their instances. All other instances reach the answering member only through Consul.
+ * <p>A guarantee's time bound is reset only by the outages listed for that guarantee. Instances
+ * reach the answering member only through Consul. Gossip merely shortens the time until a dead
+ * owner is marked there.
  */
 final class Guarantees {
   enum Guarantee {
@@ -68,12 +68,6 @@ final class Guarantees {
    * next checks its node against the catalog.
    */
   private static final Duration REPAIR_BOUND = Duration.ofSeconds(45);
-
-  /**
-   * The time allowed for an unconfirmed suspicion, which lasts 24 s and is repeated once after a
-   * partition (rule M5).
-   */
-  private static final Duration SUSPICION_BOUND = Duration.ofSeconds(50);
 
   /** How long a change may take to propagate when there are no faults. */
   private static final Duration IN_FLIGHT = Duration.ofSeconds(10);
@@ -121,25 +115,17 @@ final class Guarantees {
   }
 
   private boolean mustBeKnown(Host viewer, Endpoint endpoint) {
-    boolean gossiped = isGossiped(endpoint) && !viewer.lacksItsCluster();
-    if (gossiped
-        && viewer.wasPartitionedFromItsOnlyPeer()
-        && !viewer.partitionedFromPeers.isOverFor(NEGATIVE_BOUND)) {
-      return false;
-    }
     Stream<ConsulOutage> ofOwner =
         endpoint.owner.stream()
-            .flatMap(owner -> Stream.of(owner.paused, owner.partitionedFromPeers));
-    Stream<ConsulOutage> ofPath =
-        gossiped
-            ? Stream.empty()
-            : Stream.concat(
-                Stream.of(world.consulDown),
-                endpoint.owner.stream()
-                    .flatMap(owner -> Stream.of(owner.partitionedFromConsul, owner.lateWrite)));
-    return (gossiped || world.dataLoss.isOverFor(REPAIR_BOUND))
-        && Stream.of(Stream.of(endpoint.dead, viewer.paused), ofOwner, ofPath)
-            .flatMap(outages -> outages)
+            .flatMap(
+                owner ->
+                    Stream.of(
+                        owner.paused,
+                        owner.partitionedFromPeers,
+                        owner.partitionedFromConsul,
+                        owner.lateWrite));
+    return world.dataLoss.isOverFor(REPAIR_BOUND)
+        && Stream.concat(Stream.of(endpoint.dead, viewer.paused, world.consulDown), ofOwner)
             .allMatch(outage -> outage.isOverFor(NEGATIVE_BOUND));
   }
 
@@ -147,17 +133,15 @@ final class Guarantees {
     if (!endpoint.dead.isOngoing()) {
       return false;
     }
-    if (endpoint.owner.filter(owner -> viewer.hasMetBefore(owner, endpoint.dead)).isPresent()) {
-      return endpoint.dead.isUnchangedFor(DEAD_BOUND)
-          && !maySuspectAlone(viewer, endpoint.owner.orElseThrow())
-          && viewer.paused.isOverFor(DEAD_BOUND)
-          && endpoint.owner.orElseThrow().paused.isUnchangedFor(DEAD_BOUND);
-    }
     Duration bound =
-        endpoint.owner.filter(owner -> !owner.isSoundFor(SESSION_BOUND)).isPresent()
+        endpoint
+                .owner
+                .filter(owner -> !owner.isSoundFor(SESSION_BOUND) && !isReportedByPeers(owner))
+                .isPresent()
             ? SESSION_BOUND
             : DEAD_BOUND;
     return endpoint.dead.isUnchangedFor(bound)
+        && endpoint.owner.stream().noneMatch(owner -> mayBeAliveButUnheard(owner, bound))
         && viewer.paused.isOverFor(DEAD_BOUND)
         && world.consulDown.isUnchangedFor(bound)
         && endpoint.owner.stream().allMatch(owner -> owner.lateWrite.isOverFor(bound))
@@ -165,15 +149,26 @@ final class Guarantees {
   }
 
   /**
-   * Returns whether the viewer may be the only member that suspects the owner. After a partition,
-   * peers that have already declared the owner dead won't confirm the suspicion.
+   * Returns whether the owner's peers must have marked it in Consul without waiting for its session
+   * to expire. They do if it is the only member with a fault, and they had met it (rule A8).
    */
-  private static boolean maySuspectAlone(Host viewer, Host owner) {
-    return !owner.gossipsFor(IN_FLIGHT)
-        && !viewer.partitionedFromPeers.isOngoing()
-        && !viewer.partitionedFromPeers.isOverFor(SUSPICION_BOUND)
-        && !viewer.partitionedFromPeers.precedes(
-            owner.down.isOngoing() ? owner.down : owner.partitionedFromPeers, Duration.ZERO);
+  private boolean isReportedByPeers(Host owner) {
+    return owner.down.isOngoing()
+        && world.serverFault.isUnchangedFor(SESSION_BOUND)
+        && world.hosts.stream()
+            .filter(peer -> !peer.equals(owner))
+            .allMatch(
+                peer -> peer.isSoundFor(SESSION_BOUND) && peer.hasMetBefore(owner, owner.down));
+  }
+
+  /**
+   * Returns whether the owner may have been alive in gossip, but unable to write to Consul, within
+   * the bound. Its entries then stay as they are, like those of a Consul agent (rule A6).
+   */
+  private boolean mayBeAliveButUnheard(Host owner, Duration bound) {
+    return world.gossip.isPresent()
+        && !owner.partitionedFromConsul.isOverFor(bound)
+        && !(owner.down.isOngoing() && owner.down.isUnchangedFor(bound));
   }
 
   /**
@@ -194,20 +189,15 @@ final class Guarantees {
             .allMatch(
                 owner ->
                     owner.lateWrite.isOverFor(ANSWER_BOUND)
-                        && (owner.isSoundFor(ANSWER_BOUND) || mustKnowThatItIsDown(viewer, owner)));
+                        && (owner.isSoundFor(ANSWER_BOUND) || mustBeKnownAsDown(owner)));
   }
 
-  private boolean mustKnowThatItIsDown(Host viewer, Host owner) {
-    Duration bound = viewer.hasMetBefore(owner, owner.down) ? ANSWER_BOUND : SESSION_BOUND;
+  private boolean mustBeKnownAsDown(Host owner) {
+    Duration bound = isReportedByPeers(owner) ? ANSWER_BOUND : SESSION_BOUND;
     return owner.down.isOngoing()
-        && !maySuspectAlone(viewer, owner)
         && owner.down.isUnchangedFor(bound)
         && world.consulDown.isOverFor(bound)
         && world.dataLoss.isOverFor(bound);
-  }
-
-  private boolean isGossiped(Endpoint endpoint) {
-    return world.gossip.isPresent() && endpoint.owner.isPresent();
   }
 
   /** Checks that every member and the Consul catalog list exactly the healthy instances. */

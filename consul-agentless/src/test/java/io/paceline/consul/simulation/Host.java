@@ -2,9 +2,7 @@ package io.paceline.consul.simulation;
 
 import static java.util.Objects.requireNonNull;
 
-import io.paceline.catalog.Freshness;
 import io.paceline.catalog.ServiceView;
-import io.paceline.catalog.snapshot.Cause;
 import io.paceline.consul.model.ModelRequest;
 import io.paceline.consul.model.VirtualDriver.Link;
 import io.paceline.simulator.Simulation;
@@ -70,8 +68,6 @@ final class Host {
    */
   private final Map<Host, ConsulOutage> met = new LinkedHashMap<>();
 
-  private long peersBeforePartition;
-
   Host(World world, String name) {
     this.world = world;
     this.name = name;
@@ -117,21 +113,7 @@ final class Host {
    */
   boolean hasMetBefore(Host other, ConsulOutage event) {
     ConsulOutage meeting = met.get(other);
-    return meeting != null && meeting.precedes(event, Duration.ZERO);
-  }
-
-  /** Returns whether the member has failed to find its cluster since startup. */
-  boolean lacksItsCluster() {
-    Freshness gossip = node.orElseThrow().catalog().freshness();
-    return gossip.isUnknown() && !Cause.LOADING.explains(gossip);
-  }
-
-  /**
-   * Returns whether the last partition separated the member from its only peer. To the member, such
-   * a partition looks like a peer crash.
-   */
-  boolean wasPartitionedFromItsOnlyPeer() {
-    return peersBeforePartition <= 1;
+    return meeting != null && meeting.precedes(event);
   }
 
   void onLateWrite(ModelRequest write) {
@@ -258,10 +240,6 @@ final class Host {
    */
   void setPartitionedFromPeers(boolean cut) {
     partitionedFromPeers.set(cut);
-    if (cut) {
-      peersBeforePartition =
-          world.hosts.stream().filter(host -> host.gossipsFor(MEETING_TIME)).count();
-    }
     Simulation gossip = world.gossip.orElseThrow();
     gossip.heal();
     for (Host host : world.hosts) {

@@ -2,17 +2,14 @@ package io.paceline.consul.simulation;
 
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.source.CatalogSource;
 import io.paceline.consul.cluster.ClusterMember;
 import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.embedded.ConsulConnection;
 import io.paceline.consul.embedded.NodeRegistration;
 import io.paceline.consul.gossip.VirtualCluster;
-import io.paceline.consul.merge.MergedSource;
-import io.paceline.consul.merge.SharedServices;
 import io.paceline.consul.model.VirtualDriver;
 import io.paceline.consul.read.ConsulFront;
-import io.paceline.consul.read.ServiceNameStore;
+import io.paceline.consul.read.ConsulSource;
 import io.paceline.consul.settings.ClientConfig;
 import io.paceline.consul.settings.ConsulToken;
 import io.paceline.consul.settings.RegistrationConfig;
@@ -36,7 +33,7 @@ final class MemberProcess {
   private final Optional<VirtualNode> node;
   private final ConsulConnection servers;
   private final NodeRegistration registration;
-  private final CatalogSource source;
+  private final ConsulSource source;
   private Optional<RegistrySync> sync = Optional.empty();
 
   MemberProcess(World world, String name, Optional<VirtualNode> node) {
@@ -55,12 +52,12 @@ final class MemberProcess {
     world.bug.putInto(driver);
     servers = new ConsulConnection(driver.servers());
     ConsulFront consul = servers.startCatalog();
+    source = consul.source();
 
     if (node.isEmpty()) {
       registration =
           NodeRegistration.start(
               servers, RegistrationConfig.of(name, "10.0.0." + name.substring(1)));
-      source = consul.source();
     } else {
       node.get()
           .start(
@@ -71,7 +68,7 @@ final class MemberProcess {
       node.get().command(new Command.SetTags(Map.of(ClusterMember.ACCESS_TAG, "dc1")));
       VirtualCluster cluster = new VirtualCluster(node.get());
       world.gossip.orElseThrow().watch(cluster);
-      source = MergedSource.start(cluster, consul, SharedServices.NONE, "", ServiceNameStore.NONE);
+      source.trustAliveMembers(cluster, "");
       registration =
           NodeRegistration.start(
               servers, RegistrationConfig.of(name, "10.0.0." + name.substring(1)));

@@ -62,6 +62,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -457,6 +458,15 @@ public final class DefaultGossipNode implements GossipNode {
         .drainAll()
         .thenCompose(drained -> driver.command(new Command.Leave(), events::left))
         .thenCompose(left -> left);
+  }
+
+  /**
+   * Withholds the acknowledgment of a peer's changes while the condition is false for that peer's
+   * name. Use this if lookups are answered from another catalog, which receives the changes later.
+   * The condition is tested on the event loop for each request of the peer, and must not block.
+   */
+  public void acknowledgeOnlyIf(Predicate<String> condition) {
+    catalog.acknowledgeOnlyIf(condition);
   }
 
   /**

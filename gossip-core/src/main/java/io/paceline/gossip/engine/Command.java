@@ -9,6 +9,7 @@ import io.paceline.gossip.serf.KeyOperation;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * A request from a node's owner to its engine. An invalid command is rejected with an {@link
@@ -108,8 +109,12 @@ public sealed interface Command {
    */
   record AwaitAcks(long token) implements Command {}
 
-  /** The response to {@link EngineEvent.DeliveryAwaited}. */
-  record Delivered() implements Command {}
+  /**
+   * The response to {@link EngineEvent.DeliveryAwaited}.
+   *
+   * @param owners the peers to acknowledge. The others will repeat their requests
+   */
+  record Delivered(Set<String> owners) implements Command {}
 
   /** Sends a user event to all members. */
   record FireEvent(String name, Bytes payload, boolean coalesce) implements Command {}

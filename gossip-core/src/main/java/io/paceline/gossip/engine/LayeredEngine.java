@@ -329,8 +329,8 @@ public final class LayeredEngine implements GossipEngine {
     } else if (command instanceof Command.AwaitAcks await) {
       catalog.awaitAcks(
           nowNanos, outcome -> out.event(new EngineEvent.Acknowledged(await.token(), outcome)));
-    } else if (command instanceof Command.Delivered) {
-      deliveries.onDelivered();
+    } else if (command instanceof Command.Delivered delivered) {
+      deliveries.onDelivered(delivered.owners());
     } else {
       onSerfCommand(nowNanos, command);
     }
@@ -633,8 +633,8 @@ public final class LayeredEngine implements GossipEngine {
     }
 
     @Override
-    public void afterDelivery(Runnable step) {
-      if (!deliveries.add(step)) {
+    public void afterDelivery(String owner, Runnable ack) {
+      if (!deliveries.add(owner, ack)) {
         out.fault(
             "catalog limit reached",
             swim.local().address(),

@@ -28,6 +28,7 @@ public final class NodeCatalog implements AutoCloseable {
   private final Consumer<ServiceInstance> validator;
   private final NettyProber prober;
   private final LocalRegistry registry;
+  private final AckTracker acks;
   private final EstimatedRoundTrips roundTrips;
 
   /**
@@ -46,7 +47,8 @@ public final class NodeCatalog implements AutoCloseable {
     this.validator = validator;
     this.prober = new NettyProber(nodeName, checkTargets);
     this.registry = LocalRegistry.of(nodeName, new Owner(), prober);
-    registry.addAcknowledger(events.trackAcks(driver)::await);
+    this.acks = events.trackAcks(driver);
+    registry.addAcknowledger(acks::await);
     this.roundTrips =
         new EstimatedRoundTrips(() -> driver.read(GossipEngine::coordinates), System::nanoTime);
     front.setCaller(nodeName, roundTrips::from);
@@ -58,6 +60,11 @@ public final class NodeCatalog implements AutoCloseable {
 
   public RoundTrips roundTrips(String member) {
     return roundTrips.from(member);
+  }
+
+  /** See {@code DefaultGossipNode.acknowledgeOnlyIf}. */
+  public void acknowledgeOnlyIf(Predicate<String> condition) {
+    acks.acknowledgeOnlyIf(condition);
   }
 
   public ManagedRegistry registry() {

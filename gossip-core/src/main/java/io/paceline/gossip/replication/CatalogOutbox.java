@@ -48,11 +48,12 @@ public interface CatalogOutbox {
   default void limitReached(CatalogPeer peer, String detail) {}
 
   /**
-   * Schedules {@code step} to run once the current catalog state has been delivered to local
-   * readers. If there are no readers, it may run immediately.
+   * Schedules an ack to run once the current state of the owner's log has been delivered to local
+   * readers. If there are no readers, it may run immediately. If it is dropped, the owner repeats
+   * its request.
    */
-  default void afterDelivery(Runnable step) {
-    step.run();
+  default void afterDelivery(String owner, Runnable ack) {
+    ack.run();
   }
 
   /**

@@ -10,6 +10,7 @@ import io.paceline.gossip.replication.CatalogProtocol;
 import io.paceline.testing.Promise;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -59,8 +60,8 @@ class RestartingPeersTest {
     stopWith("30");
     a.command(new Command.Register(ServiceInstance.builder("web").node("a").port(80).build()));
     a.command(new Command.AwaitAcks(1));
-    net.until(() -> b.emitted.contains(new EngineEvent.DeliveryAwaited()), 2);
-    b.command(new Command.Delivered());
+    net.until(() -> b.emitted.contains(new EngineEvent.DeliveryAwaited(Set.of("a"))), 2);
+    b.command(new Command.Delivered(Set.of("a")));
 
     net.run(1);
     assertThat(a.emitted)

@@ -37,7 +37,7 @@ public final class MetricsApi {
   /**
    * Creates the metrics and readiness endpoints.
    *
-   * @param catalog the merged catalog that clients read
+   * @param catalog the catalog that clients read
    * @param startupWait describes the source of local services that the agent is still waiting for,
    *     if any
    */

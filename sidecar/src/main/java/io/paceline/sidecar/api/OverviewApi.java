@@ -39,7 +39,7 @@ public final class OverviewApi {
   /**
    * Creates the endpoint.
    *
-   * @param catalog the merged catalog that clients read
+   * @param catalog the catalog that clients read
    * @param encrypted whether the agent has a gossip key
    * @param problems supplies the agent's own problems, excluding catalog and gossip problems
    */

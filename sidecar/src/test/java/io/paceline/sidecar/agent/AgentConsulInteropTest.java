@@ -16,12 +16,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests agents that use both gossip and a real Consul server. One service is registered only in
@@ -89,34 +89,78 @@ class AgentConsulInteropTest {
   }
 
   @Test
-  void dns_answers_from_gossip_alone_from_consul_alone_or_from_both() throws Exception {
-    try (Agent both = Agents.start("both", "--consul " + consul.http())) {
-      String join = "--join 127.0.0.1:" + both.gossipAddress().getPort();
-      try (Agent gossip = Agents.start("gossip", join);
-          Agent only =
-              Agents.start("only", join + " --catalog-source consul --consul " + consul.http())) {
-        register(gossip, "peer", 81); // this agent has no access to Consul
-        register(both, "ours", 82);
+  @Promise({"C1", "A1"})
+  void agent_answers_from_one_catalog_and_never_adds_instances_from_the_other() throws Exception {
+    try (Agent reader = Agents.start("reader", "--consul " + consul.http());
+        Agent intruder = Agents.start("intruder", joining(reader))) {
+      register(intruder, "legacy", 666); // this agent has no access to Consul
+      register(intruder, "peer", 81);
+      register(reader, "ours", 82);
+      awaitTrue(() -> dig(intruder, "ours").contains(" 82 "));
+      awaitAcknowledgedByAPeer(intruder);
 
-        awaitTrue(() -> dig(both, "peer").contains(" 81 "));
-        awaitTrue(() -> dig(both, "legacy").contains(" 70 "));
-        awaitTrue(() -> dig(both, "ours").contains(" 82 "));
-        assertThat(dig(both, "ours").lines()).as("in both catalogs, shown once").hasSize(1);
+      awaitTrue(() -> dig(reader, "legacy").contains(" 70 "));
+      awaitTrue(() -> dig(reader, "ours").contains(" 82 "));
+      awaitTrue(() -> curl(reader, "peer").equals("[]"));
+      assertThat(dig(reader, "ours").lines()).hasSize(1);
+      assertThat(dig(reader, "legacy")).doesNotContain(" 666 ");
+      assertThat(curl(reader, "legacy")).contains("\"Port\":70").doesNotContain("\"Port\":666");
+      assertThat(dig(intruder, "legacy")).contains(" 666 ").doesNotContain(" 70 ");
 
-        awaitTrue(() -> dig(gossip, "ours").contains(" 82 "));
-        assertThat(dig(gossip, "legacy")).isEmpty();
+      assertThat(get(reader, "/readyz")).isEqualTo("ready\n");
+      assertThat(metrics(reader)).contains("paceline_consul_following_all{node=\"reader\"} 0.0");
+      awaitTrue(() -> get(reader, "/v1/paceline/services").contains("\"consul\""));
+      assertThat(get(reader, "/v1/paceline/services"))
+          .contains("\"legacy\"", "\"ours\"")
+          .doesNotContain("\"peer\"");
+    }
+  }
 
-        assertThat(curl(both, "legacy")).contains("\"Port\":70");
-        awaitTrue(() -> curl(gossip, "legacy").equals("[]"));
-        assertThat(get(both, "/readyz")).isEqualTo("ready\n");
-        assertThat(metrics(both)).contains("paceline_consul_following_all{node=\"both\"} 0.0");
-        awaitTrue(() -> get(both, "/v1/paceline/services").contains("\"consul\""));
-        assertThat(get(both, "/v1/paceline/services")).contains("legacy", "peer", "ours");
+  /** Waits until the gossip catalog of a peer contains the agent's services. */
+  private static void awaitAcknowledgedByAPeer(Agent agent) {
+    String url =
+        "http://127.0.0.1:"
+            + agent.httpAddress().getPort()
+            + "/v1/paceline/drain/peer?enable=false";
+    awaitTrue(() -> Http.send("PUT", url, "").body().contains("\"Acknowledged\":1"));
+  }
 
-        awaitTrue(() -> dig(only, "legacy").contains(" 70 "));
-        awaitTrue(() -> dig(only, "ours").contains(" 82 "));
-        assertThat(dig(only, "peer")).isEmpty();
+  private static String joining(Agent seed) {
+    return "--join 127.0.0.1:" + seed.gossipAddress().getPort();
+  }
+
+  /** Follows "Remove the Consul servers" in docs/how-to/use-consul-without-agents.md. */
+  @Test
+  @Promise("A1")
+  void hosts_leave_consul_one_at_a_time_and_find_each_other_at_every_step() throws Exception {
+    try (ConsulProcess server = ConsulProcess.startDev()) {
+      String readsConsul = " --consul " + server.http();
+      String readsGossip = readsConsul + " --catalog-source gossip";
+      Agent[] hosts = {Agents.start("host-0", readsConsul.strip()), null};
+      try {
+        hosts[1] = Agents.start("host-1", joining(hosts[0]) + readsConsul);
+        register(hosts[0], "shop", 8000);
+        register(hosts[1], "shop", 8001);
+        awaitBothInstances(hosts);
+        for (String step : List.of(readsGossip, "")) {
+          for (int i = 0; i < hosts.length; i++) {
+            hosts[i].leave().join();
+            hosts[i].close();
+            hosts[i] = Agents.start("host-" + i, joining(hosts[1 - i]) + step);
+            register(hosts[i], "shop", 8000 + i);
+            awaitBothInstances(hosts);
+          }
+        }
+        assertThat(server.get("/v1/catalog/nodes")).doesNotContain("paceline-host");
+      } finally {
+        Stream.of(hosts).filter(Objects::nonNull).forEach(Agent::close);
       }
+    }
+  }
+
+  private static void awaitBothInstances(Agent[] hosts) {
+    for (Agent host : hosts) {
+      await().untilAsserted(() -> assertThat(dig(host, "shop")).contains(" 8000 ", " 8001 "));
     }
   }
 
@@ -126,7 +170,7 @@ class AgentConsulInteropTest {
         "/v1/catalog/register",
         "{\"Node\":\"brief\",\"Address\":\"10.9.9.8\",\"Service\":{\"Service\":\"brief\"}}");
     try (Agent agent = Agents.start("orphan", "--join 127.0.0.1:1 --consul " + consul.http())) {
-      awaitTrue(() -> get(agent, "/readyz").startsWith("ready, but stale"));
+      awaitTrue(() -> get(agent, "/readyz").equals("ready\n"));
       awaitTrue(() -> get(agent, "/v1/catalog/services").contains("\"brief\""));
       assertThat(get(agent, "/v1/status/leader")).contains("127.0.0.1");
 
@@ -134,30 +178,6 @@ class AgentConsulInteropTest {
 
       awaitTrue(() -> curl(agent, "brief?passing").equals("[]"));
       assertThat(dig(agent, "+comments", "brief.service.consul", "A")).contains("NXDOMAIN");
-      assertThat(dig(agent, "+comments", "of-gossip.service.consul", "A")).contains("SERVFAIL");
-    }
-  }
-
-  @Test
-  @Promise("C1")
-  void member_without_a_token_adds_an_instance_only_to_a_service_that_is_merged() throws Exception {
-    consul.put(
-        "/v1/catalog/register",
-        "{\"Node\":\"ext\",\"Address\":\"10.9.9.9\",\"Service\":{\"Service\":\"open\",\"Port\":71}}");
-    try (Agent agent = Agents.start("merging", "--consul-merge open --consul " + consul.http())) {
-      String join = "--join 127.0.0.1:" + agent.gossipAddress().getPort();
-      try (Agent intruder = Agents.start("intruder", join)) {
-        register(intruder, "legacy", 666);
-        register(intruder, "open", 667);
-
-        awaitTrue(() -> dig(agent, "open").lines().count() == 2);
-
-        awaitTrue(() -> dig(agent, "legacy").contains(" 70 "));
-        assertThat(dig(agent, "legacy")).doesNotContain(" 666 ");
-        assertThat(curl(agent, "legacy")).contains("\"Port\":70").doesNotContain("666");
-        assertThat(consul.get("/v1/health/service/legacy")).doesNotContain("666");
-        assertThat(consul.get("/v1/health/service/open")).doesNotContain("\"Port\": 667");
-      }
     }
   }
 
@@ -173,13 +193,12 @@ class AgentConsulInteropTest {
     assertThat(consul.get("/v1/catalog/node/paceline-shown")).isEqualToIgnoringWhitespace("null");
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"--catalog-source both", "--catalog-source consul", "--consul-merge web"})
-  void change_of_an_own_instance_is_shown_when_the_call_returns(String mode) throws Exception {
+  @Test
+  void change_of_an_own_instance_is_shown_when_the_call_returns() throws Exception {
     String web =
         "{'Name':'web','Port':85,'Check':{'CheckID':'ttl','TTL':'1h','Status':'passing'}%s}";
     try (ConsulProcess server = ConsulProcess.startDev();
-        Agent agent = Agents.start("own", mode + " --consul " + server.http())) {
+        Agent agent = Agents.start("own", "--consul " + server.http())) {
       put(agent, "service/register", web.formatted(""));
       awaitTrue(() -> server.get("/v1/health/service/web?passing").contains("\"Port\": 85"));
       awaitTrue(() -> dig(agent, "web").contains(" 85 "));
@@ -220,13 +239,10 @@ class AgentConsulInteropTest {
     assertThat(dig(agent, "web").lines()).as("DNS after %s", call).hasSize(passing ? 1 : 0);
   }
 
-  @ParameterizedTest
-  @ValueSource(
-      strings = {"--catalog-source both", "--catalog-source consul", "--consul-merge listed-*"})
-  void host_is_listed_once_and_has_its_service_under_the_name_of_the_agent(String mode)
-      throws Exception {
-    String name = "listed-" + mode.replaceAll(".* |\\W", "");
-    try (Agent agent = Agents.start(name, mode + " --consul " + consul.http())) {
+  @Test
+  void host_is_listed_once_and_has_its_service_under_the_name_of_the_agent() throws Exception {
+    String name = "listed";
+    try (Agent agent = Agents.start(name, "--consul " + consul.http())) {
       register(agent, name, 87);
       awaitTrue(() -> get(agent, "/v1/catalog/nodes").contains("paceline-" + name));
       assertThat(get(agent, "/v1/catalog/nodes")).doesNotContain("\"Node\":\"" + name);
@@ -245,7 +261,7 @@ class AgentConsulInteropTest {
         {"Node": "bastion", "Address": "10.9.9.7",
          "Check": {"CheckID": "disk", "Name": "d", "Status": "critical", "Output": "disk full"}}\
         """);
-    try (Agent agent = Agents.start("reader", "--consul " + consul.http())) {
+    try (Agent agent = Agents.start("lister", "--consul " + consul.http())) {
       awaitTrue(() -> get(agent, "/v1/catalog/nodes").contains("bastion"));
       assertThat(get(agent, "/v1/health/state/critical"))
           .contains("\"Node\":\"bastion\",\"CheckID\":\"disk\"", "disk full");
@@ -267,26 +283,6 @@ class AgentConsulInteropTest {
         awaitTrue(() -> dig(agent, "+comments", absent, "A").contains("NXDOMAIN"));
       }
       assertThat(metrics(agent)).contains("paceline_consul_following_all{node=\"asking\"} 0.0");
-    }
-  }
-
-  @Test
-  void prepared_query_omits_a_copy_whose_owner_has_no_such_instance() throws Exception {
-    String leftOver =
-        """
-        {"Node": "left-over", "Address": "10.7.7.7", "Service": {"Service": "queue", "Port": 73},
-         "NodeMeta": {"agentless": "paceline", "gossip": "", "member": "owner"}}
-        """;
-    consul.put("/v1/catalog/register", leftOver);
-    consul.post("/v1/query", "{\"Name\":\"queues\",\"Service\":{\"Service\":\"queue\"}}");
-    try (Agent agent = Agents.start("owner", "--consul " + consul.http())) {
-      awaitTrue(() -> dig(agent, "+comments", "queues.query.consul", "A").contains("ruled out"));
-      assertThat(dig(agent, "+comments", "queues.query.consul", "A")).contains("SERVFAIL");
-
-      put(agent, "service/register", "{'Name':'queue','ID':'new','Address':'10.7.7.8'}");
-
-      awaitTrue(() -> dig(agent, "+short", "queues.query.consul", "A").equals("10.7.7.8\n"));
-      assertThat(consul.get("/v1/query/queues/execute")).contains("10.7.7.7", "10.7.7.8");
     }
   }
 

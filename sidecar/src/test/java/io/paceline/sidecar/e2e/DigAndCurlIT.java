@@ -70,31 +70,15 @@ class DigAndCurlIT {
   }
 
   @Test
-  void agree_about_the_services_of_gossip_merged_with_those_of_consul() throws IOException {
-    try (ConsulProcess consul = ConsulProcess.startDev();
-        RunningAgent a =
-            RunningAgent.start(directory, "a", "--consul", consul.http(), "--consul-merge", "web");
-        RunningAgent b = RunningAgent.start(directory, "b", "--join", a.gossip()).awaitReady()) {
-      compare(
-          a,
-          List.of(
-              new Source(b.http(), true, List.of("web", "peer")),
-              new Source(consul.http(), false, List.of("web", "db", "legacy"))));
-      compareServers(a, 1);
-    }
-  }
-
-  @Test
   void agree_about_the_services_of_consul_including_the_agents_own() throws IOException {
     try (ConsulProcess consul = ConsulProcess.startDev();
-        RunningAgent a =
-            RunningAgent.start(
-                directory, "a", "--consul", consul.http(), "--catalog-source", "consul")) {
+        RunningAgent a = RunningAgent.start(directory, "a", "--consul", consul.http())) {
       compare(
           a,
           List.of(
               new Source(a.http(), true, List.of("web", "own")),
               new Source(consul.http(), false, List.of("web", "db"))));
+      compareServers(a, 1);
     }
   }
 

@@ -50,8 +50,7 @@ class ConsulOptionsTest {
         .containsExactly("http://10.0.0.1:8500", "https://c2:444", "http://c3:8510");
     assertThat(settings.servers().settings().consistency()).isEqualTo(ReadConsistency.STALE);
     assertThat(settings.servers().settings().maxStale()).isEqualTo(Duration.ofSeconds(30));
-    assertThat(settings.source()).isEqualTo(ServiceSource.BOTH);
-    assertThat(settings.shared().contains("web")).isFalse();
+    assertThat(settings.source()).isEqualTo(ServiceSource.CONSUL);
     assertThat(settings.register()).isTrue();
     assertThat(settings.servers().token().toString()).contains("none");
   }
@@ -60,11 +59,9 @@ class ConsulOptionsTest {
   void every_option_is_applied() throws IOException {
     AgentlessConfig settings =
         settings(
-            "--consul c --catalog-source consul --consul-consistency consistent"
-                + " --consul-max-stale 5m --consul-register true"
-                + " --consul-merge web,db --consul-merge api-*");
-    assertThat(settings.source()).isEqualTo(ServiceSource.CONSUL);
-    assertThat(List.of("web", "db", "api-orders")).allMatch(settings.shared()::contains);
+            "--consul c --catalog-source gossip --consul-consistency consistent"
+                + " --consul-max-stale 5m --consul-register true");
+    assertThat(settings.source()).isEqualTo(ServiceSource.GOSSIP);
     assertThat(settings.servers().settings().consistency()).isEqualTo(ReadConsistency.CONSISTENT);
     assertThat(settings.servers().settings().maxStale()).isEqualTo(Duration.ofMinutes(5));
   }
@@ -123,10 +120,9 @@ class ConsulOptionsTest {
   @CsvSource(
       delimiter = ';',
       value = {
-        "--consul-merge web;--consul-merge needs --consul",
-        "--consul c --consul-merge web,; --consul-merge: shared service (\"\")",
-        "--consul c --consul-merge consul; cannot be shared",
-        "--consul c --catalog-source x; gossip, consul or both",
+        "--catalog-source gossip;--catalog-source needs --consul",
+        "--consul c --catalog-source both; gossip or consul",
+        "--consul c --mdns 127.0.0.1 --mdns-browse _ipp._tcp; set --catalog-source to gossip",
         "--consul c --consul-consistency x; --consul-consistency must be",
         "--consul c --consul-max-stale soon; 30s or 5m",
         "--consul c --consul-max-stale -5s; must be >= 0s",

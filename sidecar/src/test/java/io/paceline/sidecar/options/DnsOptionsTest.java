@@ -86,10 +86,10 @@ class DnsOptionsTest {
   }
 
   @Test
-  void stale_data_is_served_unless_it_comes_from_consistent_reads_alone() throws IOException {
+  void stale_data_is_served_unless_it_comes_from_consistent_reads() throws IOException {
     String consistent = "--consul c --consul-consistency consistent";
-    assertThat(settings(consistent).allowStale()).isTrue();
-    assertThat(settings(consistent + " --catalog-source consul").allowStale()).isFalse();
+    assertThat(settings(consistent).allowStale()).isFalse();
+    assertThat(settings(consistent + " --catalog-source gossip").allowStale()).isTrue();
   }
 
   private static DnsConfig settings(String line) throws IOException {

@@ -115,19 +115,9 @@ public final class CatalogRead {
     return catalog.node(name).or(own::findFirst).filter(this::admits);
   }
 
-  /**
-   * Returns all instances on a node's host. These may span two nodes, because a member registered
-   * in Consul appears in both the gossip catalog and the Consul catalog.
-   */
+  /** Returns all instances on a node. */
   public List<ServiceEntry> instancesAt(NodeEntry node) {
-    Stream<NodeEntry> asMember =
-        MemberNode.registrant(node).flatMap(catalog::node).stream()
-            .filter(member -> MemberNode.isRegisteredAs(member, node));
-    Stream<NodeEntry> inConsul =
-        catalog.nodes().stream().filter(other -> MemberNode.isRegisteredAs(node, other));
-    return Stream.concat(Stream.of(node), Stream.concat(asMember, inConsul))
-        .flatMap(one -> SnapshotBuilder.instancesAt(catalog, one.name()).stream())
-        .toList();
+    return SnapshotBuilder.instancesAt(catalog, node.name());
   }
 
   /** Returns the service's instances that match the query parameters. */

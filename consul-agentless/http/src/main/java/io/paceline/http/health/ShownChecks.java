@@ -21,7 +21,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Builds the check lists for API responses. As in Consul, an instance's node checks come first, and
@@ -79,19 +78,8 @@ public final class ShownChecks {
             .flatMap(view -> view.entries().stream())
             .collect(Collectors.groupingBy(entry -> entry.node().name()));
     return nodes.stream()
-        .flatMap(node -> ofNode(node, instancesAt(node, byNode)).stream())
+        .flatMap(node -> ofNode(node, byNode.getOrDefault(node.name(), List.of())).stream())
         .toList();
-  }
-
-  /**
-   * Returns the instances registered under either the node's Consul name or its gossip member name.
-   */
-  private static List<ServiceEntry> instancesAt(
-      NodeEntry node, Map<String, List<ServiceEntry>> byNode) {
-    Stream<ServiceEntry> ofMember =
-        MemberNode.registrant(node).map(byNode::get).orElse(List.of()).stream()
-            .filter(entry -> MemberNode.isRegisteredAs(entry.node(), node));
-    return Stream.concat(byNode.getOrDefault(node.name(), List.of()).stream(), ofMember).toList();
   }
 
   /** Returns all checks on a node and its instances. */

@@ -17,10 +17,6 @@ import java.util.Map;
  * owners and the path between them have had no outage for 30 s, regardless of unrelated failures.
  *
  * <p>The path includes Consul if the member reads from Consul.
- *
- * <p>There is one exception. When an instance is replaced, gossip removes the old one immediately,
- * but the new one only appears once it has been written to Consul. In between, a service with no
- * other instances may be reported as unknown.
  */
 final class AlwaysAnAnswer implements Guarantee {
   private record Key(Observer observer, String service) {}
@@ -57,9 +53,6 @@ final class AlwaysAnAnswer implements Guarantee {
      */
     private final List<Span> established = new ArrayList<>();
 
-    /** The periods in which a new instance may not have been written to Consul yet. */
-    private final List<Span> unwritten = new ArrayList<>();
-
     Promise(GroundTruth truth, Key key) {
       ofMember.addAll(truth.disruptions(key.observer().host()));
       if (truth.readsConsul(key.observer().host())) {
@@ -76,13 +69,6 @@ final class AlwaysAnAnswer implements Guarantee {
           String reason =
               instance + " has been healthy since " + Timeline.time(healthy.fromMillis());
           established.add(new Span(fromMillis, healthy.untilMillis(), instance, reason));
-          if (truth.readsConsul(instance.owner())) {
-            // Start the period early, because a change is only recorded when its request completes
-            // and may have taken effect before that.
-            long startMillis = healthy.fromMillis() - Bounds.OWNER_MILLIS;
-            long writtenMillis = healthy.fromMillis() + Bounds.CONSUL_WRITE_MILLIS;
-            unwritten.add(new Span(startMillis, writtenMillis, instance, reason));
-          }
         }
       }
     }
@@ -100,15 +86,9 @@ final class AlwaysAnAnswer implements Guarantee {
       Reply.Kind kind = answer.reply().kind();
       if (kind == Reply.Kind.CURRENT || kind == Reply.Kind.NEGATIVE) {
         requireComplete(answer, due, tally);
-      } else if (mustBeCurrent && !awaitsOnlyInstance(answer, due)) {
+      } else if (mustBeCurrent) {
         tally.reject(answer, "the member, the owners and the path have had no outage for 30 s");
       }
-    }
-
-    private boolean awaitsOnlyInstance(Answered answer, List<Span> due) {
-      return answer.reply().kind() == Reply.Kind.UNKNOWN
-          && due.isEmpty()
-          && unwritten.stream().anyMatch(span -> span.covers(answer));
     }
 
     /** Returns the instances that the member must know about at the time of the answer. */

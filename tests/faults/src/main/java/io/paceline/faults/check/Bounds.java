@@ -37,11 +37,6 @@ public final class Bounds {
   /** The time for a change to appear in the owner's own answers. */
   static final long OWNER_MILLIS = 2_000;
 
-  /**
-   * The time for a new instance to be written to Consul and reach the members that read from it.
-   */
-  static final long CONSUL_WRITE_MILLIS = 5_000;
-
   /** The time for Consul to expire a dead member's session, and for its readers to notice. */
   static final long SESSION_END_MILLIS = 60_000;
 

@@ -12,7 +12,8 @@ import java.util.List;
 /**
  * Checks that a crashed embedded member's instances disappear from all answers in its datacenter,
  * even stale ones, long before the member is declared dead. Fast detection needs established watch
- * connections, so the check only applies if the datacenter had no outage in the previous 30 s.
+ * connections, so the check only applies if the datacenter had no outage in the previous 30 s. It
+ * does not apply to members that answer from Consul.
  */
 final class CrashIsHidden implements Guarantee {
   /** The fault that kills an embedded member in an otherwise healthy cluster. */
@@ -45,7 +46,10 @@ final class CrashIsHidden implements Guarantee {
       }
     }
     boolean wasMissed =
-        checked == 0 && truth.facts(Injected.class).anyMatch(one -> one.fault().equals(CRASH));
+        checked == 0
+            && truth
+                .facts(Injected.class)
+                .anyMatch(one -> one.fault().equals(CRASH) && !truth.readsConsul(one.target()));
     return new Findings(
         checked, violations, wasMissed ? List.of("it applied to no injected crash") : List.of());
   }
@@ -94,6 +98,7 @@ final class CrashIsHidden implements Guarantee {
       GroundTruth truth, Answered answer, Outage down, List<String> peers) {
     return answer.observer().isMember()
         && peers.contains(answer.observer().host())
+        && !truth.readsConsul(answer.observer().host())
         && answer.atMillis() >= down.atMillis() + boundMillis(truth)
         && answer.untilMillis()
             < Math.min(down.untilMillis(), down.atMillis() + Bounds.DETECTION_MILLIS)

@@ -20,8 +20,8 @@ import java.util.Map;
 /**
  * Checks guarantee 2: once the applicable bound has expired, a current answer contains no dead
  * instances. An instance counts as dead if it is failed, deregistered or draining, if its owner is
- * down, or if its address is outdated. The Consul catalog is checked too, with the bound restarting
- * after each Consul outage.
+ * down, or if its address is outdated. The Consul catalog is checked too. For that catalog and the
+ * members that answer from it, the bound restarts after each Consul outage.
  */
 final class NoDeadInstance implements Guarantee {
   private static final String OWNER_ENDED = "its owner ended";
@@ -155,17 +155,19 @@ final class NoDeadInstance implements Guarantee {
     /**
      * Returns whether the observer can only learn of the failure through session expiry. This
      * happens when a member loses most of its peers, because it then does not report their failures
-     * to Consul. It affects the Consul catalog itself, and any member that reads from Consul and
-     * was down at the time.
+     * to Consul. It affects the Consul catalog itself, and any member that reads from Consul.
      */
     private boolean needsSessionEnd(Outage death) {
-      String host = observer.host();
-      boolean reliesOnConsul =
-          host.equals(Outage.CONSUL)
-              || (truth.readsConsul(host) && coincides(death, host, Outage.Kind.DOWN));
-      return reliesOnConsul
+      return reliesOnConsul()
           && truth.peers(death.host()).stream()
               .anyMatch(peer -> coincides(death, peer, Outage.Kind.OUTNUMBERED));
+    }
+
+    /** Returns whether the observer learns of the instance only through Consul. */
+    private boolean reliesOnConsul() {
+      String host = observer.host();
+      return host.equals(Outage.CONSUL)
+          || (truth.readsConsul(host) && !host.equals(instance.owner()));
     }
 
     private boolean coincides(Outage death, String host, Outage.Kind kind) {
@@ -189,7 +191,8 @@ final class NoDeadInstance implements Guarantee {
               boundMillis,
               outage -> delays(outage, notice, cause),
               host,
-              instance.owner());
+              instance.owner(),
+              reliesOnConsul() ? Outage.CONSUL : host);
       long deadlineMillis =
           Math.max(
               reportedMillis,

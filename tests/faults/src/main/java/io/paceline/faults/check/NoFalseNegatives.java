@@ -122,6 +122,7 @@ final class NoFalseNegatives implements Guarantee {
     List<Span> promises = new ArrayList<>();
     for (Instance instance : truth.instances(key.service())) {
       String host = key.observer().host();
+      String source = truth.readsConsul(host) ? Outage.CONSUL : host;
       for (Span healthy : healthyAndReachable(truth, instance)) {
         // Instances registered before the cluster settled are known to be visible from then on.
         // Periods that follow an outage still get the full bound, because even an early outage may
@@ -133,7 +134,11 @@ final class NoFalseNegatives implements Guarantee {
             beginsWithChange && healthy.fromMillis() <= settledMillis
                 ? settledMillis
                 : truth.deadline(
-                    healthy.fromMillis(), Bounds.VISIBLE_MILLIS, NoFalseNegatives::delays, host);
+                    healthy.fromMillis(),
+                    Bounds.VISIBLE_MILLIS,
+                    NoFalseNegatives::delays,
+                    host,
+                    source);
         promises.add(new Span(visibleMillis, healthy.untilMillis(), instance, healthy.reason()));
       }
     }
@@ -141,7 +146,9 @@ final class NoFalseNegatives implements Guarantee {
   }
 
   private static boolean delays(Outage outage) {
-    return outage.kind() == Outage.Kind.PAUSED || outage.kind() == Outage.Kind.LOSSY;
+    return outage.kind() == Outage.Kind.PAUSED
+        || outage.kind() == Outage.Kind.LOSSY
+        || outage.host().equals(Outage.CONSUL);
   }
 
   private static List<Span> healthyAndReachable(GroundTruth truth, Instance instance) {

@@ -101,10 +101,6 @@ record MemberOptions(Set<Mode> modes, ConsulCluster consul, Path directory) {
     options.add("--consul-max-stale=" + ConsulCluster.MAX_STALE_SECONDS + "s");
     if (modes.contains(Mode.SOURCE_GOSSIP)) {
       options.add("--catalog-source=gossip");
-    } else if (modes.contains(Mode.SOURCE_CONSUL)) {
-      options.add("--catalog-source=consul");
-    } else {
-      options.add("--consul-merge=web-paris");
     }
     if (modes.contains(Mode.CONSUL_CONSISTENT)) {
       options.add("--consul-consistency=consistent");

@@ -34,9 +34,7 @@ public enum Mode {
   /** Paris members read from Consul but don't register with it. */
   CONSUL_READ_ONLY,
   /** Paris members register with Consul but answer queries using only gossip data. */
-  SOURCE_GOSSIP,
-  /** Paris members answer queries using only Consul data. */
-  SOURCE_CONSUL;
+  SOURCE_GOSSIP;
 
   /** The sets of compatible modes. Every mode is in at least one set. */
   private static final List<Set<Mode>> SETS =
@@ -45,7 +43,7 @@ public enum Mode {
           Set.of(CONSUL_TLS, UNENCRYPTED, STRICT_DNS),
           Set.of(IPV6, SOURCE_GOSSIP),
           Set.of(FAKE_CLOCKS, DEAD_ADDRESSES, CONSUL_CONSISTENT, CONSUL_READ_ONLY),
-          Set.of(SOURCE_CONSUL, MDNS_SEED, DELAY),
+          Set.of(MDNS_SEED, DELAY),
           Set.of(ONE_DATACENTER));
 
   /** Returns the modes for a seed. Any six consecutive seeds cover all modes. */

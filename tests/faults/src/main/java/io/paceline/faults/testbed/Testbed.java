@@ -187,9 +187,7 @@ public final class Testbed implements AutoCloseable {
     Clients clients = new Clients(recorder, threads, subscribers);
     if (hasParis()) {
       clients.poll(
-          new Observer(Outage.CONSUL, PARIS, Observer.Api.CONSUL),
-          consul,
-          modes.contains(Mode.CONSUL_READ_ONLY) ? List.of(EXTERNAL_SERVICE) : servicesOf(PARIS));
+          new Observer(Outage.CONSUL, PARIS, Observer.Api.CONSUL), consul, servicesOf(PARIS));
     }
     for (MemberHost member : members()) {
       List<String> names = new ArrayList<>(servicesOf(member.machine().datacenter()));
@@ -202,7 +200,10 @@ public final class Testbed implements AutoCloseable {
   }
 
   private List<String> servicesOf(String datacenter) {
-    return List.copyOf(requireNonNull(services.get(datacenter)));
+    // Members that do not register in Consul cannot see each other's services there (rule A1).
+    return datacenter.equals(PARIS) && modes.contains(Mode.CONSUL_READ_ONLY)
+        ? List.of(EXTERNAL_SERVICE)
+        : List.copyOf(requireNonNull(services.get(datacenter)));
   }
 
   /** Records the periods in which a member, a Consul server or this JVM is starved of CPU. */

@@ -74,13 +74,13 @@ class AlwaysAnAnswerTest {
   }
 
   @Test
-  void a_service_may_be_unknown_while_its_only_instance_is_on_the_way_to_consul() {
-    history.add(new ReadsConsul(0, "owner"));
+  void a_service_must_not_be_unknown_while_its_only_instance_is_on_the_way_to_consul() {
+    history.add(new ReadsConsul(0, "peer"));
     history.change(10, new Instance("web", 81, "owner", "owner"), Changed.State.HEALTHY);
     history.change(12, HandMadeHistory.WEB, Changed.State.DEAD);
     history.answers(PEER, UNKNOWN, 11, 13, 15).answers(PEER, STALE, 14);
 
-    assertThat(history.violations(guarantee)).containsExactly(11, 14, 15);
+    assertThat(history.violations(guarantee)).containsExactly(11, 13, 14, 15);
   }
 
   @Test

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.paceline.faults.history.Fact.Delayed;
 import io.paceline.faults.history.Fact.Injected;
 import io.paceline.faults.history.Fact.Outage;
+import io.paceline.faults.history.Fact.ReadsConsul;
 import io.paceline.faults.history.Fact.Watching;
 import io.paceline.faults.history.Observer;
 import java.util.List;
@@ -43,6 +44,12 @@ class CrashIsHiddenTest {
         .containsExactly(61, 62);
     assertThat(killed(Observer.Api.JAVA).add(new Delayed(0, 280)).violations(GUARANTEE))
         .containsExactly(62);
+  }
+
+  @Test
+  void it_does_not_apply_to_a_member_that_answers_from_consul() {
+    HandMadeHistory history = killed(Observer.Api.JAVA).add(new ReadsConsul(0, "peer"));
+    assertThat(history.violations(GUARANTEE)).isEmpty();
   }
 
   @Test

@@ -105,7 +105,7 @@ class NoDeadInstanceTest {
   }
 
   @Test
-  void an_outage_of_consul_restarts_the_bound_of_its_catalog_but_not_that_of_a_member() {
+  void an_outage_of_consul_restarts_the_bound_of_its_catalog_and_of_the_members_that_read_it() {
     Observer consul = new Observer(Outage.CONSUL, "paris", Observer.Api.CONSUL);
     history
         .change(10, WEB, Changed.State.DEAD)
@@ -113,6 +113,9 @@ class NoDeadInstanceTest {
     history.answers(PEER, SHOWN, 41).answers(consul, SHOWN, 59, 60);
 
     assertThat(history.violations(guarantee)).containsExactly(41, 60);
+
+    history.add(new ReadsConsul(0, "peer"));
+    assertThat(history.answers(PEER, SHOWN, 61).violations(guarantee)).containsExactly(60, 61);
   }
 
   @Test

@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.paceline.faults.history.Fact.Answered;
 import io.paceline.faults.history.Fact.Changed;
 import io.paceline.faults.history.Fact.Outage;
+import io.paceline.faults.history.Fact.ReadsConsul;
 import io.paceline.faults.history.Fact.Watching;
 import io.paceline.faults.history.Instance;
 import io.paceline.faults.history.Observer;
@@ -30,6 +31,17 @@ class NoFalseNegativesTest {
 
     assertThat(history.violations(guarantee)).containsExactly(6);
     assertThat(history.check(guarantee).checked()).isEqualTo(3);
+  }
+
+  @Test
+  void an_outage_of_consul_delays_a_new_instance_only_for_the_members_that_read_it() {
+    history.change(5, HandMadeHistory.WEB, Changed.State.DEAD);
+    history.change(20, HandMadeHistory.WEB, Changed.State.HEALTHY);
+    history.outage(10, 60, Outage.CONSUL, Outage.Kind.UNREACHABLE).answers(PEER, NEGATIVE, 89, 91);
+    assertThat(history.violations(guarantee)).containsExactly(89, 91);
+
+    history.add(new ReadsConsul(0, "peer"));
+    assertThat(history.violations(guarantee)).containsExactly(91);
   }
 
   @Test

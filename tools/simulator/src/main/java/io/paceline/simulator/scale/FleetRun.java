@@ -185,12 +185,12 @@ public final class FleetRun {
   private final class Deliveries implements Checker {
     @Override
     public void onEvent(VirtualNode node, EngineEvent event) {
-      if (event instanceof EngineEvent.DeliveryAwaited) {
+      if (event instanceof EngineEvent.DeliveryAwaited awaited) {
         simulation.schedule(
             Duration.ZERO,
             () -> {
               if (node.isUp()) {
-                node.command(new Command.Delivered());
+                node.command(new Command.Delivered(awaited.owners()));
               }
             });
       }

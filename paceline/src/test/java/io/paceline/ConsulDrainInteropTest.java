@@ -1,0 +1,191 @@
+package io.paceline;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.sun.net.httpserver.HttpServer;
+import io.paceline.catalog.balancer.ServiceChooser;
+import io.paceline.catalog.registry.Acknowledgements;
+import io.paceline.testing.ConsulProcess;
+import io.paceline.testing.Interop;
+import io.paceline.testing.Promise;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * Shuts down instances that are registered in a real Consul server while callers are using them.
+ */
+@Interop
+class ConsulDrainInteropTest {
+  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final int CALLER_THREADS = 4;
+
+  private final Deque<AutoCloseable> started = new ArrayDeque<>();
+  private final Queue<Exception> failures = new ConcurrentLinkedQueue<>();
+
+  /**
+   * Callers hold the read lock from choosing an instance until its response, so that a server can
+   * stop gracefully: it finishes the requests in flight, and refuses every later one.
+   */
+  private final ReadWriteLock inFlight = new ReentrantReadWriteLock(/* fair= */ true);
+
+  private ConsulProcess consul;
+  private volatile boolean calling = true;
+
+  private record Instance(Paceline member, HttpServer server, AtomicInteger requests) {}
+
+  @BeforeEach
+  void startConsul() throws IOException {
+    consul = ConsulProcess.startDev();
+    started.push(consul);
+  }
+
+  @AfterEach
+  void stop() throws Exception {
+    calling = false;
+    for (AutoCloseable part : started) {
+      part.close();
+    }
+  }
+
+  /** With 300 polled services, the turn of each one comes only every 10 s. */
+  @ParameterizedTest(name = "gossip {0}, {1} watches, {2} other services")
+  @CsvSource({"true, 64, 0", "true, 0, 300", "false, 64, 0", "false, 0, 0"})
+  @Promise("A2")
+  void graceful_shutdown_loses_no_request(boolean gossip, int watches, int otherServices)
+      throws Exception {
+    Paceline.Builder reader = Paceline.builder().node("caller").consulMaxWatches(watches);
+    Paceline caller = start(gossip ? reader.bind("127.0.0.1:0") : reader);
+    List<Instance> instances = new ArrayList<>();
+    for (int i = 0; i < 4; i++) {
+      instances.add(startInstance("web-" + i, caller));
+    }
+    for (int i = 0; i < otherServices; i++) {
+      caller.catalog().load("other-" + i).join();
+    }
+    startCalls(caller.service("web"));
+    instances.forEach(this::awaitRequests);
+
+    for (Instance leaving : instances.subList(1, instances.size())) {
+      leaving.member().close();
+      stopGracefully(leaving.server());
+      awaitRequests(instances.get(0));
+    }
+  }
+
+  @Test
+  @Promise("A2")
+  void member_does_not_acknowledge_a_drain_that_it_cannot_read_from_consul() throws Exception {
+    Paceline caller = start(Paceline.builder().node("caller").bind("127.0.0.1:0"));
+    Paceline bystander = start(joining(caller).node("bystander"));
+    Paceline owner = startInstance("web-0", caller).member();
+    caller.service("web").await(PATIENCE);
+    awaitMember(owner, bystander);
+    consul.pause();
+
+    Acknowledgements duringOutage = owner.registry().drain("web", PATIENCE).join();
+    consul.resume();
+
+    assertThat(duringOutage.missing()).containsExactlyInAnyOrder("caller", "Consul's servers");
+    await().atMost(PATIENCE).until(() -> owner.registry().acknowledged().join().isComplete());
+    assertThat(caller.catalog().lookup("web").entries())
+        .singleElement()
+        .matches(entry -> entry.instance().drainingUntil().isPresent());
+  }
+
+  private Paceline start(Paceline.Builder builder) throws IOException {
+    Paceline member = builder.consul(consul.http()).start();
+    started.push(member::abort);
+    return member;
+  }
+
+  private static Paceline.Builder joining(Paceline seed) {
+    return seed.gossip()
+        .map(node -> "127.0.0.1:" + node.address().getPort())
+        .map(address -> Paceline.builder().bind("127.0.0.1:0").join(address))
+        .orElseGet(Paceline::builder);
+  }
+
+  private static void awaitMember(Paceline viewer, Paceline other) {
+    viewer
+        .gossip()
+        .ifPresent(
+            node -> await().atMost(PATIENCE).until(() -> node.member(other.name()).isPresent()));
+  }
+
+  private Instance startInstance(String name, Paceline caller) throws Exception {
+    AtomicInteger requests = new AtomicInteger();
+    HttpServer server =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    server.createContext(
+        "/",
+        exchange -> {
+          requests.incrementAndGet();
+          exchange.sendResponseHeaders(204, -1);
+          exchange.close();
+        });
+    server.start();
+    started.push(() -> server.stop(0));
+    Paceline member = start(joining(caller).node(name));
+    member.register("web", server.getAddress().getPort()).awaitConsul(PATIENCE);
+    awaitMember(member, caller);
+    return new Instance(member, server, requests);
+  }
+
+  private void stopGracefully(HttpServer server) {
+    inFlight.writeLock().lock();
+    try {
+      server.stop(0);
+    } finally {
+      inFlight.writeLock().unlock();
+    }
+  }
+
+  private void awaitRequests(Instance instance) {
+    int wanted = instance.requests().get() + 50;
+    await()
+        .atMost(PATIENCE)
+        .until(() -> instance.requests().get() >= wanted || !failures.isEmpty());
+    assertThat(failures).isEmpty();
+  }
+
+  private void startCalls(ServiceChooser web) throws Exception {
+    web.await(PATIENCE);
+    for (int i = 0; i < CALLER_THREADS; i++) {
+      Thread thread = new Thread(() -> callUntilStopped(web));
+      thread.start();
+      started.push(thread::join);
+    }
+  }
+
+  /** Calls without retries, which would hide a request to an instance that has stopped. */
+  private void callUntilStopped(ServiceChooser web) {
+    while (calling && failures.isEmpty()) {
+      inFlight.readLock().lock();
+      try (InputStream body = web.choose().orElseThrow().uri("http").toURL().openStream()) {
+        body.readAllBytes();
+      } catch (IOException | RuntimeException e) {
+        failures.add(e);
+      } finally {
+        inFlight.readLock().unlock();
+      }
+    }
+  }
+}
