@@ -37,7 +37,7 @@ public final class FairBudget<K> {
    * if the limit would be exceeded.
    */
   public synchronized boolean take(K sender, long bytes) {
-    if (bytes > room(sender) || !account.tryResize(total() + bytes)) {
+    if (bytes > room(sender)) {
       return false;
     }
     add(sender, bytes);
@@ -46,7 +46,6 @@ public final class FairBudget<K> {
 
   /** Releases previously reserved bytes. */
   public synchronized void release(K sender, long bytes) {
-    account.resize(total() - bytes);
     add(sender, -bytes);
   }
 
@@ -62,7 +61,7 @@ public final class FairBudget<K> {
   }
 
   private void add(K sender, long bytes) {
-
+    account.resize(total() + bytes);
     bySender.merge(sender, bytes, Long::sum);
     bySender.remove(sender, 0L);
   }

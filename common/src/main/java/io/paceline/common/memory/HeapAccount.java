@@ -8,7 +8,7 @@ public final class HeapAccount {
   private final HeapShare share;
   private final long bytesMax;
 
-  private volatile long bytes; // written under the budget's lock
+  private volatile long bytes; // written under this account's lock
   private volatile DoubleSupplier utilization = () -> 0;
 
   HeapAccount(HeapBudget budget, HeapShare share, long bytesMax) {
@@ -21,36 +21,28 @@ public final class HeapAccount {
     return bytes;
   }
 
-  /** Returns the current limit, which can drop below {@link #bytes} when other shares borrow. */
   public long limit() {
-    synchronized (budget) {
-      return share.borrows() ? Math.min(bytesMax, bytes + budget.room(share)) : bytesMax;
-    }
+    return bytesMax;
   }
 
   /** Sets the size, unless it would grow beyond the limit. Returns whether it was set. */
-  public boolean tryResize(long newBytes) {
-    synchronized (budget) {
-      boolean fits = newBytes <= bytes || newBytes <= limit();
-      if (fits) {
-        resize(newBytes);
-      }
-      return fits;
+  public synchronized boolean tryResize(long newBytes) {
+    boolean fits = newBytes <= bytes || newBytes <= bytesMax;
+    if (fits) {
+      resize(newBytes);
     }
+    return fits;
   }
 
   /** Sets the size unconditionally. The caller must check the limit or evict entries to meet it. */
-  public void resize(long newBytes) {
-    synchronized (budget) {
-      long growth = newBytes - bytes;
-      bytes = newBytes;
-      budget.onResized(this, growth);
-    }
+  public synchronized void resize(long newBytes) {
+    bytes = newBytes;
+    budget.onResized(this);
   }
 
-  /** Returns the given number of bytes as a fraction of the current limit. */
+  /** Returns the given number of bytes as a fraction of the limit. */
   public double partOfLimit(long someBytes) {
-    return (double) someBytes / Math.max(1, limit());
+    return (double) someBytes / Math.max(1, bytesMax);
   }
 
   /**

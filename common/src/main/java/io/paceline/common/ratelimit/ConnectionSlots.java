@@ -74,7 +74,7 @@ public final class ConnectionSlots {
     byte[] address = client.getAddress();
     ByteBuffer source = ByteBuffer.wrap(address, 0, Math.min(address.length, prefixBytes));
     Set<Connection> own = bySource.getOrDefault(source, Set.of());
-    int free = Math.max(0, max() - sources.size());
+    int free = max() - sources.size();
     boolean atOwnLimit = own.size() >= perAddressMax.applyAsInt(free);
     if ((atOwnLimit || free == 0) && !evictLongestIdle(atOwnLimit ? own : sources.keySet())) {
       return false;

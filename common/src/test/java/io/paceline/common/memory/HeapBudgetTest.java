@@ -3,55 +3,32 @@ package io.paceline.common.memory;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.testing.Promise;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Collections;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class HeapBudgetTest {
-  private static final long PERCENT = 10_000_000;
+  private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
 
-  private final HeapBudget budget = new HeapBudget(100 * PERCENT);
-  private final HeapAccount replicas = budget.open(HeapShare.REPLICAS);
+  private final HeapBudget budget = new HeapBudget();
 
   @Test
   @Promise("L8")
-  void full_shares_get_their_reserves_and_leave_a_fifth_of_the_heap_whichever_fills_first() {
-    for (long heapBytes : List.of(32L << 20, 96L << 20, 1L << 30)) {
-      List<HeapShare> order = new ArrayList<>(Arrays.asList(HeapShare.values()));
-      for (int first = 0; first < order.size(); first++) {
-        Collections.rotate(order, 1);
-        HeapBudget filled = new HeapBudget(heapBytes);
-        for (HeapShare share : order) {
-          assertThat(fill(filled.open(share)))
-              .isBetween(heapBytes / 100 * share.reservedPercent, share.bytes(heapBytes));
-        }
-        assertThat(filled.usage().stream().mapToLong(HeapUsage::bytes).sum())
-            .isEqualTo(heapBytes / 100 * 78);
-      }
+  void each_share_gets_its_percentage_whatever_the_others_use_and_a_sixth_of_the_heap_remains() {
+    for (HeapShare share : HeapShare.values()) {
+      assertThat(fill(budget.open(share))).isEqualTo(HEAP_BYTES / 100 * share.percent);
     }
+
+    long charged = HEAP_BYTES / 100 * 83;
+    assertThat(budget.usage().stream().mapToLong(HeapUsage::bytes).sum()).isEqualTo(charged);
+    assertThat(budget.unchargedBytes()).isEqualTo(HEAP_BYTES - charged);
   }
 
   @Test
-  void the_catalog_borrows_what_the_others_do_not_use_and_gives_it_back() {
-    HeapAccount members = budget.open(HeapShare.MEMBERS);
-    members.resize(5 * PERCENT);
-    assertThat(fill(replicas)).isEqualTo(46 * PERCENT);
-    assertThat(members.tryResize(5 * PERCENT + 1)).isFalse();
-    assertThat(members.tryResize(5 * PERCENT - 1)).as("it may always shrink").isTrue();
+  void an_account_above_its_limit_may_shrink_but_not_grow() {
+    HeapAccount members = budget.open(HeapShare.MEMBERS, 100);
+    members.resize(200);
 
-    members.resize(0);
-    assertThat(fill(replicas)).isEqualTo(48 * PERCENT);
-    replicas.resize(0);
-    assertThat(fill(members)).isEqualTo(10 * PERCENT);
-  }
-
-  @Test
-  void a_flood_of_connections_leaves_a_large_catalog_room_to_change() {
-    replicas.resize(44 * PERCENT);
-    assertThat(fill(budget.open(HeapShare.HTTP_CONNECTIONS))).isEqualTo(5 * PERCENT);
-    assertThat(replicas.limit()).isEqualTo(46 * PERCENT);
+    assertThat(members.tryResize(201)).isFalse();
+    assertThat(members.tryResize(199)).isTrue();
   }
 
   @Test

@@ -14,9 +14,7 @@ class HeapShareTest {
   void the_documentation_lists_every_share() throws IOException {
     String page = Files.readString(Path.of("../docs/reference/limits.md"));
     for (HeapShare share : HeapShare.values()) {
-      assertThat(page)
-          .contains(
-              "| `%s` | %s %% | %s %% |".formatted(share, share.reservedPercent, share.percent));
+      assertThat(page).contains("| `%s` | %s %% |".formatted(share, share.percent));
     }
   }
 

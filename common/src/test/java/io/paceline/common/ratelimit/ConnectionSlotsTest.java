@@ -2,7 +2,6 @@ package io.paceline.common.ratelimit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.common.memory.HeapAccount;
 import io.paceline.common.memory.HeapBudget;
 import io.paceline.common.memory.HeapShare;
 import io.paceline.common.memory.HeapUsage;
@@ -105,20 +104,14 @@ class ConnectionSlotsTest {
   }
 
   @Test
-  void slots_shrink_while_the_catalog_borrows_and_only_busy_ones_count_as_utilized()
-      throws UnknownHostException {
-    HeapBudget heap = new HeapBudget(10_000);
-    slots = ConnectionSlots.withFairShares(heap.open(HeapShare.HTTP_CONNECTIONS), 10);
+  void only_busy_slots_count_as_utilized() throws UnknownHostException {
+    HeapBudget heap = new HeapBudget();
+    slots = ConnectionSlots.withFairShares(heap.open(HeapShare.HTTP_CONNECTIONS, 300), 10);
     idle("10.0.0.1", 1);
     assertThat(heap.usage()).contains(new HeapUsage(HeapShare.HTTP_CONNECTIONS, 10, 0));
 
-    HeapAccount replicas = heap.open(HeapShare.REPLICAS);
-    replicas.resize(replicas.limit());
     assertThat(takeAll("10.0.0.1")).isEqualTo(15);
     assertThat(heap.usage()).contains(new HeapUsage(HeapShare.HTTP_CONNECTIONS, 150, 100));
-
-    replicas.resize(0);
-    assertThat(takeAll("10.0.0.1")).isEqualTo(25);
   }
 
   @Test

@@ -127,7 +127,8 @@ public final class ResponseCache {
 
   /** Creates a cache that is limited to its heap share or 64 MiB, whichever is smaller. */
   public static ResponseCache of(HeapBudget heap) {
-    return new ResponseCache(heap.open(HeapShare.DNS_CACHE, 64L << 20));
+    return new ResponseCache(
+        heap.open(HeapShare.DNS_CACHE, HeapShare.DNS_CACHE.bytesUpTo(64L << 20)));
   }
 
   /** Returns the cache's memory to the budget. Call this after the last query. */

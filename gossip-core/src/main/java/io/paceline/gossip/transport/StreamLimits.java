@@ -31,10 +31,11 @@ final class StreamLimits {
   static final int STREAMS_RESERVED = 32;
 
   /**
-   * The combined memory limit for all streams. Half of it is enough to decompress the largest
-   * message.
+   * The combined memory limit for all streams. Half of the maximum is enough to decompress the
+   * largest message. The minimum lets replication messages fit in a small heap, or a lagging member
+   * could not catch up.
    */
-  static final long BYTES_MAX = HeapShare.GOSSIP_STREAMS.bytesUpTo(128L << 20);
+  static final long BYTES_MAX = Math.max(6 << 20, HeapShare.GOSSIP_STREAMS.bytesUpTo(128L << 20));
 
   private final Predicate<InetAddress> known;
 

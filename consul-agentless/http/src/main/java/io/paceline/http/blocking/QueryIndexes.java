@@ -17,7 +17,8 @@ import java.util.Map;
 public final class QueryIndexes {
   public static final String HEADER = "X-Consul-Index";
 
-  private static final long BYTES_MAX = 8 << 20; // enough for 10,000 queries
+  /** The cap of 8 MiB is enough for 10,000 queries. */
+  private static final long BYTES_MAX = HeapShare.HTTP_INDEXES.bytesUpTo(8 << 20);
 
   private record Indexed(String contentHash, boolean isStale, long index) {}
 
@@ -62,7 +63,7 @@ public final class QueryIndexes {
     if (known.put(key, indexed) == null) {
       bytes += key.bytes();
     }
-    long bytesMax = Math.max(0, account.limit());
+    long bytesMax = account.limit();
     for (Iterator<QueryKey> eldest = known.keySet().iterator(); bytes > bytesMax; eldest.remove()) {
       bytes -= eldest.next().bytes();
     }

@@ -93,7 +93,9 @@ public final class HttpServer implements AutoCloseable {
     this.idle = idle;
     slots =
         ConnectionSlots.withFairShares(
-            heap.open(HeapShare.HTTP_CONNECTIONS, connectionsMax * HttpLimits.CONNECTION_BYTES),
+            heap.open(
+                HeapShare.HTTP_CONNECTIONS,
+                HeapShare.HTTP_CONNECTIONS.bytesUpTo(connectionsMax * HttpLimits.CONNECTION_BYTES)),
             HttpLimits.CONNECTION_BYTES);
     requests = new FairBudget<>(heap.open(HeapShare.HTTP_REQUESTS, HttpLimits.REQUESTS_BYTES_MAX));
     responses = new ResponseBudget(heap.open(HeapShare.HTTP_RESPONSES), System::nanoTime, faults);
