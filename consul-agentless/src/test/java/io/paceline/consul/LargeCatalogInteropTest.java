@@ -1,6 +1,6 @@
 package io.paceline.consul;
 
-import static io.paceline.consul.ScriptedCatalog.current;
+import static io.paceline.consul.Lookups.current;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
