@@ -783,7 +783,7 @@
                 io/paceline/catalog/*,io/paceline/catalog/inmemory/*,io/paceline/catalog/registry/*,io/paceline/catalog/balancer/*,
                 io/paceline/gossip/*,io/paceline/gossip/cluster/*,
                 io/paceline/dns/*,
-                io/paceline/consul/*,io/paceline/consul/config/*,io/paceline/consul/status/*,
+                io/paceline/consul/*,
                 io/paceline/consul/ecwid/*,io/paceline/grpc/**,io/paceline/httpclient/**,io/paceline/okhttp/**,
                 io/paceline/quarkus/**,io/paceline/spring/**,io/paceline/testkit/**
               </includes>
@@ -853,8 +853,6 @@
                   <include>io.paceline.gossip.cluster</include>
                   <include>io.paceline.dns</include>
                   <include>io.paceline.consul</include>
-                  <include>io.paceline.consul.config</include>
-                  <include>io.paceline.consul.status</include>
                   <include>io.paceline.httpclient</include>
                   <include>io.paceline.okhttp</include>
                   <include>io.paceline.grpc</include>

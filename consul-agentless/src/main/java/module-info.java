@@ -21,21 +21,16 @@ module io.paceline.consul {
   requires org.slf4j;
 
   exports io.paceline.consul;
-  exports io.paceline.consul.config;
-  exports io.paceline.consul.status;
 
   // Internal packages, exported only to other Paceline modules.
   exports io.paceline.consul.agent to
       io.paceline;
   exports io.paceline.consul.client to
       io.paceline,
+      io.paceline.consul.ecwid,
       io.paceline.http;
   exports io.paceline.consul.cluster to
       io.paceline;
-  exports io.paceline.consul.embedded to
-      io.paceline,
-      io.paceline.consul.ecwid,
-      io.paceline.http;
   exports io.paceline.consul.gossip to
       io.paceline;
   exports io.paceline.consul.json to
@@ -49,8 +44,6 @@ module io.paceline.consul {
   exports io.paceline.consul.reap to
       io.paceline;
   exports io.paceline.consul.register to
-      io.paceline;
-  exports io.paceline.consul.settings to
       io.paceline,
       io.paceline.consul.ecwid,
       io.paceline.http;

@@ -24,8 +24,6 @@ module io.paceline.dns {
   exports io.paceline.dns;
 
   // Not public API.
-  exports io.paceline.dns.config to
-      io.paceline;
   exports io.paceline.dns.mdns to
       io.paceline;
   exports io.paceline.dns.resolve to

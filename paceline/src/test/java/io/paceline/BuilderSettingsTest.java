@@ -3,7 +3,7 @@ package io.paceline;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import io.paceline.consul.settings.ConsulToken;
+import io.paceline.consul.client.ConsulToken;
 import io.paceline.settings.Setting;
 import io.paceline.settings.SettingValues;
 import io.paceline.settings.Settings;

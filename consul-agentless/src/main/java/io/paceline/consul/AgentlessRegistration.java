@@ -1,8 +1,7 @@
 package io.paceline.consul;
 
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.consul.embedded.NodeRegistration;
-import io.paceline.consul.status.ConsulException;
+import io.paceline.consul.register.NodeRegistration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

@@ -1,11 +1,10 @@
 package io.paceline.consul;
 
 import io.paceline.catalog.ServiceCatalog;
-import io.paceline.consul.config.ConsulConfig;
-import io.paceline.consul.embedded.ConsulConnection;
-import io.paceline.consul.embedded.NodeRegistration;
-import io.paceline.consul.settings.ClientConfig;
-import io.paceline.consul.settings.RegistrationConfig;
+import io.paceline.consul.client.ConsulConnection;
+import io.paceline.consul.client.LoadedConfig;
+import io.paceline.consul.register.NodeDescription;
+import io.paceline.consul.register.NodeRegistration;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +19,7 @@ public final class ConsulServers implements AutoCloseable {
   private @Nullable ServiceCatalog catalog; // guarded by this
 
   private ConsulServers(ConsulConfig config) throws IOException {
-    connection = ConsulConnection.of(ClientConfig.load(config));
+    connection = ConsulConnection.of(LoadedConfig.load(config));
   }
 
   /**
@@ -60,7 +59,7 @@ public final class ConsulServers implements AutoCloseable {
   }
 
   NodeRegistration startRegistration(String node, String advertise) {
-    return NodeRegistration.start(connection, RegistrationConfig.of(node, advertise));
+    return NodeRegistration.start(connection, NodeDescription.of(node, advertise));
   }
 
   /** Closes the catalog and aborts in-flight requests. */

@@ -7,15 +7,13 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.consul.client.ConsulRequest;
+import io.paceline.consul.client.LoadedConfig;
 import io.paceline.consul.client.ScriptedServer;
 import io.paceline.consul.client.ServerGroup;
-import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.mapping.HealthResponse;
 import io.paceline.consul.model.ConsulModel;
 import io.paceline.consul.model.ModelRequest;
 import io.paceline.consul.model.ModelResponse;
-import io.paceline.consul.settings.ClientConfig;
-import io.paceline.consul.status.ConsulException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -83,7 +81,7 @@ final class AgentlessRegistrationTest {
 
   /** Reads the instance from the server. */
   private ServiceInstance shown() throws ConsulException {
-    try (ServerGroup reader = ServerGroup.of(ClientConfig.of(server.address().toString()))) {
+    try (ServerGroup reader = ServerGroup.of(LoadedConfig.of(server.address().toString()))) {
       String body = reader.call(ConsulRequest.get(PATIENCE, "health", "service", "web")).body();
       return HealthResponse.parse(body).get(0).instance();
     }

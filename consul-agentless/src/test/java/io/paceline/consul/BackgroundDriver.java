@@ -2,6 +2,7 @@ package io.paceline.consul;
 
 import io.paceline.catalog.Subscription;
 import io.paceline.common.concurrent.OwnedThreads;
+import io.paceline.consul.client.ConsulAddress;
 import io.paceline.consul.client.ConsulDriver;
 import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.ConsulResponse;
@@ -10,7 +11,6 @@ import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.client.ServerKind;
 import io.paceline.consul.model.ConsulModel;
 import io.paceline.consul.model.VirtualDriver;
-import io.paceline.consul.settings.ConsulAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;

@@ -5,14 +5,12 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.front.CatalogFront;
-import io.paceline.consul.config.ConsulConfig;
-import io.paceline.consul.embedded.ConsulConnection;
-import io.paceline.consul.embedded.NodeRegistration;
+import io.paceline.consul.client.ConsulConnection;
+import io.paceline.consul.client.ConsulToken;
+import io.paceline.consul.client.LoadedConfig;
 import io.paceline.consul.reap.FencedWrites;
-import io.paceline.consul.settings.ClientConfig;
-import io.paceline.consul.settings.ConsulToken;
-import io.paceline.consul.settings.RegistrationConfig;
-import io.paceline.consul.status.ConsulException;
+import io.paceline.consul.register.NodeDescription;
+import io.paceline.consul.register.NodeRegistration;
 import io.paceline.testing.ConsulOverHttp;
 import io.paceline.testing.ConsulProcess;
 import java.time.Duration;
@@ -87,7 +85,7 @@ final class ConsulAclInteropTest {
       throws Exception {
     String token = consul.put("/v1/acl/token", "{\"Policies\":[{\"Name\":\"" + policy + "\"}]}");
     return ConsulConnection.of(
-        ClientConfig.builder(settings.build())
+        LoadedConfig.builder(settings.build())
             .token(ConsulToken.of(value(token, "SecretID")))
             .connectTimeout(Duration.ofSeconds(2))
             .requestTimeout(Duration.ofSeconds(10))
@@ -97,7 +95,7 @@ final class ConsulAclInteropTest {
 
   private static NodeRegistration start(ConsulConnection servers, String member) {
     return NodeRegistration.start(
-        servers, RegistrationConfig.builder(member, "127.0.0.1").expectedProcesses(1).build());
+        servers, NodeDescription.builder(member, "127.0.0.1").expectedProcesses(1).build());
   }
 
   private static void register(NodeRegistration registration, String id) throws Exception {

@@ -7,10 +7,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.front.CatalogFront;
+import io.paceline.consul.client.ConsulConnection;
+import io.paceline.consul.client.LoadedConfig;
 import io.paceline.consul.client.ScriptedServer;
-import io.paceline.consul.config.ConsulConfig;
-import io.paceline.consul.embedded.ConsulConnection;
-import io.paceline.consul.settings.ClientConfig;
 import io.paceline.testing.Extended;
 import java.io.IOException;
 import java.time.Duration;
@@ -35,7 +34,7 @@ final class ConsulCatalogTest {
     server = new ScriptedServer(ScriptedServer.always(200, ONE, "X-Consul-Index: 5"));
     servers =
         ConsulConnection.of(
-            ClientConfig.builder(
+            LoadedConfig.builder(
                     ConsulConfig.builder(server.address().toString()).maxStale(SHORT).build())
                 .connectTimeout(SHORT)
                 .requestTimeout(SHORT)

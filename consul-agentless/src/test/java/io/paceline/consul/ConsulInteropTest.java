@@ -15,17 +15,14 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.Weights;
 import io.paceline.catalog.front.CatalogFront;
+import io.paceline.consul.ConsulException.Kind;
+import io.paceline.consul.client.ConsulConnection;
 import io.paceline.consul.client.ConsulRequest;
-import io.paceline.consul.config.ConsulConfig;
-import io.paceline.consul.config.ReadConsistency;
-import io.paceline.consul.embedded.ConsulConnection;
-import io.paceline.consul.embedded.NodeRegistration;
+import io.paceline.consul.client.LoadedConfig;
 import io.paceline.consul.mapping.NodeIdentity;
 import io.paceline.consul.reap.FencedWrites;
-import io.paceline.consul.settings.ClientConfig;
-import io.paceline.consul.settings.RegistrationConfig;
-import io.paceline.consul.status.ConsulException;
-import io.paceline.consul.status.ConsulException.Kind;
+import io.paceline.consul.register.NodeDescription;
+import io.paceline.consul.register.NodeRegistration;
 import io.paceline.testing.ConsulOverHttp;
 import java.io.IOException;
 import java.time.Duration;
@@ -93,11 +90,11 @@ class ConsulInteropTest {
   }
 
   private static ConsulConnection connection(ConsulConfig.Builder settings) {
-    return ConsulConnection.of(ClientConfig.builder(settings.build()).build());
+    return ConsulConnection.of(LoadedConfig.builder(settings.build()).build());
   }
 
-  private RegistrationConfig config() {
-    return RegistrationConfig.builder(member, "127.0.0.9").expectedProcesses(1).build();
+  private NodeDescription config() {
+    return NodeDescription.builder(member, "127.0.0.9").expectedProcesses(1).build();
   }
 
   private String node() {
@@ -393,8 +390,8 @@ class ConsulInteropTest {
 
   @Test
   void server_that_stops_answering_loses_no_cached_data() throws Exception {
-    ClientConfig impatient =
-        ClientConfig.builder(settings().maxStale(Duration.ofSeconds(2)).build())
+    LoadedConfig impatient =
+        LoadedConfig.builder(settings().maxStale(Duration.ofSeconds(2)).build())
             .connectTimeout(Duration.ofSeconds(1))
             .requestTimeout(Duration.ofSeconds(1))
             .blockingQueryWait(Duration.ofSeconds(1))

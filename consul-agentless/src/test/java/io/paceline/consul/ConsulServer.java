@@ -1,12 +1,11 @@
 package io.paceline.consul;
 
 import com.google.gson.JsonElement;
+import io.paceline.consul.client.ConsulAddress;
 import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.ConsulResponse;
+import io.paceline.consul.client.LoadedConfig;
 import io.paceline.consul.client.ServerGroup;
-import io.paceline.consul.settings.ClientConfig;
-import io.paceline.consul.settings.ConsulAddress;
-import io.paceline.consul.status.ConsulException;
 import io.paceline.testing.ConsulProcess;
 import java.io.IOException;
 import java.time.Duration;
@@ -20,7 +19,7 @@ final class ConsulServer implements AutoCloseable {
   private ConsulServer(ConsulProcess process) {
     this.process = process;
     this.address = ConsulAddress.parse(process.http());
-    this.servers = ServerGroup.of(ClientConfig.of(process.http()));
+    this.servers = ServerGroup.of(LoadedConfig.of(process.http()));
   }
 
   /**

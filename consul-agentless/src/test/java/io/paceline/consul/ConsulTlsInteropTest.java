@@ -7,14 +7,12 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.front.CatalogFront;
+import io.paceline.consul.ConsulException.Kind;
+import io.paceline.consul.client.ConsulConnection;
 import io.paceline.consul.client.ConsulRequest;
-import io.paceline.consul.config.ConsulConfig;
-import io.paceline.consul.embedded.ConsulConnection;
-import io.paceline.consul.embedded.NodeRegistration;
-import io.paceline.consul.settings.ClientConfig;
-import io.paceline.consul.settings.RegistrationConfig;
-import io.paceline.consul.status.ConsulException;
-import io.paceline.consul.status.ConsulException.Kind;
+import io.paceline.consul.client.LoadedConfig;
+import io.paceline.consul.register.NodeDescription;
+import io.paceline.consul.register.NodeRegistration;
 import io.paceline.testing.ConsulProcess;
 import io.paceline.testing.Interop;
 import io.paceline.testing.Ports;
@@ -87,7 +85,7 @@ final class ConsulTlsInteropTest {
   }
 
   private static ConsulConnection servers(ConsulConfig.Builder config) throws IOException {
-    return ConsulConnection.of(ClientConfig.load(config.build()));
+    return ConsulConnection.of(LoadedConfig.load(config.build()));
   }
 
   private static ConsulException failure(ConsulConfig.Builder config) throws IOException {
@@ -153,8 +151,8 @@ final class ConsulTlsInteropTest {
 
   @Test
   void services_are_registered_and_read_over_tls() throws Exception {
-    RegistrationConfig config =
-        RegistrationConfig.builder("tls-1", "127.0.0.1").expectedProcesses(1).build();
+    NodeDescription config =
+        NodeDescription.builder("tls-1", "127.0.0.1").expectedProcesses(1).build();
     try (ConsulConnection servers = servers(withCertificate("localhost"));
         NodeRegistration registration = NodeRegistration.start(servers, config);
         CatalogFront catalog = servers.startCatalog()) {

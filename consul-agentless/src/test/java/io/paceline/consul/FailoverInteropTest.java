@@ -5,12 +5,12 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.front.CatalogFront;
+import io.paceline.consul.client.ConsulConnection;
 import io.paceline.consul.client.HttpTransport;
+import io.paceline.consul.client.LoadedConfig;
 import io.paceline.consul.client.ServerGroup;
-import io.paceline.consul.embedded.ConsulConnection;
-import io.paceline.consul.embedded.NodeRegistration;
-import io.paceline.consul.settings.ClientConfig;
-import io.paceline.consul.settings.RegistrationConfig;
+import io.paceline.consul.register.NodeDescription;
+import io.paceline.consul.register.NodeRegistration;
 import io.paceline.testing.ConsulOverHttp;
 import io.paceline.testing.ConsulProcess;
 import java.time.Duration;
@@ -44,8 +44,8 @@ final class FailoverInteropTest {
   @BeforeEach
   void start() throws Exception {
     cluster = ConsulProcess.startCluster(3);
-    ClientConfig config =
-        ClientConfig.of(cluster.stream().map(ConsulProcess::http).toArray(String[]::new));
+    LoadedConfig config =
+        LoadedConfig.of(cluster.stream().map(ConsulProcess::http).toArray(String[]::new));
     servers =
         new ConsulConnection(
             new ServerGroup(
@@ -105,8 +105,8 @@ final class FailoverInteropTest {
 
   @Test
   void servers_killed_one_by_one_under_50_watches_leave_no_gap_and_lose_nothing() throws Exception {
-    RegistrationConfig own =
-        RegistrationConfig.builder("failover", "127.0.0.1").expectedProcesses(1).build();
+    NodeDescription own =
+        NodeDescription.builder("failover", "127.0.0.1").expectedProcesses(1).build();
     try (NodeRegistration registration = NodeRegistration.start(servers, own);
         CatalogFront catalog = servers.startCatalog();
         CatalogFront single = servers.startCatalog()) {

@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonParser;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.consul.config.ConsulConfig;
 import io.paceline.testing.ConsulProcess;
 import io.paceline.testing.Extended;
 import io.paceline.testing.RealProgram;

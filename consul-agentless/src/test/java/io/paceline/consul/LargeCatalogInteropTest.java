@@ -7,9 +7,9 @@ import static org.awaitility.Awaitility.await;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.front.CatalogFront;
-import io.paceline.consul.embedded.ConsulConnection;
+import io.paceline.consul.client.ConsulConnection;
+import io.paceline.consul.client.LoadedConfig;
 import io.paceline.consul.mapping.HealthResponse;
-import io.paceline.consul.settings.ClientConfig;
 import io.paceline.testing.Extended;
 import java.time.Duration;
 import java.util.List;
@@ -74,7 +74,7 @@ final class LargeCatalogInteropTest {
   }
 
   private static ConsulConnection servers() {
-    return ConsulConnection.of(ClientConfig.of(consul.address().toString()));
+    return ConsulConnection.of(LoadedConfig.of(consul.address().toString()));
   }
 
   /** Applies a change and waits until the catalog matches Consul's health endpoint. */

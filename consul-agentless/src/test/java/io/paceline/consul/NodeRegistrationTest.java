@@ -4,13 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.consul.embedded.ConsulConnection;
-import io.paceline.consul.embedded.NodeRegistration;
+import io.paceline.consul.client.ConsulConnection;
 import io.paceline.consul.model.ConsulModel;
 import io.paceline.consul.model.VirtualDriver;
 import io.paceline.consul.model.VirtualDriver.Link;
-import io.paceline.consul.settings.RegistrationConfig;
-import io.paceline.consul.status.ConsulException;
+import io.paceline.consul.register.NodeDescription;
+import io.paceline.consul.register.NodeRegistration;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -31,7 +30,7 @@ final class NodeRegistrationTest {
 
   private NodeRegistration start(String node) {
     return NodeRegistration.start(
-        servers, RegistrationConfig.builder(node, "10.0.0.1").expectedProcesses(1).build());
+        servers, NodeDescription.builder(node, "10.0.0.1").expectedProcesses(1).build());
   }
 
   @AfterEach

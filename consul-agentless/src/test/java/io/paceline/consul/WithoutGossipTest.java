@@ -6,12 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.consul.client.ConsulConnection;
 import io.paceline.consul.client.ScriptedServer;
-import io.paceline.consul.config.ConsulConfig;
-import io.paceline.consul.embedded.ConsulConnection;
-import io.paceline.consul.embedded.NodeRegistration;
 import io.paceline.consul.gossip.GossipCluster;
-import io.paceline.consul.settings.RegistrationConfig;
+import io.paceline.consul.register.NodeDescription;
+import io.paceline.consul.register.NodeRegistration;
 import java.io.IOException;
 import java.io.InputStream;
 import org.junit.jupiter.api.Test;
@@ -64,8 +63,8 @@ final class WithoutGossipTest {
     @Override
     public void execute() throws Exception {
       BackgroundDriver driver = new BackgroundDriver();
-      RegistrationConfig config =
-          RegistrationConfig.builder("a", "10.0.0.1").expectedProcesses(1).build();
+      NodeDescription config =
+          NodeDescription.builder("a", "10.0.0.1").expectedProcesses(1).build();
       try (ConsulConnection servers = new ConsulConnection(driver.start());
           NodeRegistration registration = NodeRegistration.start(servers, config)) {
         registration.register(ServiceInstance.builder("web").port(0).build()).get(60, SECONDS);

@@ -3,7 +3,6 @@ package io.paceline.dns;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.front.CatalogFront;
 import io.paceline.common.validation.DisplayText;
-import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.server.UnicastServer;
 import java.io.IOException;
 import java.net.InetSocketAddress;

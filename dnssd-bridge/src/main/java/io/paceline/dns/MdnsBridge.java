@@ -6,7 +6,6 @@ import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.catalog.registry.local.ManagedRegistry;
-import io.paceline.dns.config.MdnsConfig;
 import io.paceline.dns.mdns.MdnsDriver;
 import java.util.List;
 

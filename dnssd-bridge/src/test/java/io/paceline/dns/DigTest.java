@@ -3,7 +3,6 @@ package io.paceline.dns;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.records.InstanceName;
 import io.paceline.dns.server.UnicastServer;
 import io.paceline.testing.Interop;

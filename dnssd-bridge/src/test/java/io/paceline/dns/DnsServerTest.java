@@ -13,7 +13,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.inmemory.InMemoryCatalog;
-import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.query.WireExchange;
 import io.paceline.dns.server.EachTransport;
 import io.paceline.dns.server.NettyTransport;

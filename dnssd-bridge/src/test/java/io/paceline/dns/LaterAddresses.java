@@ -1,7 +1,6 @@
 package io.paceline.dns;
 
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.query.WireExchange;
 import io.paceline.dns.server.NettyTransport;
 import io.paceline.dns.server.NettyTransports;

@@ -1,6 +1,5 @@
 package io.paceline.dns;
 
-import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.server.DnsLimits;
 import io.paceline.dns.server.NettyTransport;
 import io.paceline.dns.server.UnicastServer;

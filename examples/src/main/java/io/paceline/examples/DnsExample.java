@@ -2,8 +2,8 @@ package io.paceline.examples;
 
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.inmemory.InMemoryCatalog;
+import io.paceline.dns.DnsConfig;
 import io.paceline.dns.DnsServer;
-import io.paceline.dns.config.DnsConfig;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

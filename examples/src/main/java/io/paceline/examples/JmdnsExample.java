@@ -5,7 +5,7 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.balancer.ServiceChooser;
 import io.paceline.catalog.inmemory.InMemoryCatalog;
 import io.paceline.dns.MdnsBridge;
-import io.paceline.dns.config.MdnsConfig;
+import io.paceline.dns.MdnsConfig;
 import java.net.InetAddress;
 import java.net.SocketException;
 import java.time.Duration;

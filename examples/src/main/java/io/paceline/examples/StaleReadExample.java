@@ -3,8 +3,8 @@ package io.paceline.examples;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.balancer.ServiceChooser;
 import io.paceline.consul.AgentlessRegistration;
+import io.paceline.consul.ConsulConfig;
 import io.paceline.consul.ConsulServers;
-import io.paceline.consul.config.ConsulConfig;
 import java.time.Duration;
 
 /**

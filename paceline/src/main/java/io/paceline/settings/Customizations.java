@@ -1,6 +1,6 @@
 package io.paceline.settings;
 
-import io.paceline.consul.settings.ClientConfig;
+import io.paceline.consul.client.LoadedConfig;
 import io.paceline.gossip.cluster.SeedProvider;
 import io.paceline.gossip.embedded.GossipConfig;
 import java.util.ArrayList;
@@ -14,7 +14,7 @@ import java.util.function.UnaryOperator;
 public final class Customizations {
   public final List<SeedProvider> seedProviders = new ArrayList<>();
   public final List<UnaryOperator<GossipConfig.Builder>> gossip = new ArrayList<>();
-  public final List<UnaryOperator<ClientConfig.Builder>> consulServers = new ArrayList<>();
+  public final List<UnaryOperator<LoadedConfig.Builder>> consulServers = new ArrayList<>();
 
   /** Creates an empty set of customizations. */
   public Customizations() {}

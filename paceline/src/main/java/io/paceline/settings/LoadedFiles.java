@@ -3,7 +3,7 @@ package io.paceline.settings;
 import io.paceline.common.files.FileProblem;
 import io.paceline.common.files.FollowedFile;
 import io.paceline.common.tls.PemTls;
-import io.paceline.consul.settings.ConsulToken;
+import io.paceline.consul.client.ConsulToken;
 import io.paceline.secrets.KeyFileException;
 import io.paceline.secrets.SecretFile;
 import java.io.IOException;

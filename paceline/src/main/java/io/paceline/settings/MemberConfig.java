@@ -1,8 +1,8 @@
 package io.paceline.settings;
 
-import io.paceline.consul.settings.ClientConfig;
-import io.paceline.dns.config.DnsConfig;
-import io.paceline.dns.config.MdnsConfig;
+import io.paceline.consul.client.LoadedConfig;
+import io.paceline.dns.DnsConfig;
+import io.paceline.dns.MdnsConfig;
 import io.paceline.gossip.embedded.GossipConfig;
 import java.util.Optional;
 
@@ -25,5 +25,5 @@ public record MemberConfig(
     Optional<String> address,
     Optional<DnsConfig> dns,
     Optional<MdnsConfig> mdns,
-    Optional<AgentlessConfig> consul,
-    Optional<ClientConfig> agents) {}
+    Optional<ConsulRole> consul,
+    Optional<LoadedConfig> agents) {}

@@ -1,9 +1,9 @@
 package io.paceline.settings;
 
 import io.paceline.catalog.HostAndPort;
-import io.paceline.consul.config.ConsulConfig;
-import io.paceline.dns.config.DnsConfig;
-import io.paceline.dns.config.MdnsConfig;
+import io.paceline.consul.ConsulConfig;
+import io.paceline.dns.DnsConfig;
+import io.paceline.dns.MdnsConfig;
 import io.paceline.gossip.embedded.GossipConfig;
 import java.net.BindException;
 import java.net.InetAddress;

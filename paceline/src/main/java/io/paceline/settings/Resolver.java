@@ -2,18 +2,18 @@ package io.paceline.settings;
 
 import static io.paceline.settings.Customizations.apply;
 
+import io.paceline.ServiceSource;
 import io.paceline.common.tls.PemTls;
 import io.paceline.common.validation.DisplayText;
+import io.paceline.consul.ConsulConfig;
+import io.paceline.consul.ReadConsistency;
+import io.paceline.consul.client.ConsulAddress;
+import io.paceline.consul.client.LoadedConfig;
 import io.paceline.consul.cluster.ClusterMember;
-import io.paceline.consul.config.ConsulConfig;
-import io.paceline.consul.config.ReadConsistency;
-import io.paceline.consul.config.ServiceSource;
-import io.paceline.consul.settings.ClientConfig;
-import io.paceline.consul.settings.ConsulAddress;
-import io.paceline.consul.settings.RegistrationConfig;
+import io.paceline.consul.register.NodeDescription;
 import io.paceline.consul.sync.RegistrySync;
-import io.paceline.dns.config.DnsConfig;
-import io.paceline.dns.config.MdnsConfig;
+import io.paceline.dns.DnsConfig;
+import io.paceline.dns.MdnsConfig;
 import io.paceline.gossip.cluster.Encryption;
 import io.paceline.gossip.embedded.GossipConfig;
 import io.paceline.gossip.host.LocalAddress;
@@ -93,7 +93,7 @@ public final class Resolver {
     if (values.has(Settings.AGENT)) {
       return throughAgents();
     }
-    Optional<AgentlessConfig> consul = consul();
+    Optional<ConsulRole> consul = consul();
     return consul.isEmpty() || asksForGossip() ? withGossip(consul) : withoutGossip(consul.get());
   }
 
@@ -146,7 +146,7 @@ public final class Resolver {
   }
 
   @SuppressWarnings("ReferenceEquality") // to detect whether the default address was replaced
-  private MemberConfig withGossip(Optional<AgentlessConfig> consul) throws IOException {
+  private MemberConfig withGossip(Optional<ConsulRole> consul) throws IOException {
     int port = GossipConfig.DEFAULT_PORT;
     boolean namesAddress =
         values.get(Settings.BIND).filter(text -> !text.matches("\\d+")).isPresent();
@@ -262,9 +262,9 @@ public final class Resolver {
    * peers.
    */
   private static GossipConfig announcing(
-      GossipConfig gossip, String datacenter, Optional<AgentlessConfig> consul) {
+      GossipConfig gossip, String datacenter, Optional<ConsulRole> consul) {
     GossipConfig.Builder complete = gossip.toBuilder().tag(DATACENTER_TAG, datacenter);
-    if (consul.filter(AgentlessConfig::register).isPresent()) {
+    if (consul.filter(ConsulRole::register).isPresent()) {
       complete.tag(ClusterMember.ACCESS_TAG, datacenter);
       complete.serviceValidator(gossip.serviceValidator().andThen(RegistrySync::requireValid));
     }
@@ -273,7 +273,7 @@ public final class Resolver {
 
   // ---- DNS ----
 
-  private Optional<DnsConfig> dns(Optional<AgentlessConfig> consul) throws IOException {
+  private Optional<DnsConfig> dns(Optional<ConsulRole> consul) throws IOException {
     if (!values.has(Settings.DNS)) {
       return Optional.empty();
     }
@@ -288,14 +288,13 @@ public final class Resolver {
    * Returns whether DNS must refuse to serve stale data, like Consul's {@code allow_stale = false}.
    * This is the case if stale reads are disabled and the member answers from Consul.
    */
-  private static boolean refusesStale(AgentlessConfig consul) {
+  private static boolean refusesStale(ConsulRole consul) {
     return consul.showsConsul()
         && consul.servers().settings().consistency() != ReadConsistency.STALE;
   }
 
-  private Optional<MdnsConfig> mdns(Optional<AgentlessConfig> consul) throws IOException {
-    if (values.has(Settings.MDNS_BROWSE)
-        && consul.filter(AgentlessConfig::showsConsul).isPresent()) {
+  private Optional<MdnsConfig> mdns(Optional<ConsulRole> consul) throws IOException {
+    if (values.has(Settings.MDNS_BROWSE) && consul.filter(ConsulRole::showsConsul).isPresent()) {
       throw new IllegalArgumentException(
           ("%s imports services into the gossip catalog, but this member answers from Consul;"
                   + " set %s to gossip")
@@ -318,13 +317,13 @@ public final class Resolver {
 
   // ---- Consul ----
 
-  private Optional<AgentlessConfig> consul() throws IOException {
+  private Optional<ConsulRole> consul() throws IOException {
     if (!values.has(Settings.CONSUL)) {
       return Optional.empty();
     }
 
     return Optional.of(
-        new AgentlessConfig(
+        new ConsulRole(
             apply(custom.consulServers, consulServers()).build(),
             values.get(Settings.CATALOG_SOURCE).orElse(ServiceSource.CONSUL),
             values.get(Settings.CONSUL_REGISTER).orElse(true),
@@ -335,15 +334,15 @@ public final class Resolver {
 
   private Map<String, String> nodeMeta() {
     if (values.has(Settings.CONSUL_NODE_META)) {
-      return RegistrationConfig.requireValidMeta(required(Settings.CONSUL_NODE_META));
+      return NodeDescription.requireValidMeta(required(Settings.CONSUL_NODE_META));
     }
     return values.get(Settings.TAG).orElse(Map.of());
   }
 
-  private ClientConfig.Builder consulServers() throws IOException {
+  private LoadedConfig.Builder consulServers() throws IOException {
     values.hasAllOrNone(Settings.CONSUL_CERT_FILE, Settings.CONSUL_KEY_FILE);
     ConsulConfig settings = values.naming(Settings.CONSUL, builders.consul::build);
-    ClientConfig.Builder servers = ClientConfig.builder(settings);
+    LoadedConfig.Builder servers = LoadedConfig.builder(settings);
     values.get(Settings.CONSUL_TOKEN).ifPresent(servers::token);
     if (values.has(Settings.CONSUL_TOKEN_FILE)) {
       Path file = required(Settings.CONSUL_TOKEN_FILE);
@@ -359,13 +358,13 @@ public final class Resolver {
 
   private static Optional<PemTls> readConsulTls(ConsulConfig settings) throws KeyFileException {
     try {
-      return ClientConfig.readTls(settings);
+      return LoadedConfig.readTls(settings);
     } catch (IOException e) {
       throw new KeyFileException("could not use Consul's TLS files: " + e.getMessage());
     }
   }
 
-  private MemberConfig withoutGossip(AgentlessConfig consul) throws IOException {
+  private MemberConfig withoutGossip(ConsulRole consul) throws IOException {
     Set<String> parts = Set.of(Settings.DNS.section(), Settings.CONSUL.section());
     for (Setting<?> setting : values.given()) {
       if (!IDENTITY.contains(setting) && !parts.contains(setting.section())) {
@@ -380,7 +379,7 @@ public final class Resolver {
 
   /** Returns the configuration of a process that only talks to Consul or to agents. */
   private MemberConfig client(
-      String address, Optional<AgentlessConfig> consul, Optional<ClientConfig> agents)
+      String address, Optional<ConsulRole> consul, Optional<LoadedConfig> agents)
       throws IOException {
     return new MemberConfig(
         name,
@@ -395,7 +394,7 @@ public final class Resolver {
         agents);
   }
 
-  private String addressInConsul(AgentlessConfig consul) throws IOException {
+  private String addressInConsul(ConsulRole consul) throws IOException {
     if (!values.has(Settings.ADVERTISE)) {
       return consul.register() ? consul.servers().sourceAddress() : "127.0.0.1";
     }
@@ -430,16 +429,16 @@ public final class Resolver {
     if (asksForGossip()) {
       throw needsMembership("a change of the gossip configuration");
     }
-    ClientConfig agents = agents();
+    LoadedConfig agents = agents();
     String address =
         values.has(Settings.ADVERTISE) ? advertisedWithoutGossip() : agents.sourceAddress();
     return client(address, Optional.empty(), Optional.of(agents));
   }
 
-  private ClientConfig agents() throws IOException {
+  private LoadedConfig agents() throws IOException {
     String[] addresses = values.list(Settings.AGENT).toArray(String[]::new);
-    ClientConfig plain = values.naming(Settings.AGENT, () -> ClientConfig.of(addresses));
-    ClientConfig.Builder agents = plain.toBuilder();
+    LoadedConfig plain = values.naming(Settings.AGENT, () -> LoadedConfig.of(addresses));
+    LoadedConfig.Builder agents = plain.toBuilder();
     values.get(Settings.AGENT_TOKEN).ifPresent(agents::token);
     if (values.has(Settings.AGENT_TOKEN_FILE)) {
       Path file = required(Settings.AGENT_TOKEN_FILE);

@@ -14,11 +14,11 @@ import static io.paceline.settings.ValueType.pairs;
 import static io.paceline.settings.ValueType.single;
 import static io.paceline.settings.ValueType.text;
 
+import io.paceline.ServiceSource;
 import io.paceline.common.validation.Arguments;
-import io.paceline.consul.config.ReadConsistency;
-import io.paceline.consul.config.ServiceSource;
-import io.paceline.consul.settings.ConsulToken;
-import io.paceline.dns.config.DnsConfig;
+import io.paceline.consul.ReadConsistency;
+import io.paceline.consul.client.ConsulToken;
+import io.paceline.dns.DnsConfig;
 import io.paceline.gossip.cluster.Encryption;
 import io.paceline.gossip.cluster.GossipProfile;
 import io.paceline.gossip.host.Cidr;

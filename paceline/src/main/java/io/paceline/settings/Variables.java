@@ -1,8 +1,8 @@
 package io.paceline.settings;
 
 import io.paceline.catalog.HostAndPort;
-import io.paceline.consul.settings.ConsulAddress;
-import io.paceline.consul.settings.ConsulToken;
+import io.paceline.consul.client.ConsulAddress;
+import io.paceline.consul.client.ConsulToken;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

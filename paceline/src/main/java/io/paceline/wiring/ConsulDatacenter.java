@@ -2,11 +2,11 @@ package io.paceline.wiring;
 
 import io.paceline.common.concurrent.SharedThreads;
 import io.paceline.common.validation.Names;
+import io.paceline.consul.client.ConsulConnection;
 import io.paceline.consul.client.DatacenterCheck;
 import io.paceline.consul.client.ServerGroup;
-import io.paceline.consul.embedded.ConsulConnection;
 import io.paceline.gossip.embedded.GossipConfig;
-import io.paceline.settings.AgentlessConfig;
+import io.paceline.settings.ConsulRole;
 import io.paceline.settings.Customizations;
 import io.paceline.settings.MemberConfig;
 import io.paceline.settings.Resolver;
@@ -50,7 +50,7 @@ public final class ConsulDatacenter {
   public static Resolved resolve(SettingValues values, Customizations custom) throws IOException {
     MemberConfig given = Resolver.resolve(values, custom);
     Optional<String> ofServers =
-        given.consul().filter(AgentlessConfig::needsDatacenter).flatMap(ConsulDatacenter::ask);
+        given.consul().filter(ConsulRole::needsDatacenter).flatMap(ConsulDatacenter::ask);
     String byDefault = ofServers.or(() -> remembered(given)).orElse(given.datacenter());
     MemberConfig config =
         byDefault.equals(given.datacenter()) ? given : Resolver.resolve(values, custom, byDefault);
@@ -63,7 +63,7 @@ public final class ConsulDatacenter {
     return new Resolved(config, ofServers.isPresent());
   }
 
-  private static Optional<String> ask(AgentlessConfig consul) {
+  private static Optional<String> ask(ConsulRole consul) {
     try (ConsulConnection connection = ConsulConnection.of(consul.servers())) {
       ServerGroup servers = connection.group();
       CompletableFuture<String> answer =

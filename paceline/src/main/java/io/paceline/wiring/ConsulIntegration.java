@@ -5,21 +5,21 @@ import io.paceline.catalog.registry.Acknowledgements;
 import io.paceline.catalog.source.CatalogSource;
 import io.paceline.catalog.source.SourceListener;
 import io.paceline.common.concurrent.SharedThreads;
+import io.paceline.consul.client.ConsulConnection;
 import io.paceline.consul.client.DatacenterCheck;
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.cluster.Cluster;
-import io.paceline.consul.embedded.ConsulConnection;
-import io.paceline.consul.embedded.NodeRegistration;
 import io.paceline.consul.read.ConsulFront;
 import io.paceline.consul.read.ConsulSource;
 import io.paceline.consul.reap.DeadPeerReaper;
-import io.paceline.consul.settings.RegistrationConfig;
+import io.paceline.consul.register.NodeDescription;
+import io.paceline.consul.register.NodeRegistration;
 import io.paceline.consul.sync.PeerDrains;
 import io.paceline.consul.sync.RegistrySync;
 import io.paceline.gossip.cluster.Metric;
 import io.paceline.gossip.embedded.DefaultGossipNode;
 import io.paceline.gossip.embedded.GossipConfig;
-import io.paceline.settings.AgentlessConfig;
+import io.paceline.settings.ConsulRole;
 import io.paceline.settings.MemberConfig;
 import java.time.Duration;
 import java.util.List;
@@ -45,7 +45,7 @@ public final class ConsulIntegration {
    */
   private static final Duration READ_DELAY = Duration.ofSeconds(2);
 
-  private final AgentlessConfig config;
+  private final ConsulRole config;
   private final Cluster members;
   private final Supplier<String> address;
   private final String datacenter;
@@ -54,7 +54,7 @@ public final class ConsulIntegration {
   private final Parts parts;
 
   private final ConsulConnection servers;
-  private volatile RegistrationConfig ownNode;
+  private volatile NodeDescription ownNode;
   private final Optional<ConsulFront> catalog;
   private final CompletableFuture<Void> nodeWanted = new CompletableFuture<>();
   private final CompletableFuture<Void> nodeRegistered = new CompletableFuture<>();
@@ -71,7 +71,7 @@ public final class ConsulIntegration {
    * @param parts collects the components that must be closed on shutdown
    */
   ConsulIntegration(
-      AgentlessConfig config,
+      ConsulRole config,
       MemberConfig settings,
       boolean datacenterConfirmed,
       Cluster members,
@@ -124,8 +124,8 @@ public final class ConsulIntegration {
     consul.trustAliveMembers(members, cluster);
   }
 
-  private RegistrationConfig describeNode() {
-    return RegistrationConfig.builder(members.localName(), address.get())
+  private NodeDescription describeNode() {
+    return NodeDescription.builder(members.localName(), address.get())
         .cluster(cluster)
         .meta(config.nodeMeta())
         .taggedAddresses(config.taggedAddresses())
@@ -217,7 +217,7 @@ public final class ConsulIntegration {
   }
 
   /** Returns the configuration that the integration was started with. */
-  AgentlessConfig config() {
+  ConsulRole config() {
     return config;
   }
 
@@ -232,7 +232,7 @@ public final class ConsulIntegration {
   }
 
   /** Returns this member's node in Consul, or empty if the member does not register in Consul. */
-  public Optional<RegistrationConfig> ownNode() {
+  public Optional<NodeDescription> ownNode() {
     return config.register()
         ? Optional.of(ownNode.toBuilder().address(address.get()).build())
         : Optional.empty();

@@ -11,12 +11,12 @@ import io.paceline.common.concurrent.Futures;
 import io.paceline.common.concurrent.Interrupts;
 import io.paceline.common.concurrent.SharedThreads;
 import io.paceline.consul.agent.RemoteAgents;
+import io.paceline.consul.client.LoadedConfig;
 import io.paceline.consul.cluster.Cluster;
 import io.paceline.consul.gossip.GossipCluster;
-import io.paceline.consul.settings.ClientConfig;
 import io.paceline.consul.sync.RegistrySync;
-import io.paceline.dns.config.DnsConfig;
-import io.paceline.dns.config.MdnsConfig;
+import io.paceline.dns.DnsConfig;
+import io.paceline.dns.MdnsConfig;
 import io.paceline.dns.mdns.MdnsDriver;
 import io.paceline.dns.server.DnsLimits;
 import io.paceline.dns.server.UnicastServer;
@@ -149,7 +149,7 @@ public final class PacelineRuntime implements AutoCloseable {
    * Connects to the agents. If this process has a loopback address, its instances use the address
    * of the agent's node instead.
    */
-  private RemoteAgents connect(ClientConfig config) {
+  private RemoteAgents connect(LoadedConfig config) {
     boolean isLoopback = new InetSocketAddress(address(), 0).getAddress().isLoopbackAddress();
     return parts.add(new RemoteAgents(config, cluster, isLoopback ? "" : address()));
   }

@@ -6,7 +6,7 @@ import io.grpc.Channel;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.dns.config.DnsConfig;
+import io.paceline.dns.DnsConfig;
 import io.paceline.dns.server.UnicastServer;
 import io.paceline.gossip.embedded.DefaultGossipNode;
 import io.paceline.gossip.embedded.GossipConfig;

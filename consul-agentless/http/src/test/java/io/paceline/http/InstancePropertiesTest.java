@@ -27,8 +27,8 @@ import io.paceline.consul.json.ServiceDefinitionJson;
 import io.paceline.consul.json.ServiceJson;
 import io.paceline.consul.json.ServiceNodeJson;
 import io.paceline.consul.mapping.HealthResponse;
+import io.paceline.consul.register.NodeDescription;
 import io.paceline.consul.register.OwnNode;
-import io.paceline.consul.settings.RegistrationConfig;
 import io.paceline.gossip.replication.RecordCodec;
 import io.paceline.gossip.storage.NodeStore;
 import io.paceline.http.catalog.InstanceJson;
@@ -196,7 +196,7 @@ final class InstancePropertiesTest {
 
   /** Reads back what a member writes to the servers, which return a service as they received it. */
   private static ServiceInstance throughConsul(ServiceInstance instance) throws Exception {
-    OwnNode node = new OwnNode(RegistrationConfig.of("member", "10.0.0.1"), field -> true);
+    OwnNode node = new OwnNode(NodeDescription.of("member", "10.0.0.1"), field -> true);
     ServiceInstance written =
         List.copyOf(node.entries(List.of(instance)).services().values()).get(0);
     var json =

@@ -6,12 +6,12 @@ import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.registry.Acknowledgements;
 import io.paceline.common.concurrent.Futures;
 import io.paceline.common.concurrent.SharedThreads;
+import io.paceline.consul.client.LoadedConfig;
 import io.paceline.consul.client.Pending;
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.client.ServerKind;
 import io.paceline.consul.cluster.Cluster;
 import io.paceline.consul.read.ConsulSource;
-import io.paceline.consul.settings.ClientConfig;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -47,7 +47,7 @@ public final class RemoteAgents implements AutoCloseable {
    * @param address the default address for instances without one, or empty to use the agent's node
    *     address
    */
-  public RemoteAgents(ClientConfig config, Cluster local, String address) {
+  public RemoteAgents(LoadedConfig config, Cluster local, String address) {
     this.agents = ServerGroup.of(ServerKind.AGENT, config);
     this.sharedThreads = SharedThreads.lease();
     this.catalog = CatalogFront.open(new ConsulSource(agents, /* followAll= */ false));

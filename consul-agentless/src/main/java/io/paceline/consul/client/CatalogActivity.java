@@ -1,7 +1,6 @@
 package io.paceline.consul.client;
 
-import io.paceline.consul.config.ReadConsistency;
-import io.paceline.consul.settings.ConsulAddress;
+import io.paceline.consul.ReadConsistency;
 import java.time.Duration;
 
 /**

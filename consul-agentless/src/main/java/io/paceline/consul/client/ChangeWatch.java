@@ -2,9 +2,8 @@ package io.paceline.consul.client;
 
 import io.paceline.catalog.Subscription;
 import io.paceline.common.ratelimit.Backoff;
-import io.paceline.consul.config.ReadConsistency;
-import io.paceline.consul.settings.ConsulAddress;
-import io.paceline.consul.status.ConsulException;
+import io.paceline.consul.ConsulException;
+import io.paceline.consul.ReadConsistency;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;

@@ -1,9 +1,8 @@
 package io.paceline.consul.client;
 
+import io.paceline.consul.ConsulException;
+import io.paceline.consul.ConsulException.Kind;
 import io.paceline.consul.client.WireRequest.Reuse;
-import io.paceline.consul.settings.ClientConfig;
-import io.paceline.consul.status.ConsulException;
-import io.paceline.consul.status.ConsulException.Kind;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -29,7 +28,7 @@ final class ConnectionPool {
   /** Whether new connections may use pipelining. Shared by all of the transport's pools. */
   final AtomicBoolean pipelining;
 
-  private final ClientConfig config;
+  private final LoadedConfig config;
   private final Dialer dialer;
   private final Duration idleMax;
   private final Runnable onEmpty;
@@ -39,7 +38,7 @@ final class ConnectionPool {
 
   /** Creates a pool that runs {@code onEmpty} whenever its last connection has closed. */
   ConnectionPool(
-      ClientConfig config,
+      LoadedConfig config,
       Dialer dialer,
       Duration idleMax,
       AtomicBoolean pipelining,

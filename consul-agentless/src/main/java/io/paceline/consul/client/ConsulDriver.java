@@ -1,7 +1,6 @@
 package io.paceline.consul.client;
 
 import io.paceline.catalog.Subscription;
-import io.paceline.consul.settings.ConsulAddress;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;

@@ -1,11 +1,10 @@
 package io.paceline.consul.client;
 
 import io.paceline.catalog.Bytes;
+import io.paceline.consul.ReadConsistency;
 import io.paceline.consul.client.WireRequest.Pool;
 import io.paceline.consul.client.WireRequest.Reuse;
-import io.paceline.consul.config.ReadConsistency;
 import io.paceline.consul.json.GoDuration;
-import io.paceline.consul.settings.ConsulToken;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

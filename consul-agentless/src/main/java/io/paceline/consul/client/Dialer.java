@@ -15,8 +15,6 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.util.NetUtil;
 import io.paceline.common.concurrent.Futures;
 import io.paceline.common.concurrent.SharedThreads;
-import io.paceline.consul.settings.ClientConfig;
-import io.paceline.consul.settings.ConsulAddress;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -41,12 +39,12 @@ final class Dialer {
    */
   private static final ByteBufAllocator ALLOCATOR = new UnpooledByteBufAllocator(false);
 
-  private final ClientConfig config;
+  private final LoadedConfig config;
   private final EventLoop loop;
   private final Map<String, CompletableFuture<List<InetAddress>>> lookups =
       new ConcurrentHashMap<>();
 
-  Dialer(ClientConfig config, EventLoop loop) {
+  Dialer(LoadedConfig config, EventLoop loop) {
     this.config = config;
     this.loop = loop;
   }

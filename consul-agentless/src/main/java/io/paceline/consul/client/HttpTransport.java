@@ -11,12 +11,10 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.util.concurrent.FastThreadLocalThread;
 import io.paceline.common.concurrent.LoggedTask;
 import io.paceline.common.concurrent.OwnedThreads;
+import io.paceline.consul.ConsulException;
+import io.paceline.consul.ConsulException.Kind;
 import io.paceline.consul.client.BoundedInput.BodyTooLargeException;
 import io.paceline.consul.client.WireRequest.Pool;
-import io.paceline.consul.settings.ClientConfig;
-import io.paceline.consul.settings.ConsulAddress;
-import io.paceline.consul.status.ConsulException;
-import io.paceline.consul.status.ConsulException.Kind;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -54,7 +52,7 @@ public final class HttpTransport implements AutoCloseable {
 
   private record Route(ConsulAddress server, Pool pool) {}
 
-  private final ClientConfig config;
+  private final LoadedConfig config;
   private final Duration idleMax;
   private final OwnedThreads thread =
       new OwnedThreads(work -> new FastThreadLocalThread(work, "paceline-consul-io"));
@@ -69,13 +67,13 @@ public final class HttpTransport implements AutoCloseable {
   private final Set<Exchange> exchanges = new LinkedHashSet<>();
 
   /** Creates the client. Its thread starts with the first request. */
-  public HttpTransport(ClientConfig config) {
+  public HttpTransport(LoadedConfig config) {
     this(config, IDLE_MAX);
   }
 
   // NioEventLoopGroup is deprecated in Netty 4.2, but 4.1 lacks its replacement (ADR 106).
   @SuppressWarnings("deprecation")
-  HttpTransport(ClientConfig config, Duration idleMax) {
+  HttpTransport(LoadedConfig config, Duration idleMax) {
     this.config = config;
     this.idleMax = idleMax;
     this.group = new NioEventLoopGroup(1, thread);

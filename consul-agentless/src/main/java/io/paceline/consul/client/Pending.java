@@ -1,7 +1,7 @@
 package io.paceline.consul.client;
 
-import io.paceline.consul.status.ConsulException;
-import io.paceline.consul.status.ConsulException.Kind;
+import io.paceline.consul.ConsulException;
+import io.paceline.consul.ConsulException.Kind;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;

@@ -18,11 +18,10 @@ import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
+import io.paceline.consul.ConsulException;
+import io.paceline.consul.ConsulException.Kind;
 import io.paceline.consul.client.WireRequest.Pool;
 import io.paceline.consul.client.WireRequest.Reuse;
-import io.paceline.consul.settings.ClientConfig;
-import io.paceline.consul.status.ConsulException;
-import io.paceline.consul.status.ConsulException.Kind;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -46,7 +45,7 @@ final class ServerConnection extends SimpleChannelInboundHandler<HttpObject> {
   private static final long LIFE_NANOS = Duration.ofMinutes(10).toNanos();
 
   private final ConnectionPool pool;
-  private final ClientConfig config;
+  private final LoadedConfig config;
   private final CompletableFuture<Channel> dialing;
   private final boolean pipelines;
   private final long openedAt = System.nanoTime();
@@ -62,7 +61,7 @@ final class ServerConnection extends SimpleChannelInboundHandler<HttpObject> {
   private boolean closed;
 
   /** Creates a connection that queues its exchanges until the dialer has finished. */
-  ServerConnection(ConnectionPool pool, ClientConfig config, CompletableFuture<Channel> dialing) {
+  ServerConnection(ConnectionPool pool, LoadedConfig config, CompletableFuture<Channel> dialing) {
     this.pool = pool;
     this.config = config;
     this.dialing = dialing;
@@ -134,7 +133,7 @@ final class ServerConnection extends SimpleChannelInboundHandler<HttpObject> {
     }
   }
 
-  private static FullHttpRequest message(Exchange exchange, ClientConfig config) {
+  private static FullHttpRequest message(Exchange exchange, LoadedConfig config) {
     WireRequest request = exchange.request;
     boolean hasBody = !WITHOUT_BODY.contains(request.method());
     FullHttpRequest message =

@@ -5,10 +5,8 @@ import static java.util.Objects.requireNonNull;
 import io.paceline.catalog.Subscription;
 import io.paceline.common.concurrent.Unloading;
 import io.paceline.common.validation.RequiredLibraries;
-import io.paceline.consul.settings.ClientConfig;
-import io.paceline.consul.settings.ConsulAddress;
-import io.paceline.consul.status.ConsulException;
-import io.paceline.consul.status.ConsulException.Kind;
+import io.paceline.consul.ConsulException;
+import io.paceline.consul.ConsulException.Kind;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -50,7 +48,7 @@ public final class ServerGroup implements AutoCloseable {
   private static final Pattern UNKNOWN_FIELD = Pattern.compile("unknown field \"([^\"]{1,64})\"");
 
   private final ServerKind kind;
-  private final ClientConfig config;
+  private final LoadedConfig config;
   // Only needed to forward requests, so it is null in simulations.
   private final @Nullable HttpTransport transport;
   private final ConsulDriver driver;
@@ -82,18 +80,18 @@ public final class ServerGroup implements AutoCloseable {
 
   /** Creates a client with a dedicated thread. Closing it closes the transport. */
   public ServerGroup(
-      ClientConfig config, HttpTransport transport, LongSupplier nanoTime, RandomGenerator random) {
+      LoadedConfig config, HttpTransport transport, LongSupplier nanoTime, RandomGenerator random) {
     this(ServerKind.CONSUL, config, transport, new ThreadDriver(transport, nanoTime, random));
   }
 
   /** Creates a client that runs on the given driver. Closing the client closes the driver. */
-  public ServerGroup(ServerKind kind, ClientConfig config, ConsulDriver driver) {
+  public ServerGroup(ServerKind kind, LoadedConfig config, ConsulDriver driver) {
     this(kind, config, null, driver);
   }
 
   private ServerGroup(
       ServerKind kind,
-      ClientConfig config,
+      LoadedConfig config,
       @Nullable HttpTransport transport,
       ConsulDriver driver) {
     this.kind = kind;
@@ -109,12 +107,12 @@ public final class ServerGroup implements AutoCloseable {
   }
 
   /** Creates the client without connecting. */
-  public static ServerGroup of(ClientConfig config) {
+  public static ServerGroup of(LoadedConfig config) {
     return of(ServerKind.CONSUL, config);
   }
 
-  /** Like {@link #of(ClientConfig)}, but for servers of any kind. */
-  public static ServerGroup of(ServerKind kind, ClientConfig config) {
+  /** Like {@link #of(LoadedConfig)}, but for servers of any kind. */
+  public static ServerGroup of(ServerKind kind, LoadedConfig config) {
     RequiredLibraries.of("the Consul client")
         .requireNetty()
         .require("io.netty", "netty-codec-http", "io.netty.handler.codec.http.HttpRequest")
@@ -142,7 +140,7 @@ public final class ServerGroup implements AutoCloseable {
     return kind;
   }
 
-  public ClientConfig config() {
+  public LoadedConfig config() {
     return config;
   }
 

@@ -1,6 +1,5 @@
 package io.paceline.consul.client;
 
-import io.paceline.consul.settings.ConsulAddress;
 import java.time.Duration;
 import java.util.List;
 

@@ -1,9 +1,8 @@
 package io.paceline.consul.client;
 
+import io.paceline.consul.ConsulException;
+import io.paceline.consul.ConsulException.Kind;
 import io.paceline.consul.client.WireRequest.Reuse;
-import io.paceline.consul.settings.ConsulAddress;
-import io.paceline.consul.status.ConsulException;
-import io.paceline.consul.status.ConsulException.Kind;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.LinkedHashSet;

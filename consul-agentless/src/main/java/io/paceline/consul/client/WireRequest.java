@@ -1,7 +1,6 @@
 package io.paceline.consul.client;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.consul.settings.ConsulToken;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;

@@ -1,13 +1,13 @@
 package io.paceline.consul.proxy;
 
 import io.paceline.common.concurrent.OwnedThreads;
+import io.paceline.consul.ConsulException;
+import io.paceline.consul.ConsulException.Kind;
+import io.paceline.consul.client.ConsulAddress;
 import io.paceline.consul.client.HttpTransport;
 import io.paceline.consul.client.ResponseReader;
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.client.WireRequest;
-import io.paceline.consul.settings.ConsulAddress;
-import io.paceline.consul.status.ConsulException;
-import io.paceline.consul.status.ConsulException.Kind;
 import java.io.IOException;
 import java.util.Iterator;
 import java.util.concurrent.CompletableFuture;

@@ -4,9 +4,9 @@ import static io.paceline.consul.client.ConsulRequest.escape;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.consul.client.ConsulRequest;
+import io.paceline.consul.client.ConsulToken;
+import io.paceline.consul.client.LoadedConfig;
 import io.paceline.consul.client.WireRequest;
-import io.paceline.consul.settings.ClientConfig;
-import io.paceline.consul.settings.ConsulToken;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
  *
  * @param target the escaped path and query
  * @param token the client's token. If there is none, the request is anonymous; {@link
- *     ClientConfig#token()} is never used
+ *     LoadedConfig#token()} is never used
  * @param blockingFor how long the server may hold the request, or zero if it does not block
  */
 public record ForwardedRequest(
@@ -86,7 +86,7 @@ public record ForwardedRequest(
     return method.equals("GET") || target.startsWith("/v1/session/renew/");
   }
 
-  WireRequest toWire(ClientConfig config) {
+  WireRequest toWire(LoadedConfig config) {
     return new WireRequest(
         method,
         target,

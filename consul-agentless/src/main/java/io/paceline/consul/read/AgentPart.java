@@ -1,13 +1,13 @@
 package io.paceline.consul.read;
 
 import io.paceline.catalog.ServiceEntry;
+import io.paceline.consul.ConsulException;
+import io.paceline.consul.client.ConsulAddress;
 import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.ConsulResponse;
 import io.paceline.consul.client.Pending;
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.mapping.HealthResponse;
-import io.paceline.consul.settings.ConsulAddress;
-import io.paceline.consul.status.ConsulException;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -2,14 +2,14 @@ package io.paceline.consul.read;
 
 import com.google.gson.JsonParseException;
 import io.paceline.catalog.ServiceEntry;
+import io.paceline.consul.ConsulException;
+import io.paceline.consul.ConsulException.Kind;
+import io.paceline.consul.client.ConsulAddress;
 import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.ConsulResponse;
 import io.paceline.consul.client.DatacenterCheck;
 import io.paceline.consul.client.Pending;
 import io.paceline.consul.client.ServerGroup;
-import io.paceline.consul.settings.ConsulAddress;
-import io.paceline.consul.status.ConsulException;
-import io.paceline.consul.status.ConsulException.Kind;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;

@@ -8,14 +8,14 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.snapshot.Cause;
 import io.paceline.common.ratelimit.Backoff;
 import io.paceline.common.ratelimit.TokenBucket;
+import io.paceline.consul.ConsulException;
+import io.paceline.consul.ConsulException.Kind;
+import io.paceline.consul.ReadConsistency;
+import io.paceline.consul.client.ConsulAddress;
 import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.ConsulResponse;
+import io.paceline.consul.client.LoadedConfig;
 import io.paceline.consul.client.ServerKind;
-import io.paceline.consul.config.ReadConsistency;
-import io.paceline.consul.settings.ClientConfig;
-import io.paceline.consul.settings.ConsulAddress;
-import io.paceline.consul.status.ConsulException;
-import io.paceline.consul.status.ConsulException.Kind;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
@@ -81,7 +81,7 @@ final class BlockingQuery {
   private final List<String> path;
   private final ReadConsistency consistency;
   private final Duration maxStale;
-  private final ClientConfig config;
+  private final LoadedConfig config;
   private final Supplier<Duration> wait;
   private final Backoff backoff;
 
@@ -114,7 +114,7 @@ final class BlockingQuery {
   BlockingQuery(
       ServerKind kind,
       List<String> path,
-      ClientConfig config,
+      LoadedConfig config,
       Supplier<Duration> wait,
       Backoff backoff,
       long nowNanos) {

@@ -2,10 +2,10 @@ package io.paceline.consul.read;
 
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
+import io.paceline.consul.client.ConsulAddress;
 import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.ConsulResponse;
 import io.paceline.consul.client.Pending;
-import io.paceline.consul.settings.ConsulAddress;
 import java.util.List;
 
 /** The part of the catalog that a blocking query watches: one service or all services. */

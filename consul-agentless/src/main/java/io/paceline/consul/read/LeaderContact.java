@@ -2,10 +2,10 @@ package io.paceline.consul.read;
 
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.snapshot.Cause;
+import io.paceline.consul.ReadConsistency;
+import io.paceline.consul.client.ConsulAddress;
 import io.paceline.consul.client.ConsulResponse;
 import io.paceline.consul.client.ServerKind;
-import io.paceline.consul.config.ReadConsistency;
-import io.paceline.consul.settings.ConsulAddress;
 import java.time.Duration;
 
 /**

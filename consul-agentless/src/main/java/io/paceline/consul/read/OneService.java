@@ -2,15 +2,15 @@ package io.paceline.consul.read;
 
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.common.validation.Names;
+import io.paceline.consul.ConsulException;
+import io.paceline.consul.ReadConsistency;
+import io.paceline.consul.client.ConsulAddress;
 import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.ConsulResponse;
+import io.paceline.consul.client.ConsulToken;
 import io.paceline.consul.client.Pending;
 import io.paceline.consul.client.ServerGroup;
-import io.paceline.consul.config.ReadConsistency;
 import io.paceline.consul.mapping.HealthResponse;
-import io.paceline.consul.settings.ConsulAddress;
-import io.paceline.consul.settings.ConsulToken;
-import io.paceline.consul.status.ConsulException;
 import java.util.List;
 import java.util.regex.Pattern;
 

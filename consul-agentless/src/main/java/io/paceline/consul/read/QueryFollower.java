@@ -1,15 +1,15 @@
 package io.paceline.consul.read;
 
 import io.paceline.catalog.Freshness;
+import io.paceline.consul.ConsulException;
+import io.paceline.consul.ConsulException.Kind;
 import io.paceline.consul.client.Alarm;
+import io.paceline.consul.client.ConsulAddress;
 import io.paceline.consul.client.ConsulDriver;
 import io.paceline.consul.client.Pending;
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.client.ServerKind;
 import io.paceline.consul.read.CatchUpCheck.Status;
-import io.paceline.consul.settings.ConsulAddress;
-import io.paceline.consul.status.ConsulException;
-import io.paceline.consul.status.ConsulException.Kind;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

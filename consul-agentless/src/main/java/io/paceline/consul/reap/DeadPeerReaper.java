@@ -3,6 +3,8 @@ package io.paceline.consul.reap;
 import io.paceline.catalog.Subscription;
 import io.paceline.common.hash.RendezvousRank;
 import io.paceline.common.ratelimit.Backoff;
+import io.paceline.consul.ConsulException;
+import io.paceline.consul.ConsulException.Kind;
 import io.paceline.consul.client.Alarm;
 import io.paceline.consul.client.Pending;
 import io.paceline.consul.client.Pending.Done;
@@ -13,9 +15,7 @@ import io.paceline.consul.cluster.ClusterMember.Status;
 import io.paceline.consul.mapping.NodeIdentity;
 import io.paceline.consul.reap.PeerNodes.PeerRecord;
 import io.paceline.consul.reap.PeerNodes.SessionState;
-import io.paceline.consul.settings.RegistrationConfig;
-import io.paceline.consul.status.ConsulException;
-import io.paceline.consul.status.ConsulException.Kind;
+import io.paceline.consul.register.NodeDescription;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -135,7 +135,7 @@ public final class DeadPeerReaper implements AutoCloseable {
   }
 
   private final ServerGroup servers;
-  private final RegistrationConfig own;
+  private final NodeDescription own;
   private final PeerNodes peers;
   private final SessionQueue queue;
   private final Alarm nextStep;
@@ -162,7 +162,7 @@ public final class DeadPeerReaper implements AutoCloseable {
   private volatile Counts counts = new Counts(0, 0);
 
   /** Starts a reaper for this registration's peers. May be called from any thread. */
-  public DeadPeerReaper(ServerGroup servers, RegistrationConfig own) {
+  public DeadPeerReaper(ServerGroup servers, NodeDescription own) {
     this.servers = servers;
     this.own = own;
     this.peers = new PeerNodes(servers, own);

@@ -3,11 +3,12 @@ package io.paceline.consul.reap;
 import static java.util.stream.Collectors.toSet;
 
 import io.paceline.catalog.HealthStatus;
+import io.paceline.consul.ConsulException;
+import io.paceline.consul.ReadConsistency;
 import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.ConsulResponse;
 import io.paceline.consul.client.Pending;
 import io.paceline.consul.client.ServerGroup;
-import io.paceline.consul.config.ReadConsistency;
 import io.paceline.consul.json.CheckJson;
 import io.paceline.consul.json.ConsulJson;
 import io.paceline.consul.json.NodeJson;
@@ -15,8 +16,7 @@ import io.paceline.consul.json.NodeServicesJson;
 import io.paceline.consul.json.SessionJson;
 import io.paceline.consul.json.TxnOpJson;
 import io.paceline.consul.mapping.NodeIdentity;
-import io.paceline.consul.settings.RegistrationConfig;
-import io.paceline.consul.status.ConsulException;
+import io.paceline.consul.register.NodeDescription;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -65,12 +65,12 @@ final class PeerNodes {
   }
 
   private final ServerGroup servers;
-  private final RegistrationConfig own;
+  private final NodeDescription own;
 
   /**
    * Creates a view of the nodes that have the same prefix and cluster as the given registration.
    */
-  PeerNodes(ServerGroup servers, RegistrationConfig own) {
+  PeerNodes(ServerGroup servers, NodeDescription own) {
     this.servers = servers;
     this.own = own;
   }

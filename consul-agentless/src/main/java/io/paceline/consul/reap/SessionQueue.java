@@ -1,9 +1,9 @@
 package io.paceline.consul.reap;
 
+import io.paceline.consul.ConsulException;
 import io.paceline.consul.client.ChangeWatch;
 import io.paceline.consul.client.ConsulResponse;
 import io.paceline.consul.client.ServerGroup;
-import io.paceline.consul.status.ConsulException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;

@@ -1,19 +1,19 @@
 package io.paceline.consul.register;
 
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.consul.ConsulException.Kind;
+import io.paceline.consul.ReadConsistency;
 import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.ConsulResponse;
+import io.paceline.consul.client.ConsulToken;
 import io.paceline.consul.client.Pending;
 import io.paceline.consul.client.Pending.Done;
 import io.paceline.consul.client.ServerGroup;
-import io.paceline.consul.config.ReadConsistency;
 import io.paceline.consul.json.CheckJson;
 import io.paceline.consul.json.ConsulJson;
 import io.paceline.consul.json.DeregisterJson;
 import io.paceline.consul.json.NodeServicesJson;
 import io.paceline.consul.json.RegisterJson;
-import io.paceline.consul.settings.ConsulToken;
-import io.paceline.consul.status.ConsulException.Kind;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;

@@ -11,7 +11,6 @@ import io.paceline.consul.json.ServiceJson;
 import io.paceline.consul.json.SessionJson;
 import io.paceline.consul.mapping.NodeIdentity;
 import io.paceline.consul.mapping.ServiceMeta;
-import io.paceline.consul.settings.RegistrationConfig;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -32,7 +31,7 @@ public final class OwnNode {
   static final Set<String> DROPPABLE =
       Set.of("SessionName", "Weights", "TaggedAddresses", "Interval", "Timeout");
 
-  private final RegistrationConfig config;
+  private final NodeDescription config;
   private final NodeIdentity identity;
   private final Predicate<String> knowsField;
   private String address;
@@ -43,7 +42,7 @@ public final class OwnNode {
    * Creates the node. The predicate tests whether the servers support a given {@link #DROPPABLE}
    * field.
    */
-  public OwnNode(RegistrationConfig config, Predicate<String> knowsField) {
+  public OwnNode(NodeDescription config, Predicate<String> knowsField) {
     this.config = config;
     this.address = config.address();
     this.userMeta = config.meta();

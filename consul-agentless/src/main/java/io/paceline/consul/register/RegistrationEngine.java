@@ -6,20 +6,19 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Subscription;
 import io.paceline.common.ratelimit.Backoff;
 import io.paceline.common.validation.DisplayText;
+import io.paceline.consul.ConsulException;
+import io.paceline.consul.ConsulException.Kind;
+import io.paceline.consul.ReadConsistency;
 import io.paceline.consul.client.Alarm;
 import io.paceline.consul.client.ChangeWatch;
 import io.paceline.consul.client.ConsulResponse;
+import io.paceline.consul.client.ConsulToken;
 import io.paceline.consul.client.Pending;
 import io.paceline.consul.client.Pending.Done;
 import io.paceline.consul.client.ServerGroup;
-import io.paceline.consul.config.ReadConsistency;
 import io.paceline.consul.json.CheckJson;
 import io.paceline.consul.json.NodeJson;
 import io.paceline.consul.mapping.NodeIdentity;
-import io.paceline.consul.settings.ConsulToken;
-import io.paceline.consul.settings.RegistrationConfig;
-import io.paceline.consul.status.ConsulException;
-import io.paceline.consul.status.ConsulException.Kind;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -133,7 +132,7 @@ public final class RegistrationEngine implements AutoCloseable {
   }
 
   private final ServerGroup servers;
-  private final RegistrationConfig config;
+  private final NodeDescription config;
   private final Runnable onRound;
   private final OwnNode node;
   private final NodeWriter writer;
@@ -174,7 +173,7 @@ public final class RegistrationEngine implements AutoCloseable {
    *
    * @param onRound called after each round, when the state may have changed
    */
-  public RegistrationEngine(ServerGroup servers, RegistrationConfig config, Runnable onRound) {
+  public RegistrationEngine(ServerGroup servers, NodeDescription config, Runnable onRound) {
     this.servers = servers;
     this.config = config;
     this.onRound = onRound;

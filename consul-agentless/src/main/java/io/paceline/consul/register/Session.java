@@ -1,16 +1,16 @@
 package io.paceline.consul.register;
 
 import io.paceline.common.ratelimit.Backoff;
+import io.paceline.consul.ConsulException;
+import io.paceline.consul.ConsulException.Kind;
+import io.paceline.consul.ReadConsistency;
 import io.paceline.consul.client.Alarm;
 import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.Pending;
 import io.paceline.consul.client.Pending.Done;
 import io.paceline.consul.client.ServerGroup;
-import io.paceline.consul.config.ReadConsistency;
 import io.paceline.consul.json.ConsulJson;
 import io.paceline.consul.json.SessionJson;
-import io.paceline.consul.status.ConsulException;
-import io.paceline.consul.status.ConsulException.Kind;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

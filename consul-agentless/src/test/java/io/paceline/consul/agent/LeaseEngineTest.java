@@ -3,9 +3,9 @@ package io.paceline.consul.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.consul.client.ConsulAddress;
 import io.paceline.consul.model.ConsulModel;
 import io.paceline.consul.model.VirtualDriver;
-import io.paceline.consul.settings.ConsulAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -6,14 +6,11 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.common.concurrent.Futures;
+import io.paceline.consul.ConsulException;
+import io.paceline.consul.ConsulException.Kind;
 import io.paceline.consul.client.ConsulRequest.Method;
 import io.paceline.consul.client.WireRequest.Pool;
 import io.paceline.consul.client.WireRequest.Reuse;
-import io.paceline.consul.settings.ClientConfig;
-import io.paceline.consul.settings.ConsulAddress;
-import io.paceline.consul.settings.ConsulToken;
-import io.paceline.consul.status.ConsulException;
-import io.paceline.consul.status.ConsulException.Kind;
 import io.paceline.testing.Interop;
 import io.paceline.testing.Promise;
 import java.io.ByteArrayOutputStream;
@@ -58,7 +55,7 @@ final class HttpTransportTest {
     server = new ScriptedServer(ScriptedServer.always(200, "\"10.0.0.1:8300\""));
     transport =
         new HttpTransport(
-            ClientConfig.builder(server.address().toString())
+            LoadedConfig.builder(server.address().toString())
                 .token(ConsulToken.of(SECRET))
                 .bodyBytesMax(64 * 1024)
                 .build());
@@ -103,7 +100,7 @@ final class HttpTransportTest {
   @Test
   void without_a_token_there_is_no_empty_header() throws ConsulException {
     try (HttpTransport anonymous =
-        new HttpTransport(ClientConfig.of(server.address().toString()))) {
+        new HttpTransport(LoadedConfig.of(server.address().toString()))) {
       fetch(anonymous, READ);
     }
     assertThat(server.received().get(0).headers()).doesNotContainKey("x-consul-token");
@@ -111,7 +108,7 @@ final class HttpTransportTest {
 
   @Test
   void connection_to_a_server_that_is_no_longer_used_is_closed() throws ConsulException {
-    ClientConfig config = ClientConfig.of(server.address().toString());
+    LoadedConfig config = LoadedConfig.of(server.address().toString());
     try (HttpTransport brief = new HttpTransport(config, Duration.ofMillis(30))) {
       fetch(brief, READ);
 
@@ -132,7 +129,7 @@ final class HttpTransportTest {
     server.script(ScriptedServer.always(200, "x".repeat(100_000)));
     ConsulException tooLarge = failure(READ);
     assertThat(tooLarge.toString()).doesNotContain(SECRET);
-    assertThat(ClientConfig.builder("h").token(ConsulToken.of(SECRET)).build().toString())
+    assertThat(LoadedConfig.builder("h").token(ConsulToken.of(SECRET)).build().toString())
         .doesNotContain(SECRET);
     assertThatThrownBy(() -> ConsulToken.of(SECRET + "\r\nX-Evil: 1"))
         .isInstanceOf(IllegalArgumentException.class)
@@ -377,8 +374,8 @@ final class HttpTransportTest {
       throws ConsulException {
     server.script(
         (request, out) -> request.path().contains("held") || ScriptedServer.write(out, 200, ""));
-    ClientConfig patient =
-        ClientConfig.builder(server.address().toString()).connectTimeout(LONG).build();
+    LoadedConfig patient =
+        LoadedConfig.builder(server.address().toString()).connectTimeout(LONG).build();
     try (HttpTransport client = new HttpTransport(patient)) {
       List<CompletableFuture<ConsulResponse>> held =
           Stream.generate(() -> client.fetch(server.address(), ConsulRequest.get(LONG, "held")))

@@ -2,9 +2,9 @@ package io.paceline.consul.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.consul.ConsulException;
+import io.paceline.consul.ConsulException.Kind;
 import io.paceline.consul.client.Pending.Done;
-import io.paceline.consul.status.ConsulException;
-import io.paceline.consul.status.ConsulException.Kind;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;

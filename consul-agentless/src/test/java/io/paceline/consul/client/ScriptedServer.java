@@ -1,7 +1,6 @@
 package io.paceline.consul.client;
 
 import io.paceline.common.concurrent.OwnedThreads;
-import io.paceline.consul.settings.ConsulAddress;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;

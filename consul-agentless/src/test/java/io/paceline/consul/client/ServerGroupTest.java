@@ -5,11 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.paceline.common.concurrent.Futures;
+import io.paceline.consul.ConsulException;
+import io.paceline.consul.ConsulException.Kind;
 import io.paceline.consul.model.ConsulModel;
 import io.paceline.consul.model.VirtualDriver;
-import io.paceline.consul.settings.ClientConfig;
-import io.paceline.consul.status.ConsulException;
-import io.paceline.consul.status.ConsulException.Kind;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -36,7 +35,7 @@ final class ServerGroupTest {
   private final ServerGroup servers = servers(1);
 
   private ServerGroup servers(long seed) {
-    VirtualDriver driver = new VirtualDriver(consul, ClientConfig.of("a", "b", "c"), seed);
+    VirtualDriver driver = new VirtualDriver(consul, LoadedConfig.of("a", "b", "c"), seed);
     driver.script =
         (server, request) -> {
           asked.add(server.host());
@@ -67,7 +66,7 @@ final class ServerGroupTest {
       throws ConsulException {
     for (int status : new int[] {403, 404}) {
       asked.clear();
-      VirtualDriver driver = new VirtualDriver(consul, ClientConfig.of("a"), 1);
+      VirtualDriver driver = new VirtualDriver(consul, LoadedConfig.of("a"), 1);
       driver.script =
           (server, request) -> {
             String endpoint = request.segments().get(1);
@@ -182,7 +181,7 @@ final class ServerGroupTest {
 
   @Test
   void each_address_of_a_name_is_a_server_that_keeps_the_name() {
-    VirtualDriver driver = new VirtualDriver(consul, ClientConfig.of("consul"), 1);
+    VirtualDriver driver = new VirtualDriver(consul, LoadedConfig.of("consul"), 1);
     driver.dns.put("consul", List.of("10.1.0.1", "10.1.0.2", "fd00::1"));
     driver.script =
         (server, request) -> {

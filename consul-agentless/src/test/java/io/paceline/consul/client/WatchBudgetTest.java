@@ -3,7 +3,6 @@ package io.paceline.consul.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonArray;
-import io.paceline.consul.settings.ConsulAddress;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 

@@ -3,7 +3,7 @@ package io.paceline.consul.mapping;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import io.paceline.consul.settings.ConsulAddress;
+import io.paceline.consul.client.ConsulAddress;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;

@@ -1,18 +1,18 @@
 package io.paceline.consul.model;
 
 import io.paceline.catalog.Subscription;
+import io.paceline.consul.ConsulConfig;
+import io.paceline.consul.ConsulException;
+import io.paceline.consul.ConsulException.Kind;
+import io.paceline.consul.client.ConsulAddress;
 import io.paceline.consul.client.ConsulDriver;
 import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.ConsulResponse;
+import io.paceline.consul.client.ConsulToken;
+import io.paceline.consul.client.LoadedConfig;
 import io.paceline.consul.client.Pending;
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.client.ServerKind;
-import io.paceline.consul.config.ConsulConfig;
-import io.paceline.consul.settings.ClientConfig;
-import io.paceline.consul.settings.ConsulAddress;
-import io.paceline.consul.settings.ConsulToken;
-import io.paceline.consul.status.ConsulException;
-import io.paceline.consul.status.ConsulException.Kind;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -82,7 +82,7 @@ public final class VirtualDriver implements ConsulDriver {
   public final Set<String> silentServers = new LinkedHashSet<>();
 
   private final ConsulModel consul;
-  private final ClientConfig config;
+  private final LoadedConfig config;
   private final RandomGenerator random;
   private final ServerGroup servers;
   private final Set<Call> calls = new LinkedHashSet<>();
@@ -98,7 +98,7 @@ public final class VirtualDriver implements ConsulDriver {
     this(consul, configFor(consul).build(), seed);
   }
 
-  public VirtualDriver(ConsulModel consul, ClientConfig config, long seed) {
+  public VirtualDriver(ConsulModel consul, LoadedConfig config, long seed) {
     this.consul = consul;
     this.config = config;
     this.random = new SplittableRandom(seed);
@@ -106,8 +106,8 @@ public final class VirtualDriver implements ConsulDriver {
   }
 
   /** Returns a configuration with the addresses of all servers. */
-  public static ClientConfig.Builder configFor(ConsulModel consul) {
-    return ClientConfig.builder(settingsFor(consul).build());
+  public static LoadedConfig.Builder configFor(ConsulModel consul) {
+    return LoadedConfig.builder(settingsFor(consul).build());
   }
 
   /** Returns the default settings, with the addresses of all servers. */

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.paceline.consul.ManualClock;
+import io.paceline.consul.client.ConsulToken;
 import io.paceline.consul.client.HttpTransport;
+import io.paceline.consul.client.LoadedConfig;
 import io.paceline.consul.client.ScriptedServer;
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.proxy.AclAuthorizer.AclPermission;
-import io.paceline.consul.settings.ClientConfig;
-import io.paceline.consul.settings.ConsulToken;
 import io.paceline.testing.Promise;
 import java.io.IOException;
 import java.time.Duration;
@@ -24,7 +24,7 @@ final class AclAuthorizerTest {
 
   private final ManualClock clock = new ManualClock();
   private final ScriptedServer consul = new ScriptedServer(ScriptedServer.always(500, ""));
-  private final ClientConfig config = ClientConfig.of(consul.address().toString());
+  private final LoadedConfig config = LoadedConfig.of(consul.address().toString());
   private final ServerGroup servers =
       new ServerGroup(config, new HttpTransport(config), clock, new Random(1));
   private final AclAuthorizer authorizer = new AclAuthorizer(servers);

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.paceline.consul.ConsulException;
+import io.paceline.consul.client.ConsulToken;
 import io.paceline.consul.client.HttpTransport;
+import io.paceline.consul.client.LoadedConfig;
 import io.paceline.consul.client.ScriptedServer;
 import io.paceline.consul.client.ServerGroup;
-import io.paceline.consul.settings.ClientConfig;
-import io.paceline.consul.settings.ConsulToken;
-import io.paceline.consul.status.ConsulException;
 import io.paceline.testing.Promise;
 import java.io.IOException;
 import java.time.Duration;
@@ -36,8 +36,8 @@ final class ConsulProxyTest {
   void start() throws IOException {
     first = new ScriptedServer(ScriptedServer.always(200, ""));
     second = new ScriptedServer(ScriptedServer.always(200, ""));
-    ClientConfig config =
-        ClientConfig.builder(first.address().toString(), second.address().toString())
+    LoadedConfig config =
+        LoadedConfig.builder(first.address().toString(), second.address().toString())
             .token(ConsulToken.of("own"))
             .build();
     RandomGenerator keepsOrder = () -> -1L;

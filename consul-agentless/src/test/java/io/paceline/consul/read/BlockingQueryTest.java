@@ -8,17 +8,17 @@ import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.common.ratelimit.Backoff;
+import io.paceline.consul.ConsulConfig;
+import io.paceline.consul.ConsulException;
+import io.paceline.consul.ConsulException.Kind;
 import io.paceline.consul.ManualClock;
+import io.paceline.consul.ReadConsistency;
+import io.paceline.consul.client.ConsulAddress;
 import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.ConsulResponse;
+import io.paceline.consul.client.LoadedConfig;
 import io.paceline.consul.client.ServerKind;
-import io.paceline.consul.config.ConsulConfig;
-import io.paceline.consul.config.ReadConsistency;
 import io.paceline.consul.read.BlockingQuery.ConsulIndex;
-import io.paceline.consul.settings.ClientConfig;
-import io.paceline.consul.settings.ConsulAddress;
-import io.paceline.consul.status.ConsulException;
-import io.paceline.consul.status.ConsulException.Kind;
 import io.paceline.testing.Promise;
 import java.time.Duration;
 import java.util.List;
@@ -49,7 +49,7 @@ final class BlockingQueryTest {
     return new BlockingQuery(
         kind,
         List.of("health", "service", "web"),
-        ClientConfig.builder(ConsulConfig.builder("a").consistency(consistency).build()).build(),
+        LoadedConfig.builder(ConsulConfig.builder("a").consistency(consistency).build()).build(),
         () -> Duration.ofSeconds(55),
         Backoff.withFullJitter(
             Duration.ofMillis(250), Duration.ofSeconds(30), new SplittableRandom(1)),

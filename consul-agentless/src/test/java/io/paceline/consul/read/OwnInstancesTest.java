@@ -9,8 +9,8 @@ import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.snapshot.NodeChecks;
+import io.paceline.consul.register.NodeDescription;
 import io.paceline.consul.register.OwnNode;
-import io.paceline.consul.settings.RegistrationConfig;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 final class OwnInstancesTest {
   private static final ServiceInstance WEB = ServiceInstance.builder("web").port(0).build();
 
-  private final OwnNode node = new OwnNode(RegistrationConfig.of("a", "10.0.0.1"), field -> true);
+  private final OwnNode node = new OwnNode(NodeDescription.of("a", "10.0.0.1"), field -> true);
 
   private ServiceInstance shown(ServiceInstance local, ServiceInstance inConsul) {
     return shown(local, inConsul, "");

@@ -3,11 +3,11 @@ package io.paceline.consul.read;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.ServiceView;
-import io.paceline.consul.config.ConsulConfig;
+import io.paceline.consul.ConsulConfig;
+import io.paceline.consul.client.ConsulToken;
+import io.paceline.consul.client.LoadedConfig;
 import io.paceline.consul.model.ConsulModel;
 import io.paceline.consul.model.VirtualDriver;
-import io.paceline.consul.settings.ClientConfig;
-import io.paceline.consul.settings.ConsulToken;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -31,10 +31,10 @@ public final class ReadingProcess {
   }
 
   public ReadingProcess(ConsulModel consul, ConsulConfig settings) {
-    this(consul, ClientConfig.builder(settings).build(), /* followAll= */ false);
+    this(consul, LoadedConfig.builder(settings).build(), /* followAll= */ false);
   }
 
-  private ReadingProcess(ConsulModel consul, ClientConfig config, boolean followAll) {
+  private ReadingProcess(ConsulModel consul, LoadedConfig config, boolean followAll) {
     this.consul = consul;
     this.driver = new VirtualDriver(consul, config, 1);
     this.catalog = new ConsulFront(new ConsulSource(driver.servers(), followAll));

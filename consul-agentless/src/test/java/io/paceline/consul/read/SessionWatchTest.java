@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceView;
+import io.paceline.consul.ConsulConfig;
+import io.paceline.consul.client.ConsulToken;
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.client.ServerKind;
-import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.model.ConsulModel;
 import io.paceline.consul.model.ModelServer;
 import io.paceline.consul.model.VirtualDriver;
-import io.paceline.consul.settings.ConsulToken;
 import io.paceline.testing.Promise;
 import java.time.Duration;
 import java.util.ArrayList;

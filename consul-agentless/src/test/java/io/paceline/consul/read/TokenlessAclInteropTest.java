@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.front.CatalogFront;
+import io.paceline.consul.client.LoadedConfig;
 import io.paceline.consul.client.ServerGroup;
-import io.paceline.consul.settings.ClientConfig;
 import io.paceline.testing.ConsulOverHttp;
 import io.paceline.testing.ConsulProcess;
 import io.paceline.testing.Promise;
@@ -30,7 +30,7 @@ final class TokenlessAclInteropTest {
   @Promise("C2")
   void hidden_service_is_unknown_rather_than_missing() throws Exception {
     try (ConsulProcess consul = ConsulProcess.startDev(ACLS);
-        ServerGroup servers = ServerGroup.of(ClientConfig.of(consul.http()))) {
+        ServerGroup servers = ServerGroup.of(LoadedConfig.of(consul.http()))) {
       consul.put(
           "/v1/catalog/register",
           "{\"Node\":\"ext\",\"Address\":\"10.9.9.9\",\"Service\":{\"Service\":\"db\"}}");

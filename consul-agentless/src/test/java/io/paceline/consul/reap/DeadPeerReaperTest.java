@@ -14,8 +14,8 @@ import io.paceline.consul.mapping.NodeIdentity;
 import io.paceline.consul.model.ConsulModel;
 import io.paceline.consul.model.ModelServer;
 import io.paceline.consul.model.VirtualDriver;
+import io.paceline.consul.register.NodeDescription;
 import io.paceline.consul.register.RegistrationEngine;
-import io.paceline.consul.settings.RegistrationConfig;
 import io.paceline.testing.Promise;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -52,8 +52,8 @@ final class DeadPeerReaperTest {
     run(Duration.ofSeconds(1));
   }
 
-  private static RegistrationConfig config(String name) {
-    return RegistrationConfig.builder(name, "10.0.0.1").expectedProcesses(1).build();
+  private static NodeDescription config(String name) {
+    return NodeDescription.builder(name, "10.0.0.1").expectedProcesses(1).build();
   }
 
   /** Starts a process. Any earlier process with this name is killed. */

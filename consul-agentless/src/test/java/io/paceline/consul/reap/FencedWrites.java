@@ -1,9 +1,9 @@
 package io.paceline.consul.reap;
 
+import io.paceline.consul.ConsulException;
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.reap.PeerNodes.PeerRecord;
-import io.paceline.consul.settings.RegistrationConfig;
-import io.paceline.consul.status.ConsulException;
+import io.paceline.consul.register.NodeDescription;
 
 /**
  * Performs a reaper's writes based on an earlier read of a peer's node. Used in tests against a
@@ -16,7 +16,7 @@ public final class FencedWrites {
 
   public FencedWrites(ServerGroup servers, String member) throws ConsulException {
     this.servers = servers;
-    this.peers = new PeerNodes(servers, RegistrationConfig.of("reaper", "10.0.0.1"));
+    this.peers = new PeerNodes(servers, NodeDescription.of("reaper", "10.0.0.1"));
     this.record = servers.await(() -> peers.read(member)).orElseThrow();
   }
 

@@ -7,7 +7,6 @@ import io.paceline.consul.client.ConsulRequest.Method;
 import io.paceline.consul.model.ConsulModel;
 import io.paceline.consul.model.VirtualDriver;
 import io.paceline.consul.model.VirtualDriver.Link;
-import io.paceline.consul.settings.RegistrationConfig;
 import io.paceline.testing.Extended;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,8 +29,8 @@ final class MassRegistrationTest {
     List<VirtualDriver> drivers = new ArrayList<>();
     List<RegistrationEngine> processes = new ArrayList<>();
     for (int i = 0; i < 1000; i++) {
-      RegistrationConfig config =
-          RegistrationConfig.builder("p" + i, "10.0.0.1").expectedProcesses(1000).build();
+      NodeDescription config =
+          NodeDescription.builder("p" + i, "10.0.0.1").expectedProcesses(1000).build();
       VirtualDriver driver = new VirtualDriver(consul, i);
       RegistrationEngine process = new RegistrationEngine(driver.servers(), config, () -> {});
       process.want(

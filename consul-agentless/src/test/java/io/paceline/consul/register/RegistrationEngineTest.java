@@ -9,12 +9,11 @@ import io.paceline.catalog.snapshot.NodeChecks;
 import io.paceline.catalog.snapshot.NodeRecord;
 import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.ConsulResponse;
+import io.paceline.consul.client.ConsulToken;
 import io.paceline.consul.model.ConsulModel;
 import io.paceline.consul.model.ModelServer;
 import io.paceline.consul.model.VirtualDriver;
 import io.paceline.consul.model.VirtualDriver.Link;
-import io.paceline.consul.settings.ConsulToken;
-import io.paceline.consul.settings.RegistrationConfig;
 import io.paceline.testing.Promise;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,8 +33,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests registration against the Consul model in virtual time. */
 final class RegistrationEngineTest {
-  private static final RegistrationConfig CONFIG =
-      RegistrationConfig.builder("web-1", "10.0.0.1").expectedProcesses(1).build();
+  private static final NodeDescription CONFIG =
+      NodeDescription.builder("web-1", "10.0.0.1").expectedProcesses(1).build();
   private static final String NODE = "paceline-web-1";
   private static final String LIVENESS = "web-1:liveness";
 
@@ -46,7 +45,7 @@ final class RegistrationEngineTest {
   private RegistrationEngine engine = start(CONFIG);
 
   /** Kills the current process and starts a new one. */
-  private RegistrationEngine start(RegistrationConfig config) {
+  private RegistrationEngine start(NodeDescription config) {
     driver.close();
     driver = new VirtualDriver(consul, driver.random().nextLong());
     return new RegistrationEngine(driver.servers(), config, () -> {});
@@ -422,7 +421,7 @@ final class RegistrationEngineTest {
     want(service("a"));
     run(Duration.ofSeconds(1));
     int before = consul.raftEntries();
-    RegistrationConfig green = CONFIG.toBuilder().cluster("green").build();
+    NodeDescription green = CONFIG.toBuilder().cluster("green").build();
     engine = start(green);
     want(service("b"));
     run(Duration.ofSeconds(45));

@@ -1,10 +1,10 @@
 package io.paceline.consul.simulation;
 
+import io.paceline.consul.ConsulException;
 import io.paceline.consul.client.ConsulResponse;
 import io.paceline.consul.model.VirtualDriver;
 import io.paceline.consul.simulation.ConsulFaults.Kind;
 import io.paceline.consul.simulation.Guarantees.Guarantee;
-import io.paceline.consul.status.ConsulException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -2,17 +2,17 @@ package io.paceline.consul.simulation;
 
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.consul.ConsulConfig;
+import io.paceline.consul.client.ConsulConnection;
+import io.paceline.consul.client.ConsulToken;
+import io.paceline.consul.client.LoadedConfig;
 import io.paceline.consul.cluster.ClusterMember;
-import io.paceline.consul.config.ConsulConfig;
-import io.paceline.consul.embedded.ConsulConnection;
-import io.paceline.consul.embedded.NodeRegistration;
 import io.paceline.consul.gossip.VirtualCluster;
 import io.paceline.consul.model.VirtualDriver;
 import io.paceline.consul.read.ConsulFront;
 import io.paceline.consul.read.ConsulSource;
-import io.paceline.consul.settings.ClientConfig;
-import io.paceline.consul.settings.ConsulToken;
-import io.paceline.consul.settings.RegistrationConfig;
+import io.paceline.consul.register.NodeDescription;
+import io.paceline.consul.register.NodeRegistration;
 import io.paceline.consul.sync.RegistrySync;
 import io.paceline.gossip.engine.Command;
 import io.paceline.simulator.VirtualNode;
@@ -46,7 +46,7 @@ final class MemberProcess {
     driver =
         new VirtualDriver(
             world.consul,
-            ClientConfig.builder(settings).idle(IDLE).token(ConsulToken.of(name)).build(),
+            LoadedConfig.builder(settings).idle(IDLE).token(ConsulToken.of(name)).build(),
             world.random.nextLong());
     driver.latency = Duration.ofMillis(1 + world.random.nextInt(20));
     world.bug.putInto(driver);
@@ -56,8 +56,7 @@ final class MemberProcess {
 
     if (node.isEmpty()) {
       registration =
-          NodeRegistration.start(
-              servers, RegistrationConfig.of(name, "10.0.0." + name.substring(1)));
+          NodeRegistration.start(servers, NodeDescription.of(name, "10.0.0." + name.substring(1)));
     } else {
       node.get()
           .start(
@@ -70,8 +69,7 @@ final class MemberProcess {
       world.gossip.orElseThrow().watch(cluster);
       source.trustAliveMembers(cluster, "");
       registration =
-          NodeRegistration.start(
-              servers, RegistrationConfig.of(name, "10.0.0." + name.substring(1)));
+          NodeRegistration.start(servers, NodeDescription.of(name, "10.0.0." + name.substring(1)));
       sync =
           Optional.of(
               RegistrySync.start(driver.servers(), cluster, registration, Optional.of(consul)));

@@ -1,6 +1,6 @@
 package io.paceline.consul.simulation;
 
-import io.paceline.consul.config.ReadConsistency;
+import io.paceline.consul.ReadConsistency;
 import io.paceline.consul.model.ConsulModel;
 import io.paceline.simulator.Simulation;
 import io.paceline.simulator.SimulationOptions;

@@ -10,7 +10,7 @@ import io.paceline.catalog.snapshot.Origin;
 import io.paceline.common.concurrent.OwnedThreads;
 import io.paceline.common.ratelimit.TokenBucket;
 import io.paceline.common.validation.RequiredLibraries;
-import io.paceline.dns.config.MdnsConfig;
+import io.paceline.dns.MdnsConfig;
 import io.paceline.dns.mdns.Publications.LocalNode;
 import io.paceline.dns.records.IpAddress;
 import java.io.IOException;

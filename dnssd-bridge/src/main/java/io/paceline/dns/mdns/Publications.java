@@ -9,7 +9,7 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.snapshot.Origin;
 import io.paceline.common.validation.Names;
-import io.paceline.dns.config.MdnsConfig;
+import io.paceline.dns.MdnsConfig;
 import io.paceline.dns.records.InstanceName;
 import io.paceline.dns.records.IpAddress;
 import io.paceline.dns.records.Labels;

@@ -3,7 +3,7 @@ package io.paceline.dns.query;
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.front.CatalogFront;
-import io.paceline.dns.config.DnsConfig;
+import io.paceline.dns.DnsConfig;
 import io.paceline.dns.query.QueryOutcome.Answered;
 import io.paceline.dns.query.QueryOutcome.AwaitsHosts;
 import io.paceline.dns.query.QueryOutcome.AwaitsLoad;

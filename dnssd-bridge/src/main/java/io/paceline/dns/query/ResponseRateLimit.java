@@ -2,7 +2,7 @@ package io.paceline.dns.query;
 
 import io.paceline.common.ratelimit.TokenBucket;
 import io.paceline.common.validation.DisplayText;
-import io.paceline.dns.config.DnsConfig;
+import io.paceline.dns.DnsConfig;
 import io.paceline.dns.wire.SipHash;
 import java.net.Inet4Address;
 import java.net.InetAddress;

@@ -2,7 +2,7 @@ package io.paceline.dns.resolve;
 
 import io.paceline.catalog.HostAndPort;
 import io.paceline.common.concurrent.SharedThreads;
-import io.paceline.dns.config.DnsConfig;
+import io.paceline.dns.DnsConfig;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.concurrent.Executor;

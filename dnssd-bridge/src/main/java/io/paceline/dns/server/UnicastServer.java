@@ -6,7 +6,7 @@ import io.paceline.catalog.front.CatalogFront;
 import io.paceline.common.concurrent.OwnedThreads;
 import io.paceline.common.memory.HeapBudget;
 import io.paceline.common.validation.RequiredLibraries;
-import io.paceline.dns.config.DnsConfig;
+import io.paceline.dns.DnsConfig;
 import io.paceline.dns.query.DnsCounters;
 import io.paceline.dns.query.QueryProcessor;
 import io.paceline.dns.query.ResponseCache;

@@ -4,7 +4,7 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.Transport;
 import io.paceline.catalog.balancer.eligibility.SelectionPolicy;
 import io.paceline.common.validation.Names;
-import io.paceline.dns.config.DnsConfig;
+import io.paceline.dns.DnsConfig;
 import io.paceline.dns.records.CacheDependency;
 import io.paceline.dns.records.InstanceName;
 import io.paceline.dns.records.Labels;

@@ -2,7 +2,7 @@ package io.paceline.dns.zone;
 
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceView;
-import io.paceline.dns.config.DnsConfig;
+import io.paceline.dns.DnsConfig;
 import io.paceline.dns.records.CacheDependency;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;

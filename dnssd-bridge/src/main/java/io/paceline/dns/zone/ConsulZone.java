@@ -8,7 +8,7 @@ import io.paceline.catalog.balancer.eligibility.SelectionContext;
 import io.paceline.catalog.balancer.eligibility.SelectionPolicy;
 import io.paceline.catalog.source.RoundTrips;
 import io.paceline.common.validation.Names;
-import io.paceline.dns.config.DnsConfig;
+import io.paceline.dns.DnsConfig;
 import io.paceline.dns.records.CacheDependency;
 import java.time.Duration;
 import java.util.List;

@@ -4,7 +4,7 @@ import io.paceline.catalog.Freshness;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.common.validation.Names;
-import io.paceline.dns.config.DnsConfig;
+import io.paceline.dns.DnsConfig;
 import io.paceline.dns.records.CacheDependency;
 import io.paceline.dns.records.IpAddress;
 import io.paceline.dns.records.Labels;

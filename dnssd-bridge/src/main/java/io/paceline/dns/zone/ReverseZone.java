@@ -1,7 +1,7 @@
 package io.paceline.dns.zone;
 
 import io.paceline.common.validation.Names;
-import io.paceline.dns.config.DnsConfig;
+import io.paceline.dns.DnsConfig;
 import io.paceline.dns.records.Labels;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.paceline.dns.zone;
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.HostAndPort;
 import io.paceline.catalog.ServiceEntry;
-import io.paceline.dns.config.DnsConfig;
+import io.paceline.dns.DnsConfig;
 import io.paceline.dns.records.CacheDependency;
 import io.paceline.dns.records.IpAddress;
 import java.util.ArrayList;

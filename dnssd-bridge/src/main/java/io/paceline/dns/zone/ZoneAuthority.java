@@ -2,7 +2,7 @@ package io.paceline.dns.zone;
 
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.NodeEntry;
-import io.paceline.dns.config.DnsConfig;
+import io.paceline.dns.DnsConfig;
 import io.paceline.dns.records.IpAddress;
 import io.paceline.dns.records.Labels;
 import java.util.List;

@@ -7,7 +7,7 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.registry.local.OriginRegistry;
 import io.paceline.catalog.snapshot.Origin;
-import io.paceline.dns.config.MdnsConfig;
+import io.paceline.dns.MdnsConfig;
 import io.paceline.gossip.embedded.DefaultGossipNode;
 import io.paceline.gossip.embedded.GossipConfig;
 import java.io.BufferedReader;

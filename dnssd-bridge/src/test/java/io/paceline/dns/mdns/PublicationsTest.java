@@ -11,7 +11,7 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.snapshot.Origin;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
-import io.paceline.dns.config.MdnsConfig;
+import io.paceline.dns.MdnsConfig;
 import io.paceline.dns.mdns.Publications.LocalNode;
 import io.paceline.dns.records.IpAddress;
 import java.time.Instant;

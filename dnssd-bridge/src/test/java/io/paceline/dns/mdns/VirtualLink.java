@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.util.NetUtil;
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.dns.config.MdnsConfig;
+import io.paceline.dns.MdnsConfig;
 import io.paceline.dns.mdns.Publications.LocalNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -3,8 +3,8 @@ package io.paceline.dns.query;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.dns.ConsulVectorCatalog;
+import io.paceline.dns.DnsConfig;
 import io.paceline.dns.RawQuery;
-import io.paceline.dns.config.DnsConfig;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

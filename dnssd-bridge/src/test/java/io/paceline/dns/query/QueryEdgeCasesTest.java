@@ -3,8 +3,8 @@ package io.paceline.dns.query;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.dns.ConsulVectorCatalog;
+import io.paceline.dns.DnsConfig;
 import io.paceline.dns.RawQuery;
-import io.paceline.dns.config.DnsConfig;
 import io.paceline.testing.fakes.FakeSource;
 import java.util.Arrays;
 import java.util.List;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.Unpooled;
 import io.paceline.catalog.snapshot.Cause;
-import io.paceline.dns.config.DnsConfig;
+import io.paceline.dns.DnsConfig;
 import io.paceline.dns.query.QueryOutcome.Answered;
 import io.paceline.dns.query.QueryOutcome.AwaitsHosts;
 import io.paceline.dns.query.QueryOutcome.AwaitsLoad;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.dns.ConsulVector;
 import io.paceline.dns.ConsulVectorCatalog;
+import io.paceline.dns.DnsConfig;
 import io.paceline.dns.RawQuery;
-import io.paceline.dns.config.DnsConfig;
 import io.paceline.testing.Randomized;
 import io.paceline.testing.Suite;
 import java.io.IOException;

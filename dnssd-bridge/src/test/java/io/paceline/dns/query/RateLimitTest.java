@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.paceline.dns.ConsulVectorCatalog;
+import io.paceline.dns.DnsConfig;
 import io.paceline.dns.RawQuery;
-import io.paceline.dns.config.DnsConfig;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Arrays;

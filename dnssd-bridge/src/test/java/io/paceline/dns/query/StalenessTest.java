@@ -9,7 +9,7 @@ import io.paceline.catalog.Freshness;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.snapshot.Cause;
-import io.paceline.dns.config.DnsConfig;
+import io.paceline.dns.DnsConfig;
 import io.paceline.dns.query.QueryOutcome.Answered;
 import io.paceline.dns.query.QueryOutcome.AwaitsLoad;
 import io.paceline.dns.query.QueryOutcome.Forwarded;

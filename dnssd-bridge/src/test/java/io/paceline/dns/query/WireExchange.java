@@ -5,7 +5,7 @@ import io.netty.buffer.Unpooled;
 import io.paceline.catalog.front.CatalogFront;
 import io.paceline.common.memory.HeapBudget;
 import io.paceline.common.memory.HeapShare;
-import io.paceline.dns.config.DnsConfig;
+import io.paceline.dns.DnsConfig;
 import io.paceline.dns.query.QueryOutcome.Answered;
 import io.paceline.dns.query.QueryOutcome.Deferred;
 import io.paceline.dns.server.DnsLimits;

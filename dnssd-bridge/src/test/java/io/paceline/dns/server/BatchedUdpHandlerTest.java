@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 
 import com.sun.management.ThreadMXBean;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.dns.config.DnsConfig;
+import io.paceline.dns.DnsConfig;
 import io.paceline.dns.query.WireExchange;
 import io.paceline.testing.Interop;
 import io.paceline.testing.fakes.FakeSource;

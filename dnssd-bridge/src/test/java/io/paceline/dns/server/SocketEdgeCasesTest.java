@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import io.paceline.dns.ConsulVectorCatalog;
+import io.paceline.dns.DnsConfig;
 import io.paceline.dns.LoopbackDns;
 import io.paceline.dns.RawQuery;
-import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.query.WireExchange;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;

@@ -3,7 +3,7 @@ package io.paceline.dns.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.embedded.EmbeddedChannel;
-import io.paceline.dns.config.DnsConfig;
+import io.paceline.dns.DnsConfig;
 import io.paceline.dns.query.WireExchange;
 import io.paceline.testing.fakes.FakeSource;
 import java.net.NoRouteToHostException;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Suspicion;
 import io.paceline.catalog.Weights;
-import io.paceline.dns.config.DnsConfig;
+import io.paceline.dns.DnsConfig;
 import io.paceline.dns.query.WireExchange;
 import io.paceline.testing.fakes.FakeSource;
 import java.net.InetAddress;

@@ -10,7 +10,7 @@ import io.paceline.catalog.TxtAttributes;
 import io.paceline.catalog.TxtAttributes.Attribute;
 import io.paceline.catalog.Weights;
 import io.paceline.dns.ConsulVectorCatalog;
-import io.paceline.dns.config.DnsConfig;
+import io.paceline.dns.DnsConfig;
 import io.paceline.dns.query.WireExchange;
 import io.paceline.testing.Promise;
 import io.paceline.testing.fakes.FakeSource;

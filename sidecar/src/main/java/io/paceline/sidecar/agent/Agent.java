@@ -7,7 +7,7 @@ import io.paceline.common.concurrent.Futures;
 import io.paceline.common.concurrent.LoggedTask;
 import io.paceline.common.concurrent.NativeImage;
 import io.paceline.common.concurrent.SharedThreads;
-import io.paceline.consul.settings.RegistrationConfig;
+import io.paceline.consul.register.NodeDescription;
 import io.paceline.dns.server.UnicastServer;
 import io.paceline.gossip.cluster.Metric;
 import io.paceline.gossip.embedded.DefaultGossipNode;
@@ -23,7 +23,7 @@ import io.paceline.http.routing.Router;
 import io.paceline.http.server.HttpSecurity;
 import io.paceline.http.server.HttpServer;
 import io.paceline.secrets.KeyFileException;
-import io.paceline.settings.AgentlessConfig;
+import io.paceline.settings.ConsulRole;
 import io.paceline.settings.Settings;
 import io.paceline.sidecar.api.AgentProcessApi;
 import io.paceline.sidecar.api.DiagnosticsApi;
@@ -267,8 +267,8 @@ public final class Agent implements AutoCloseable {
   }
 
   private ConsulAcls acls(ConsulIntegration consul, CheckedOptions checked) {
-    AgentlessConfig config = checked.member().consul().orElseThrow();
-    Optional<String> node = consul.ownNode().map(RegistrationConfig::node);
+    ConsulRole config = checked.member().consul().orElseThrow();
+    Optional<String> node = consul.ownNode().map(NodeDescription::node);
 
     return parts.add(
         new ConsulAcls(consul.servers(), checked.defaultToken(), config.showsConsul(), node));
@@ -279,7 +279,7 @@ public final class Agent implements AutoCloseable {
    * catalog.
    */
   private PassThrough passThrough(ConsulIntegration consul, CheckedOptions checked) {
-    AgentlessConfig config = checked.member().consul().orElseThrow();
+    ConsulRole config = checked.member().consul().orElseThrow();
     Optional<SessionNode> sessionNode = consul.ownNode().map(SessionNode::new);
     sessionNode.ifPresent(own -> consul.registerNode().thenRun(LoggedTask.of(own::onRegistered)));
     boolean catalogWrites = config.showsConsul();

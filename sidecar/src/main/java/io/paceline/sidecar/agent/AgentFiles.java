@@ -5,7 +5,7 @@ import io.paceline.common.concurrent.OwnedThreads;
 import io.paceline.common.tls.PemTls;
 import io.paceline.gossip.cluster.Metric;
 import io.paceline.gossip.metrics.CertificateMetrics;
-import io.paceline.settings.AgentlessConfig;
+import io.paceline.settings.ConsulRole;
 import io.paceline.settings.Settings;
 import io.paceline.sidecar.api.ReloadReport;
 import io.paceline.sidecar.options.AgentOptions;
@@ -151,7 +151,7 @@ final class AgentFiles implements AutoCloseable {
   private void readConfig(List<String> outcome) {
     try {
       AgentOptions next = options.reread();
-      Optional<AgentlessConfig> wanted = CheckedOptions.of(next).member().consul();
+      Optional<ConsulRole> wanted = CheckedOptions.of(next).member().consul();
       AgentOptions.Changes changes = options.apply(next);
       if (wanted.isPresent() && changes.applied().contains(Settings.CONSUL_NODE_META.name())) {
         consul.ifPresent(running -> running.setNodeMeta(wanted.get().nodeMeta()));

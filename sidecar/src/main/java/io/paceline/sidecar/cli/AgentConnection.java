@@ -2,8 +2,8 @@ package io.paceline.sidecar.cli;
 
 import io.paceline.common.files.FileProblem;
 import io.paceline.common.validation.DisplayText;
-import io.paceline.consul.settings.ConsulAddress;
-import io.paceline.consul.settings.ConsulToken;
+import io.paceline.consul.client.ConsulAddress;
+import io.paceline.consul.client.ConsulToken;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.secrets.KeyFileException;
 import io.paceline.secrets.SecretFile;

@@ -2,7 +2,7 @@ package io.paceline.sidecar.cli;
 
 import io.netty.channel.DefaultChannelId;
 import io.netty.channel.epoll.Epoll;
-import io.paceline.dns.config.DnsConfig;
+import io.paceline.dns.DnsConfig;
 import java.security.SecureRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;

@@ -13,7 +13,7 @@ import static io.paceline.settings.ValueType.single;
 import static io.paceline.settings.ValueType.text;
 
 import ch.qos.logback.classic.Level;
-import io.paceline.dns.config.DnsConfig;
+import io.paceline.dns.DnsConfig;
 import io.paceline.gossip.host.Cidr;
 import io.paceline.settings.Setting;
 import io.paceline.settings.Settings;

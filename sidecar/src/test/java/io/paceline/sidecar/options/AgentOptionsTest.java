@@ -2,12 +2,12 @@ package io.paceline.sidecar.options;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.dns.config.MdnsConfig;
+import io.paceline.dns.MdnsConfig;
 import io.paceline.gossip.cluster.Encryption;
 import io.paceline.gossip.embedded.GossipConfig;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.swim.SwimConfig;
-import io.paceline.settings.AgentlessConfig;
+import io.paceline.settings.ConsulRole;
 import io.paceline.settings.MemberConfig;
 import io.paceline.settings.Setting;
 import io.paceline.settings.Settings;
@@ -53,7 +53,7 @@ class AgentOptionsTest {
   private static List<Object> settings(String flags) throws IOException {
     MemberConfig member = Agents.member("--node a --consul c " + flags);
     GossipConfig gossip = member.gossip().orElseThrow();
-    AgentlessConfig consul = member.consul().orElseThrow();
+    ConsulRole consul = member.consul().orElseThrow();
     return List.of(
         gossip.swim(),
         gossip.encryption(),

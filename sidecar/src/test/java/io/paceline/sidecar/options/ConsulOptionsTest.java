@@ -2,12 +2,12 @@ package io.paceline.sidecar.options;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.consul.config.ReadConsistency;
-import io.paceline.consul.config.ServiceSource;
-import io.paceline.consul.settings.ClientConfig;
-import io.paceline.consul.settings.ConsulAddress;
-import io.paceline.consul.settings.ConsulToken;
-import io.paceline.settings.AgentlessConfig;
+import io.paceline.ServiceSource;
+import io.paceline.consul.ReadConsistency;
+import io.paceline.consul.client.ConsulAddress;
+import io.paceline.consul.client.ConsulToken;
+import io.paceline.consul.client.LoadedConfig;
+import io.paceline.settings.ConsulRole;
 import io.paceline.sidecar.cli.Agents;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,12 +27,12 @@ class ConsulOptionsTest {
 
   @TempDir Path directory;
 
-  private static Optional<AgentlessConfig> settings(String line, Map<String, String> environment)
+  private static Optional<ConsulRole> settings(String line, Map<String, String> environment)
       throws IOException {
     return Agents.options(line, environment).member().consul();
   }
 
-  private static AgentlessConfig settings(String line) throws IOException {
+  private static ConsulRole settings(String line) throws IOException {
     return settings(line, Map.of()).orElseThrow();
   }
 
@@ -44,7 +44,7 @@ class ConsulOptionsTest {
   @Test
   void servers_alone_mean_stale_reads_registration_and_answers_from_both_with_nothing_shared()
       throws IOException {
-    AgentlessConfig settings = settings("--consul 10.0.0.1,https://c2:444 --consul c3:8510");
+    ConsulRole settings = settings("--consul 10.0.0.1,https://c2:444 --consul c3:8510");
     assertThat(settings.servers().servers())
         .extracting(ConsulAddress::toString)
         .containsExactly("http://10.0.0.1:8500", "https://c2:444", "http://c3:8510");
@@ -57,7 +57,7 @@ class ConsulOptionsTest {
 
   @Test
   void every_option_is_applied() throws IOException {
-    AgentlessConfig settings =
+    ConsulRole settings =
         settings(
             "--consul c --catalog-source gossip --consul-consistency consistent"
                 + " --consul-max-stale 5m --consul-register true");
@@ -69,7 +69,7 @@ class ConsulOptionsTest {
   @Test
   void token_comes_from_a_file_or_the_environment_and_is_never_printed() throws IOException {
     Path file = Files.writeString(directory.resolve("token"), SECRET + "\n");
-    for (AgentlessConfig settings :
+    for (ConsulRole settings :
         List.of(
             settings("--consul c --consul-token-file " + file),
             settings("--consul c", Map.of("CONSUL_HTTP_TOKEN_FILE", file.toString())).get(),
@@ -80,7 +80,7 @@ class ConsulOptionsTest {
 
   @Test
   void name_in_the_certificates_means_tls() throws IOException {
-    ClientConfig servers = settings("--consul c --consul-tls-server-name server.dc1.x").servers();
+    LoadedConfig servers = settings("--consul c --consul-tls-server-name server.dc1.x").servers();
     assertThat(servers.servers()).containsExactly(ConsulAddress.of(true, "c", 8501));
     assertThat(servers.settings().tlsServerName()).contains("server.dc1.x");
   }

@@ -3,7 +3,7 @@ package io.paceline.sidecar.options;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
 
-import io.paceline.dns.config.DnsConfig;
+import io.paceline.dns.DnsConfig;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.sidecar.cli.Agents;
 import java.io.IOException;

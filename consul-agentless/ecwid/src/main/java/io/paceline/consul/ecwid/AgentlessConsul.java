@@ -2,9 +2,9 @@ package io.paceline.consul.ecwid;
 
 import com.ecwid.consul.v1.ConsulClient;
 import com.ecwid.consul.v1.ConsulRawClient;
-import io.paceline.consul.config.ConsulConfig;
-import io.paceline.consul.settings.ClientConfig;
-import io.paceline.consul.settings.RegistrationConfig;
+import io.paceline.consul.ConsulConfig;
+import io.paceline.consul.client.LoadedConfig;
+import io.paceline.consul.register.NodeDescription;
 import java.io.IOException;
 
 /**
@@ -33,7 +33,7 @@ public final class AgentlessConsul extends ConsulClient implements AutoCloseable
    * @throws IllegalArgumentException if no servers are given or an address is invalid
    */
   public static AgentlessConsul client(String... servers) {
-    return onDefaultNode(ClientConfig.of(servers));
+    return onDefaultNode(LoadedConfig.of(servers));
   }
 
   /**
@@ -46,7 +46,7 @@ public final class AgentlessConsul extends ConsulClient implements AutoCloseable
    * @throws IOException if a token or TLS file is unreadable or invalid
    */
   public static AgentlessConsul client(ConsulConfig config) throws IOException {
-    return onDefaultNode(ClientConfig.load(config));
+    return onDefaultNode(LoadedConfig.load(config));
   }
 
   /**
@@ -59,11 +59,11 @@ public final class AgentlessConsul extends ConsulClient implements AutoCloseable
    */
   public static AgentlessConsul client(ConsulConfig config, String node, String advertise)
       throws IOException {
-    RegistrationConfig own = RegistrationConfig.of(node, advertise);
-    return new AgentlessConsul(new InProcessAgent(ClientConfig.load(config), serviceId -> own));
+    NodeDescription own = NodeDescription.of(node, advertise);
+    return new AgentlessConsul(new InProcessAgent(LoadedConfig.load(config), serviceId -> own));
   }
 
-  private static AgentlessConsul onDefaultNode(ClientConfig config) {
+  private static AgentlessConsul onDefaultNode(LoadedConfig config) {
     return new AgentlessConsul(
         new InProcessAgent(config, serviceId -> DefaultNode.of(config, serviceId)));
   }

@@ -6,10 +6,10 @@ import io.paceline.catalog.registry.local.ManagedRegistry;
 import io.paceline.catalog.registry.local.RegistryOwner;
 import io.paceline.catalog.registry.local.StoredService;
 import io.paceline.catalog.snapshot.NodeRecord;
-import io.paceline.consul.embedded.ConsulConnection;
-import io.paceline.consul.embedded.NodeRegistration;
-import io.paceline.consul.settings.ConsulToken;
-import io.paceline.consul.settings.RegistrationConfig;
+import io.paceline.consul.client.ConsulConnection;
+import io.paceline.consul.client.ConsulToken;
+import io.paceline.consul.register.NodeDescription;
+import io.paceline.consul.register.NodeRegistration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -24,16 +24,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class CatalogNode implements RegistryOwner, AutoCloseable {
   private final ConsulConnection servers;
-  private final Function<String, RegistrationConfig> nodeForService;
+  private final Function<String, NodeDescription> nodeForService;
   private final Thread onExit = new Thread(this::leave, "paceline-consul-exit");
 
   // Guarded by this.
   private @Nullable ServiceCatalog catalog;
-  private @Nullable RegistrationConfig config;
+  private @Nullable NodeDescription config;
   private @Nullable NodeRegistration registration;
   private Function<String, ConsulToken> tokenOf = id -> ConsulToken.NONE;
 
-  CatalogNode(ConsulConnection servers, Function<String, RegistrationConfig> nodeForService) {
+  CatalogNode(ConsulConnection servers, Function<String, NodeDescription> nodeForService) {
     this.servers = servers;
     this.nodeForService = nodeForService;
   }
@@ -46,7 +46,7 @@ final class CatalogNode implements RegistryOwner, AutoCloseable {
     tokenOf = id -> ConsulToken.ofService(registry, id);
   }
 
-  synchronized RegistrationConfig config() {
+  synchronized NodeDescription config() {
     return config != null ? config : nodeForService.apply("");
   }
 

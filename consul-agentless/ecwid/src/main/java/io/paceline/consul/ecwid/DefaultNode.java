@@ -1,7 +1,7 @@
 package io.paceline.consul.ecwid;
 
-import io.paceline.consul.settings.ClientConfig;
-import io.paceline.consul.settings.RegistrationConfig;
+import io.paceline.consul.client.LoadedConfig;
+import io.paceline.consul.register.NodeDescription;
 import java.io.IOException;
 import java.net.InetAddress;
 
@@ -16,10 +16,10 @@ final class DefaultNode {
    * Derives the node name from the host name and a service ID. Service IDs are unique per host and
    * survive restarts, so the resulting name is unique and stable.
    */
-  static RegistrationConfig of(ClientConfig config, String serviceId) {
+  static NodeDescription of(LoadedConfig config, String serviceId) {
     try {
       String host = InetAddress.getLocalHost().getHostName();
-      return RegistrationConfig.of(
+      return NodeDescription.of(
           serviceId.isEmpty() ? host : host + "-" + serviceId, config.sourceAddress());
     } catch (IOException e) {
       throw new IllegalArgumentException(

@@ -4,9 +4,9 @@ import com.ecwid.consul.json.GsonFactory;
 import com.ecwid.consul.v1.agent.model.Self;
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.registry.local.LocalRegistry;
-import io.paceline.consul.embedded.ConsulConnection;
-import io.paceline.consul.settings.ClientConfig;
-import io.paceline.consul.settings.RegistrationConfig;
+import io.paceline.consul.client.ConsulConnection;
+import io.paceline.consul.client.LoadedConfig;
+import io.paceline.consul.register.NodeDescription;
 import io.paceline.http.HttpApi;
 import io.paceline.http.access.Permission;
 import io.paceline.http.checks.CheckTargets;
@@ -30,14 +30,14 @@ final class InProcessAgent implements AutoCloseable {
 
   private static final int SERF_ALIVE = 1;
 
-  private final ClientConfig config;
+  private final LoadedConfig config;
   private final ConsulConnection servers;
   private final PassThrough proxy;
   private final CatalogNode node;
   private final LocalRegistry registry;
   private final Router local;
 
-  InProcessAgent(ClientConfig config, Function<String, RegistrationConfig> nodeForService) {
+  InProcessAgent(LoadedConfig config, Function<String, NodeDescription> nodeForService) {
     this.config = config;
     servers = ConsulConnection.of(config);
     proxy = new PassThrough(servers, config.token(), true, Optional.empty());
@@ -95,7 +95,7 @@ final class InProcessAgent implements AutoCloseable {
     }
     Self.Config server =
         GsonFactory.getGson().fromJson(ofServer.body().utf8(), Self.class).getConfig();
-    RegistrationConfig own = node.config();
+    NodeDescription own = node.config();
     Map<String, Object> self =
         Map.of(
             "Config",

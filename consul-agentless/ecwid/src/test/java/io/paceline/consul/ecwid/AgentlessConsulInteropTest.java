@@ -15,7 +15,7 @@ import com.ecwid.consul.v1.health.HealthServicesRequest;
 import com.ecwid.consul.v1.kv.model.PutParams;
 import com.ecwid.consul.v1.session.model.NewSession;
 import com.google.gson.annotations.SerializedName;
-import io.paceline.consul.config.ConsulConfig;
+import io.paceline.consul.ConsulConfig;
 import io.paceline.testing.ConsulOverHttp;
 import io.paceline.testing.ConsulProcess;
 import java.io.IOException;

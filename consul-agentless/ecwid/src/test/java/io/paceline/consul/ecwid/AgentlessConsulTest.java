@@ -13,7 +13,7 @@ import com.ecwid.consul.v1.agent.model.Self;
 import com.ecwid.consul.v1.health.HealthServicesRequest;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import io.paceline.consul.config.ConsulConfig;
+import io.paceline.consul.ConsulConfig;
 import io.paceline.testing.Ports;
 import java.io.IOException;
 import java.net.InetAddress;

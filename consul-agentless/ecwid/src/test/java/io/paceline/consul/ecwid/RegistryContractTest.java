@@ -12,9 +12,9 @@ import io.paceline.catalog.registry.local.LocalRegistry;
 import io.paceline.catalog.registry.local.ManagedRegistry;
 import io.paceline.catalog.registry.local.RegisteredService;
 import io.paceline.catalog.registry.local.ServiceToken;
-import io.paceline.consul.embedded.ConsulConnection;
-import io.paceline.consul.settings.ClientConfig;
-import io.paceline.consul.settings.RegistrationConfig;
+import io.paceline.consul.client.ConsulConnection;
+import io.paceline.consul.client.LoadedConfig;
+import io.paceline.consul.register.NodeDescription;
 import io.paceline.consul.sync.RegistrySync;
 import io.paceline.gossip.embedded.DefaultGossipNode;
 import io.paceline.gossip.embedded.GossipConfig;
@@ -59,8 +59,8 @@ final class RegistryContractTest {
       registry = node.registry();
       stop = node::abort;
     } else {
-      ConsulConnection servers = ConsulConnection.of(ClientConfig.of("127.0.0.1:1"));
-      CatalogNode node = new CatalogNode(servers, id -> RegistrationConfig.of("a", "127.0.0.1"));
+      ConsulConnection servers = ConsulConnection.of(LoadedConfig.of("127.0.0.1:1"));
+      CatalogNode node = new CatalogNode(servers, id -> NodeDescription.of("a", "127.0.0.1"));
       LocalRegistry local =
           LocalRegistry.of("a", node, (probe, timeout) -> new CompletableFuture<>());
       registry = local;

@@ -2,13 +2,13 @@ package io.paceline.http.proxy;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.common.concurrent.Futures;
+import io.paceline.consul.ConsulException;
+import io.paceline.consul.client.ConsulConnection;
 import io.paceline.consul.client.ConsulRequest;
+import io.paceline.consul.client.ConsulToken;
 import io.paceline.consul.client.ServerGroup;
-import io.paceline.consul.embedded.ConsulConnection;
 import io.paceline.consul.proxy.ConsulProxy;
 import io.paceline.consul.proxy.ForwardedRequest;
-import io.paceline.consul.settings.ConsulToken;
-import io.paceline.consul.status.ConsulException;
 import io.paceline.http.access.Permission;
 import io.paceline.http.blocking.BlockingQueries;
 import io.paceline.http.blocking.RequestPool;

@@ -10,7 +10,7 @@ import io.paceline.common.validation.Names;
 import io.paceline.consul.json.ConsulJson;
 import io.paceline.consul.json.Ignored;
 import io.paceline.consul.json.SessionJson;
-import io.paceline.consul.settings.RegistrationConfig;
+import io.paceline.consul.register.NodeDescription;
 import io.paceline.http.routing.HttpReply;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -26,13 +26,13 @@ public final class SessionNode {
    */
   private static final int START_SECONDS_MAX = 10;
 
-  private final RegistrationConfig config;
+  private final NodeDescription config;
   private final CompletableFuture<Void> started =
       new CompletableFuture<Void>().completeOnTimeout(null, START_SECONDS_MAX, TimeUnit.SECONDS);
   private volatile boolean registered;
 
   /** Creates a node that is not yet registered in Consul. */
-  public SessionNode(RegistrationConfig config) {
+  public SessionNode(NodeDescription config) {
     this.config = config;
   }
 

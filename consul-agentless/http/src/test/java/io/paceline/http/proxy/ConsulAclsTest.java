@@ -5,9 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.registry.local.ServiceToken;
-import io.paceline.consul.embedded.ConsulConnection;
-import io.paceline.consul.settings.ClientConfig;
-import io.paceline.consul.settings.ConsulToken;
+import io.paceline.consul.client.ConsulConnection;
+import io.paceline.consul.client.ConsulToken;
+import io.paceline.consul.client.LoadedConfig;
 import io.paceline.http.HttpApi;
 import io.paceline.http.TestAgent;
 import io.paceline.http.access.Permission;
@@ -28,7 +28,7 @@ class ConsulAclsTest {
   private final TestClient client = new TestClient("operate");
   private final ConsulConnection servers =
       ConsulConnection.of(
-          ClientConfig.builder("127.0.0.1:1").token(ConsulToken.of(SECRET)).build());
+          LoadedConfig.builder("127.0.0.1:1").token(ConsulToken.of(SECRET)).build());
   private final ConsulAcls acls =
       new ConsulAcls(servers, ConsulToken.NONE, false, Optional.of("a"));
   private final HttpApi api =

@@ -2,9 +2,9 @@ package io.paceline.http.proxy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.consul.embedded.ConsulConnection;
-import io.paceline.consul.settings.ClientConfig;
-import io.paceline.consul.settings.ConsulToken;
+import io.paceline.consul.client.ConsulConnection;
+import io.paceline.consul.client.ConsulToken;
+import io.paceline.consul.client.LoadedConfig;
 import io.paceline.http.access.TestClient;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.Router;
@@ -43,7 +43,7 @@ class ForwardedPermissionsTest {
   @Promise("T3")
   void a_write_is_passed_through_only_if_it_cannot_reach_an_uncovered_service(
       String permissions, String method, String path, String body, int status) {
-    try (ConsulConnection servers = ConsulConnection.of(ClientConfig.of("127.0.0.1:1"));
+    try (ConsulConnection servers = ConsulConnection.of(LoadedConfig.of("127.0.0.1:1"));
         PassThrough passThrough =
             new PassThrough(servers, ConsulToken.NONE, true, Optional.empty())) {
       Router.Builder routes = Router.builder();

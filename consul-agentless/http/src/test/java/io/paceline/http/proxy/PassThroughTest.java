@@ -2,9 +2,9 @@ package io.paceline.http.proxy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.consul.embedded.ConsulConnection;
-import io.paceline.consul.settings.ClientConfig;
-import io.paceline.consul.settings.ConsulToken;
+import io.paceline.consul.client.ConsulConnection;
+import io.paceline.consul.client.ConsulToken;
+import io.paceline.consul.client.LoadedConfig;
 import io.paceline.http.access.TestClient;
 import io.paceline.http.routing.Router;
 import io.paceline.testing.Promise;
@@ -17,7 +17,7 @@ class PassThroughTest {
   @Promise("T7")
   void a_write_that_may_have_reached_consul_is_audited_without_its_session_but_a_renewal_is_not() {
     TestClient client = new TestClient("operate");
-    try (ConsulConnection unreachable = ConsulConnection.of(ClientConfig.of("127.0.0.1:1"));
+    try (ConsulConnection unreachable = ConsulConnection.of(LoadedConfig.of("127.0.0.1:1"));
         PassThrough passThrough =
             new PassThrough(unreachable, ConsulToken.NONE, false, Optional.empty())) {
       Router.Builder routes = Router.builder();

@@ -6,7 +6,7 @@ import io.paceline.catalog.balancer.ServiceChooser;
 import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.catalog.source.MemorySource;
-import io.paceline.dns.config.DnsConfig;
+import io.paceline.dns.DnsConfig;
 import io.paceline.dns.server.UnicastServer;
 import io.paceline.simulator.scale.SampleFleet;
 import java.io.IOException;

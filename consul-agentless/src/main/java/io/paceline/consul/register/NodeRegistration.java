@@ -1,18 +1,17 @@
-package io.paceline.consul.embedded;
+package io.paceline.consul.register;
 
 import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.common.concurrent.Futures;
 import io.paceline.common.concurrent.SharedThreads;
+import io.paceline.consul.ConsulException;
+import io.paceline.consul.client.ConsulConnection;
+import io.paceline.consul.client.ConsulToken;
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.json.AddressFamily;
 import io.paceline.consul.mapping.ServiceMeta;
 import io.paceline.consul.reap.DeadPeerReaper;
-import io.paceline.consul.register.RegistrationEngine;
-import io.paceline.consul.settings.ConsulToken;
-import io.paceline.consul.settings.RegistrationConfig;
-import io.paceline.consul.status.ConsulException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -40,7 +39,7 @@ public final class NodeRegistration implements AutoCloseable {
   private static final Duration LEAVE_MAX = Duration.ofSeconds(5);
 
   private final ServerGroup servers;
-  private final RegistrationConfig config;
+  private final NodeDescription config;
   private final RegistrationEngine engine;
   private final DeadPeerReaper reaper;
   private final CompletableFuture<Void> nodeRegistered = new CompletableFuture<>();
@@ -68,7 +67,7 @@ public final class NodeRegistration implements AutoCloseable {
   private record Waiter(
       String id, Optional<ServiceInstance> instance, CompletableFuture<Boolean> done) {}
 
-  private NodeRegistration(ServerGroup servers, RegistrationConfig config) {
+  private NodeRegistration(ServerGroup servers, NodeDescription config) {
     this.servers = servers;
     this.config = config;
     this.address = config.address();
@@ -83,7 +82,7 @@ public final class NodeRegistration implements AutoCloseable {
    * Starts a registration that has no services yet. Close the registration before closing the
    * Consul client.
    */
-  public static NodeRegistration start(ConsulConnection servers, RegistrationConfig config) {
+  public static NodeRegistration start(ConsulConnection servers, NodeDescription config) {
     return new NodeRegistration(servers.group(), config);
   }
 
@@ -93,7 +92,7 @@ public final class NodeRegistration implements AutoCloseable {
   }
 
   /** Returns the settings that this registration was started with. */
-  public RegistrationConfig config() {
+  public NodeDescription config() {
     return config;
   }
 

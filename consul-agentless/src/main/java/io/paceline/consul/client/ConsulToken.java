@@ -1,4 +1,4 @@
-package io.paceline.consul.settings;
+package io.paceline.consul.client;
 
 import static java.util.Objects.requireNonNull;
 

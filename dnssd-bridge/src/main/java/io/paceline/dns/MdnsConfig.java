@@ -1,4 +1,4 @@
-package io.paceline.dns.config;
+package io.paceline.dns;
 
 import com.google.auto.value.AutoValue;
 import io.paceline.common.validation.Arguments;

@@ -1,14 +1,14 @@
-package io.paceline.consul.config;
+package io.paceline.consul;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.awaitility.Awaitility.await;
 
+import io.paceline.consul.client.ConsulToken;
+import io.paceline.consul.client.LoadedConfig;
 import io.paceline.consul.proxy.ForwardedRequest;
-import io.paceline.consul.settings.ClientConfig;
-import io.paceline.consul.settings.ConsulToken;
-import io.paceline.consul.settings.RegistrationConfig;
+import io.paceline.consul.register.NodeDescription;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,11 +19,11 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-final class ConfigBuildersTest {
+final class ConsulConfigTest {
   @Test
   void wrong_setting_is_rejected_by_name() {
 
-    rejects("wildcard", () -> RegistrationConfig.of("a", "::"));
+    rejects("wildcard", () -> NodeDescription.of("a", "::"));
     rejects("sessionTtl (0 s)", () -> ConsulConfig.builder("a").sessionTtl(Duration.ZERO));
     rejects("maxStale (0 s)", () -> ConsulConfig.builder("a").maxStale(Duration.ZERO));
     rejects("maxWatches (65)", () -> ConsulConfig.builder("a").maxWatches(65));
@@ -39,7 +39,7 @@ final class ConfigBuildersTest {
   @Test
   void a_tls_setting_means_https() throws IOException {
     ConsulConfig config = ConsulConfig.builder("a").tlsServerName("server.dc1.consul").build();
-    assertThat(ClientConfig.load(config).servers()).hasToString("[https://a:8501]");
+    assertThat(LoadedConfig.load(config).servers()).hasToString("[https://a:8501]");
     rejects("http://", ConsulConfig.builder("http://a").tlsServerName("b")::build);
   }
 
@@ -48,12 +48,12 @@ final class ConfigBuildersTest {
     Path file = Files.writeString(directory.resolve("token"), "two words");
     ConsulConfig config = ConsulConfig.builder("a").tokenFile(file).build();
     assertThatIOException()
-        .isThrownBy(() -> ClientConfig.load(config))
+        .isThrownBy(() -> LoadedConfig.load(config))
         .withMessageContaining(file.toString())
         .withMessageNotContaining("words");
 
     Files.writeString(file, "old\n");
-    ConsulToken token = ClientConfig.load(config).token();
+    ConsulToken token = LoadedConfig.load(config).token();
     assertThat(token.secret()).isEqualTo("old");
     Files.writeString(file, "new\n");
     await().until(token::secret, "new"::equals);

@@ -1,4 +1,4 @@
-package io.paceline.consul.settings;
+package io.paceline.consul.register;
 
 import com.google.auto.value.AutoValue;
 import io.paceline.consul.mapping.NodeIdentity;
@@ -8,18 +8,18 @@ import java.util.Map;
 
 /** The node that represents this process in Consul's catalog. Immutable. */
 @AutoValue
-public abstract class RegistrationConfig {
+public abstract class NodeDescription {
 
-  RegistrationConfig() {}
+  NodeDescription() {}
 
   /** Returns the default configuration for the given member and address. See {@link #builder}. */
-  public static RegistrationConfig of(String member, String address) {
+  public static NodeDescription of(String member, String address) {
     return builder(member, address).build();
   }
 
   /** Returns a builder with the given {@link #member()} and {@link #address()}. */
   public static Builder builder(String member, String address) {
-    return new AutoValue_RegistrationConfig.Builder()
+    return new AutoValue_NodeDescription.Builder()
         .member(member)
         .address(address)
         .cluster("")
@@ -84,7 +84,7 @@ public abstract class RegistrationConfig {
     return meta;
   }
 
-  /** A builder for {@link RegistrationConfig}. Not thread-safe. */
+  /** A builder for {@link NodeDescription}. Not thread-safe. */
   @AutoValue.Builder
   public abstract static class Builder {
     Builder() {}
@@ -115,15 +115,15 @@ public abstract class RegistrationConfig {
      */
     public abstract Builder taggedAddresses(Map<String, String> value);
 
-    abstract RegistrationConfig autoBuild();
+    abstract NodeDescription autoBuild();
 
     /**
      * Builds the configuration.
      *
      * @throws IllegalArgumentException if a setting is invalid
      */
-    public RegistrationConfig build() {
-      RegistrationConfig config = autoBuild();
+    public NodeDescription build() {
+      NodeDescription config = autoBuild();
       String address = config.address();
       if (config.member().isEmpty() || address.isEmpty()) {
         throw new IllegalArgumentException("a registration needs a member name and an address");

@@ -1,8 +1,8 @@
-package io.paceline.consul.settings;
+package io.paceline.consul.client;
 
 import com.google.auto.value.AutoValue;
 import io.paceline.catalog.HostAndPort;
-import io.paceline.consul.config.ConsulConfig;
+import io.paceline.consul.ConsulConfig;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;

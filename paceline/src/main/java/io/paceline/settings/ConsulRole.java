@@ -1,7 +1,7 @@
 package io.paceline.settings;
 
-import io.paceline.consul.config.ServiceSource;
-import io.paceline.consul.settings.ClientConfig;
+import io.paceline.ServiceSource;
+import io.paceline.consul.client.LoadedConfig;
 import java.util.Map;
 
 /**
@@ -11,8 +11,8 @@ import java.util.Map;
  * @param needsDatacenter whether the member must be in the same datacenter as the servers. This is
  *     false if no datacenter is configured and neither gossip nor DNS needs one
  */
-public record AgentlessConfig(
-    ClientConfig servers,
+public record ConsulRole(
+    LoadedConfig servers,
     ServiceSource source,
     boolean register,
     boolean needsDatacenter,

@@ -1,4 +1,4 @@
-package io.paceline.consul.config;
+package io.paceline;
 
 /**
  * Selects the catalog that a member with Consul answers from. The member registers its services in

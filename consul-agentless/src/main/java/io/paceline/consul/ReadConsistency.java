@@ -1,4 +1,4 @@
-package io.paceline.consul.config;
+package io.paceline.consul;
 
 /** Consul's consistency modes for reads. */
 public enum ReadConsistency {

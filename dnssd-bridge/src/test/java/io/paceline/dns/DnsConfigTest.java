@@ -1,4 +1,4 @@
-package io.paceline.dns.config;
+package io.paceline.dns;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;

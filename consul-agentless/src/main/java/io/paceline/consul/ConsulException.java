@@ -1,4 +1,4 @@
-package io.paceline.consul.status;
+package io.paceline.consul;
 
 /**
  * Signals that a request to Consul failed. If the kind is {@link Kind#UNREACHABLE}, {@link

@@ -1,8 +1,8 @@
-package io.paceline.consul.settings;
+package io.paceline.consul.client;
 
 import com.google.auto.value.AutoValue;
 import io.paceline.common.tls.PemTls;
-import io.paceline.consul.config.ConsulConfig;
+import io.paceline.consul.ConsulConfig;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.DatagramSocket;
@@ -19,11 +19,11 @@ import javax.net.ssl.SSLContext;
  * #settings}. Immutable; {@code toString} omits the token's secret.
  */
 @AutoValue
-public abstract class ClientConfig {
-  ClientConfig() {}
+public abstract class LoadedConfig {
+  LoadedConfig() {}
 
   /** Returns the default configuration for the given servers. */
-  public static ClientConfig of(String... servers) {
+  public static LoadedConfig of(String... servers) {
     return builder(servers).build();
   }
 
@@ -32,7 +32,7 @@ public abstract class ClientConfig {
    *
    * @throws IOException if a file is unreadable or invalid
    */
-  public static ClientConfig load(ConsulConfig settings) throws IOException {
+  public static LoadedConfig load(ConsulConfig settings) throws IOException {
     Builder config = builder(settings);
     settings.token().map(ConsulToken::of).ifPresent(config::token);
     if (settings.tokenFile().isPresent()) {
@@ -66,7 +66,7 @@ public abstract class ClientConfig {
    * files themselves.
    */
   public static Builder builder(ConsulConfig settings) {
-    return new AutoValue_ClientConfig.Builder()
+    return new AutoValue_LoadedConfig.Builder()
         .settings(settings)
         .servers(ConsulAddress.allOf(settings))
         .token(ConsulToken.NONE)
@@ -128,7 +128,7 @@ public abstract class ClientConfig {
     throw failure;
   }
 
-  /** A builder for {@link ClientConfig}. Not thread-safe. */
+  /** A builder for {@link LoadedConfig}. Not thread-safe. */
   @AutoValue.Builder
   public abstract static class Builder {
     Builder() {}
@@ -181,6 +181,6 @@ public abstract class ClientConfig {
     public abstract Builder bodyBytesMax(int value);
 
     /** Builds the configuration. */
-    public abstract ClientConfig build();
+    public abstract LoadedConfig build();
   }
 }

@@ -1,12 +1,10 @@
-package io.paceline.consul.embedded;
+package io.paceline.consul.client;
 
 import io.paceline.catalog.front.CatalogFront;
 import io.paceline.common.concurrent.SharedThreads;
-import io.paceline.consul.client.ServerGroup;
+import io.paceline.consul.ConsulException;
 import io.paceline.consul.read.ConsulFront;
 import io.paceline.consul.read.ConsulSource;
-import io.paceline.consul.settings.ClientConfig;
-import io.paceline.consul.status.ConsulException;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -25,7 +23,7 @@ public final class ConsulConnection implements AutoCloseable {
   }
 
   /** Creates the client without connecting. */
-  public static ConsulConnection of(ClientConfig config) {
+  public static ConsulConnection of(LoadedConfig config) {
     return new ConsulConnection(ServerGroup.of(config));
   }
 
