@@ -265,9 +265,9 @@ public final class DefaultGossipNode implements GossipNode {
   }
 
   /**
-   * Returns estimated round-trip times from the given member, based on the coordinates known to
-   * this node. There are no estimates if the member is unknown or has not acked a ping from this
-   * node. Estimates are refreshed about once a second while in use.
+   * Returns estimated round-trip times from the given member. They are measured if it is this node,
+   * and based on network coordinates otherwise. Estimates are refreshed about once a second while
+   * in use.
    *
    * @param member the member's exact name
    */

@@ -88,4 +88,9 @@ public interface GossipEngine {
 
   /** Returns the keys of {@link #coordinates}. The same instance is returned until they change. */
   Set<String> membersWithCoordinate();
+
+  /**
+   * Returns the round-trip times to the live peers that have been measured, keyed by member name.
+   */
+  Map<String, Long> measuredRoundTripNanos();
 }

@@ -408,6 +408,11 @@ public final class LayeredEngine implements GossipEngine {
   }
 
   @Override
+  public Map<String, Long> measuredRoundTripNanos() {
+    return swim.measuredRoundTripNanos();
+  }
+
+  @Override
   public Map<String, Coordinate> coordinates() {
     return serf.coordinates();
   }

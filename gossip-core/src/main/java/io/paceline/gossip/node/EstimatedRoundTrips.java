@@ -2,6 +2,7 @@ package io.paceline.gossip.node;
 
 import io.paceline.catalog.source.RoundTrips;
 import io.paceline.common.concurrent.Futures;
+import io.paceline.gossip.engine.GossipEngine;
 import io.paceline.gossip.message.Coordinate;
 import io.paceline.gossip.serf.Vivaldi;
 import java.util.Map;
@@ -12,68 +13,86 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Estimates round-trip times between members from network coordinates. The coordinates are fetched
- * from the engine on demand, at most once a second. Callers never block, because the fetch is
- * asynchronous and only affects later calls. Thread-safe.
+ * Estimates round-trip times between members. Those from the local member are measured. Only those
+ * between two other members come from network coordinates, which take minutes to converge and can
+ * place another region closer than a neighbor until then.
+ *
+ * <p>The data is fetched from the engine on demand, at most once a second. Callers never block,
+ * because the fetch is asynchronous and only affects later calls. Thread-safe.
  */
 final class EstimatedRoundTrips {
   /**
-   * How long coordinates are cached. They change with each ack, and a node sends one ping per
-   * second.
+   * How long the data is cached. It changes with each ack, and a node sends one ping per second.
    */
   private static final long FRESH_NANOS = 1_000_000_000;
 
-  private record Coordinates(Map<String, Coordinate> byNode, long readNanos) {}
+  /** What the engine knows about the distances between members. Both maps are keyed by name. */
+  record Distances(Map<String, Long> measuredNanos, Map<String, Coordinate> coordinates) {
+    static final Distances NONE = new Distances(Map.of(), Map.of());
 
-  private final Supplier<CompletableFuture<Map<String, Coordinate>>> source;
+    static Distances of(GossipEngine engine) {
+      return new Distances(engine.measuredRoundTripNanos(), engine.coordinates());
+    }
+  }
+
+  private record Cached(Distances distances, long readNanos) {}
+
+  private final String localName;
+  private final Supplier<CompletableFuture<Distances>> source;
   private final LongSupplier nanoTime;
   private final AtomicBoolean reading = new AtomicBoolean();
 
-  private volatile @Nullable Coordinates last;
+  private volatile @Nullable Cached last;
 
-  /** Creates the estimator. {@code source} reads all known coordinates, by node name. */
   EstimatedRoundTrips(
-      Supplier<CompletableFuture<Map<String, Coordinate>>> source, LongSupplier nanoTime) {
+      String localName, Supplier<CompletableFuture<Distances>> source, LongSupplier nanoTime) {
+    this.localName = localName;
     this.source = source;
     this.nanoTime = nanoTime;
   }
 
   /** Returns the estimated round-trip times from the given member to other nodes. */
   RoundTrips from(String member) {
-    // Prefetch the coordinates, because the caller will need them soon.
+    // Prefetch the data, because the caller will need it soon.
     refresh();
     return node -> seconds(member, node);
   }
 
   private double seconds(String a, String b) {
     refresh();
-    Coordinates known = last;
-    Coordinate from = known == null ? null : known.byNode.get(a);
-    Coordinate to = known == null ? null : known.byNode.get(b);
+    Distances known = distances();
+    if (a.equals(localName) && !b.equals(localName)) {
+      Long nanos = known.measuredNanos.get(b);
+      return nanos == null ? Double.NaN : nanos / 1e9;
+    }
+    Coordinate from = known.coordinates.get(a);
+    Coordinate to = known.coordinates.get(b);
     if (from == null || to == null) {
       return Double.NaN;
     }
     return a.equals(b) ? 0 : Vivaldi.distanceSeconds(from, to);
   }
 
-  /** Reads the coordinates again if they are stale and no read is pending. */
+  private Distances distances() {
+    Cached known = last;
+    return known == null ? Distances.NONE : known.distances;
+  }
+
+  /** Reads the data again if it is stale and no read is pending. */
   private void refresh() {
-    Coordinates known = last;
+    Cached known = last;
     boolean fresh = known != null && nanoTime.getAsLong() - known.readNanos < FRESH_NANOS;
     if (!fresh && reading.compareAndSet(false, true)) {
-      Futures.attempt(source).whenComplete(this::onCoordinates);
+      Futures.attempt(source).whenComplete(this::onRead);
     }
   }
 
   /**
-   * Caches the coordinates. If the read failed, as it does once the node is closed, the previous
-   * coordinates are kept.
+   * Caches the data. If the read failed, as it does once the node is closed, the previous data is
+   * kept.
    */
-  private void onCoordinates(
-      @Nullable Map<String, Coordinate> byNode, @Nullable Throwable failure) {
-    Coordinates known = last;
-    Map<String, Coordinate> kept = known == null ? Map.of() : known.byNode;
-    last = new Coordinates(byNode == null ? kept : byNode, nanoTime.getAsLong());
+  private void onRead(@Nullable Distances read, @Nullable Throwable failure) {
+    last = new Cached(read == null ? distances() : read, nanoTime.getAsLong());
     reading.set(false);
   }
 }

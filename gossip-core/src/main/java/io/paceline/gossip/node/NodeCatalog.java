@@ -8,7 +8,6 @@ import io.paceline.catalog.registry.local.RegistryOwner;
 import io.paceline.catalog.registry.local.StoredService;
 import io.paceline.catalog.source.RoundTrips;
 import io.paceline.gossip.engine.Command;
-import io.paceline.gossip.engine.GossipEngine;
 import io.paceline.gossip.storage.NodeStore;
 import io.paceline.gossip.transport.NettyDriver;
 import io.paceline.probes.NettyProber;
@@ -50,7 +49,8 @@ public final class NodeCatalog implements AutoCloseable {
     this.acks = events.trackAcks(driver);
     registry.addAcknowledger(acks::await);
     this.roundTrips =
-        new EstimatedRoundTrips(() -> driver.read(GossipEngine::coordinates), System::nanoTime);
+        new EstimatedRoundTrips(
+            nodeName, () -> driver.read(EstimatedRoundTrips.Distances::of), System::nanoTime);
     front.setCaller(nodeName, roundTrips::from);
   }
 

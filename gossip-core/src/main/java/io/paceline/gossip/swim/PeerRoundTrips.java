@@ -100,6 +100,13 @@ final class PeerRoundTrips {
     return others.isEmpty() ? INITIAL_NANOS : others.get((others.size() - 1) / 2);
   }
 
+  /** Returns the estimates for the peers that have been measured, keyed by name. */
+  Map<String, Long> measuredNanos() {
+    Map<String, Long> measured = new HashMap<>(); // iteration order is irrelevant
+    samplesByPeer.forEach((peer, samples) -> measured.put(peer, Collections.min(samples)));
+    return measured;
+  }
+
   /** Returns how long to wait for one round trip, with a margin for jitter. */
   long timeoutNanos(String peer) {
     return nanos(peer) * 3 / 2;

@@ -15,6 +15,7 @@ import io.paceline.gossip.message.Message.Suspect;
 import io.paceline.gossip.message.Message.UserMessage;
 import io.paceline.gossip.message.PeerAddress;
 import java.util.List;
+import java.util.Map;
 import java.util.function.ObjLongConsumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -370,6 +371,11 @@ public final class SwimProtocol implements SwimView {
   /** Returns the estimated round-trip time to a peer. */
   public long roundTripNanos(String peer) {
     return pings.roundTrips().nanos(peer);
+  }
+
+  /** Returns a copy of the round-trip times to the live peers that have been measured, by name. */
+  public Map<String, Long> measuredRoundTripNanos() {
+    return pings.roundTrips().measuredNanos();
   }
 
   /** Returns how many members are known, in any state. */

@@ -11,6 +11,7 @@ import io.paceline.gossip.embedded.DefaultGossipNode;
 import io.paceline.gossip.embedded.GossipConfig;
 import io.paceline.gossip.message.Coordinate;
 import io.paceline.gossip.message.Vector;
+import io.paceline.gossip.node.EstimatedRoundTrips.Distances;
 import io.paceline.testing.DelayingUdpProxy;
 import io.paceline.testing.Interop;
 import java.io.IOException;
@@ -36,10 +37,11 @@ final class EstimatedRoundTripsTest {
   private static final Duration RARE = Duration.ofHours(1);
 
   private final List<AutoCloseable> open = new ArrayList<>();
-  private final List<CompletableFuture<Map<String, Coordinate>>> asked = new ArrayList<>();
+  private final List<CompletableFuture<Distances>> asked = new ArrayList<>();
   private final AtomicLong now = new AtomicLong(-5);
   private final EstimatedRoundTrips ofAll =
       new EstimatedRoundTrips(
+          "local",
           () -> {
             asked.add(new CompletableFuture<>());
             return asked.get(asked.size() - 1);
@@ -76,6 +78,16 @@ final class EstimatedRoundTripsTest {
   }
 
   @Test
+  void the_local_member_trusts_only_its_measurements() {
+    asked.get(0).complete(at(3));
+    RoundTrips fromHere = ofAll.from("local");
+
+    assertThat(fromHere.seconds("a")).isEqualTo(0.08);
+    assertThat(fromHere.seconds("b")).isNaN();
+    assertThat(fromHere.seconds("local")).isZero();
+  }
+
+  @Test
   void a_closed_node_keeps_its_last_estimates() {
     assertThat(estimates.seconds("b")).isNaN();
     asked.get(0).complete(at(3));
@@ -104,7 +116,7 @@ final class EstimatedRoundTripsTest {
     // Join the far member first. Otherwise its coordinate could settle exactly between the other
     // two, which is a local minimum for Vivaldi.
     joinAndRegister(far, a);
-    await().until(() -> a.roundTrips("a").seconds("far") > 0.1);
+    await().until(() -> a.roundTrips("far").seconds("a") > 0.1);
     joinAndRegister(near, a);
     ServiceChooser web = ServiceChooser.builder(a.catalog(), "web").near(true).build();
 
@@ -137,14 +149,20 @@ final class EstimatedRoundTripsTest {
 
   /**
    * Returns coordinates that place member a at the origin and member b the given number of
-   * milliseconds away.
+   * milliseconds away. The local member is at the origin too, but has measured 80 ms to member a.
    */
-  private static Map<String, Coordinate> at(int millis) {
+  private static Distances at(int millis) {
     double[] b = new double[8];
     b[0] = millis / 1e3;
-    return Map.of(
-        "a", new Coordinate(Vector.of(new double[8]), 1, 0, 0),
-        "b", new Coordinate(Vector.of(b), 1, 0, 0));
+    return new Distances(
+        Map.of("a", 80_000_000L),
+        Map.of(
+            "local",
+            new Coordinate(Vector.of(new double[8]), 1, 0, 0),
+            "a",
+            new Coordinate(Vector.of(new double[8]), 1, 0, 0),
+            "b",
+            new Coordinate(Vector.of(b), 1, 0, 0)));
   }
 
   private static void joinAndRegister(DefaultGossipNode node, DefaultGossipNode seed) {

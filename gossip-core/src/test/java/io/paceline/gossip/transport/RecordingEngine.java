@@ -130,6 +130,11 @@ final class RecordingEngine implements GossipEngine {
   }
 
   @Override
+  public Map<String, Long> measuredRoundTripNanos() {
+    return Map.of();
+  }
+
+  @Override
   public Map<String, Coordinate> coordinates() {
     return Map.of();
   }

@@ -127,6 +127,11 @@ final class FakeEngine implements GossipEngine {
   }
 
   @Override
+  public Map<String, Long> measuredRoundTripNanos() {
+    return Map.of();
+  }
+
+  @Override
   public Map<String, Coordinate> coordinates() {
     return Map.of();
   }
