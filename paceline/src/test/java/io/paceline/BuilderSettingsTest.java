@@ -113,8 +113,8 @@ class BuilderSettingsTest {
         .isThrownBy(Paceline.builder().consulRegister(false)::validate)
         .withMessage("consulRegister needs consul");
     assertThatIllegalArgumentException()
-        .isThrownBy(Paceline.builder().dnsDomain("a..b")::validate)
-        .withMessageStartingWith("dnsDomain: ");
+        .isThrownBy(Paceline.builder().dc("a.b")::validate)
+        .withMessageStartingWith("dc: ");
     assertThatIllegalArgumentException()
         .isThrownBy(Paceline.builder().key("x").keyFile(Path.of("x"))::validate)
         .withMessage("key and keyFile must not both be given");
@@ -122,14 +122,13 @@ class BuilderSettingsTest {
 
   @Test
   void an_error_names_the_variable_that_gave_the_value() {
-    Paceline.Builder builder =
-        Paceline.builder().environment(Map.of("PACELINE_DNS_DOMAIN", "a..b"));
+    Paceline.Builder builder = Paceline.builder().environment(Map.of("PACELINE_DC", "a.b"));
     assertThatIllegalArgumentException()
         .isThrownBy(builder::validate)
-        .withMessageStartingWith("PACELINE_DNS_DOMAIN: ");
+        .withMessageStartingWith("PACELINE_DC: ");
     assertThatIllegalArgumentException()
-        .isThrownBy(builder.dnsDomain("a..c")::validate)
-        .withMessageStartingWith("dnsDomain: ");
+        .isThrownBy(builder.dc("a.c")::validate)
+        .withMessageStartingWith("dc: ");
   }
 
   @Test

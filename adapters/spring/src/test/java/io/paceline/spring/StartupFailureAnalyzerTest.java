@@ -33,7 +33,7 @@ class StartupFailureAnalyzerTest {
     "paceline.bind=0.0.0.0:0, give paceline.allow-unencrypted, paceline.key-file",
     "paceline.join=203.0.113.1, 203.0.113.1, paceline.bind",
     "paceline.data-dir=pom.xml, pom.xml, paceline.data-dir",
-    "paceline.dns.domain=a..b, paceline.dns.domain: , Correct",
+    "paceline.dc=a.b, paceline.dc: , Correct",
     "paceline.consul.max-stale=1m, paceline.consul.max-stale needs paceline.consul, Correct",
     "paceline.registration.port=70000, 70000, paceline.registration"
   })
@@ -45,12 +45,8 @@ class StartupFailureAnalyzerTest {
 
   @Test
   void names_a_missing_tls_file(CapturedOutput output) {
-    failToStart(
-        "paceline.consul=127.0.0.1:1",
-        "paceline.consul.ca-file=ca",
-        "paceline.consul.cert-file=c",
-        "paceline.consul.key-file=no-key.pem");
-    assertThat(output).containsSubsequence("Description:", "no-key.pem", "Action:", "files");
+    failToStart("paceline.consul=127.0.0.1:1", "paceline.consul.ca-file=no-ca.pem");
+    assertThat(output).containsSubsequence("Description:", "no-ca.pem", "Action:", "files");
   }
 
   @ParameterizedTest
