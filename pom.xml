@@ -28,18 +28,18 @@
   </scm>
 
   <modules>
-    <module>common</module>
+    <module>catalog/common</module>
     <module>catalog</module>
-    <module>probes</module>
+    <module>catalog/probes</module>
     <module>gossip-core</module>
     <module>dnssd-bridge</module>
     <module>consul-agentless</module>
-    <module>consul-agentless/http</module>
-    <module>consul-agentless/ecwid</module>
+    <module>http-api</module>
+    <module>adapters/ecwid</module>
     <module>paceline</module>
-    <module>kubernetes</module>
+    <module>sidecar/kubernetes</module>
     <module>sidecar</module>
-    <module>bom</module>
+    <module>paceline/bom</module>
     <module>adapters/grpc</module>
     <module>adapters/jdk-http</module>
     <module>adapters/okhttp</module>
@@ -47,8 +47,8 @@
     <module>adapters/spring</module>
     <module>tests/spring-boot-4</module>
     <module>adapters/spring-shaded</module>
-    <module>testkit/core</module>
-    <module>testkit/spring</module>
+    <module>adapters/testkit</module>
+    <module>adapters/testkit-spring</module>
     <module>tests/support</module>
     <module>tests/fakes</module>
     <module>examples/demo</module>

@@ -58,7 +58,7 @@
         <dependency>
           <!-- MemberServiceSourceTest also reads the members as Consul's clients do. -->
           <groupId>io.paceline</groupId>
-          <artifactId>paceline-consul-http</artifactId>
+          <artifactId>paceline-http-api</artifactId>
           <scope>test</scope>
         </dependency>
         <dependency>

@@ -30,7 +30,7 @@
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>paceline-consul-http</artifactId>
+      <artifactId>paceline-http-api</artifactId>
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>

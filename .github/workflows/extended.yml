@@ -69,4 +69,4 @@ jobs:
       - run: micromamba create -qy -p "$RUNNER_TEMP/osv" --override-channels -c conda-forge osv-scanner=2.2.2
       - run: mvn -B install -DskipTests -pl sidecar -am
       - run: mvn -B cyclonedx:makeBom -Prelease -pl sidecar,kubernetes
-      - run: '"$RUNNER_TEMP/osv/bin/osv-scanner" scan source --lockfile sidecar/target/bom.json --lockfile kubernetes/target/bom.json'
+      - run: '"$RUNNER_TEMP/osv/bin/osv-scanner" scan source --lockfile sidecar/target/bom.json --lockfile sidecar/kubernetes/target/bom.json'

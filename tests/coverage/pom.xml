@@ -48,7 +48,7 @@
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>paceline-consul-http</artifactId>
+      <artifactId>paceline-http-api</artifactId>
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>

@@ -102,7 +102,7 @@
         </dependency>
         <dependency>
           <groupId>io.paceline</groupId>
-          <artifactId>paceline-consul-http</artifactId>
+          <artifactId>paceline-http-api</artifactId>
         </dependency>
       </dependencies>
     </profile>

@@ -16,7 +16,7 @@ import org.w3c.dom.NodeList;
 /** The BOM has no parent to inherit from, so it is compared with the other poms. */
 class BomTest {
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
-  private static final String BOM = "bom";
+  private static final String BOM = "paceline/bom";
 
   private final XPath xpath = XPathFactory.newInstance().newXPath();
 

@@ -33,7 +33,7 @@ class KubernetesClientIT {
   @Test
   void the_agent_finds_the_client_next_to_its_jar(@TempDir Path folder) throws IOException {
     Path jar = Files.copy(PacelineJar.path(), folder.resolve("paceline.jar"));
-    Path client = Repository.ROOT.resolve("kubernetes/target/kubernetes-client.jar");
+    Path client = Repository.ROOT.resolve("sidecar/kubernetes/target/kubernetes-client.jar");
     Files.copy(client, folder.resolve(client.getFileName()));
     Files.createFile(folder.resolve("token"));
     Files.createFile(folder.resolve("ca.crt"));

@@ -42,7 +42,6 @@ import org.junit.jupiter.api.Test;
 class ArchitectureTest {
   private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
   private static final String NOT_SHIPPED = "tests|tools|examples";
-  private static final String ECWID = "consul-agentless/ecwid";
 
   private static List<Path> modules;
   private static JavaClasses classes;
@@ -105,7 +104,8 @@ class ArchitectureTest {
     noClasses()
         .that(
             DescribedPredicate.describe(
-                "are in catalog/", (JavaClass type) -> folderOf(type).equals("catalog")))
+                "are in the catalog module",
+                (JavaClass type) -> fileOf(type).startsWith(ROOT.resolve("catalog/target"))))
         .should()
         .dependOnClassesThat()
         .haveNameMatching(
@@ -330,9 +330,7 @@ class ArchitectureTest {
     Set<String> packages = exportedPackages();
     for (Path module : modules) {
       if (Files.exists(module.resolve("src/main/java"))
-          && Stream.of("adapters", "testkit", ECWID)
-              .map(ROOT::resolve)
-              .anyMatch(module::startsWith)) {
+          && module.startsWith(ROOT.resolve("adapters"))) {
         find("<module.name>(.*)</", module.resolve("pom.xml").toString())
             .forEach(name -> packages.add(name.group(1)));
       }

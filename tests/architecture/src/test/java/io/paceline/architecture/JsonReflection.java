@@ -18,7 +18,7 @@ final class JsonReflection {
       Map.of(
           "consul-agentless",
           "io.paceline.consul.json.*",
-          "consul-agentless/http",
+          "http-api",
           "io.paceline.http\\.(?!blocking|filter|local|registration|routing|server).*",
           "sidecar",
           "io.paceline.sidecar.*");

@@ -42,7 +42,7 @@ import org.xbill.DNS.Type;
 class ContainersIT {
   private static final Duration PATIENCE = Duration.ofSeconds(90);
   private static final Path ROOT = Repository.ROOT;
-  private static final String CLIENT = "kubernetes/target/kubernetes-client.jar";
+  private static final String CLIENT = "sidecar/kubernetes/target/kubernetes-client.jar";
 
   /** The container memory limit. The agent must fit within it without any JVM tuning. */
   private static final long MEMORY_BYTES = 96 << 20;

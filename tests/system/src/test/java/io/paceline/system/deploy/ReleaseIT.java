@@ -128,7 +128,7 @@ class ReleaseIT {
 
   @Test
   void the_bundle_has_exactly_the_artifacts_of_the_bom() throws IOException {
-    String bom = run("grep -A1 '<groupId>io.paceline' bom/pom.xml");
+    String bom = run("grep -A1 '<groupId>io.paceline' paceline/bom/pom.xml");
     assertThat(unpackBundle("listed").toFile().list())
         .filteredOn(artifact -> !artifact.equals("paceline-parent"))
         .containsExactlyInAnyOrderElementsOf(
