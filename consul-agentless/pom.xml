@@ -23,7 +23,7 @@
       <artifactId>paceline-catalog</artifactId>
     </dependency>
     <dependency>
-      <!-- For io.paceline.consul.gossip only. -->
+      <!-- For io.paceline.consul.internal.gossip only. -->
       <groupId>io.paceline</groupId>
       <artifactId>paceline-gossip-core</artifactId>
       <optional>true</optional>

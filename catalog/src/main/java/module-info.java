@@ -18,22 +18,22 @@ module io.paceline.catalog {
   exports io.paceline.catalog.balancer;
 
   // Internal packages, exported only to other Paceline modules.
-  exports io.paceline.catalog.balancer.adapter to
+  exports io.paceline.catalog.internal.adapter to
       io.paceline.httpclient,
       io.paceline.okhttp,
       io.paceline.quarkus,
       io.paceline.spring;
-  exports io.paceline.catalog.balancer.eligibility to
+  exports io.paceline.catalog.internal.eligibility to
       io.paceline.dns,
       io.paceline.http;
-  exports io.paceline.catalog.balancer.engine to
+  exports io.paceline.catalog.internal.balancer to
       io.paceline.grpc,
       io.paceline.httpclient,
       io.paceline.okhttp,
       io.paceline.quarkus,
       io.paceline.simulator,
       io.paceline.spring;
-  exports io.paceline.catalog.front to
+  exports io.paceline.catalog.internal.front to
       io.paceline,
       io.paceline.consul,
       io.paceline.dns,
@@ -43,7 +43,7 @@ module io.paceline.catalog {
       io.paceline.simulator,
       io.paceline.spring,
       io.paceline.testkit;
-  exports io.paceline.catalog.registry.local to
+  exports io.paceline.catalog.internal.registry to
       io.paceline,
       io.paceline.consul,
       io.paceline.dns,
@@ -52,10 +52,10 @@ module io.paceline.catalog {
       io.paceline.consul.ecwid,
       io.paceline.gossip,
       io.paceline.probes;
-  exports io.paceline.catalog.registry.probe to
+  exports io.paceline.catalog.internal.probe to
       io.paceline.http,
       io.paceline.probes;
-  exports io.paceline.catalog.snapshot to
+  exports io.paceline.catalog.internal.snapshot to
       io.paceline,
       io.paceline.consul,
       io.paceline.consul.ecwid,
@@ -65,7 +65,7 @@ module io.paceline.catalog {
       io.paceline.spring,
       io.paceline.simulator,
       io.paceline.testkit;
-  exports io.paceline.catalog.source to
+  exports io.paceline.catalog.internal.source to
       io.paceline,
       io.paceline.consul,
       io.paceline.dns,
@@ -74,12 +74,12 @@ module io.paceline.catalog {
       io.paceline.simulator,
       io.paceline.spring,
       io.paceline.testkit;
-  exports io.paceline.catalog.footprint to
+  exports io.paceline.catalog.internal.footprint to
       io.paceline.dns,
       io.paceline.gossip,
       io.paceline.http,
       io.paceline.simulator;
-  exports io.paceline.catalog.server to
+  exports io.paceline.catalog.internal.server to
       io.paceline,
       io.paceline.dns,
       io.paceline.gossip,

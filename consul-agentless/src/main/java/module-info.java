@@ -6,7 +6,7 @@
 @SuppressWarnings("module")
 module io.paceline.consul {
   requires static java.compiler; // for @Generated
-  requires static io.paceline.gossip; // for io.paceline.consul.gossip only
+  requires static io.paceline.gossip; // for io.paceline.consul.internal.gossip only
   requires transitive io.paceline.catalog;
   requires io.paceline.common;
   requires com.github.benmanes.caffeine;
@@ -23,33 +23,33 @@ module io.paceline.consul {
   exports io.paceline.consul;
 
   // Internal packages, exported only to other Paceline modules.
-  exports io.paceline.consul.agent to
+  exports io.paceline.consul.internal.agent to
       io.paceline;
-  exports io.paceline.consul.client to
+  exports io.paceline.consul.internal.client to
       io.paceline,
       io.paceline.consul.ecwid,
       io.paceline.http;
-  exports io.paceline.consul.cluster to
+  exports io.paceline.consul.internal.cluster to
       io.paceline;
-  exports io.paceline.consul.gossip to
+  exports io.paceline.consul.internal.gossip to
       io.paceline;
-  exports io.paceline.consul.json to
+  exports io.paceline.consul.internal.json to
       io.paceline,
       io.paceline.http;
-  exports io.paceline.consul.proxy to
+  exports io.paceline.consul.internal.proxy to
       io.paceline.http;
-  exports io.paceline.consul.read to
+  exports io.paceline.consul.internal.read to
       io.paceline,
       io.paceline.consul.ecwid;
-  exports io.paceline.consul.reap to
+  exports io.paceline.consul.internal.reap to
       io.paceline;
-  exports io.paceline.consul.register to
+  exports io.paceline.consul.internal.register to
       io.paceline,
       io.paceline.consul.ecwid,
       io.paceline.http;
-  exports io.paceline.consul.sync to
+  exports io.paceline.consul.internal.sync to
       io.paceline;
 
-  opens io.paceline.consul.json to
+  opens io.paceline.consul.internal.json to
       com.google.gson;
 }

@@ -24,10 +24,10 @@ module io.paceline.dns {
   exports io.paceline.dns;
 
   // Not public API.
-  exports io.paceline.dns.mdns to
+  exports io.paceline.dns.internal.mdns to
       io.paceline;
-  exports io.paceline.dns.resolve to
+  exports io.paceline.dns.internal.resolve to
       io.paceline;
-  exports io.paceline.dns.server to
+  exports io.paceline.dns.internal.server to
       io.paceline;
 }

@@ -25,45 +25,45 @@ module io.paceline.gossip {
   exports io.paceline.gossip.cluster;
 
   // The remaining packages are internal and not part of the public API.
-  exports io.paceline.gossip.embedded to
+  exports io.paceline.gossip.internal.embedded to
       io.paceline,
       io.paceline.consul,
       io.paceline.http,
       io.paceline.simulator,
       io.paceline.spring,
       io.paceline.testkit;
-  exports io.paceline.gossip.engine to
+  exports io.paceline.gossip.internal.engine to
       io.paceline.simulator,
       io.paceline.testkit;
-  exports io.paceline.gossip.host to
+  exports io.paceline.gossip.internal.host to
       io.paceline,
       io.paceline.http,
       io.paceline.spring;
-  exports io.paceline.gossip.message to
+  exports io.paceline.gossip.internal.message to
       io.paceline.http,
       io.paceline.simulator,
       io.paceline.testkit;
-  exports io.paceline.gossip.metrics to
+  exports io.paceline.gossip.internal.metrics to
       io.paceline;
-  exports io.paceline.gossip.node to
+  exports io.paceline.gossip.internal.node to
       io.paceline;
-  exports io.paceline.gossip.regex to
+  exports io.paceline.gossip.internal.regex to
       io.paceline.http;
-  exports io.paceline.gossip.replication to
+  exports io.paceline.gossip.internal.replication to
       io.paceline,
       io.paceline.simulator;
-  exports io.paceline.gossip.serf to
+  exports io.paceline.gossip.internal.serf to
       io.paceline,
       io.paceline.http,
       io.paceline.simulator;
-  exports io.paceline.gossip.swim to
+  exports io.paceline.gossip.internal.swim to
       io.paceline.http,
       io.paceline.simulator,
       io.paceline.testkit;
-  exports io.paceline.gossip.transport to
+  exports io.paceline.gossip.internal.transport to
       io.paceline.http,
       io.paceline.testkit;
-  exports io.paceline.gossip.wire to
+  exports io.paceline.gossip.internal.wire to
       io.paceline,
       io.paceline.http,
       io.paceline.simulator,

@@ -18,14 +18,14 @@ open module io.paceline.http {
   requires io.netty.transport.classes.epoll;
   requires org.slf4j;
 
-  exports io.paceline.http to
+  exports io.paceline.http.internal to
       io.paceline.consul.ecwid;
-  exports io.paceline.http.access to
+  exports io.paceline.http.internal.access to
       io.paceline.consul.ecwid;
-  exports io.paceline.http.checks to
+  exports io.paceline.http.internal.checks to
       io.paceline.consul.ecwid;
-  exports io.paceline.http.proxy to
+  exports io.paceline.http.internal.proxy to
       io.paceline.consul.ecwid;
-  exports io.paceline.http.routing to
+  exports io.paceline.http.internal.routing to
       io.paceline.consul.ecwid;
 }

@@ -15,10 +15,10 @@ module io.paceline {
   exports io.paceline;
 
   // The remaining packages are internal and not part of the public API.
-  exports io.paceline.settings to
+  exports io.paceline.internal.settings to
       io.paceline.quarkus,
       io.paceline.spring;
-  exports io.paceline.wiring to
+  exports io.paceline.internal.wiring to
       io.paceline.quarkus,
       io.paceline.spring,
       io.paceline.testkit;

@@ -5,14 +5,14 @@ module io.paceline.common {
   requires transitive org.jspecify;
   requires org.slf4j;
 
-  exports io.paceline.common.collect to
+  exports io.paceline.common.internal.collect to
       io.paceline.catalog,
       io.paceline.consul,
       io.paceline.dns,
       io.paceline.gossip,
       io.paceline.http,
       io.paceline.simulator;
-  exports io.paceline.common.concurrent to
+  exports io.paceline.common.internal.concurrent to
       io.paceline,
       io.paceline.catalog,
       io.paceline.consul,
@@ -25,41 +25,41 @@ module io.paceline.common {
       io.paceline.quarkus,
       io.paceline.spring,
       io.paceline.testkit;
-  exports io.paceline.common.files to
+  exports io.paceline.common.internal.files to
       io.paceline,
       io.paceline.catalog,
       io.paceline.consul,
       io.paceline.gossip;
-  exports io.paceline.common.hash to
+  exports io.paceline.common.internal.hash to
       io.paceline.catalog,
       io.paceline.consul,
       io.paceline.dns,
       io.paceline.gossip,
       io.paceline.quarkus;
-  exports io.paceline.common.memory to
+  exports io.paceline.common.internal.memory to
       io.paceline.catalog,
       io.paceline.dns,
       io.paceline.gossip,
       io.paceline.http,
       io.paceline.simulator;
-  exports io.paceline.common.net to
+  exports io.paceline.common.internal.net to
       io.paceline.catalog,
       io.paceline.consul,
       io.paceline.gossip,
       io.paceline.probes;
-  exports io.paceline.common.ratelimit to
+  exports io.paceline.common.internal.ratelimit to
       io.paceline.catalog,
       io.paceline.consul,
       io.paceline.dns,
       io.paceline.gossip,
       io.paceline.http;
-  exports io.paceline.common.tls to
+  exports io.paceline.common.internal.tls to
       io.paceline,
       io.paceline.consul,
       io.paceline.dns,
       io.paceline.gossip,
       io.paceline.http;
-  exports io.paceline.common.validation to
+  exports io.paceline.common.internal.validation to
       io.paceline,
       io.paceline.catalog,
       io.paceline.consul,

@@ -13,7 +13,7 @@ module io.paceline.probes {
   requires io.netty.transport;
   requires org.slf4j;
 
-  exports io.paceline.probes to
+  exports io.paceline.probes.internal to
       io.paceline,
       io.paceline.consul.ecwid,
       io.paceline.gossip;

@@ -1,13 +1,13 @@
 package io.paceline;
 
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.internal.registry.ManagedRegistry;
+import io.paceline.catalog.internal.registry.RegistryDraft;
+import io.paceline.catalog.internal.registry.RequestedInstances;
 import io.paceline.catalog.registry.Acknowledgements;
 import io.paceline.catalog.registry.HealthCheck;
-import io.paceline.catalog.registry.local.ManagedRegistry;
-import io.paceline.catalog.registry.local.RegistryDraft;
-import io.paceline.catalog.registry.local.RequestedInstances;
-import io.paceline.common.concurrent.Futures;
-import io.paceline.wiring.ConsulIntegration;
+import io.paceline.common.internal.concurrent.Futures;
+import io.paceline.internal.wiring.ConsulIntegration;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.registry.Acknowledgements;
-import io.paceline.common.validation.DisplayText;
+import io.paceline.common.internal.validation.DisplayText;
 import io.paceline.consul.ConsulException;
 import io.paceline.consul.ConsulException.Kind;
 import java.time.Duration;

@@ -3,11 +3,11 @@ package io.paceline;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import io.paceline.consul.client.ConsulToken;
-import io.paceline.settings.Setting;
-import io.paceline.settings.SettingValues;
-import io.paceline.settings.Settings;
-import io.paceline.wiring.PacelineInternals;
+import io.paceline.consul.internal.client.ConsulToken;
+import io.paceline.internal.settings.Setting;
+import io.paceline.internal.settings.SettingValues;
+import io.paceline.internal.settings.Settings;
+import io.paceline.internal.wiring.PacelineInternals;
 import java.lang.reflect.Array;
 import java.lang.reflect.Method;
 import java.nio.file.Path;

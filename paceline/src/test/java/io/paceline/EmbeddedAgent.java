@@ -1,16 +1,16 @@
 package io.paceline;
 
-import io.paceline.common.memory.HeapBudget;
-import io.paceline.gossip.transport.Faults;
-import io.paceline.http.HttpApi;
-import io.paceline.http.access.Identity;
-import io.paceline.http.access.Permissions;
-import io.paceline.http.routing.HttpCall;
-import io.paceline.http.routing.HttpReply;
-import io.paceline.http.server.HttpSecurity;
-import io.paceline.http.server.HttpServer;
-import io.paceline.wiring.PacelineInternals;
-import io.paceline.wiring.PacelineRuntime;
+import io.paceline.common.internal.memory.HeapBudget;
+import io.paceline.gossip.internal.transport.Faults;
+import io.paceline.http.internal.HttpApi;
+import io.paceline.http.internal.access.Identity;
+import io.paceline.http.internal.access.Permissions;
+import io.paceline.http.internal.routing.HttpCall;
+import io.paceline.http.internal.routing.HttpReply;
+import io.paceline.http.internal.server.HttpSecurity;
+import io.paceline.http.internal.server.HttpServer;
+import io.paceline.internal.wiring.PacelineInternals;
+import io.paceline.internal.wiring.PacelineRuntime;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

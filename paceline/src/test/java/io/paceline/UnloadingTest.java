@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.gossip.cluster.GossipProfile;
-import io.paceline.wiring.PacelineInternals;
+import io.paceline.internal.wiring.PacelineInternals;
 import java.io.File;
 import java.lang.ref.WeakReference;
 import java.net.URL;

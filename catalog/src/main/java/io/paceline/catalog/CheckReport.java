@@ -1,8 +1,8 @@
 package io.paceline.catalog;
 
 import com.google.auto.value.AutoValue;
-import io.paceline.common.validation.Arguments;
-import io.paceline.common.validation.DisplayText;
+import io.paceline.common.internal.validation.Arguments;
+import io.paceline.common.internal.validation.DisplayText;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 

@@ -1,8 +1,8 @@
 package io.paceline.catalog;
 
 import com.google.auto.value.AutoValue;
-import io.paceline.common.validation.Arguments;
-import io.paceline.common.validation.Names;
+import io.paceline.common.internal.validation.Arguments;
+import io.paceline.common.internal.validation.Names;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.regex.Pattern;

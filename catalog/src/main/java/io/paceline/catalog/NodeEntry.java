@@ -1,8 +1,8 @@
 package io.paceline.catalog;
 
 import com.google.auto.value.AutoValue;
-import io.paceline.common.collect.OrderedMap;
-import io.paceline.common.validation.Arguments;
+import io.paceline.common.internal.collect.OrderedMap;
+import io.paceline.common.internal.validation.Arguments;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

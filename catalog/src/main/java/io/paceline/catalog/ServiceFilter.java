@@ -1,6 +1,6 @@
 package io.paceline.catalog;
 
-import io.paceline.common.validation.Names;
+import io.paceline.common.internal.validation.Names;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,9 @@
 package io.paceline.catalog;
 
 import com.google.auto.value.AutoValue;
-import io.paceline.common.collect.OrderedMap;
-import io.paceline.common.validation.Arguments;
-import io.paceline.common.validation.Names;
+import io.paceline.common.internal.collect.OrderedMap;
+import io.paceline.common.internal.validation.Arguments;
+import io.paceline.common.internal.validation.Names;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.paceline.catalog;
 
 import com.google.auto.value.AutoValue;
-import io.paceline.common.collect.SortedTree;
+import io.paceline.common.internal.collect.SortedTree;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;

@@ -1,7 +1,7 @@
 package io.paceline.catalog;
 
 import com.google.auto.value.AutoValue;
-import io.paceline.common.validation.Arguments;
+import io.paceline.common.internal.validation.Arguments;
 
 /**
  * An instance's share of the traffic, as in Consul and in the weight field of SRV records (RFC

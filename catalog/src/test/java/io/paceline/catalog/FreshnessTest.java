@@ -3,7 +3,7 @@ package io.paceline.catalog;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.balancer.ServiceChooser;
-import io.paceline.catalog.snapshot.Cause;
+import io.paceline.catalog.internal.snapshot.Cause;
 import io.paceline.testing.Promise;
 import java.time.Duration;
 import java.util.ArrayList;

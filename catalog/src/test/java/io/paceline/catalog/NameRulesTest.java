@@ -2,8 +2,8 @@ package io.paceline.catalog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.catalog.snapshot.SnapshotBuilder;
-import io.paceline.common.validation.Names;
+import io.paceline.catalog.internal.snapshot.SnapshotBuilder;
+import io.paceline.common.internal.validation.Names;
 import io.paceline.testing.Promise;
 import java.util.List;
 import org.junit.jupiter.api.Test;

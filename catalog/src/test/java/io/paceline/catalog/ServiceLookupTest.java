@@ -2,7 +2,7 @@ package io.paceline.catalog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.catalog.snapshot.SnapshotBuilder;
+import io.paceline.catalog.internal.snapshot.SnapshotBuilder;
 import io.paceline.testing.Allocation;
 import java.util.List;
 import java.util.Map;

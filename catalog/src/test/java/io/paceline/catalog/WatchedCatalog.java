@@ -1,8 +1,8 @@
 package io.paceline.catalog;
 
-import io.paceline.catalog.front.CatalogFront;
-import io.paceline.catalog.snapshot.SnapshotBuilder;
-import io.paceline.catalog.source.MemorySource;
+import io.paceline.catalog.internal.front.CatalogFront;
+import io.paceline.catalog.internal.snapshot.SnapshotBuilder;
+import io.paceline.catalog.internal.source.MemorySource;
 
 /** A mutable test catalog that contains the "web" service. Thread-safe. */
 public final class WatchedCatalog {

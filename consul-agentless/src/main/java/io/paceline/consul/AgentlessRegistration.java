@@ -1,7 +1,7 @@
 package io.paceline.consul;
 
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.consul.register.NodeRegistration;
+import io.paceline.consul.internal.register.NodeRegistration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

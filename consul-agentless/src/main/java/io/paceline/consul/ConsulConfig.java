@@ -1,8 +1,8 @@
 package io.paceline.consul;
 
 import com.google.auto.value.AutoValue;
-import io.paceline.common.validation.Arguments;
-import io.paceline.consul.client.ConsulAddress;
+import io.paceline.common.internal.validation.Arguments;
+import io.paceline.consul.internal.client.ConsulAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.paceline.consul;
 
 import io.paceline.catalog.ServiceCatalog;
-import io.paceline.consul.client.ConsulConnection;
-import io.paceline.consul.client.LoadedConfig;
-import io.paceline.consul.register.NodeDescription;
-import io.paceline.consul.register.NodeRegistration;
+import io.paceline.consul.internal.client.ConsulConnection;
+import io.paceline.consul.internal.client.LoadedConfig;
+import io.paceline.consul.internal.register.NodeDescription;
+import io.paceline.consul.internal.register.NodeRegistration;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 

@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.consul.client.ConsulRequest;
-import io.paceline.consul.client.LoadedConfig;
-import io.paceline.consul.client.ScriptedServer;
-import io.paceline.consul.client.ServerGroup;
-import io.paceline.consul.mapping.HealthResponse;
+import io.paceline.consul.internal.client.ConsulRequest;
+import io.paceline.consul.internal.client.LoadedConfig;
+import io.paceline.consul.internal.client.ScriptedServer;
+import io.paceline.consul.internal.client.ServerGroup;
+import io.paceline.consul.internal.mapping.HealthResponse;
 import io.paceline.consul.model.ConsulModel;
 import io.paceline.consul.model.ModelRequest;
 import io.paceline.consul.model.ModelResponse;

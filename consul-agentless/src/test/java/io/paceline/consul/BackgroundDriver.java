@@ -1,14 +1,14 @@
 package io.paceline.consul;
 
 import io.paceline.catalog.Subscription;
-import io.paceline.common.concurrent.OwnedThreads;
-import io.paceline.consul.client.ConsulAddress;
-import io.paceline.consul.client.ConsulDriver;
-import io.paceline.consul.client.ConsulRequest;
-import io.paceline.consul.client.ConsulResponse;
-import io.paceline.consul.client.Pending;
-import io.paceline.consul.client.ServerGroup;
-import io.paceline.consul.client.ServerKind;
+import io.paceline.common.internal.concurrent.OwnedThreads;
+import io.paceline.consul.internal.client.ConsulAddress;
+import io.paceline.consul.internal.client.ConsulDriver;
+import io.paceline.consul.internal.client.ConsulRequest;
+import io.paceline.consul.internal.client.ConsulResponse;
+import io.paceline.consul.internal.client.Pending;
+import io.paceline.consul.internal.client.ServerGroup;
+import io.paceline.consul.internal.client.ServerKind;
 import io.paceline.consul.model.ConsulModel;
 import io.paceline.consul.model.VirtualDriver;
 import java.time.Duration;

@@ -14,7 +14,7 @@ final class ConsulArchitectureTest {
   void only_the_gossip_package_depends_on_gossip() {
     noClasses()
         .that()
-        .resideOutsideOfPackage("io.paceline.consul.gossip")
+        .resideOutsideOfPackage("io.paceline.consul.internal.gossip")
         .should()
         .dependOnClassesThat(
             resideInAPackage("io.paceline..")
@@ -22,14 +22,14 @@ final class ConsulArchitectureTest {
                     resideOutsideOfPackages(
                         "io.paceline.consul..",
                         "io.paceline.catalog..",
-                        "io.paceline.common.collect",
-                        "io.paceline.common.concurrent",
-                        "io.paceline.common.files",
-                        "io.paceline.common.hash",
-                        "io.paceline.common.net",
-                        "io.paceline.common.ratelimit",
-                        "io.paceline.common.tls",
-                        "io.paceline.common.validation")))
+                        "io.paceline.common.internal.collect",
+                        "io.paceline.common.internal.concurrent",
+                        "io.paceline.common.internal.files",
+                        "io.paceline.common.internal.hash",
+                        "io.paceline.common.internal.net",
+                        "io.paceline.common.internal.ratelimit",
+                        "io.paceline.common.internal.tls",
+                        "io.paceline.common.internal.validation")))
         .check(
             new ClassFileImporter()
                 .withImportOption(new ImportOption.DoNotIncludeTests())

@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.ServiceView;
-import io.paceline.catalog.front.CatalogFront;
-import io.paceline.consul.client.ConsulConnection;
-import io.paceline.consul.client.LoadedConfig;
-import io.paceline.consul.client.ScriptedServer;
+import io.paceline.catalog.internal.front.CatalogFront;
+import io.paceline.consul.internal.client.ConsulConnection;
+import io.paceline.consul.internal.client.LoadedConfig;
+import io.paceline.consul.internal.client.ScriptedServer;
 import io.paceline.testing.Extended;
 import java.io.IOException;
 import java.time.Duration;

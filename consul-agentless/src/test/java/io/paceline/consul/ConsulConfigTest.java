@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.awaitility.Awaitility.await;
 
-import io.paceline.consul.client.ConsulToken;
-import io.paceline.consul.client.LoadedConfig;
-import io.paceline.consul.proxy.ForwardedRequest;
-import io.paceline.consul.register.NodeDescription;
+import io.paceline.consul.internal.client.ConsulToken;
+import io.paceline.consul.internal.client.LoadedConfig;
+import io.paceline.consul.internal.proxy.ForwardedRequest;
+import io.paceline.consul.internal.register.NodeDescription;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,11 +1,11 @@
 package io.paceline.consul;
 
 import com.google.gson.JsonElement;
-import io.paceline.consul.client.ConsulAddress;
-import io.paceline.consul.client.ConsulRequest;
-import io.paceline.consul.client.ConsulResponse;
-import io.paceline.consul.client.LoadedConfig;
-import io.paceline.consul.client.ServerGroup;
+import io.paceline.consul.internal.client.ConsulAddress;
+import io.paceline.consul.internal.client.ConsulRequest;
+import io.paceline.consul.internal.client.ConsulResponse;
+import io.paceline.consul.internal.client.LoadedConfig;
+import io.paceline.consul.internal.client.ServerGroup;
 import io.paceline.testing.ConsulProcess;
 import java.io.IOException;
 import java.time.Duration;

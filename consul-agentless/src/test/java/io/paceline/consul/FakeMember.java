@@ -1,6 +1,6 @@
 package io.paceline.consul;
 
-import io.paceline.consul.cluster.ClusterMember;
+import io.paceline.consul.internal.cluster.ClusterMember;
 import java.util.Map;
 
 /** A member without a gossip node. */

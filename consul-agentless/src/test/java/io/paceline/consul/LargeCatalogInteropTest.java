@@ -6,10 +6,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceView;
-import io.paceline.catalog.front.CatalogFront;
-import io.paceline.consul.client.ConsulConnection;
-import io.paceline.consul.client.LoadedConfig;
-import io.paceline.consul.mapping.HealthResponse;
+import io.paceline.catalog.internal.front.CatalogFront;
+import io.paceline.consul.internal.client.ConsulConnection;
+import io.paceline.consul.internal.client.LoadedConfig;
+import io.paceline.consul.internal.mapping.HealthResponse;
 import io.paceline.testing.Extended;
 import java.time.Duration;
 import java.util.List;

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.consul.client.ConsulConnection;
+import io.paceline.consul.internal.client.ConsulConnection;
+import io.paceline.consul.internal.register.NodeDescription;
+import io.paceline.consul.internal.register.NodeRegistration;
 import io.paceline.consul.model.ConsulModel;
 import io.paceline.consul.model.VirtualDriver;
 import io.paceline.consul.model.VirtualDriver.Link;
-import io.paceline.consul.register.NodeDescription;
-import io.paceline.consul.register.NodeRegistration;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.consul.client.ConsulConnection;
-import io.paceline.consul.client.ScriptedServer;
-import io.paceline.consul.gossip.GossipCluster;
-import io.paceline.consul.register.NodeDescription;
-import io.paceline.consul.register.NodeRegistration;
+import io.paceline.consul.internal.client.ConsulConnection;
+import io.paceline.consul.internal.client.ScriptedServer;
+import io.paceline.consul.internal.gossip.GossipCluster;
+import io.paceline.consul.internal.register.NodeDescription;
+import io.paceline.consul.internal.register.NodeRegistration;
 import java.io.IOException;
 import java.io.InputStream;
 import org.junit.jupiter.api.Test;

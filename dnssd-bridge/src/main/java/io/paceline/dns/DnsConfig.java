@@ -2,11 +2,11 @@ package io.paceline.dns;
 
 import com.google.auto.value.AutoValue;
 import io.paceline.catalog.HostAndPort;
-import io.paceline.common.concurrent.Unloading;
-import io.paceline.common.validation.Arguments;
-import io.paceline.common.validation.Names;
-import io.paceline.common.validation.RequiredLibraries;
-import io.paceline.dns.records.Labels;
+import io.paceline.common.internal.concurrent.Unloading;
+import io.paceline.common.internal.validation.Arguments;
+import io.paceline.common.internal.validation.Names;
+import io.paceline.common.internal.validation.RequiredLibraries;
+import io.paceline.dns.internal.records.Labels;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;

@@ -1,9 +1,9 @@
 package io.paceline.dns;
 
 import io.paceline.catalog.ServiceCatalog;
-import io.paceline.catalog.front.CatalogFront;
-import io.paceline.common.validation.DisplayText;
-import io.paceline.dns.server.UnicastServer;
+import io.paceline.catalog.internal.front.CatalogFront;
+import io.paceline.common.internal.validation.DisplayText;
+import io.paceline.dns.internal.server.UnicastServer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 

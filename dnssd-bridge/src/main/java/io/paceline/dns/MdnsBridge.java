@@ -3,10 +3,10 @@ package io.paceline.dns;
 import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.ServiceCatalog;
-import io.paceline.catalog.front.CatalogFront;
+import io.paceline.catalog.internal.front.CatalogFront;
+import io.paceline.catalog.internal.registry.ManagedRegistry;
 import io.paceline.catalog.registry.ServiceRegistry;
-import io.paceline.catalog.registry.local.ManagedRegistry;
-import io.paceline.dns.mdns.MdnsDriver;
+import io.paceline.dns.internal.mdns.MdnsDriver;
 import java.util.List;
 
 /**

@@ -1,9 +1,9 @@
 package io.paceline.dns;
 
 import com.google.auto.value.AutoValue;
-import io.paceline.common.validation.Arguments;
-import io.paceline.common.validation.DisplayText;
-import io.paceline.common.validation.Names;
+import io.paceline.common.internal.validation.Arguments;
+import io.paceline.common.internal.validation.DisplayText;
+import io.paceline.common.internal.validation.Names;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Set;

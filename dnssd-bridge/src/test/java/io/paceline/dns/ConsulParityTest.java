@@ -3,7 +3,7 @@ package io.paceline.dns;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
-import io.paceline.dns.query.WireExchange;
+import io.paceline.dns.internal.query.WireExchange;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;

@@ -3,8 +3,8 @@ package io.paceline.dns;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.dns.records.InstanceName;
-import io.paceline.dns.server.UnicastServer;
+import io.paceline.dns.internal.records.InstanceName;
+import io.paceline.dns.internal.server.UnicastServer;
 import io.paceline.testing.Interop;
 import io.paceline.testing.RealProgram;
 import io.paceline.testing.fakes.FakeSource;

@@ -13,10 +13,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.inmemory.InMemoryCatalog;
-import io.paceline.dns.query.WireExchange;
-import io.paceline.dns.server.EachTransport;
-import io.paceline.dns.server.NettyTransport;
-import io.paceline.dns.server.UnicastServer;
+import io.paceline.dns.internal.query.WireExchange;
+import io.paceline.dns.internal.server.EachTransport;
+import io.paceline.dns.internal.server.NettyTransport;
+import io.paceline.dns.internal.server.UnicastServer;
 import io.paceline.testing.Interop;
 import io.paceline.testing.Ports;
 import io.paceline.testing.fakes.FakeSource;
@@ -47,7 +47,8 @@ import org.xbill.DNS.Type;
 
 /** Tests the server on real loopback sockets, with each available transport. */
 class DnsServerTest {
-  private static final String ALL_TRANSPORTS = "io.paceline.dns.server.NettyTransport#available";
+  private static final String ALL_TRANSPORTS =
+      "io.paceline.dns.internal.server.NettyTransport#available";
 
   @EachTransport
   void answers_by_udp_and_tcp_on_the_same_port(NettyTransport transport) throws IOException {

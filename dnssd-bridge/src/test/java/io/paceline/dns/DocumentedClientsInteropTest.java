@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.dns.server.UnicastServer;
+import io.paceline.dns.internal.server.UnicastServer;
 import io.paceline.testing.Interop;
 import io.paceline.testing.MarkdownPage;
 import io.paceline.testing.RealProgram;

@@ -1,10 +1,10 @@
 package io.paceline.dns;
 
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.dns.query.WireExchange;
-import io.paceline.dns.server.NettyTransport;
-import io.paceline.dns.server.NettyTransports;
-import io.paceline.dns.server.UnicastServer;
+import io.paceline.dns.internal.query.WireExchange;
+import io.paceline.dns.internal.server.NettyTransport;
+import io.paceline.dns.internal.server.NettyTransports;
+import io.paceline.dns.internal.server.UnicastServer;
 import io.paceline.testing.fakes.FakeSource;
 import java.io.IOException;
 import java.net.DatagramPacket;

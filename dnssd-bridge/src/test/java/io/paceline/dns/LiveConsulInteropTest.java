@@ -3,7 +3,7 @@ package io.paceline.dns;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.dns.query.WireExchange;
+import io.paceline.dns.internal.query.WireExchange;
 import io.paceline.testing.Interop;
 import io.paceline.testing.fakes.FakeSource;
 import java.util.LinkedHashMap;

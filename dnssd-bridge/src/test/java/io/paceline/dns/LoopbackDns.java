@@ -1,8 +1,8 @@
 package io.paceline.dns;
 
-import io.paceline.dns.server.DnsLimits;
-import io.paceline.dns.server.NettyTransport;
-import io.paceline.dns.server.UnicastServer;
+import io.paceline.dns.internal.server.DnsLimits;
+import io.paceline.dns.internal.server.NettyTransport;
+import io.paceline.dns.internal.server.UnicastServer;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;

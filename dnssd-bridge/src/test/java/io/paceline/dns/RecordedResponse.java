@@ -1,7 +1,7 @@
 package io.paceline.dns;
 
 import io.netty.util.NetUtil;
-import io.paceline.dns.query.WireExchange;
+import io.paceline.dns.internal.query.WireExchange;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -2,7 +2,7 @@ package io.paceline.dns;
 
 import com.sun.net.httpserver.HttpServer;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.dns.server.UnicastServer;
+import io.paceline.dns.internal.server.UnicastServer;
 import io.paceline.testing.fakes.FakeSource;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

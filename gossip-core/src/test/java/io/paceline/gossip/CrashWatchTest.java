@@ -9,8 +9,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.cluster.MemberStatus;
-import io.paceline.gossip.embedded.DefaultGossipNode;
-import io.paceline.gossip.swim.SuspicionEvent;
+import io.paceline.gossip.internal.embedded.DefaultGossipNode;
+import io.paceline.gossip.internal.swim.SuspicionEvent;
 import io.paceline.testing.Extended;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,11 +1,11 @@
 package io.paceline.gossip;
 
-import io.paceline.gossip.replication.CatalogFuzz;
-import io.paceline.gossip.wire.LzwFuzz;
-import io.paceline.gossip.wire.MsgpackFuzz;
-import io.paceline.gossip.wire.PacketFuzz;
-import io.paceline.gossip.wire.SerfFuzz;
-import io.paceline.gossip.wire.StreamFuzz;
+import io.paceline.gossip.internal.replication.CatalogFuzz;
+import io.paceline.gossip.internal.wire.LzwFuzz;
+import io.paceline.gossip.internal.wire.MsgpackFuzz;
+import io.paceline.gossip.internal.wire.PacketFuzz;
+import io.paceline.gossip.internal.wire.SerfFuzz;
+import io.paceline.gossip.internal.wire.StreamFuzz;
 import io.paceline.testing.FuzzRules;
 import java.io.IOException;
 import java.util.stream.Stream;

@@ -5,8 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.paceline.gossip.cluster.Metric;
-import io.paceline.gossip.embedded.DefaultGossipNode;
-import io.paceline.gossip.embedded.GossipConfig;
+import io.paceline.gossip.internal.embedded.DefaultGossipNode;
+import io.paceline.gossip.internal.embedded.GossipConfig;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;

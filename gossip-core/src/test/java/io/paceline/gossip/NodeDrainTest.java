@@ -5,11 +5,11 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.internal.source.SourceListener;
 import io.paceline.catalog.registry.Acknowledgements;
-import io.paceline.catalog.source.SourceListener;
 import io.paceline.gossip.cluster.MemberStatus;
-import io.paceline.gossip.embedded.DefaultGossipNode;
-import io.paceline.gossip.embedded.GossipConfig;
+import io.paceline.gossip.internal.embedded.DefaultGossipNode;
+import io.paceline.gossip.internal.embedded.GossipConfig;
 import io.paceline.testing.Promise;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.paceline.sidecar;
 
-import io.paceline.common.concurrent.NativeImage;
+import io.paceline.common.internal.concurrent.NativeImage;
 import io.paceline.sidecar.cli.PacelineCommand;
 import io.paceline.sidecar.log.AgentLog;
 import java.io.File;

@@ -12,12 +12,12 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import io.paceline.Paceline;
-import io.paceline.consul.read.ConsulSource;
-import io.paceline.consul.register.NodeRegistration;
-import io.paceline.dns.mdns.MdnsDriver;
-import io.paceline.dns.server.UnicastServer;
+import io.paceline.consul.internal.read.ConsulSource;
+import io.paceline.consul.internal.register.NodeRegistration;
+import io.paceline.dns.internal.mdns.MdnsDriver;
+import io.paceline.dns.internal.server.UnicastServer;
 import io.paceline.gossip.GossipNode;
-import io.paceline.gossip.embedded.DefaultGossipNode;
+import io.paceline.gossip.internal.embedded.DefaultGossipNode;
 import io.paceline.sidecar.agent.Agent;
 
 /**

@@ -16,7 +16,7 @@ import io.grpc.Status;
 import io.grpc.SynchronizationContext.ScheduledHandle;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.balancer.ServiceChooser;
-import io.paceline.catalog.balancer.engine.Selection;
+import io.paceline.catalog.internal.balancer.Selection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

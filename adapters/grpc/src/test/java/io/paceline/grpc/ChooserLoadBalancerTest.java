@@ -24,7 +24,7 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.balancer.CallOutcome;
 import io.paceline.catalog.balancer.Routing;
 import io.paceline.catalog.balancer.ServiceChooser;
-import io.paceline.catalog.balancer.engine.Balancer;
+import io.paceline.catalog.internal.balancer.Balancer;
 import io.paceline.testing.Ports;
 import io.paceline.testing.fakes.FakeSource;
 import java.io.IOException;

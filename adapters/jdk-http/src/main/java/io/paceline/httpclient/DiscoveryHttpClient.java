@@ -7,7 +7,7 @@ import io.paceline.catalog.balancer.NoInstanceException;
 import io.paceline.catalog.balancer.Routing;
 import io.paceline.catalog.balancer.ServiceChooser;
 import io.paceline.catalog.balancer.ServiceHosts;
-import io.paceline.catalog.balancer.adapter.ServiceChoosers;
+import io.paceline.catalog.internal.adapter.ServiceChoosers;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

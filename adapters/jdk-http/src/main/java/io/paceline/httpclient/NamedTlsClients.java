@@ -1,7 +1,7 @@
 package io.paceline.httpclient;
 
 import io.paceline.catalog.HostAndPort;
-import io.paceline.catalog.balancer.adapter.ServerNames;
+import io.paceline.catalog.internal.adapter.ServerNames;
 import java.net.http.HttpClient;
 import java.security.KeyManagementException;
 import java.security.SecureRandom;

@@ -1,6 +1,6 @@
 package io.paceline.okhttp;
 
-import io.paceline.catalog.balancer.adapter.ServerNames;
+import io.paceline.catalog.internal.adapter.ServerNames;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;

@@ -1,8 +1,8 @@
 package io.paceline.quarkus;
 
 import io.paceline.catalog.ServiceEntry;
-import io.paceline.catalog.balancer.adapter.ServiceChoosers;
-import io.paceline.catalog.balancer.engine.Balancer;
+import io.paceline.catalog.internal.adapter.ServiceChoosers;
+import io.paceline.catalog.internal.balancer.Balancer;
 import io.smallrye.mutiny.Uni;
 import io.smallrye.stork.api.ServiceDiscovery;
 import io.smallrye.stork.api.ServiceInstance;

@@ -1,7 +1,7 @@
 package io.paceline.quarkus;
 
 import io.paceline.catalog.ServiceEntry;
-import io.paceline.common.hash.StableHash;
+import io.paceline.common.internal.hash.StableHash;
 import io.smallrye.stork.api.ServiceInstance;
 import java.util.Map;
 import java.util.Optional;

@@ -2,11 +2,11 @@ package io.paceline.spring;
 
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.balancer.CallOutcome;
-import io.paceline.catalog.balancer.engine.CallAttempt;
-import io.paceline.catalog.balancer.engine.CallAttempt.Delivery;
-import io.paceline.catalog.balancer.engine.Chosen;
-import io.paceline.catalog.front.CatalogFront;
-import io.paceline.common.validation.Names;
+import io.paceline.catalog.internal.balancer.CallAttempt;
+import io.paceline.catalog.internal.balancer.CallAttempt.Delivery;
+import io.paceline.catalog.internal.balancer.Chosen;
+import io.paceline.catalog.internal.front.CatalogFront;
+import io.paceline.common.internal.validation.Names;
 import java.io.IOException;
 import java.net.URI;
 import java.util.Map;

@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNullElse;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.common.validation.Names;
+import io.paceline.common.internal.validation.Names;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.HashSet;

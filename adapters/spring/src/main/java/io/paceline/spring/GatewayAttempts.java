@@ -5,8 +5,8 @@ import static org.springframework.cloud.gateway.support.ServerWebExchangeUtils.G
 import static org.springframework.cloud.gateway.support.ServerWebExchangeUtils.GATEWAY_SCHEME_PREFIX_ATTR;
 
 import io.paceline.catalog.balancer.NoInstanceException;
-import io.paceline.catalog.balancer.engine.CallAttempt;
-import io.paceline.catalog.balancer.engine.CallAttempt.Delivery;
+import io.paceline.catalog.internal.balancer.CallAttempt;
+import io.paceline.catalog.internal.balancer.CallAttempt.Delivery;
 import java.net.URI;
 import java.util.List;
 import java.util.Optional;

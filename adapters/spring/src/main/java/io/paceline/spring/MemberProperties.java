@@ -1,10 +1,10 @@
 package io.paceline.spring;
 
-import io.paceline.settings.Setting;
-import io.paceline.settings.SettingValues;
-import io.paceline.settings.Settings;
-import io.paceline.settings.ValueType.Shape;
-import io.paceline.settings.Variables;
+import io.paceline.internal.settings.Setting;
+import io.paceline.internal.settings.SettingValues;
+import io.paceline.internal.settings.Settings;
+import io.paceline.internal.settings.ValueType.Shape;
+import io.paceline.internal.settings.Variables;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

@@ -1,13 +1,13 @@
 package io.paceline.spring;
 
 import io.paceline.Paceline;
-import io.paceline.catalog.server.ListenException;
-import io.paceline.gossip.embedded.GossipConfig;
-import io.paceline.gossip.host.DataDirectoryException;
-import io.paceline.settings.Setting;
-import io.paceline.settings.SettingValues;
-import io.paceline.settings.Settings;
-import io.paceline.wiring.PacelineInternals;
+import io.paceline.catalog.internal.server.ListenException;
+import io.paceline.gossip.internal.embedded.GossipConfig;
+import io.paceline.gossip.internal.host.DataDirectoryException;
+import io.paceline.internal.settings.Setting;
+import io.paceline.internal.settings.SettingValues;
+import io.paceline.internal.settings.Settings;
+import io.paceline.internal.wiring.PacelineInternals;
 import java.io.IOException;
 import java.util.List;
 import java.util.UUID;

@@ -1,8 +1,8 @@
 package io.paceline.spring;
 
 import io.paceline.Paceline;
-import io.paceline.catalog.front.CatalogFront;
-import io.paceline.wiring.PacelineInternals;
+import io.paceline.catalog.internal.front.CatalogFront;
+import io.paceline.internal.wiring.PacelineInternals;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;

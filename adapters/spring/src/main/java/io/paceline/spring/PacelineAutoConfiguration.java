@@ -1,6 +1,6 @@
 package io.paceline.spring;
 
-import io.paceline.settings.Settings;
+import io.paceline.internal.settings.Settings;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;

@@ -1,11 +1,11 @@
 package io.paceline.spring;
 
 import io.paceline.Paceline;
-import io.paceline.catalog.front.CatalogFront;
-import io.paceline.catalog.registry.local.OriginRegistry;
-import io.paceline.catalog.registry.local.RegisteredService;
-import io.paceline.catalog.snapshot.Origin;
-import io.paceline.wiring.PacelineInternals;
+import io.paceline.catalog.internal.front.CatalogFront;
+import io.paceline.catalog.internal.registry.OriginRegistry;
+import io.paceline.catalog.internal.registry.RegisteredService;
+import io.paceline.catalog.internal.snapshot.Origin;
+import io.paceline.internal.wiring.PacelineInternals;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;

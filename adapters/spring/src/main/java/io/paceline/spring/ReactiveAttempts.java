@@ -1,7 +1,7 @@
 package io.paceline.spring;
 
-import io.paceline.catalog.balancer.engine.CallAttempt;
-import io.paceline.catalog.balancer.engine.CallAttempt.Delivery;
+import io.paceline.catalog.internal.balancer.CallAttempt;
+import io.paceline.catalog.internal.balancer.CallAttempt.Delivery;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.stream.Stream;

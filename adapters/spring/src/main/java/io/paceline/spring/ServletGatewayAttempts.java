@@ -1,8 +1,8 @@
 package io.paceline.spring;
 
 import io.paceline.catalog.balancer.NoInstanceException;
-import io.paceline.catalog.balancer.engine.CallAttempt;
-import io.paceline.catalog.balancer.engine.CallAttempt.Delivery;
+import io.paceline.catalog.internal.balancer.CallAttempt;
+import io.paceline.catalog.internal.balancer.CallAttempt.Delivery;
 import java.io.IOException;
 import java.net.URI;
 import org.springframework.cloud.client.ServiceInstance;

@@ -1,7 +1,7 @@
 package io.paceline.spring;
 
-import io.paceline.settings.Setting;
-import io.paceline.settings.Settings;
+import io.paceline.internal.settings.Setting;
+import io.paceline.internal.settings.Settings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.paceline.spring;
 
 import io.netty.util.NetUtil;
-import io.paceline.catalog.balancer.adapter.ServerNames;
-import io.paceline.common.validation.Names;
+import io.paceline.catalog.internal.adapter.ServerNames;
+import io.paceline.common.internal.validation.Names;
 import javax.net.ssl.SSLParameters;
 
 /**

@@ -1,15 +1,15 @@
 package io.paceline.spring;
 
-import static io.paceline.catalog.registry.local.RegisteredService.NODE;
+import static io.paceline.catalog.internal.registry.RegisteredService.NODE;
 
 import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.internal.registry.ManagedRegistry;
+import io.paceline.catalog.internal.registry.RegistryDraft;
 import io.paceline.catalog.registry.Acknowledgements;
 import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.HealthCheck;
-import io.paceline.catalog.registry.local.ManagedRegistry;
-import io.paceline.catalog.registry.local.RegistryDraft;
-import io.paceline.common.concurrent.SharedThreads;
-import io.paceline.wiring.PacelineInternals;
+import io.paceline.common.internal.concurrent.SharedThreads;
+import io.paceline.internal.wiring.PacelineInternals;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -3,9 +3,9 @@ package io.paceline.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import io.paceline.settings.Setting;
-import io.paceline.settings.SettingValues;
-import io.paceline.settings.Settings;
+import io.paceline.internal.settings.Setting;
+import io.paceline.internal.settings.SettingValues;
+import io.paceline.internal.settings.Settings;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;

@@ -8,7 +8,7 @@ import io.paceline.Paceline;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceFilter;
 import io.paceline.gossip.GossipNode;
-import io.paceline.gossip.embedded.GossipConfig;
+import io.paceline.gossip.internal.embedded.GossipConfig;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.Paceline;
-import io.paceline.gossip.embedded.GossipConfig;
-import io.paceline.wiring.PacelineInternals;
+import io.paceline.gossip.internal.embedded.GossipConfig;
+import io.paceline.internal.wiring.PacelineInternals;
 import java.io.IOException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;

@@ -5,8 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.front.CatalogFront;
-import io.paceline.catalog.snapshot.Cause;
+import io.paceline.catalog.internal.front.CatalogFront;
+import io.paceline.catalog.internal.snapshot.Cause;
 import io.paceline.testing.fakes.FakeSource;
 import java.time.Duration;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.paceline.testkit;
 
-import io.paceline.common.concurrent.OwnedThreads;
-import io.paceline.gossip.message.PeerAddress;
+import io.paceline.common.internal.concurrent.OwnedThreads;
+import io.paceline.gossip.internal.message.PeerAddress;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -4,12 +4,12 @@ import static java.util.Objects.requireNonNull;
 
 import com.sun.net.httpserver.HttpHandler;
 import io.paceline.Paceline;
-import io.paceline.common.concurrent.Interrupts;
-import io.paceline.common.concurrent.SharedThreads;
+import io.paceline.common.internal.concurrent.Interrupts;
+import io.paceline.common.internal.concurrent.SharedThreads;
 import io.paceline.gossip.cluster.Member;
-import io.paceline.gossip.embedded.GossipConfig;
-import io.paceline.gossip.swim.SwimConfig;
-import io.paceline.wiring.PacelineInternals;
+import io.paceline.gossip.internal.embedded.GossipConfig;
+import io.paceline.gossip.internal.swim.SwimConfig;
+import io.paceline.internal.wiring.PacelineInternals;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;

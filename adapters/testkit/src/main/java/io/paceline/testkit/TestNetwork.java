@@ -1,7 +1,7 @@
 package io.paceline.testkit;
 
-import io.paceline.gossip.message.PeerAddress;
-import io.paceline.gossip.transport.PeerRouting;
+import io.paceline.gossip.internal.message.PeerAddress;
+import io.paceline.gossip.internal.transport.PeerRouting;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

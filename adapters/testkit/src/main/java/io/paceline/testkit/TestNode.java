@@ -2,9 +2,9 @@ package io.paceline.testkit;
 
 import io.paceline.Paceline;
 import io.paceline.gossip.cluster.MemberStatus;
-import io.paceline.gossip.message.PeerAddress;
-import io.paceline.gossip.transport.NettyDriver;
-import io.paceline.wiring.PacelineInternals;
+import io.paceline.gossip.internal.message.PeerAddress;
+import io.paceline.gossip.internal.transport.NettyDriver;
+import io.paceline.internal.wiring.PacelineInternals;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 

@@ -12,7 +12,7 @@ import io.paceline.gossip.cluster.GossipProfile;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.cluster.Metric;
-import io.paceline.wiring.PacelineInternals;
+import io.paceline.internal.wiring.PacelineInternals;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;

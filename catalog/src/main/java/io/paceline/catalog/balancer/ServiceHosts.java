@@ -2,8 +2,8 @@ package io.paceline.catalog.balancer;
 
 import static java.util.Objects.requireNonNull;
 
-import io.paceline.common.validation.Arguments;
-import io.paceline.common.validation.Names;
+import io.paceline.common.internal.validation.Arguments;
+import io.paceline.common.internal.validation.Names;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

@@ -2,18 +2,18 @@ package io.paceline.catalog.inmemory;
 
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.front.CatalogFront;
+import io.paceline.catalog.internal.front.CatalogFront;
+import io.paceline.catalog.internal.registry.LocalRegistry;
+import io.paceline.catalog.internal.registry.MemoryOwner;
+import io.paceline.catalog.internal.registry.Prober;
+import io.paceline.catalog.internal.registry.RequestedInstances;
+import io.paceline.catalog.internal.source.MemorySource;
 import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.catalog.registry.ServiceRegistry;
-import io.paceline.catalog.registry.local.LocalRegistry;
-import io.paceline.catalog.registry.local.MemoryOwner;
-import io.paceline.catalog.registry.local.Prober;
-import io.paceline.catalog.registry.local.RequestedInstances;
-import io.paceline.catalog.source.MemorySource;
-import io.paceline.common.concurrent.Futures;
-import io.paceline.common.validation.Arguments;
-import io.paceline.common.validation.Names;
+import io.paceline.common.internal.concurrent.Futures;
+import io.paceline.common.internal.validation.Arguments;
+import io.paceline.common.internal.validation.Names;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 

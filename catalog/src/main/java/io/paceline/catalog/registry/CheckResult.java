@@ -2,7 +2,7 @@ package io.paceline.catalog.registry;
 
 import com.google.auto.value.AutoValue;
 import io.paceline.catalog.HealthStatus;
-import io.paceline.common.validation.DisplayText;
+import io.paceline.common.internal.validation.DisplayText;
 
 /** The result of running a health check once. */
 @AutoValue

@@ -1,15 +1,15 @@
 package io.paceline.catalog.registry;
 
-import static io.paceline.catalog.registry.probe.CheckSource.text;
+import static io.paceline.catalog.internal.probe.CheckSource.text;
 import static java.util.Objects.requireNonNull;
 
 import com.google.auto.value.AutoValue;
 import io.paceline.catalog.HealthStatus;
-import io.paceline.catalog.registry.probe.CheckSource;
-import io.paceline.catalog.registry.probe.HttpCheckRequest;
-import io.paceline.catalog.registry.probe.Probe;
-import io.paceline.common.validation.Arguments;
-import io.paceline.common.validation.DisplayText;
+import io.paceline.catalog.internal.probe.CheckSource;
+import io.paceline.catalog.internal.probe.HttpCheckRequest;
+import io.paceline.catalog.internal.probe.Probe;
+import io.paceline.common.internal.validation.Arguments;
+import io.paceline.common.internal.validation.DisplayText;
 import java.time.Duration;
 import java.time.format.DateTimeParseException;
 import java.util.LinkedHashMap;

@@ -1,6 +1,6 @@
 package io.paceline.catalog.balancer;
 
-import static io.paceline.catalog.balancer.eligibility.Instances.on;
+import static io.paceline.catalog.internal.eligibility.Instances.on;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.Counter;

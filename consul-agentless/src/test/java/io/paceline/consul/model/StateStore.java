@@ -10,7 +10,7 @@ import static java.util.Objects.requireNonNullElse;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
-import io.paceline.common.collect.SortedTree;
+import io.paceline.common.internal.collect.SortedTree;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Predicate;

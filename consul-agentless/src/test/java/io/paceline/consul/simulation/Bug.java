@@ -1,7 +1,7 @@
 package io.paceline.consul.simulation;
 
 import io.paceline.consul.ConsulException;
-import io.paceline.consul.client.ConsulResponse;
+import io.paceline.consul.internal.client.ConsulResponse;
 import io.paceline.consul.model.VirtualDriver;
 import io.paceline.consul.simulation.ConsulFaults.Kind;
 import io.paceline.consul.simulation.Guarantees.Guarantee;

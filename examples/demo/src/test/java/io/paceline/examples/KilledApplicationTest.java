@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.Paceline;
-import io.paceline.gossip.swim.SuspicionEvent;
+import io.paceline.gossip.internal.swim.SuspicionEvent;
+import io.paceline.internal.wiring.PacelineInternals;
 import io.paceline.testing.Interop;
-import io.paceline.wiring.PacelineInternals;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;

@@ -1,10 +1,10 @@
 package io.paceline.gossip.cluster;
 
 import com.google.auto.value.AutoValue;
-import io.paceline.common.collect.OrderedMap;
-import io.paceline.common.validation.Arguments;
-import io.paceline.common.validation.DisplayText;
-import io.paceline.gossip.message.Versions;
+import io.paceline.common.internal.collect.OrderedMap;
+import io.paceline.common.internal.validation.Arguments;
+import io.paceline.common.internal.validation.DisplayText;
+import io.paceline.gossip.internal.message.Versions;
 import java.net.InetSocketAddress;
 import java.util.Locale;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.paceline.gossip.cluster;
 
 import com.google.auto.value.AutoValue;
-import io.paceline.common.collect.OrderedMap;
+import io.paceline.common.internal.collect.OrderedMap;
 import java.util.Map;
 
 /** A node metric. See {@code docs/reference/metrics.md} for the full list. Immutable. */

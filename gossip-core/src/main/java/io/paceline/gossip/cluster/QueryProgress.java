@@ -2,7 +2,7 @@ package io.paceline.gossip.cluster;
 
 import com.google.auto.value.AutoValue;
 import io.paceline.catalog.Bytes;
-import io.paceline.common.collect.OrderedMap;
+import io.paceline.common.internal.collect.OrderedMap;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.Map;

@@ -2,9 +2,9 @@ package io.paceline.gossip.cluster;
 
 import com.google.auto.value.AutoValue;
 import io.paceline.catalog.Bytes;
-import io.paceline.common.validation.Arguments;
-import io.paceline.common.validation.DisplayText;
-import io.paceline.gossip.regex.BoundedPattern;
+import io.paceline.common.internal.validation.Arguments;
+import io.paceline.common.internal.validation.DisplayText;
+import io.paceline.gossip.internal.regex.BoundedPattern;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

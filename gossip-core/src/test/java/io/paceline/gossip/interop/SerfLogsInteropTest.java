@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.GossipProfile;
-import io.paceline.gossip.embedded.GossipConfig;
+import io.paceline.gossip.internal.embedded.GossipConfig;
 import io.paceline.testing.Extended;
 import io.paceline.testing.RealProgram;
 import java.io.IOException;

@@ -17,7 +17,7 @@ import io.paceline.gossip.cluster.MembershipEvent;
 import io.paceline.gossip.cluster.MembershipListener;
 import io.paceline.gossip.cluster.QueryProgress.Finished;
 import io.paceline.gossip.cluster.UserEvent;
-import io.paceline.gossip.embedded.DefaultGossipNode;
+import io.paceline.gossip.internal.embedded.DefaultGossipNode;
 import io.paceline.testing.Interop;
 import io.paceline.testing.RealProgram;
 import java.io.IOException;

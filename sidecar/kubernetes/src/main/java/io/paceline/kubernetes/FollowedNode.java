@@ -1,6 +1,6 @@
 package io.paceline.kubernetes;
 
-import io.paceline.common.concurrent.OwnedThreads;
+import io.paceline.common.internal.concurrent.OwnedThreads;
 import io.paceline.kubernetes.PodFacts.Listing;
 import java.util.List;
 import java.util.Optional;

@@ -1,12 +1,12 @@
 package io.paceline.kubernetes;
 
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.snapshot.Origin;
-import io.paceline.common.concurrent.CoalescedTask;
-import io.paceline.common.concurrent.Futures;
-import io.paceline.common.concurrent.LoggingScheduler;
-import io.paceline.common.concurrent.OwnedThreads;
-import io.paceline.gossip.embedded.DefaultGossipNode;
+import io.paceline.catalog.internal.snapshot.Origin;
+import io.paceline.common.internal.concurrent.CoalescedTask;
+import io.paceline.common.internal.concurrent.Futures;
+import io.paceline.common.internal.concurrent.LoggingScheduler;
+import io.paceline.common.internal.concurrent.OwnedThreads;
+import io.paceline.gossip.internal.embedded.DefaultGossipNode;
 import io.paceline.kubernetes.PodFacts.Listing;
 import io.paceline.kubernetes.PodFacts.Node;
 import io.paceline.kubernetes.PodFacts.Phase;

@@ -2,7 +2,7 @@ package io.paceline.kubernetes;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.paceline.common.hash.RendezvousRank;
+import io.paceline.common.internal.hash.RendezvousRank;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.paceline.kubernetes;
 
-import io.paceline.common.concurrent.OwnedThreads;
-import io.paceline.common.ratelimit.TokenBucket;
+import io.paceline.common.internal.concurrent.OwnedThreads;
+import io.paceline.common.internal.ratelimit.TokenBucket;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Predicate;

@@ -2,7 +2,7 @@ package io.paceline.kubernetes;
 
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Transport;
-import io.paceline.common.validation.DisplayText;
+import io.paceline.common.internal.validation.DisplayText;
 import io.paceline.kubernetes.PodResource.Port;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;

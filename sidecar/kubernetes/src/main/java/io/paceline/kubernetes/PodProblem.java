@@ -1,6 +1,6 @@
 package io.paceline.kubernetes;
 
-import io.paceline.common.validation.DisplayText;
+import io.paceline.common.internal.validation.DisplayText;
 
 /**
  * Describes why a pod could not be registered as its annotations specify. Problems are reported as

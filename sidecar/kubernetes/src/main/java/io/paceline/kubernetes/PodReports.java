@@ -1,9 +1,9 @@
 package io.paceline.kubernetes;
 
-import io.paceline.common.concurrent.CoalescedTask;
-import io.paceline.common.concurrent.LoggingScheduler;
-import io.paceline.common.concurrent.OwnedThreads;
-import io.paceline.common.ratelimit.TokenBucket;
+import io.paceline.common.internal.concurrent.CoalescedTask;
+import io.paceline.common.internal.concurrent.LoggingScheduler;
+import io.paceline.common.internal.concurrent.OwnedThreads;
+import io.paceline.common.internal.ratelimit.TokenBucket;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;

@@ -1,7 +1,7 @@
 package io.paceline.kubernetes;
 
-import io.paceline.common.concurrent.Futures;
-import io.paceline.gossip.embedded.DefaultGossipNode;
+import io.paceline.common.internal.concurrent.Futures;
+import io.paceline.gossip.internal.embedded.DefaultGossipNode;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

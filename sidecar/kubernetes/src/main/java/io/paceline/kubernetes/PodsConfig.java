@@ -1,6 +1,6 @@
 package io.paceline.kubernetes;
 
-import io.paceline.common.validation.Names;
+import io.paceline.common.internal.validation.Names;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;

@@ -2,7 +2,7 @@ package io.paceline.kubernetes;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.paceline.common.files.AtomicFile;
+import io.paceline.common.internal.files.AtomicFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package io.paceline.kubernetes;
 
 import io.paceline.catalog.ServiceCatalog;
-import io.paceline.common.concurrent.OwnedThreads;
-import io.paceline.common.ratelimit.TokenBucket;
+import io.paceline.common.internal.concurrent.OwnedThreads;
+import io.paceline.common.internal.ratelimit.TokenBucket;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

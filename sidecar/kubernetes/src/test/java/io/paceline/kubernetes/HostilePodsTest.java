@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.registry.local.OriginRegistry;
-import io.paceline.catalog.snapshot.Origin;
-import io.paceline.gossip.embedded.DefaultGossipNode;
-import io.paceline.gossip.embedded.GossipConfig;
+import io.paceline.catalog.internal.registry.OriginRegistry;
+import io.paceline.catalog.internal.snapshot.Origin;
+import io.paceline.gossip.internal.embedded.DefaultGossipNode;
+import io.paceline.gossip.internal.embedded.GossipConfig;
 import io.paceline.kubernetes.PodReconciler.Outcome;
 import io.paceline.testing.Promise;
 import io.paceline.testing.Randomized;

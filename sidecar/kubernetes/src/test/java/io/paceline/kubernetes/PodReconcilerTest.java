@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.registry.local.ManagedRegistry;
-import io.paceline.catalog.snapshot.Origin;
-import io.paceline.common.validation.Arguments;
-import io.paceline.gossip.embedded.DefaultGossipNode;
-import io.paceline.gossip.embedded.GossipConfig;
+import io.paceline.catalog.internal.registry.ManagedRegistry;
+import io.paceline.catalog.internal.snapshot.Origin;
+import io.paceline.common.internal.validation.Arguments;
+import io.paceline.gossip.internal.embedded.DefaultGossipNode;
+import io.paceline.gossip.internal.embedded.GossipConfig;
 import io.paceline.kubernetes.PodReconciler.Outcome;
 import io.paceline.testing.Promise;
 import java.io.IOException;

@@ -1,16 +1,16 @@
 package io.paceline.sidecar.agent;
 
-import io.paceline.common.concurrent.LoggingScheduler;
-import io.paceline.common.concurrent.OwnedThreads;
-import io.paceline.common.tls.PemTls;
+import io.paceline.common.internal.concurrent.LoggingScheduler;
+import io.paceline.common.internal.concurrent.OwnedThreads;
+import io.paceline.common.internal.tls.PemTls;
 import io.paceline.gossip.cluster.Metric;
-import io.paceline.gossip.metrics.CertificateMetrics;
-import io.paceline.settings.ConsulRole;
-import io.paceline.settings.Settings;
+import io.paceline.gossip.internal.metrics.CertificateMetrics;
+import io.paceline.internal.settings.ConsulRole;
+import io.paceline.internal.settings.Settings;
+import io.paceline.internal.wiring.ConsulIntegration;
 import io.paceline.sidecar.api.ReloadReport;
 import io.paceline.sidecar.options.AgentOptions;
 import io.paceline.sidecar.options.AgentSettings;
-import io.paceline.wiring.ConsulIntegration;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,12 +1,12 @@
 package io.paceline.sidecar.agent;
 
-import io.paceline.catalog.registry.local.OriginRegistry;
-import io.paceline.catalog.snapshot.Origin;
-import io.paceline.common.concurrent.Futures;
+import io.paceline.catalog.internal.registry.OriginRegistry;
+import io.paceline.catalog.internal.snapshot.Origin;
+import io.paceline.common.internal.concurrent.Futures;
 import io.paceline.gossip.cluster.Metric;
+import io.paceline.internal.wiring.PacelineRuntime;
 import io.paceline.kubernetes.KubernetesPods;
 import io.paceline.kubernetes.PodsConfig;
-import io.paceline.wiring.PacelineRuntime;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

@@ -1,10 +1,10 @@
 package io.paceline.sidecar.agent;
 
-import static io.paceline.gossip.metrics.MetricFamily.counter;
+import static io.paceline.gossip.internal.metrics.MetricFamily.counter;
 
-import io.paceline.dns.query.DnsCounters;
+import io.paceline.dns.internal.query.DnsCounters;
 import io.paceline.gossip.cluster.Metric;
-import io.paceline.gossip.metrics.MetricFamily;
+import io.paceline.gossip.internal.metrics.MetricFamily;
 import java.util.List;
 
 /** Exposes the DNS server's counters as metrics. */

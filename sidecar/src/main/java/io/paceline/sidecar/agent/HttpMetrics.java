@@ -1,12 +1,12 @@
 package io.paceline.sidecar.agent;
 
-import static io.paceline.gossip.metrics.MetricFamily.counter;
+import static io.paceline.gossip.internal.metrics.MetricFamily.counter;
 
 import io.paceline.gossip.cluster.Metric;
-import io.paceline.gossip.metrics.MetricFamily;
-import io.paceline.gossip.transport.Faults;
-import io.paceline.http.routing.HttpHandler;
-import io.paceline.http.routing.HttpReply;
+import io.paceline.gossip.internal.metrics.MetricFamily;
+import io.paceline.gossip.internal.transport.Faults;
+import io.paceline.http.internal.routing.HttpHandler;
+import io.paceline.http.internal.routing.HttpReply;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLongArray;

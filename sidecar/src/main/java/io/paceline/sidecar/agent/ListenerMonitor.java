@@ -1,9 +1,9 @@
 package io.paceline.sidecar.agent;
 
-import io.paceline.common.concurrent.LoggingScheduler;
-import io.paceline.common.concurrent.OwnedThreads;
-import io.paceline.common.validation.DisplayText;
-import io.paceline.gossip.host.LocalAddress;
+import io.paceline.common.internal.concurrent.LoggingScheduler;
+import io.paceline.common.internal.concurrent.OwnedThreads;
+import io.paceline.common.internal.validation.DisplayText;
+import io.paceline.gossip.internal.host.LocalAddress;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

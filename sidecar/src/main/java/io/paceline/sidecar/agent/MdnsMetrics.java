@@ -1,11 +1,11 @@
 package io.paceline.sidecar.agent;
 
-import static io.paceline.gossip.metrics.MetricFamily.counter;
-import static io.paceline.gossip.metrics.MetricFamily.gauge;
+import static io.paceline.gossip.internal.metrics.MetricFamily.counter;
+import static io.paceline.gossip.internal.metrics.MetricFamily.gauge;
 
-import io.paceline.dns.mdns.MdnsDriver;
+import io.paceline.dns.internal.mdns.MdnsDriver;
 import io.paceline.gossip.cluster.Metric;
-import io.paceline.gossip.metrics.MetricFamily;
+import io.paceline.gossip.internal.metrics.MetricFamily;
 import java.util.List;
 
 /** Exposes the multicast DNS state as metrics. */

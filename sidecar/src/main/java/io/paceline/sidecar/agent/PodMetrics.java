@@ -1,10 +1,10 @@
 package io.paceline.sidecar.agent;
 
-import static io.paceline.gossip.metrics.MetricFamily.counter;
-import static io.paceline.gossip.metrics.MetricFamily.gauge;
+import static io.paceline.gossip.internal.metrics.MetricFamily.counter;
+import static io.paceline.gossip.internal.metrics.MetricFamily.gauge;
 
 import io.paceline.gossip.cluster.Metric;
-import io.paceline.gossip.metrics.MetricFamily;
+import io.paceline.gossip.internal.metrics.MetricFamily;
 import io.paceline.kubernetes.KubernetesPods;
 import java.util.List;
 

@@ -1,8 +1,8 @@
 package io.paceline.sidecar.agent;
 
+import io.paceline.catalog.internal.probe.CheckSource;
 import io.paceline.catalog.registry.CheckResult;
-import io.paceline.catalog.registry.probe.CheckSource;
-import io.paceline.common.concurrent.Subprocess;
+import io.paceline.common.internal.concurrent.Subprocess;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

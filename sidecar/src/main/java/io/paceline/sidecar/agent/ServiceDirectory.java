@@ -4,11 +4,11 @@ import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.mapping;
 import static java.util.stream.Collectors.toList;
 
+import io.paceline.catalog.internal.registry.RegisteredCheck;
+import io.paceline.catalog.internal.registry.RegisteredService;
 import io.paceline.catalog.registry.HealthCheck;
-import io.paceline.catalog.registry.local.RegisteredCheck;
-import io.paceline.catalog.registry.local.RegisteredService;
-import io.paceline.http.checks.CheckTargets;
-import io.paceline.http.registration.Registration;
+import io.paceline.http.internal.checks.CheckTargets;
+import io.paceline.http.internal.registration.Registration;
 import io.paceline.sidecar.agent.DefinitionFile.Content;
 import io.paceline.sidecar.options.AgentOptions;
 import io.paceline.sidecar.options.AgentSettings;

@@ -1,10 +1,10 @@
 package io.paceline.sidecar.api;
 
 import com.google.gson.annotations.SerializedName;
-import io.paceline.http.access.Permission;
-import io.paceline.http.routing.HttpCall;
-import io.paceline.http.routing.HttpReply;
-import io.paceline.http.routing.Router;
+import io.paceline.http.internal.access.Permission;
+import io.paceline.http.internal.routing.HttpCall;
+import io.paceline.http.internal.routing.HttpReply;
+import io.paceline.http.internal.routing.Router;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;

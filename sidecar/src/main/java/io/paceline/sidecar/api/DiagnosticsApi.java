@@ -1,13 +1,13 @@
 package io.paceline.sidecar.api;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.common.concurrent.Futures;
-import io.paceline.common.concurrent.SharedThreads;
-import io.paceline.http.access.Permission;
-import io.paceline.http.routing.HttpCall;
-import io.paceline.http.routing.HttpProblem;
-import io.paceline.http.routing.HttpReply;
-import io.paceline.http.routing.Router;
+import io.paceline.common.internal.concurrent.Futures;
+import io.paceline.common.internal.concurrent.SharedThreads;
+import io.paceline.http.internal.access.Permission;
+import io.paceline.http.internal.routing.HttpCall;
+import io.paceline.http.internal.routing.HttpProblem;
+import io.paceline.http.internal.routing.HttpReply;
+import io.paceline.http.internal.routing.Router;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;

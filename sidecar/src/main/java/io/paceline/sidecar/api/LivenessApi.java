@@ -1,10 +1,10 @@
 package io.paceline.sidecar.api;
 
-import io.paceline.common.concurrent.Futures;
-import io.paceline.common.concurrent.SharedThreads;
-import io.paceline.http.access.Permission;
-import io.paceline.http.routing.HttpReply;
-import io.paceline.http.routing.Router;
+import io.paceline.common.internal.concurrent.Futures;
+import io.paceline.common.internal.concurrent.SharedThreads;
+import io.paceline.http.internal.access.Permission;
+import io.paceline.http.internal.routing.HttpReply;
+import io.paceline.http.internal.routing.Router;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;

@@ -1,7 +1,7 @@
 package io.paceline.sidecar.api;
 
-import io.paceline.gossip.swim.SuspicionEvent;
-import io.paceline.gossip.swim.SuspicionEvent.Kind;
+import io.paceline.gossip.internal.swim.SuspicionEvent;
+import io.paceline.gossip.internal.swim.SuspicionEvent.Kind;
 import java.util.List;
 
 /** Explains a member's suspicion history for the log, the status page and {@code paceline why}. */

@@ -1,11 +1,11 @@
 package io.paceline.sidecar.api;
 
-import io.paceline.common.concurrent.SharedThreads;
-import io.paceline.http.access.Permission;
-import io.paceline.http.routing.HttpProblem;
-import io.paceline.http.routing.HttpReply;
-import io.paceline.http.routing.Router;
-import io.paceline.http.server.HttpServer;
+import io.paceline.common.internal.concurrent.SharedThreads;
+import io.paceline.http.internal.access.Permission;
+import io.paceline.http.internal.routing.HttpProblem;
+import io.paceline.http.internal.routing.HttpReply;
+import io.paceline.http.internal.routing.Router;
+import io.paceline.http.internal.server.HttpServer;
 import io.paceline.sidecar.secrets.OwnerToken;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;

@@ -1,11 +1,11 @@
 package io.paceline.sidecar.api;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.http.access.Permission;
-import io.paceline.http.routing.HttpCall;
-import io.paceline.http.routing.HttpProblem;
-import io.paceline.http.routing.HttpReply;
-import io.paceline.http.routing.Router;
+import io.paceline.http.internal.access.Permission;
+import io.paceline.http.internal.routing.HttpCall;
+import io.paceline.http.internal.routing.HttpProblem;
+import io.paceline.http.internal.routing.HttpReply;
+import io.paceline.http.internal.routing.Router;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

@@ -2,7 +2,7 @@ package io.paceline.sidecar.api;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.gossip.cluster.Metric;
-import io.paceline.http.routing.HttpReply;
+import io.paceline.http.internal.routing.HttpReply;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;

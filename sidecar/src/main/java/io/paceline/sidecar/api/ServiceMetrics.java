@@ -1,21 +1,21 @@
 package io.paceline.sidecar.api;
 
-import static io.paceline.gossip.metrics.MetricFamily.gauge;
+import static io.paceline.gossip.internal.metrics.MetricFamily.gauge;
 
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceEntry;
-import io.paceline.catalog.front.CatalogFront;
-import io.paceline.common.concurrent.Futures;
-import io.paceline.common.hash.RendezvousRank;
-import io.paceline.common.validation.Names;
+import io.paceline.catalog.internal.front.CatalogFront;
+import io.paceline.common.internal.concurrent.Futures;
+import io.paceline.common.internal.hash.RendezvousRank;
+import io.paceline.common.internal.validation.Names;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.cluster.Metric;
-import io.paceline.gossip.metrics.MetricFamily;
-import io.paceline.gossip.replication.CatalogProtocol;
+import io.paceline.gossip.internal.metrics.MetricFamily;
+import io.paceline.gossip.internal.replication.CatalogProtocol;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

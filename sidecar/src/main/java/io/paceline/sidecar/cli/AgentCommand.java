@@ -1,7 +1,7 @@
 package io.paceline.sidecar.cli;
 
-import io.paceline.common.concurrent.OwnedThreads;
-import io.paceline.common.validation.DisplayText;
+import io.paceline.common.internal.concurrent.OwnedThreads;
+import io.paceline.common.internal.validation.DisplayText;
 import io.paceline.sidecar.agent.Agent;
 import io.paceline.sidecar.log.AgentLog;
 import io.paceline.sidecar.options.AgentOptions;

@@ -1,6 +1,6 @@
 package io.paceline.sidecar.cli;
 
-import io.paceline.common.tls.PemTls;
+import io.paceline.common.internal.tls.PemTls;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

@@ -2,8 +2,8 @@ package io.paceline.sidecar.cli;
 
 import com.google.gson.JsonObject;
 import io.paceline.catalog.registry.Acknowledgements;
-import io.paceline.common.validation.DisplayText;
-import io.paceline.consul.json.GoDuration;
+import io.paceline.common.internal.validation.DisplayText;
+import io.paceline.consul.internal.json.GoDuration;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;

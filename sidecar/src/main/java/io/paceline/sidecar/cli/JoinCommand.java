@@ -1,6 +1,6 @@
 package io.paceline.sidecar.cli;
 
-import io.paceline.common.validation.DisplayText;
+import io.paceline.common.internal.validation.DisplayText;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.paceline.sidecar.cli;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.common.files.AtomicFile;
-import io.paceline.common.files.FileProblem;
-import io.paceline.gossip.wire.Keyring;
-import io.paceline.gossip.wire.KeyringFile;
+import io.paceline.common.internal.files.AtomicFile;
+import io.paceline.common.internal.files.FileProblem;
+import io.paceline.gossip.internal.wire.Keyring;
+import io.paceline.gossip.internal.wire.KeyringFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;

@@ -2,7 +2,7 @@ package io.paceline.sidecar.cli;
 
 import com.google.gson.JsonObject;
 import io.paceline.catalog.HostAndPort;
-import io.paceline.gossip.replication.CatalogProtocol;
+import io.paceline.gossip.internal.replication.CatalogProtocol;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;

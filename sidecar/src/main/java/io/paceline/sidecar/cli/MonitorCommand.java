@@ -1,6 +1,6 @@
 package io.paceline.sidecar.cli;
 
-import io.paceline.common.validation.DisplayText;
+import io.paceline.common.internal.validation.DisplayText;
 import java.time.Duration;
 import java.util.function.UnaryOperator;
 import picocli.CommandLine.Command;

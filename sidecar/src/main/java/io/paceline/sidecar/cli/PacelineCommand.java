@@ -1,10 +1,10 @@
 package io.paceline.sidecar.cli;
 
-import io.paceline.catalog.server.ListenException;
-import io.paceline.common.concurrent.NativeImage;
-import io.paceline.gossip.host.DataDirectoryException;
-import io.paceline.secrets.KeyFileException;
-import io.paceline.settings.UnsafeBindException;
+import io.paceline.catalog.internal.server.ListenException;
+import io.paceline.common.internal.concurrent.NativeImage;
+import io.paceline.gossip.internal.host.DataDirectoryException;
+import io.paceline.internal.secrets.KeyFileException;
+import io.paceline.internal.settings.UnsafeBindException;
 import io.paceline.sidecar.agent.AgentVersion;
 import io.paceline.sidecar.log.Journal;
 import io.paceline.sidecar.options.SimilarName;

@@ -1,7 +1,7 @@
 package io.paceline.sidecar.cli;
 
 import com.google.gson.JsonObject;
-import io.paceline.common.validation.DisplayText;
+import io.paceline.common.internal.validation.DisplayText;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

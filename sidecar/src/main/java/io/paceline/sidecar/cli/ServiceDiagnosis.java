@@ -4,8 +4,8 @@ import static io.paceline.sidecar.cli.AgentJson.text;
 
 import com.google.gson.JsonObject;
 import com.google.gson.annotations.SerializedName;
-import io.paceline.common.validation.DisplayText;
-import io.paceline.common.validation.Names;
+import io.paceline.common.internal.validation.DisplayText;
+import io.paceline.common.internal.validation.Names;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package io.paceline.sidecar.cli;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import io.paceline.catalog.HostAndPort;
-import io.paceline.common.validation.Names;
+import io.paceline.common.internal.validation.Names;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

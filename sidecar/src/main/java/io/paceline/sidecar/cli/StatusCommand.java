@@ -3,7 +3,7 @@ package io.paceline.sidecar.cli;
 import static io.paceline.sidecar.cli.AgentJson.text;
 
 import com.google.gson.JsonObject;
-import io.paceline.common.validation.DisplayText;
+import io.paceline.common.internal.validation.DisplayText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;

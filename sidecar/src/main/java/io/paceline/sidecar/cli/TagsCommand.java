@@ -2,7 +2,7 @@ package io.paceline.sidecar.cli;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
-import io.paceline.settings.ValueType;
+import io.paceline.internal.settings.ValueType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

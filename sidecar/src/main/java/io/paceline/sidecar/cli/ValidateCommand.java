@@ -1,6 +1,6 @@
 package io.paceline.sidecar.cli;
 
-import io.paceline.settings.Settings;
+import io.paceline.internal.settings.Settings;
 import io.paceline.sidecar.agent.Agent;
 import io.paceline.sidecar.options.AgentOptions;
 import io.paceline.sidecar.options.OptionSources;

@@ -3,8 +3,8 @@ package io.paceline.sidecar.cli;
 import static io.paceline.sidecar.cli.AgentJson.text;
 
 import com.google.gson.JsonObject;
-import io.paceline.common.validation.DisplayText;
-import io.paceline.gossip.swim.SuspicionEvent;
+import io.paceline.common.internal.validation.DisplayText;
+import io.paceline.gossip.internal.swim.SuspicionEvent;
 import io.paceline.sidecar.api.MemberDiagnosis;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

@@ -1,6 +1,6 @@
 package io.paceline.sidecar.log;
 
-import io.paceline.common.concurrent.OwnedThreads;
+import io.paceline.common.internal.concurrent.OwnedThreads;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.concurrent.TimeUnit;

@@ -4,7 +4,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.filter.Filter;
 import ch.qos.logback.core.spi.FilterReply;
-import io.paceline.common.ratelimit.TokenBucket;
+import io.paceline.common.internal.ratelimit.TokenBucket;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

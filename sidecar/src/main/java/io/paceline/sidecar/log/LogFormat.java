@@ -3,7 +3,7 @@ package io.paceline.sidecar.log;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxy;
 import com.google.gson.JsonObject;
-import io.paceline.common.validation.DisplayText;
+import io.paceline.common.internal.validation.DisplayText;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Instant;

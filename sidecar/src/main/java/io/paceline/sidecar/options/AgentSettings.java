@@ -1,23 +1,23 @@
 package io.paceline.sidecar.options;
 
-import static io.paceline.settings.ValueType.ADDRESS;
-import static io.paceline.settings.ValueType.BOOLEAN;
-import static io.paceline.settings.ValueType.DIRECTORY;
-import static io.paceline.settings.ValueType.FILE;
-import static io.paceline.settings.ValueType.NAME;
-import static io.paceline.settings.ValueType.SWITCH;
-import static io.paceline.settings.ValueType.TIME;
-import static io.paceline.settings.ValueType.choice;
-import static io.paceline.settings.ValueType.list;
-import static io.paceline.settings.ValueType.single;
-import static io.paceline.settings.ValueType.text;
+import static io.paceline.internal.settings.ValueType.ADDRESS;
+import static io.paceline.internal.settings.ValueType.BOOLEAN;
+import static io.paceline.internal.settings.ValueType.DIRECTORY;
+import static io.paceline.internal.settings.ValueType.FILE;
+import static io.paceline.internal.settings.ValueType.NAME;
+import static io.paceline.internal.settings.ValueType.SWITCH;
+import static io.paceline.internal.settings.ValueType.TIME;
+import static io.paceline.internal.settings.ValueType.choice;
+import static io.paceline.internal.settings.ValueType.list;
+import static io.paceline.internal.settings.ValueType.single;
+import static io.paceline.internal.settings.ValueType.text;
 
 import ch.qos.logback.classic.Level;
 import io.paceline.dns.DnsConfig;
-import io.paceline.gossip.host.Cidr;
-import io.paceline.settings.Setting;
-import io.paceline.settings.Settings;
-import io.paceline.settings.ValueType;
+import io.paceline.gossip.internal.host.Cidr;
+import io.paceline.internal.settings.Setting;
+import io.paceline.internal.settings.Settings;
+import io.paceline.internal.settings.ValueType;
 import io.paceline.sidecar.log.AgentLog;
 import io.paceline.sidecar.log.LogFormat;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package io.paceline.sidecar.options;
 
-import io.paceline.settings.Setting;
-import io.paceline.settings.Settings;
-import io.paceline.settings.ValueType.Shape;
+import io.paceline.internal.settings.Setting;
+import io.paceline.internal.settings.Settings;
+import io.paceline.internal.settings.ValueType.Shape;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;

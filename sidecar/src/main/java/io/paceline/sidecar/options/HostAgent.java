@@ -1,8 +1,8 @@
 package io.paceline.sidecar.options;
 
-import io.paceline.gossip.host.LocalAddress;
-import io.paceline.settings.Setting;
-import io.paceline.settings.Variables;
+import io.paceline.gossip.internal.host.LocalAddress;
+import io.paceline.internal.settings.Setting;
+import io.paceline.internal.settings.Variables;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

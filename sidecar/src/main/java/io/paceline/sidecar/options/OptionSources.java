@@ -1,11 +1,11 @@
 package io.paceline.sidecar.options;
 
 import com.google.gson.JsonPrimitive;
-import io.paceline.common.validation.DisplayText;
-import io.paceline.settings.Setting;
-import io.paceline.settings.SettingValues;
-import io.paceline.settings.ValueType;
-import io.paceline.settings.ValueType.Shape;
+import io.paceline.common.internal.validation.DisplayText;
+import io.paceline.internal.settings.Setting;
+import io.paceline.internal.settings.SettingValues;
+import io.paceline.internal.settings.ValueType;
+import io.paceline.internal.settings.ValueType.Shape;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;

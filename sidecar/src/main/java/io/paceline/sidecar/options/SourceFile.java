@@ -1,6 +1,6 @@
 package io.paceline.sidecar.options;
 
-import io.paceline.common.files.FileProblem;
+import io.paceline.common.internal.files.FileProblem;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.ByteBuffer;

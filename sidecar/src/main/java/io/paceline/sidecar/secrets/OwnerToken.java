@@ -2,10 +2,10 @@ package io.paceline.sidecar.secrets;
 
 import com.google.gson.Gson;
 import com.google.gson.JsonParseException;
-import io.paceline.common.files.AtomicFile;
-import io.paceline.http.access.Identity;
-import io.paceline.http.server.HttpTokens;
-import io.paceline.secrets.SecretFile;
+import io.paceline.common.internal.files.AtomicFile;
+import io.paceline.http.internal.access.Identity;
+import io.paceline.http.internal.server.HttpTokens;
+import io.paceline.internal.secrets.SecretFile;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.Inet6Address;

@@ -2,7 +2,7 @@
 
 const SVG = 'http://www.w3.org/2000/svg';
 
-// The characters that io.paceline.common.validation.DisplayText replaces; only a page shows line breaks and tabs as spaces.
+// The characters that io.paceline.common.internal.validation.DisplayText replaces; only a page shows line breaks and tabs as spaces.
 const UNSAFE = /(?![\t\n\r])[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]/gu;
 
 /**

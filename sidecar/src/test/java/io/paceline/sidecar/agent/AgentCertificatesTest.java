@@ -8,7 +8,7 @@ import static org.awaitility.Awaitility.await;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import io.paceline.common.tls.PemTls;
+import io.paceline.common.internal.tls.PemTls;
 import io.paceline.sidecar.cli.Agents;
 import io.paceline.testing.TestCa;
 import io.paceline.testing.TestCa.Issued;

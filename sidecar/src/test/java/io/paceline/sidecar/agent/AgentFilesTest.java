@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import ch.qos.logback.classic.Level;
-import io.paceline.http.access.Permissions;
-import io.paceline.http.server.HttpTokens;
+import io.paceline.http.internal.access.Permissions;
+import io.paceline.http.internal.server.HttpTokens;
 import io.paceline.sidecar.cli.Agents;
 import io.paceline.sidecar.log.AgentLog;
 import io.paceline.sidecar.log.LogFormat;

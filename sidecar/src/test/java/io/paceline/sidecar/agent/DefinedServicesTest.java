@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.internal.registry.ManagedRegistry;
+import io.paceline.catalog.internal.registry.RegisteredCheck;
 import io.paceline.catalog.registry.HealthCheck;
-import io.paceline.catalog.registry.local.ManagedRegistry;
-import io.paceline.catalog.registry.local.RegisteredCheck;
-import io.paceline.gossip.embedded.DefaultGossipNode;
-import io.paceline.gossip.embedded.GossipConfig;
+import io.paceline.gossip.internal.embedded.DefaultGossipNode;
+import io.paceline.gossip.internal.embedded.GossipConfig;
 import io.paceline.sidecar.cli.Agents;
 import java.io.IOException;
 import java.nio.file.Files;

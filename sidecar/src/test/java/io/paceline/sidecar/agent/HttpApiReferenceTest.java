@@ -11,7 +11,7 @@ import com.networknt.schema.InputFormat;
 import com.networknt.schema.SchemaLocation;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.dialect.Dialects;
-import io.paceline.http.access.Permission;
+import io.paceline.http.internal.access.Permission;
 import io.paceline.sidecar.cli.Agents;
 import io.paceline.testing.Http;
 import io.swagger.v3.parser.OpenAPIV3Parser;

@@ -5,8 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.Paceline;
 import io.paceline.catalog.balancer.ServiceChooser;
-import io.paceline.catalog.balancer.engine.Balancer;
-import io.paceline.catalog.balancer.engine.Chosen;
+import io.paceline.catalog.internal.balancer.Balancer;
+import io.paceline.catalog.internal.balancer.Chosen;
 import io.paceline.sidecar.cli.Agents;
 import io.paceline.testing.Extended;
 import java.io.IOException;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.paceline.catalog.registry.HealthCheck;
-import io.paceline.http.registration.Registration;
+import io.paceline.http.internal.registration.Registration;
 import io.paceline.sidecar.cli.Agents;
 import java.io.IOException;
 import java.nio.file.Files;

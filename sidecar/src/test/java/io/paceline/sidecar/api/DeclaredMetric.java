@@ -3,7 +3,7 @@ package io.paceline.sidecar.api;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.paceline.gossip.cluster.Metric;
-import io.paceline.gossip.metrics.MetricFamily;
+import io.paceline.gossip.internal.metrics.MetricFamily;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -3,8 +3,8 @@ package io.paceline.sidecar.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.http.routing.HttpCall;
-import io.paceline.http.routing.Router;
+import io.paceline.http.internal.routing.HttpCall;
+import io.paceline.http.internal.routing.Router;
 import io.paceline.testing.Promise;
 import java.io.IOException;
 import java.nio.file.Files;

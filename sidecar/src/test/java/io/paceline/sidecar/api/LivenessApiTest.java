@@ -3,10 +3,10 @@ package io.paceline.sidecar.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.common.concurrent.Futures;
-import io.paceline.http.routing.HttpCall;
-import io.paceline.http.routing.HttpReply;
-import io.paceline.http.routing.Router;
+import io.paceline.common.internal.concurrent.Futures;
+import io.paceline.http.internal.routing.HttpCall;
+import io.paceline.http.internal.routing.HttpReply;
+import io.paceline.http.internal.routing.Router;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

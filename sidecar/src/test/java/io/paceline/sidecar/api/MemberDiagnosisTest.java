@@ -2,7 +2,7 @@ package io.paceline.sidecar.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.gossip.swim.SuspicionEvent;
+import io.paceline.gossip.internal.swim.SuspicionEvent;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;

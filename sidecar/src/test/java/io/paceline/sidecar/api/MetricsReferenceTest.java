@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.gossip.metrics.MetricFamily;
-import io.paceline.gossip.replication.CatalogCounter;
-import io.paceline.gossip.serf.SerfDrop;
-import io.paceline.gossip.swim.SwimCounter;
+import io.paceline.gossip.internal.metrics.MetricFamily;
+import io.paceline.gossip.internal.replication.CatalogCounter;
+import io.paceline.gossip.internal.serf.SerfDrop;
+import io.paceline.gossip.internal.swim.SwimCounter;
 import io.paceline.sidecar.agent.Agent;
 import io.paceline.sidecar.cli.Agents;
 import io.paceline.testing.GeneratedPage;

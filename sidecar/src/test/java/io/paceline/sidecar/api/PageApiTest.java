@@ -3,10 +3,10 @@ package io.paceline.sidecar.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.common.validation.DisplayText;
-import io.paceline.http.routing.HttpCall;
-import io.paceline.http.routing.HttpReply;
-import io.paceline.http.routing.Router;
+import io.paceline.common.internal.validation.DisplayText;
+import io.paceline.http.internal.routing.HttpCall;
+import io.paceline.http.internal.routing.HttpReply;
+import io.paceline.http.internal.routing.Router;
 import io.paceline.testing.Promise;
 import java.util.Map;
 import java.util.function.Predicate;

@@ -7,7 +7,7 @@ import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.snapshot.SnapshotBuilder;
+import io.paceline.catalog.internal.snapshot.SnapshotBuilder;
 import io.paceline.sidecar.api.ServiceHistory.Down;
 import java.time.Duration;
 import java.time.Instant;

@@ -2,8 +2,8 @@ package io.paceline.sidecar.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.settings.MemberConfig;
-import io.paceline.settings.Setting;
+import io.paceline.internal.settings.MemberConfig;
+import io.paceline.internal.settings.Setting;
 import io.paceline.sidecar.agent.Agent;
 import io.paceline.sidecar.options.AgentOptions;
 import io.paceline.sidecar.options.AgentSettings;

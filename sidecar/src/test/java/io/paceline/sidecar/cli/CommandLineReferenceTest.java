@@ -3,9 +3,9 @@ package io.paceline.sidecar.cli;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.settings.Setting;
-import io.paceline.settings.Settings;
-import io.paceline.settings.ValueType;
+import io.paceline.internal.settings.Setting;
+import io.paceline.internal.settings.Settings;
+import io.paceline.internal.settings.ValueType;
 import io.paceline.sidecar.options.AgentSettings;
 import io.paceline.testing.GeneratedPage;
 import java.io.IOException;

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import io.paceline.common.concurrent.SharedThreads;
+import io.paceline.common.internal.concurrent.SharedThreads;
 import io.paceline.sidecar.agent.Agent;
 import java.io.OutputStream;
 import java.io.PrintStream;

@@ -5,7 +5,7 @@ import static io.paceline.sidecar.e2e.DnsClient.UDP;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.paceline.common.concurrent.SharedThreads;
+import io.paceline.common.internal.concurrent.SharedThreads;
 import io.paceline.testing.agent.RunningAgent;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.ServiceSource;
 import io.paceline.consul.ReadConsistency;
-import io.paceline.consul.client.ConsulAddress;
-import io.paceline.consul.client.ConsulToken;
-import io.paceline.consul.client.LoadedConfig;
-import io.paceline.settings.ConsulRole;
+import io.paceline.consul.internal.client.ConsulAddress;
+import io.paceline.consul.internal.client.ConsulToken;
+import io.paceline.consul.internal.client.LoadedConfig;
+import io.paceline.internal.settings.ConsulRole;
 import io.paceline.sidecar.cli.Agents;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
 
 import io.paceline.dns.DnsConfig;
-import io.paceline.gossip.message.PeerAddress;
+import io.paceline.gossip.internal.message.PeerAddress;
 import io.paceline.sidecar.cli.Agents;
 import java.io.IOException;
 import java.time.Duration;

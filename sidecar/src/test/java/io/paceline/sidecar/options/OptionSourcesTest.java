@@ -3,10 +3,10 @@ package io.paceline.sidecar.options;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.paceline.gossip.embedded.GossipConfig;
-import io.paceline.gossip.swim.SwimConfig;
-import io.paceline.settings.Settings;
-import io.paceline.settings.Variables;
+import io.paceline.gossip.internal.embedded.GossipConfig;
+import io.paceline.gossip.internal.swim.SwimConfig;
+import io.paceline.internal.settings.Settings;
+import io.paceline.internal.settings.Variables;
 import io.paceline.sidecar.cli.Agents;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -121,6 +121,16 @@ class ArchitectureTest {
         .containsExactlyInAnyOrderElementsOf(apiPackages());
   }
 
+  /** The class path ignores exports, so only the name tells users that a package is not API. */
+  @Test
+  void a_package_is_either_exported_or_named_internal() {
+    Set<String> exported = exportedPackages();
+
+    assertThat(descriptors().stream().flatMap(module -> module.packages().stream()))
+        .isNotEmpty()
+        .allMatch(name -> exported.contains(name) != name.contains(".internal"));
+  }
+
   @Test
   void the_file_of_signatures_is_the_compiled_api() throws IOException {
     Set<String> exported = apiPackages();

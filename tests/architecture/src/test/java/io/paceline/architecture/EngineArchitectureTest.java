@@ -12,11 +12,11 @@ import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
-import io.paceline.gossip.wire.Keyring;
-import io.paceline.gossip.wire.MessageCodec;
-import io.paceline.gossip.wire.PacketCodec;
-import io.paceline.gossip.wire.StreamCodec;
-import io.paceline.gossip.wire.StreamDecoder;
+import io.paceline.gossip.internal.wire.Keyring;
+import io.paceline.gossip.internal.wire.MessageCodec;
+import io.paceline.gossip.internal.wire.PacketCodec;
+import io.paceline.gossip.internal.wire.StreamCodec;
+import io.paceline.gossip.internal.wire.StreamDecoder;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -31,11 +31,11 @@ import java.util.concurrent.TimeUnit;
 final class EngineArchitectureTest {
   /** Packages with injected time and randomness, so that runs are reproducible. */
   private static final String[] ENGINE = {
-    "io.paceline.gossip.message",
-    "io.paceline.gossip.swim",
-    "io.paceline.gossip.serf",
-    "io.paceline.gossip.replication",
-    "io.paceline.gossip.engine"
+    "io.paceline.gossip.internal.message",
+    "io.paceline.gossip.internal.swim",
+    "io.paceline.gossip.internal.serf",
+    "io.paceline.gossip.internal.replication",
+    "io.paceline.gossip.internal.engine"
   };
 
   @ArchTest
@@ -56,7 +56,7 @@ final class EngineArchitectureTest {
   static final ArchRule onlyTheTransportKnowsSockets =
       noClasses()
           .that()
-          .resideOutsideOfPackage("io.paceline.gossip.transport")
+          .resideOutsideOfPackage("io.paceline.gossip.internal.transport")
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage("io.netty.channel..", "io.netty.bootstrap..");
@@ -67,7 +67,7 @@ final class EngineArchitectureTest {
           .that()
           .resideInAPackage("io.paceline.gossip.*..")
           .and()
-          .resideOutsideOfPackage("io.paceline.gossip.embedded")
+          .resideOutsideOfPackage("io.paceline.gossip.internal.embedded")
           .should()
           .dependOnClassesThat()
           .haveFullyQualifiedName("io.paceline.gossip.GossipNode");

@@ -17,9 +17,9 @@ final class JsonReflection {
   static final Map<String, String> MODULES =
       Map.of(
           "consul-agentless",
-          "io.paceline.consul.json.*",
+          "io.paceline.consul.internal.json.*",
           "http-api",
-          "io.paceline.http\\.(?!blocking|filter|local|registration|routing|server).*",
+          "io.paceline.http.internal\\.(?!blocking|filter|local|registration|routing|server).*",
           "sidecar",
           "io.paceline.sidecar.*");
 

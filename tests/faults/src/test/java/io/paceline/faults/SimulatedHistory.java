@@ -22,7 +22,7 @@ import io.paceline.faults.history.Recorder;
 import io.paceline.faults.history.Recorder.OpenOutage;
 import io.paceline.faults.history.Reply;
 import io.paceline.faults.history.Reply.Endpoint;
-import io.paceline.gossip.engine.Command;
+import io.paceline.gossip.internal.engine.Command;
 import io.paceline.simulator.InvariantViolation;
 import io.paceline.simulator.NetworkOptions;
 import io.paceline.simulator.SeededRandom;

@@ -1,8 +1,8 @@
 package io.paceline.simulator;
 
-import io.paceline.gossip.message.Message;
-import io.paceline.gossip.message.Message.IndirectPing;
-import io.paceline.gossip.message.Message.Ping;
+import io.paceline.gossip.internal.message.Message;
+import io.paceline.gossip.internal.message.Message.IndirectPing;
+import io.paceline.gossip.internal.message.Message.Ping;
 import io.paceline.simulator.ScheduledEvent.Task;
 import java.util.ArrayDeque;
 

@@ -2,9 +2,9 @@ package io.paceline.simulator;
 
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.gossip.cluster.MembershipEvent;
-import io.paceline.gossip.engine.Command;
-import io.paceline.gossip.engine.EngineEvent;
-import io.paceline.gossip.message.Message;
+import io.paceline.gossip.internal.engine.Command;
+import io.paceline.gossip.internal.engine.EngineEvent;
+import io.paceline.gossip.internal.message.Message;
 import java.util.List;
 
 /**

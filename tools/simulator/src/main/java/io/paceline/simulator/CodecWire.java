@@ -1,14 +1,14 @@
 package io.paceline.simulator;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.gossip.message.Message;
-import io.paceline.gossip.wire.Keyring;
-import io.paceline.gossip.wire.NonceSource;
-import io.paceline.gossip.wire.PacketCodec;
-import io.paceline.gossip.wire.StreamCodec;
-import io.paceline.gossip.wire.StreamDecoder;
-import io.paceline.gossip.wire.WireFormatException;
-import io.paceline.gossip.wire.WireOptions;
+import io.paceline.gossip.internal.message.Message;
+import io.paceline.gossip.internal.wire.Keyring;
+import io.paceline.gossip.internal.wire.NonceSource;
+import io.paceline.gossip.internal.wire.PacketCodec;
+import io.paceline.gossip.internal.wire.StreamCodec;
+import io.paceline.gossip.internal.wire.StreamDecoder;
+import io.paceline.gossip.internal.wire.WireFormatException;
+import io.paceline.gossip.internal.wire.WireOptions;
 import java.util.Arrays;
 import java.util.List;
 

@@ -1,14 +1,14 @@
 package io.paceline.simulator;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.gossip.engine.EngineConfig;
-import io.paceline.gossip.engine.GossipEngine;
-import io.paceline.gossip.engine.LayeredEngine;
-import io.paceline.gossip.engine.Outbox;
-import io.paceline.gossip.message.SwimState;
-import io.paceline.gossip.message.Versions;
-import io.paceline.gossip.replication.CatalogProtocol;
-import io.paceline.gossip.swim.SwimMember;
+import io.paceline.gossip.internal.engine.EngineConfig;
+import io.paceline.gossip.internal.engine.GossipEngine;
+import io.paceline.gossip.internal.engine.LayeredEngine;
+import io.paceline.gossip.internal.engine.Outbox;
+import io.paceline.gossip.internal.message.SwimState;
+import io.paceline.gossip.internal.message.Versions;
+import io.paceline.gossip.internal.replication.CatalogProtocol;
+import io.paceline.gossip.internal.swim.SwimMember;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;

@@ -1,11 +1,11 @@
 package io.paceline.simulator;
 
-import io.paceline.gossip.engine.EngineConfig;
-import io.paceline.gossip.engine.GossipEngine;
-import io.paceline.gossip.engine.LayeredEngine;
-import io.paceline.gossip.engine.Outbox;
-import io.paceline.gossip.message.Message;
-import io.paceline.gossip.swim.MessageSizer;
+import io.paceline.gossip.internal.engine.EngineConfig;
+import io.paceline.gossip.internal.engine.GossipEngine;
+import io.paceline.gossip.internal.engine.LayeredEngine;
+import io.paceline.gossip.internal.engine.Outbox;
+import io.paceline.gossip.internal.message.Message;
+import io.paceline.gossip.internal.swim.MessageSizer;
 import java.time.Instant;
 import java.util.Map;
 

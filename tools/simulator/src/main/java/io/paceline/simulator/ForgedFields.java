@@ -1,11 +1,11 @@
 package io.paceline.simulator;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.gossip.message.Message;
-import io.paceline.gossip.message.PeerAddress;
-import io.paceline.gossip.wire.MsgpackReader;
-import io.paceline.gossip.wire.MsgpackWriter;
-import io.paceline.gossip.wire.WireFormatException;
+import io.paceline.gossip.internal.message.Message;
+import io.paceline.gossip.internal.message.PeerAddress;
+import io.paceline.gossip.internal.wire.MsgpackReader;
+import io.paceline.gossip.internal.wire.MsgpackWriter;
+import io.paceline.gossip.internal.wire.WireFormatException;
 import java.lang.reflect.RecordComponent;
 import java.util.Arrays;
 import java.util.HashMap;

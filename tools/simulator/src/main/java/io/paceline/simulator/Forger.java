@@ -1,15 +1,15 @@
 package io.paceline.simulator;
 
-import io.paceline.gossip.message.Message;
-import io.paceline.gossip.message.Message.Ping;
-import io.paceline.gossip.message.Message.PushPull;
-import io.paceline.gossip.message.Message.Suspect;
-import io.paceline.gossip.message.Message.UserMessage;
-import io.paceline.gossip.message.PeerAddress;
-import io.paceline.gossip.wire.PacketCodec;
-import io.paceline.gossip.wire.StreamCodec;
-import io.paceline.gossip.wire.WireFormatException;
-import io.paceline.gossip.wire.WireOptions;
+import io.paceline.gossip.internal.message.Message;
+import io.paceline.gossip.internal.message.Message.Ping;
+import io.paceline.gossip.internal.message.Message.PushPull;
+import io.paceline.gossip.internal.message.Message.Suspect;
+import io.paceline.gossip.internal.message.Message.UserMessage;
+import io.paceline.gossip.internal.message.PeerAddress;
+import io.paceline.gossip.internal.wire.PacketCodec;
+import io.paceline.gossip.internal.wire.StreamCodec;
+import io.paceline.gossip.internal.wire.WireFormatException;
+import io.paceline.gossip.internal.wire.WireOptions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

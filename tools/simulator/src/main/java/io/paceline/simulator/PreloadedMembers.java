@@ -1,13 +1,13 @@
 package io.paceline.simulator;
 
-import io.paceline.catalog.snapshot.SnapshotBuilder;
-import io.paceline.common.collect.SortedTree;
+import io.paceline.catalog.internal.snapshot.SnapshotBuilder;
+import io.paceline.common.internal.collect.SortedTree;
 import io.paceline.gossip.cluster.MemberStatus;
-import io.paceline.gossip.engine.GossipEngine;
-import io.paceline.gossip.engine.LayeredEngine;
-import io.paceline.gossip.replication.CatalogPeer;
-import io.paceline.gossip.swim.MemberSize;
-import io.paceline.gossip.swim.SwimMember;
+import io.paceline.gossip.internal.engine.GossipEngine;
+import io.paceline.gossip.internal.engine.LayeredEngine;
+import io.paceline.gossip.internal.replication.CatalogPeer;
+import io.paceline.gossip.internal.swim.MemberSize;
+import io.paceline.gossip.internal.swim.SwimMember;
 import io.paceline.simulator.mutation.Internals;
 import java.lang.reflect.Method;
 import java.util.List;

@@ -2,10 +2,10 @@ package io.paceline.simulator;
 
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.Transport;
-import io.paceline.gossip.engine.Command;
-import io.paceline.gossip.engine.EngineEvent;
-import io.paceline.gossip.message.Message;
-import io.paceline.gossip.message.PeerAddress;
+import io.paceline.gossip.internal.engine.Command;
+import io.paceline.gossip.internal.engine.EngineEvent;
+import io.paceline.gossip.internal.message.Message;
+import io.paceline.gossip.internal.message.PeerAddress;
 import io.paceline.simulator.ScheduledEvent.Task;
 import java.net.InetAddress;
 import java.net.UnknownHostException;

@@ -1,6 +1,6 @@
 package io.paceline.simulator;
 
-import io.paceline.gossip.swim.SwimConfig;
+import io.paceline.gossip.internal.swim.SwimConfig;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 

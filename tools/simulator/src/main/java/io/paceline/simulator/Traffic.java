@@ -1,10 +1,10 @@
 package io.paceline.simulator;
 
-import io.paceline.gossip.message.Message;
-import io.paceline.gossip.wire.MessageCodec;
-import io.paceline.gossip.wire.PacketCodec;
-import io.paceline.gossip.wire.StreamCodec;
-import io.paceline.gossip.wire.WireOptions;
+import io.paceline.gossip.internal.message.Message;
+import io.paceline.gossip.internal.wire.MessageCodec;
+import io.paceline.gossip.internal.wire.PacketCodec;
+import io.paceline.gossip.internal.wire.StreamCodec;
+import io.paceline.gossip.internal.wire.WireOptions;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,9 @@
 package io.paceline.simulator;
 
 import io.paceline.catalog.Transport;
-import io.paceline.gossip.message.Message;
-import io.paceline.gossip.message.PeerAddress;
-import io.paceline.gossip.swim.StreamId;
+import io.paceline.gossip.internal.message.Message;
+import io.paceline.gossip.internal.message.PeerAddress;
+import io.paceline.gossip.internal.swim.StreamId;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

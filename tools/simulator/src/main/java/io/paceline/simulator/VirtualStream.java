@@ -1,8 +1,8 @@
 package io.paceline.simulator;
 
-import io.paceline.gossip.message.Message;
-import io.paceline.gossip.swim.CloseReason;
-import io.paceline.gossip.swim.StreamId;
+import io.paceline.gossip.internal.message.Message;
+import io.paceline.gossip.internal.swim.CloseReason;
+import io.paceline.gossip.internal.swim.StreamId;
 import io.paceline.simulator.ScheduledEvent.Task;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

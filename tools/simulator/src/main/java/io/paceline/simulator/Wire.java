@@ -1,7 +1,7 @@
 package io.paceline.simulator;
 
-import io.paceline.gossip.message.Message;
-import io.paceline.gossip.wire.MessageCodec;
+import io.paceline.gossip.internal.message.Message;
+import io.paceline.gossip.internal.wire.MessageCodec;
 import java.util.List;
 
 /** Carries messages between engines, optionally through the codec. Not thread-safe. */

@@ -2,11 +2,11 @@ package io.paceline.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.gossip.message.Message;
-import io.paceline.gossip.message.Message.Nack;
-import io.paceline.gossip.message.Message.Ping;
-import io.paceline.gossip.wire.PacketCodec;
-import io.paceline.gossip.wire.WireOptions;
+import io.paceline.gossip.internal.message.Message;
+import io.paceline.gossip.internal.message.Message.Nack;
+import io.paceline.gossip.internal.message.Message.Ping;
+import io.paceline.gossip.internal.wire.PacketCodec;
+import io.paceline.gossip.internal.wire.WireOptions;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;

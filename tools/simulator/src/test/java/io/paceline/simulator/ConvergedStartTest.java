@@ -2,9 +2,9 @@ package io.paceline.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.gossip.message.Message;
-import io.paceline.gossip.message.Message.Alive;
-import io.paceline.gossip.message.MessageType;
+import io.paceline.gossip.internal.message.Message;
+import io.paceline.gossip.internal.message.Message.Alive;
+import io.paceline.gossip.internal.message.MessageType;
 import io.paceline.simulator.check.Agreement;
 import io.paceline.simulator.check.NoFalseFailures;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.paceline.simulator;
 
-import io.paceline.gossip.engine.Command;
-import io.paceline.gossip.engine.Outbox;
+import io.paceline.gossip.internal.engine.Command;
+import io.paceline.gossip.internal.engine.Outbox;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -2,7 +2,7 @@ package io.paceline.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.gossip.message.Message.Nack;
+import io.paceline.gossip.internal.message.Message.Nack;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;

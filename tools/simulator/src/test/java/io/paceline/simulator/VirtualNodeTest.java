@@ -3,11 +3,11 @@ package io.paceline.simulator;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.paceline.gossip.engine.Command;
-import io.paceline.gossip.engine.EngineEvent;
-import io.paceline.gossip.engine.Outbox;
-import io.paceline.gossip.message.Message.Nack;
-import io.paceline.gossip.swim.StreamId;
+import io.paceline.gossip.internal.engine.Command;
+import io.paceline.gossip.internal.engine.EngineEvent;
+import io.paceline.gossip.internal.engine.Outbox;
+import io.paceline.gossip.internal.message.Message.Nack;
+import io.paceline.gossip.internal.swim.StreamId;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;

@@ -3,8 +3,8 @@ package io.paceline.simulator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.gossip.message.Message.UserMessage;
-import io.paceline.gossip.swim.StreamId;
+import io.paceline.gossip.internal.message.Message.UserMessage;
+import io.paceline.gossip.internal.swim.StreamId;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;

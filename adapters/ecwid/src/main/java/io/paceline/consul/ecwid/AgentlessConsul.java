@@ -3,8 +3,8 @@ package io.paceline.consul.ecwid;
 import com.ecwid.consul.v1.ConsulClient;
 import com.ecwid.consul.v1.ConsulRawClient;
 import io.paceline.consul.ConsulConfig;
-import io.paceline.consul.client.LoadedConfig;
-import io.paceline.consul.register.NodeDescription;
+import io.paceline.consul.internal.client.LoadedConfig;
+import io.paceline.consul.internal.register.NodeDescription;
 import java.io.IOException;
 
 /**

@@ -1,7 +1,7 @@
 package io.paceline.consul.ecwid;
 
-import io.paceline.consul.client.LoadedConfig;
-import io.paceline.consul.register.NodeDescription;
+import io.paceline.consul.internal.client.LoadedConfig;
+import io.paceline.consul.internal.register.NodeDescription;
 import java.io.IOException;
 import java.net.InetAddress;
 

@@ -3,8 +3,8 @@ package io.paceline.consul.ecwid;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.http.routing.HttpCall;
-import io.paceline.http.routing.HttpReply;
+import io.paceline.http.internal.routing.HttpCall;
+import io.paceline.http.internal.routing.HttpReply;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.URI;

@@ -2,11 +2,11 @@ package io.paceline.testkit.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.internal.wiring.PacelineInternals;
 import io.paceline.spring.PacelineAutoConfiguration;
 import io.paceline.spring.PacelineCustomizer;
 import io.paceline.spring.PacelineLifecycle;
 import io.paceline.testkit.TestCluster;
-import io.paceline.wiring.PacelineInternals;
 import java.util.HashSet;
 import java.util.Set;
 import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;

@@ -1,6 +1,6 @@
 package io.paceline.testing.differential;
 
-import io.paceline.common.concurrent.SharedThreads;
+import io.paceline.common.internal.concurrent.SharedThreads;
 import io.paceline.testing.differential.Workload.Fault;
 import java.util.List;
 

@@ -19,7 +19,7 @@ import io.paceline.catalog.balancer.NoInstanceException;
 import io.paceline.catalog.balancer.Routing;
 import io.paceline.catalog.balancer.ServiceChooser;
 import io.paceline.catalog.balancer.ServiceHosts;
-import io.paceline.catalog.snapshot.Cause;
+import io.paceline.catalog.internal.snapshot.Cause;
 import io.paceline.testing.Ports;
 import java.io.IOException;
 import java.net.ConnectException;

@@ -1,8 +1,8 @@
 package io.paceline.benchmarks.scale;
 
 import com.google.gson.JsonParser;
-import io.paceline.gossip.message.PeerAddress;
-import io.paceline.gossip.wire.WireFormatException;
+import io.paceline.gossip.internal.message.PeerAddress;
+import io.paceline.gossip.internal.wire.WireFormatException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;

@@ -1,6 +1,6 @@
 package io.paceline.benchmarks.scale;
 
-import io.paceline.gossip.wire.WireFormatException;
+import io.paceline.gossip.internal.wire.WireFormatException;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;

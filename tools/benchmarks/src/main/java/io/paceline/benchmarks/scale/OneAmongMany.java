@@ -1,8 +1,8 @@
 package io.paceline.benchmarks.scale;
 
-import io.paceline.gossip.swim.SwimConfig;
-import io.paceline.gossip.swim.SwimMath;
-import io.paceline.gossip.wire.WireFormatException;
+import io.paceline.gossip.internal.swim.SwimConfig;
+import io.paceline.gossip.internal.swim.SwimMath;
+import io.paceline.gossip.internal.wire.WireFormatException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package io.paceline.simulator.balancing;
 
-import io.paceline.catalog.front.CatalogFront;
+import io.paceline.catalog.internal.front.CatalogFront;
 import io.paceline.simulator.SeededRandom;
 import io.paceline.simulator.balancing.CallBalancer.Pick;
 import io.paceline.simulator.balancing.SimulatedInstance.Reply;

@@ -1,12 +1,12 @@
 package io.paceline.simulator.check;
 
 import io.paceline.gossip.cluster.MembershipEvent;
-import io.paceline.gossip.message.Message;
-import io.paceline.gossip.message.Message.Alive;
-import io.paceline.gossip.message.Message.Dead;
-import io.paceline.gossip.message.Message.Suspect;
-import io.paceline.gossip.message.MessageType;
-import io.paceline.gossip.swim.SwimMath;
+import io.paceline.gossip.internal.message.Message;
+import io.paceline.gossip.internal.message.Message.Alive;
+import io.paceline.gossip.internal.message.Message.Dead;
+import io.paceline.gossip.internal.message.Message.Suspect;
+import io.paceline.gossip.internal.message.MessageType;
+import io.paceline.gossip.internal.swim.SwimMath;
 import io.paceline.simulator.Checker;
 import io.paceline.simulator.Simulation;
 import io.paceline.simulator.VirtualNode;

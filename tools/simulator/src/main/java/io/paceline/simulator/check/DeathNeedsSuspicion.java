@@ -2,8 +2,8 @@ package io.paceline.simulator.check;
 
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MembershipEvent;
-import io.paceline.gossip.swim.SwimConfig;
-import io.paceline.gossip.swim.SwimMath;
+import io.paceline.gossip.internal.swim.SwimConfig;
+import io.paceline.gossip.internal.swim.SwimMath;
 import io.paceline.simulator.Checker;
 import io.paceline.simulator.Simulation;
 import io.paceline.simulator.VirtualNode;

@@ -3,7 +3,7 @@ package io.paceline.simulator.check;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.cluster.MembershipEvent;
-import io.paceline.gossip.message.PeerAddress;
+import io.paceline.gossip.internal.message.PeerAddress;
 import io.paceline.simulator.Checker;
 import io.paceline.simulator.Simulation;
 import io.paceline.simulator.VirtualNode;

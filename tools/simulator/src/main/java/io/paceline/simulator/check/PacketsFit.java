@@ -1,7 +1,7 @@
 package io.paceline.simulator.check;
 
-import io.paceline.gossip.message.Message;
-import io.paceline.gossip.wire.MessageCodec;
+import io.paceline.gossip.internal.message.Message;
+import io.paceline.gossip.internal.wire.MessageCodec;
 import io.paceline.simulator.Checker;
 import io.paceline.simulator.Simulation;
 import io.paceline.simulator.VirtualNode;

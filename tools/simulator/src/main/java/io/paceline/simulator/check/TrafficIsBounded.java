@@ -1,6 +1,6 @@
 package io.paceline.simulator.check;
 
-import io.paceline.gossip.message.Message;
+import io.paceline.gossip.internal.message.Message;
 import io.paceline.simulator.Checker;
 import io.paceline.simulator.Simulation;
 import io.paceline.simulator.VirtualNode;

@@ -2,8 +2,8 @@ package io.paceline.simulator.check;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.gossip.cluster.UserEvent;
-import io.paceline.gossip.engine.Command;
-import io.paceline.gossip.engine.EngineEvent;
+import io.paceline.gossip.internal.engine.Command;
+import io.paceline.gossip.internal.engine.EngineEvent;
 import io.paceline.simulator.Checker;
 import io.paceline.simulator.Simulation;
 import io.paceline.simulator.VirtualNode;

@@ -4,7 +4,7 @@ import static io.paceline.simulator.mutation.Mechanism.BUDDY_SYSTEM;
 import static io.paceline.simulator.mutation.Mechanism.LHA_PROBE;
 import static io.paceline.simulator.mutation.Mechanism.LHA_SUSPICION;
 
-import io.paceline.gossip.swim.SwimConfig;
+import io.paceline.gossip.internal.swim.SwimConfig;
 import io.paceline.simulator.mutation.Mechanism;
 import java.time.Duration;
 import java.util.EnumSet;

@@ -1,6 +1,6 @@
 package io.paceline.simulator.lifeguard;
 
-import io.paceline.gossip.swim.SwimConfig;
+import io.paceline.gossip.internal.swim.SwimConfig;
 import io.paceline.simulator.Anomaly;
 import io.paceline.simulator.mutation.Mechanism;
 import io.paceline.simulator.mutation.MutantLoader;

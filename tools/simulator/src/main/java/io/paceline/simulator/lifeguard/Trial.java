@@ -1,7 +1,7 @@
 package io.paceline.simulator.lifeguard;
 
 import io.paceline.gossip.cluster.MembershipEvent;
-import io.paceline.gossip.swim.SwimConfig;
+import io.paceline.gossip.internal.swim.SwimConfig;
 import io.paceline.simulator.Anomaly;
 import io.paceline.simulator.Checker;
 import io.paceline.simulator.ConvergedStart;

@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
  * @param value the object, or a {@link Class} to access its constructor and static members
  */
 public record Internals(Object value) {
-  /** Returns a class by its name relative to {@code io.paceline.gossip}. */
+  /** Returns a class by its name relative to {@code io.paceline.gossip.internal}. */
   public static Internals ofClass(String name) {
     try {
-      return new Internals(Class.forName("io.paceline.gossip." + name));
+      return new Internals(Class.forName("io.paceline.gossip.internal." + name));
     } catch (ClassNotFoundException e) {
       throw new LinkageError("the engine has no class " + name, e);
     }

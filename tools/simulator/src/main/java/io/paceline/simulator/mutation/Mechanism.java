@@ -121,6 +121,7 @@ public enum Mechanism {
   }
 
   private Mutation in(String className, String method, Consumer<MethodNode> change) {
-    return new Mutation("without " + this, "io.paceline.gossip.swim." + className, method, change);
+    return new Mutation(
+        "without " + this, "io.paceline.gossip.internal.swim." + className, method, change);
   }
 }

@@ -22,7 +22,7 @@ import org.objectweb.asm.tree.VarInsnNode;
  * that a refactoring cannot silently disable a mutation.
  *
  * @param effect what the mutation makes the engine do
- * @param className the class, for instance {@code io.paceline.gossip.swim.Membership}
+ * @param className the class, for instance {@code io.paceline.gossip.internal.swim.Membership}
  * @param method the method, which must not be overloaded
  * @param change the transformation to apply to the method's code
  */

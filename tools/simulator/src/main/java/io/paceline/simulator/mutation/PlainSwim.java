@@ -1,8 +1,8 @@
 package io.paceline.simulator.mutation;
 
-import io.paceline.gossip.message.SwimState;
-import io.paceline.gossip.swim.SwimConfig;
-import io.paceline.gossip.swim.SwimMember;
+import io.paceline.gossip.internal.message.SwimState;
+import io.paceline.gossip.internal.swim.SwimConfig;
+import io.paceline.gossip.internal.swim.SwimMember;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 

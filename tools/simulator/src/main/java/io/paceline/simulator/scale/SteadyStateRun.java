@@ -1,7 +1,7 @@
 package io.paceline.simulator.scale;
 
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.gossip.engine.Command;
+import io.paceline.gossip.internal.engine.Command;
 import io.paceline.simulator.ConvergedStart;
 import io.paceline.simulator.Simulation;
 import io.paceline.simulator.SimulationOptions;

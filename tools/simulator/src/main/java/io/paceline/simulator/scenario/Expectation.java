@@ -3,7 +3,7 @@ package io.paceline.simulator.scenario;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
-import io.paceline.gossip.message.SwimState;
+import io.paceline.gossip.internal.message.SwimState;
 import io.paceline.simulator.VirtualNode;
 import java.time.Duration;
 import java.util.List;

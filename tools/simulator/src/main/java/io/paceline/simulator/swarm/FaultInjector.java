@@ -1,6 +1,6 @@
 package io.paceline.simulator.swarm;
 
-import io.paceline.gossip.engine.Command;
+import io.paceline.gossip.internal.engine.Command;
 import io.paceline.simulator.NetworkOptions;
 import io.paceline.simulator.SeededRandom;
 import io.paceline.simulator.Simulation;

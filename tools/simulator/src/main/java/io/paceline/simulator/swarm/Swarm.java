@@ -1,9 +1,9 @@
 package io.paceline.simulator.swarm;
 
-import io.paceline.catalog.snapshot.Cause;
-import io.paceline.gossip.swim.MajorityCheck;
-import io.paceline.gossip.swim.SwimConfig;
-import io.paceline.gossip.swim.SwimMath;
+import io.paceline.catalog.internal.snapshot.Cause;
+import io.paceline.gossip.internal.swim.MajorityCheck;
+import io.paceline.gossip.internal.swim.SwimConfig;
+import io.paceline.gossip.internal.swim.SwimMath;
 import io.paceline.simulator.InvariantViolation;
 import io.paceline.simulator.SeededRandom;
 import io.paceline.simulator.Simulation;

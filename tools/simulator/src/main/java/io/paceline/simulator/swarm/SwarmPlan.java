@@ -1,6 +1,6 @@
 package io.paceline.simulator.swarm;
 
-import io.paceline.gossip.swim.SwimConfig;
+import io.paceline.gossip.internal.swim.SwimConfig;
 import io.paceline.simulator.NetworkOptions;
 import io.paceline.simulator.SeededRandom;
 import io.paceline.simulator.SimulationOptions;

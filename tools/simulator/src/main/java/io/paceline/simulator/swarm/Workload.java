@@ -2,7 +2,7 @@ package io.paceline.simulator.swarm;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.gossip.engine.Command;
+import io.paceline.gossip.internal.engine.Command;
 import io.paceline.simulator.SeededRandom;
 import io.paceline.simulator.Simulation;
 import io.paceline.simulator.VirtualNode;

@@ -10,9 +10,9 @@ import java.util.List;
 
 /** The bugs that the simulator must find: one for each checked invariant. */
 final class Mutations {
-  private static final String SWIM = "io.paceline.gossip.swim.";
-  private static final String SERF = "io.paceline.gossip.serf.";
-  private static final String CATALOG = "io.paceline.gossip.replication.";
+  private static final String SWIM = "io.paceline.gossip.internal.swim.";
+  private static final String SERF = "io.paceline.gossip.internal.serf.";
+  private static final String CATALOG = "io.paceline.gossip.internal.replication.";
 
   private Mutations() {}
 

@@ -2,8 +2,8 @@ package io.paceline.simulator.scale;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.gossip.message.Message;
-import io.paceline.gossip.message.Message.Ping;
+import io.paceline.gossip.internal.message.Message;
+import io.paceline.gossip.internal.message.Message.Ping;
 import io.paceline.simulator.Checker;
 import io.paceline.simulator.ConvergedStart;
 import io.paceline.simulator.Simulation;

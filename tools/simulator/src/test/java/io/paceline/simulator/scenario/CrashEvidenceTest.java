@@ -1,8 +1,8 @@
 package io.paceline.simulator.scenario;
 
-import static io.paceline.gossip.message.SwimState.ALIVE;
-import static io.paceline.gossip.message.SwimState.DEAD;
-import static io.paceline.gossip.message.SwimState.SUSPECT;
+import static io.paceline.gossip.internal.message.SwimState.ALIVE;
+import static io.paceline.gossip.internal.message.SwimState.DEAD;
+import static io.paceline.gossip.internal.message.SwimState.SUSPECT;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -11,10 +11,10 @@ import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.ServiceView;
-import io.paceline.catalog.snapshot.Origin;
+import io.paceline.catalog.internal.snapshot.Origin;
 import io.paceline.gossip.cluster.MembershipEvent;
-import io.paceline.gossip.engine.Command;
-import io.paceline.gossip.replication.CatalogProtocol;
+import io.paceline.gossip.internal.engine.Command;
+import io.paceline.gossip.internal.replication.CatalogProtocol;
 import io.paceline.simulator.Checker;
 import io.paceline.simulator.ConvergedStart;
 import io.paceline.simulator.Forger;

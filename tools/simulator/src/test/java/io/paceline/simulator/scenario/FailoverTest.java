@@ -1,6 +1,6 @@
 package io.paceline.simulator.scenario;
 
-import io.paceline.gossip.message.SwimState;
+import io.paceline.gossip.internal.message.SwimState;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

@@ -3,7 +3,7 @@ package io.paceline.simulator.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.paceline.gossip.message.SwimState;
+import io.paceline.gossip.internal.message.SwimState;
 import io.paceline.simulator.SimulationOptions;
 import java.time.Duration;
 import java.util.ArrayList;

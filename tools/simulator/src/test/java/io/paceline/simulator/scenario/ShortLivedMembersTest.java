@@ -3,7 +3,7 @@ package io.paceline.simulator.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.gossip.cluster.MemberStatus;
-import io.paceline.gossip.engine.Command;
+import io.paceline.gossip.internal.engine.Command;
 import io.paceline.simulator.Simulation;
 import io.paceline.simulator.SimulationOptions;
 import io.paceline.simulator.VirtualNode;

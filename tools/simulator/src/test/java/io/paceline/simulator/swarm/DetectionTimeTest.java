@@ -3,8 +3,8 @@ package io.paceline.simulator.swarm;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.gossip.cluster.MembershipEvent;
-import io.paceline.gossip.swim.SwimConfig;
-import io.paceline.gossip.swim.SwimMath;
+import io.paceline.gossip.internal.swim.SwimConfig;
+import io.paceline.gossip.internal.swim.SwimMath;
 import io.paceline.simulator.Checker;
 import io.paceline.simulator.Simulation;
 import io.paceline.simulator.SimulationOptions;

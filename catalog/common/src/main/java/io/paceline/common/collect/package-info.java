@@ -1,5 +1,0 @@
-/** Persistent collections, which share structure between versions. Not public API. */
-@NullMarked
-package io.paceline.common.collect;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,45 @@
+package io.paceline.common.internal.concurrent;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/** Runs an external program interruptibly. */
+public final class Subprocess {
+  private static final long POLL_MILLIS = 20;
+
+  /** Receives a program's standard output in chunks. */
+  public interface Output {
+    void accept(byte[] chunk) throws IOException;
+  }
+
+  private Subprocess() {}
+
+  /**
+   * Runs a program with empty standard input and returns its exit code. The program and its
+   * descendants are killed if the caller is interrupted or {@code output} throws.
+   */
+  public static int run(ProcessBuilder program, Output output)
+      throws IOException, InterruptedException {
+    Process process = program.start();
+    InputStream pipe = process.getInputStream();
+    try {
+      process.getOutputStream().close();
+      // Poll for output. A blocking read cannot be interrupted and would hang if a child process
+      // kept the pipe open.
+      for (boolean ended = false; !ended; ) {
+        ended = process.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS);
+        output.accept(pipe.readNBytes(pipe.available()));
+      }
+      return process.exitValue();
+    } finally {
+      List<ProcessHandle> descendants =
+          process.isAlive() ? process.descendants().toList() : List.of();
+      // Kill the parent first so that it cannot react to its children exiting. This also closes the
+      // pipe.
+      process.destroyForcibly();
+      descendants.forEach(ProcessHandle::destroyForcibly);
+    }
+  }
+}

@@ -1,0 +1,127 @@
+package io.paceline.common.internal.validation;
+
+import io.paceline.common.internal.concurrent.NativeImage;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.ServiceConfigurationError;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Checks at startup that a component's dependencies are on the class path. The JVM loads classes
+ * lazily, so a missing class might otherwise surface hours later, on a thread that can only log the
+ * error (ADR 106). Not thread-safe.
+ *
+ * <p>Classes are referenced by name, because this module does not depend on the libraries.
+ * Relocation tools such as Maven's shade plugin also rewrite these string constants.
+ */
+public final class RequiredLibraries {
+  private static final Pattern MINOR_VERSION = Pattern.compile("\\d+\\.\\d+");
+
+  private record Found(String artifact, String minorVersion) {}
+
+  private final String user;
+  private final Map<String, Found> firstByGroup = new HashMap<>();
+
+  private RequiredLibraries(String user) {
+    this.user = user;
+  }
+
+  /** Starts a dependency check for a component, such as {@code "the DNS server"}. */
+  public static RequiredLibraries of(String user) {
+    return new RequiredLibraries(user);
+  }
+
+  /** Returns whether a class and its supertypes can be loaded. */
+  public static boolean isPresent(Supplier<Class<?>> type) {
+    try {
+      Class<?> unused = type.get();
+      return true;
+    } catch (NoClassDefFoundError e) {
+      return false;
+    }
+  }
+
+  /** Checks for the Netty artifacts that every networked component needs. */
+  public RequiredLibraries requireNetty() {
+    return require("io.netty", "netty-common", "io.netty.util.NetUtil")
+        .require("io.netty", "netty-buffer", "io.netty.buffer.ByteBuf")
+        .require("io.netty", "netty-transport", "io.netty.channel.Channel")
+        .require("io.netty", "netty-handler", "io.netty.handler.ssl.SslHandler");
+  }
+
+  /** Checks for Netty's epoll transport classes. The native library is optional. */
+  public RequiredLibraries requireEpoll() {
+    return require(
+            "io.netty", "netty-transport-native-unix-common", "io.netty.channel.unix.UnixChannel")
+        .require("io.netty", "netty-transport-classes-epoll", "io.netty.channel.epoll.Epoll");
+  }
+
+  /**
+   * Checks that an artifact is present by loading one of its classes, without initializing it.
+   *
+   * @throws IllegalStateException if the class cannot be loaded, or if its jar has a different
+   *     minor version from another artifact in the same group
+   */
+  public RequiredLibraries require(String group, String artifact, String className) {
+    if (NativeImage.IS_RUNNING) {
+      // Skip the check, because a native image can only look up classes listed in its metadata.
+      return this;
+    }
+    String version;
+    try {
+      Class<?> type = Class.forName(className, false, RequiredLibraries.class.getClassLoader());
+      version = type.getPackage().getImplementationVersion();
+    } catch (ClassNotFoundException | LinkageError e) {
+      throw new IllegalStateException(
+          "%s needs %s:%s, which is missing or incompatible with the other jars (%s); check the application's exclusions and versions"
+              .formatted(user, group, artifact, e),
+          e);
+    }
+    Matcher minor = MINOR_VERSION.matcher(version == null ? "" : version);
+    if (minor.lookingAt()) {
+      requireOneVersion(group, new Found(artifact, minor.group()));
+    }
+    return this;
+  }
+
+  private void requireOneVersion(String group, Found found) {
+    Found first = firstByGroup.computeIfAbsent(group, unused -> found);
+    if (!first.minorVersion().equals(found.minorVersion())) {
+      throw new IllegalStateException(
+          "%s needs one version of %s, but found %s %s and %s %s; import its BOM"
+              .formatted(
+                  user,
+                  group,
+                  first.artifact(),
+                  first.minorVersion(),
+                  found.artifact(),
+                  found.minorVersion()));
+    }
+  }
+
+  /**
+   * Checks that the JDK can load its host name resolver. On JDK 18 and later, this fails if dnsjava
+   * was shaded into a jar that is not a multi-release jar.
+   *
+   * @throws IllegalStateException if the resolver cannot be loaded
+   */
+  public static void requireHostResolver() {
+    if (Runtime.version().feature() < 18) {
+      return;
+    }
+    try {
+      InetAddress unused = InetAddress.getByName("localhost");
+    } catch (UnknownHostException e) {
+      // The lookup failed, but we only care that the resolver loaded.
+    } catch (ServiceConfigurationError e) {
+      throw new IllegalStateException(
+          "this JVM cannot resolve host names (%s); a jar that includes dnsjava needs \"Multi-Release: true\" in its manifest"
+              .formatted(e.getMessage()),
+          e);
+    }
+  }
+}

@@ -1,5 +1,0 @@
-/** Limits how much of the heap remote parties can fill. Not public API. */
-@NullMarked
-package io.paceline.common.memory;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Recognizes the operating system's network errors. Not public API. */
-@NullMarked
-package io.paceline.common.net;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Rate limits, connection limits and backoff. Not public API. */
-@NullMarked
-package io.paceline.common.ratelimit;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** TLS keys and trusted CAs from PEM files that may be replaced at runtime. Not public API. */
-@NullMarked
-package io.paceline.common.tls;
-
-import org.jspecify.annotations.NullMarked;

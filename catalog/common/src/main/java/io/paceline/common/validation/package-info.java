@@ -1,5 +1,0 @@
-/** Checks callers' arguments, and makes text from peers safe to display. Not public API. */
-@NullMarked
-package io.paceline.common.validation;
-
-import org.jspecify.annotations.NullMarked;

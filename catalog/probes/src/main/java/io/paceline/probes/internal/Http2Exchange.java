@@ -1,0 +1,111 @@
+package io.paceline.probes.internal;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http2.Http2ChannelDuplexHandler;
+import io.netty.handler.codec.http2.Http2CodecUtil;
+import io.netty.handler.codec.http2.Http2Frame;
+import io.netty.handler.codec.http2.Http2FrameCodecBuilder;
+import io.netty.handler.codec.http2.Http2GoAwayFrame;
+import io.netty.handler.codec.http2.Http2ResetFrame;
+import io.netty.handler.codec.http2.Http2Settings;
+import io.netty.util.ReferenceCountUtil;
+import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.HostAndPort;
+import io.paceline.catalog.internal.probe.Probe;
+import io.paceline.catalog.registry.CheckResult;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Performs a single request/response exchange on a new HTTP/2 connection, either over TLS or in
+ * cleartext with prior knowledge (RFC 9113 section 3.3). Netty's codec handles the preface,
+ * settings and acknowledgements.
+ */
+abstract class Http2Exchange extends Http2ChannelDuplexHandler {
+  private final CompletableFuture<CheckResult> result = new CompletableFuture<>();
+
+  /** Returns the frames to send. */
+  abstract List<Http2Frame> request();
+
+  /** Handles a frame from the server. Returns empty until the response is complete. */
+  abstract Optional<CheckResult> onFrame(Http2Frame frame) throws IOException;
+
+  final CompletableFuture<CheckResult> execute(
+      ProbeRun run, HostAndPort target, Probe.@Nullable Tls tls) {
+    return run.connect(target, tls, "h2", handlers()).thenCompose(this::send);
+  }
+
+  /**
+   * Sends the request and, if the response is passing, completes with the still-open channel. The
+   * channel is closed if the server sends GOAWAY.
+   */
+  final CompletableFuture<Channel> keepAlive(
+      ProbeRun run, HostAndPort target, Probe.@Nullable Tls tls) {
+    return run.connect(target, tls, "h2", handlers())
+        .thenCompose(
+            channel ->
+                send(channel)
+                    .thenCompose(
+                        found ->
+                            found.status() == HealthStatus.PASSING
+                                ? CompletableFuture.completedFuture(channel)
+                                : CompletableFuture.failedFuture(new IOException(found.output()))));
+  }
+
+  final ChannelHandler[] handlers() {
+    Http2Settings settings =
+        new Http2Settings().pushEnabled(false).maxHeaderListSize(ResponseLimit.BYTES_MAX);
+    return new ChannelHandler[] {
+      new ResponseLimit("frames"),
+      Http2FrameCodecBuilder.forClient()
+          .initialSettings(settings)
+          .gracefulShutdownTimeoutMillis(0)
+          .build(),
+      this
+    };
+  }
+
+  final CompletableFuture<CheckResult> send(Channel channel) {
+    request().forEach(channel::write);
+    channel.flush();
+    return result;
+  }
+
+  @Override
+  public final void channelRead(ChannelHandlerContext context, Object message) throws IOException {
+    try {
+      if ((message instanceof Http2ResetFrame && !result.isDone())
+          || message instanceof Http2GoAwayFrame) {
+        throw new IOException("the server rejected the request");
+      }
+      if (message instanceof Http2Frame frame && !result.isDone()) {
+        onFrame(frame).ifPresent(result::complete);
+      }
+    } finally {
+      ReferenceCountUtil.release(message);
+    }
+  }
+
+  @Override
+  public final void channelInactive(ChannelHandlerContext context) {
+    result.completeExceptionally(new IOException("the connection was closed without a response"));
+  }
+
+  /**
+   * Fails the exchange. HTTP/2 codec errors are given a generic message, because the original may
+   * include data from the server.
+   */
+  @Override
+  public final void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+    result.completeExceptionally(
+        Http2CodecUtil.getEmbeddedHttp2Exception(cause) == null
+            ? cause
+            : new IOException("not HTTP/2, or an invalid frame", cause));
+    context.close();
+  }
+}

@@ -1,0 +1,256 @@
+package io.paceline.probes.internal;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.UnpooledByteBufAllocator;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ConnectTimeoutException;
+import io.netty.channel.EventLoop;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.handler.codec.DecoderException;
+import io.netty.handler.ssl.NotSslRecordException;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
+import io.netty.util.concurrent.Future;
+import io.paceline.catalog.HostAndPort;
+import io.paceline.catalog.internal.probe.Probe;
+import io.paceline.catalog.registry.CheckResult;
+import io.paceline.common.internal.concurrent.Futures;
+import io.paceline.common.internal.net.SocketErrors;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.channels.ClosedChannelException;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLParameters;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A single execution of a probe. It keeps at most one channel open at a time and only connects to
+ * allowed addresses. The channel is closed when the run completes or is cancelled. Confined to the
+ * event loop, except for {@link #start}.
+ */
+final class ProbeRun {
+  /** An unpooled allocator, because a pool would retain megabytes for a few small messages. */
+  private static final ByteBufAllocator ALLOCATOR = new UnpooledByteBufAllocator(false);
+
+  private final EventLoop loop;
+  private final TargetResolver resolver;
+  private final Duration timeout;
+
+  private final CompletableFuture<CheckResult> result = new CompletableFuture<>();
+  private @Nullable Channel current;
+
+  ProbeRun(EventLoop loop, TargetResolver resolver, Duration timeout) {
+    this.loop = loop;
+    this.resolver = resolver;
+    this.timeout = timeout;
+  }
+
+  /** Runs the probe on the event loop. Cancelling the returned future ends the run. */
+  CompletableFuture<CheckResult> start(Function<ProbeRun, CompletableFuture<CheckResult>> probe) {
+    result.whenCompleteAsync((found, failure) -> closeChannel(), loop);
+    CompletableFuture.completedFuture(this)
+        .thenComposeAsync(probe, loop)
+        .thenAccept(result::complete)
+        .exceptionally(
+            failure -> {
+              fail(failure);
+              return null;
+            });
+    return result;
+  }
+
+  /**
+   * Returns the overall timeout for this run. The registry enforces it; probes only use it to
+   * derive timeouts for individual steps.
+   */
+  int timeoutMillis() {
+    return (int) Math.min(Math.max(1, timeout.toMillis()), Integer.MAX_VALUE);
+  }
+
+  // Address resolution.
+
+  /** Resolves the target. This happens on every run, because its addresses may change. */
+  CompletableFuture<List<InetAddress>> resolve(HostAndPort target) {
+    requireRunning();
+    return resolver.resolve(target).whenCompleteAsync((addresses, failure) -> {}, loop);
+  }
+
+  // Channels.
+
+  /** Replaces the run's channel with a new one, which is not yet connected. */
+  Channel open(Supplier<Channel> factory) {
+    closeChannel();
+    requireRunning();
+    Channel channel = factory.get();
+    channel.config().setAllocator(ALLOCATOR);
+    // Registration is synchronous, because we are already on the event loop.
+    loop.register(channel);
+    current = channel;
+    return channel;
+  }
+
+  private void closeChannel() {
+    if (current != null) {
+      current.close();
+    }
+  }
+
+  /**
+   * Opens a TCP connection, and performs the TLS handshake if TLS is enabled.
+   *
+   * @param protocol the application protocol to offer (ALPN), such as {@code h2}
+   * @param handlers the pipeline handlers; any exception that they propagate fails the run
+   */
+  CompletableFuture<Channel> connect(
+      HostAndPort target,
+      Probe.@Nullable Tls tls,
+      @Nullable String protocol,
+      ChannelHandler... handlers) {
+    return resolve(target)
+        .thenCompose(addresses -> connectToAny(target, addresses))
+        .thenCompose(
+            channel -> {
+              CompletableFuture<Channel> ready =
+                  tls == null
+                      ? CompletableFuture.completedFuture(channel)
+                      : handshake(channel, engine(tls, target, protocol));
+              channel.pipeline().addLast(handlers).addLast(new FailureHandler());
+              return ready;
+            });
+  }
+
+  /** Tries each address in turn. For example, a server on localhost may listen only on ::1. */
+  private CompletableFuture<Channel> connectToAny(HostAndPort target, List<InetAddress> addresses) {
+    int millisEach = Math.max(1, timeoutMillis() / addresses.size());
+    CompletableFuture<Channel> first = connectTo(addresses.get(0), target.port(), millisEach);
+    CompletableFuture<Channel> any = first;
+    for (InetAddress next : addresses.subList(1, addresses.size())) {
+      any = any.exceptionallyCompose(failure -> connectTo(next, target.port(), millisEach));
+    }
+    return any.exceptionallyCompose(
+        last -> first.exceptionallyCompose(e -> notConnected(target, e)));
+  }
+
+  private CompletableFuture<Channel> connectTo(InetAddress address, int port, int millis) {
+    Channel channel = open(NioSocketChannel::new);
+    channel.config().setConnectTimeoutMillis(millis);
+    return toFuture(channel.connect(new InetSocketAddress(address, port))).thenApply(ok -> channel);
+  }
+
+  /**
+   * Returns a failure that describes the connection error. It uses the message of the underlying
+   * cause, because Netty appends the address to its own message.
+   */
+  private static CompletableFuture<Channel> notConnected(HostAndPort target, Throwable failure) {
+    Throwable cause = Futures.unwrap(failure);
+    String reason =
+        cause instanceof ConnectTimeoutException
+            ? "Connect timed out"
+            : SocketErrors.describe(requireNonNullElse(cause.getCause(), cause));
+    return CompletableFuture.failedFuture(
+        new IOException("could not connect to " + target + ": " + reason, cause));
+  }
+
+  // TLS.
+
+  private static CompletableFuture<Channel> handshake(Channel channel, SSLEngine engine) {
+    SslHandler ssl = new SslHandler(engine);
+    // Disable the handshake timeout and rely on the check's overall timeout.
+    ssl.setHandshakeTimeoutMillis(0);
+    channel.pipeline().addLast(ssl);
+    return toFuture(ssl.handshakeFuture())
+        .exceptionallyCompose(e -> CompletableFuture.failedFuture(handshakeFailure(e)));
+  }
+
+  /**
+   * Translates two of Netty's handshake exceptions: {@code ClosedChannelException}, which has no
+   * message, and {@code NotSslRecordException}, whose message includes data from the server.
+   */
+  private static Throwable handshakeFailure(Throwable cause) {
+    if (cause instanceof ClosedChannelException) {
+      return new SSLException("Remote host terminated the handshake", cause);
+    }
+    return cause instanceof NotSslRecordException
+        ? new SSLException("Unsupported or unrecognized SSL message", cause)
+        : cause;
+  }
+
+  private static SSLEngine engine(Probe.Tls tls, HostAndPort target, @Nullable String protocol) {
+    String name = tls.serverName().isEmpty() ? target.host() : tls.serverName();
+    SSLEngine engine = context(tls).createSSLEngine(name, target.port());
+    engine.setUseClientMode(true);
+    SSLParameters parameters = engine.getSSLParameters();
+    if (tls.verifies()) {
+      parameters.setEndpointIdentificationAlgorithm("HTTPS");
+    }
+    if (protocol != null) {
+      parameters.setApplicationProtocols(new String[] {protocol});
+    }
+    // Set SNI explicitly, because by default the JDK only sends names that contain a dot.
+    Probe.Tls.sni(name).ifPresent(sni -> parameters.setServerNames(List.of(sni)));
+    engine.setSSLParameters(parameters);
+    return engine;
+  }
+
+  private static SSLContext context(Probe.Tls tls) {
+    try {
+      if (tls.verifies()) {
+        return SSLContext.getDefault();
+      }
+      SSLContext context = SSLContext.getInstance("TLS");
+      context.init(null, InsecureTrustManagerFactory.INSTANCE.getTrustManagers(), null);
+      return context;
+    } catch (GeneralSecurityException e) {
+      throw new CompletionException(e);
+    }
+  }
+
+  // Error handling.
+
+  private void requireRunning() {
+    if (result.isDone()) {
+      throw new IllegalStateException("the run has ended");
+    }
+  }
+
+  private void fail(Throwable failure) {
+    Throwable cause = Futures.unwrap(failure);
+    result.completeExceptionally(
+        cause instanceof DecoderException ? requireNonNullElse(cause.getCause(), cause) : cause);
+  }
+
+  private final class FailureHandler extends ChannelInboundHandlerAdapter {
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+      fail(cause);
+    }
+  }
+
+  static <T> CompletableFuture<T> toFuture(Future<T> future) {
+    CompletableFuture<T> converted = new CompletableFuture<>();
+    future.addListener(
+        done -> {
+          if (future.isSuccess()) {
+            converted.complete(future.getNow());
+          } else {
+            converted.completeExceptionally(future.cause());
+          }
+        });
+    return converted;
+  }
+}

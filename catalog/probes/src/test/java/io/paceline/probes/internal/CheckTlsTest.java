@@ -1,0 +1,119 @@
+package io.paceline.probes.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsExchange;
+import com.sun.net.httpserver.HttpsServer;
+import io.grpc.Server;
+import io.grpc.TlsServerCredentials;
+import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.protobuf.services.HealthStatusManager;
+import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.registry.HealthCheck;
+import io.paceline.common.internal.tls.PemTls;
+import io.paceline.testing.TestCa;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import javax.net.ssl.ExtendedSSLSession;
+import javax.net.ssl.SNIHostName;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Tests each probe type over TLS, against the JDK HTTPS server and a grpc-java server. */
+@Isolated("changes the trust of the JVM")
+class CheckTlsTest {
+  private static final String NAME = "shop";
+
+  private static SSLContext trusting;
+  private static HttpsServer https;
+  private static Server grpc;
+
+  @BeforeAll
+  static void start(@TempDir Path directory) throws Exception {
+    TestCa ca = new TestCa(directory, "ca");
+    TestCa.Issued issued = ca.issue(NAME);
+    trusting = PemTls.client(ca.file()).context();
+    InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+    https = HttpsServer.create(any, 0);
+    https.setHttpsConfigurator(
+        new HttpsConfigurator(PemTls.mutual(null, issued.certificate(), issued.key()).context()));
+    https.createContext(
+        "/",
+        exchange -> {
+          var session = (ExtendedSSLSession) ((HttpsExchange) exchange).getSSLSession();
+          boolean named = session.getRequestedServerNames().contains(new SNIHostName("other"));
+          exchange.sendResponseHeaders(named ? 429 : 200, -1);
+          exchange.close();
+        });
+    https.start();
+    var credentials =
+        TlsServerCredentials.create(issued.certificate().toFile(), issued.key().toFile());
+    grpc =
+        NettyServerBuilder.forAddress(any, credentials)
+            .addService(new HealthStatusManager().getHealthService())
+            .build()
+            .start();
+  }
+
+  @AfterAll
+  static void stop() {
+    https.stop(0);
+    grpc.shutdownNow();
+  }
+
+  static List<HealthCheck> checks() {
+    return List.of(
+        HealthCheck.http("https://127.0.0.1:" + https.getAddress().getPort()).build(),
+        HealthCheck.tcp("127.0.0.1", https.getAddress().getPort()).build(),
+        HealthCheck.grpc("127.0.0.1", grpc.getPort(), "").build(),
+        HealthCheck.h2ping("127.0.0.1", grpc.getPort()).build());
+  }
+
+  @ParameterizedTest
+  @MethodSource("checks")
+  void an_unknown_certificate_passes_only_without_verification(HealthCheck check) throws Exception {
+    assertThat(status(check, HealthCheck.Tls.UNVERIFIED)).isEqualTo(HealthStatus.PASSING);
+    assertThatThrownBy(() -> status(check, HealthCheck.Tls.VERIFIED.serverName(NAME)))
+        .isInstanceOf(SSLException.class);
+  }
+
+  @ParameterizedTest
+  @MethodSource("checks")
+  void a_trusted_certificate_passes_only_for_its_name(HealthCheck check) throws Exception {
+    SSLContext before = SSLContext.getDefault();
+    SSLContext.setDefault(trusting);
+    try {
+      assertThat(status(check, HealthCheck.Tls.VERIFIED.serverName(NAME)))
+          .isEqualTo(HealthStatus.PASSING);
+      assertThat(status(check, HealthCheck.Tls.VERIFIED))
+          .as("by its address")
+          .isEqualTo(HealthStatus.PASSING);
+      assertThatThrownBy(() -> status(check, HealthCheck.Tls.VERIFIED.serverName("other")))
+          .isInstanceOf(SSLException.class);
+    } finally {
+      SSLContext.setDefault(before);
+    }
+  }
+
+  @Test
+  void the_server_name_is_sent() throws Exception {
+    assertThat(status(checks().get(0), HealthCheck.Tls.UNVERIFIED.serverName("other")))
+        .isEqualTo(HealthStatus.WARNING);
+  }
+
+  private static HealthStatus status(HealthCheck check, HealthCheck.Tls tls) throws Exception {
+    return ProbesTest.execute(check.toBuilder().tls(tls).build(), Duration.ofSeconds(60)).status();
+  }
+}

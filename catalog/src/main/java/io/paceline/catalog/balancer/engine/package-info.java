@@ -1,7 +1,0 @@
-/**
- * The chooser implementation: call attempts, load tracking, ejection and retries. Not public API.
- */
-@NullMarked
-package io.paceline.catalog.balancer.engine;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Estimates the model's heap usage and deduplicates equal values to save memory. */
-@NullMarked
-package io.paceline.catalog.footprint;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,439 @@
+package io.paceline.catalog.internal.balancer;
+
+import static java.util.Objects.requireNonNull;
+
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceView;
+import io.paceline.catalog.Subscription;
+import io.paceline.catalog.balancer.CallOutcome;
+import io.paceline.catalog.balancer.ChooserListener;
+import io.paceline.catalog.balancer.NoInstanceException;
+import io.paceline.catalog.balancer.NoInstanceException.Reason;
+import io.paceline.catalog.balancer.Routing;
+import io.paceline.catalog.balancer.ServiceChooser;
+import io.paceline.catalog.balancer.Strategy;
+import io.paceline.catalog.internal.balancer.CallAttempt.Delivery;
+import io.paceline.catalog.internal.eligibility.SelectionContext;
+import io.paceline.catalog.internal.eligibility.SelectionPolicy;
+import io.paceline.catalog.internal.front.CatalogFront;
+import io.paceline.catalog.internal.source.RoundTrips;
+import io.paceline.common.internal.concurrent.Futures;
+import io.paceline.common.internal.hash.StableHash;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.IntFunction;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The implementation behind {@link ServiceChooser}; see that class for the behavior. Adapters use
+ * this class directly to {@linkplain #choose() choose} an instance and report each {@link
+ * CallAttempt}.
+ *
+ * <p>As long as the service's view is unchanged, choosing an instance without a {@link Routing}
+ * takes only a few reads and does not allocate. Thread-safe.
+ */
+public final class Balancer {
+  private static final Logger LOG = LoggerFactory.getLogger(ServiceChooser.class);
+
+  /** The settings collected by a {@link ServiceChooser.Builder}. */
+  public record Settings(
+      Strategy strategy,
+      SelectionPolicy policy,
+      Predicate<? super ServiceEntry> filter,
+      IntFunction<CallOutcome> httpOutcomes,
+      boolean ejection,
+      List<ChooserListener> listeners,
+      String caller,
+      String zone,
+      InstantSource clock,
+      LongSupplier nanoTime) {
+    SelectionContext context(RoundTrips estimates) {
+      return SelectionContext.builder(clock.instant())
+          .caller(caller)
+          .zone(zone)
+          .roundTrips(estimates)
+          .build();
+    }
+  }
+
+  /**
+   * A roster and the inputs it was built from.
+   *
+   * @param view the catalog's view. While it is unknown, the roster may have an earlier one
+   */
+  private record State(ServiceView view, long ejectionChanges, Roster roster) {
+    /**
+     * Returns whether the view is unchanged. Comparing references is not enough, because each
+     * lookup of a missing service returns a new view.
+     */
+    @SuppressWarnings("ReferenceEquality") // non-empty views are replaced only when they change
+    boolean shows(ServiceView other) {
+      return view == other
+          || (view.isEmpty() && other.isEmpty() && view.freshness().equals(other.freshness()));
+    }
+  }
+
+  private static volatile @Nullable Function<ServiceChooser, Balancer> accessor;
+
+  private final CatalogFront catalog;
+  private final String service;
+  private final Settings settings;
+
+  private final Picker picker;
+  private final RetryBudget retryBudget;
+  private final ServiceBaseline baseline;
+  private final AtomicLong turnSeed;
+
+  private final AtomicLong ejectionChanges = new AtomicLong();
+
+  private volatile @Nullable State state;
+
+  /** Creates a balancer and starts loading the service from the catalog. */
+  public Balancer(CatalogFront catalog, String service, Settings settings) {
+    this.catalog = catalog;
+    this.service = service;
+    this.settings = settings;
+
+    this.picker = Picker.of(settings.strategy);
+    long now = settings.nanoTime.getAsLong();
+    this.retryBudget = new RetryBudget(service, now);
+    this.baseline = new ServiceBaseline(now);
+    // Vary the seed by caller, so that callers starting together don't all pick the same instance
+    // first.
+    this.turnSeed = new AtomicLong(StableHash.of(settings.caller) + now);
+    catalog.load(service);
+  }
+
+  /**
+   * Installs the accessor that {@link #of} uses to read a chooser's private field. {@link
+   * ServiceChooser} calls this from its static initializer to avoid exposing an internal type in
+   * its public API.
+   */
+  public static void setAccessor(Function<ServiceChooser, Balancer> value) {
+    accessor = value;
+  }
+
+  /** Returns the balancer that backs the given chooser. */
+  public static Balancer of(ServiceChooser chooser) {
+    return requireNonNull(accessor).apply(chooser);
+  }
+
+  /** Returns the catalog that the instances come from. */
+  public CatalogFront catalog() {
+    return catalog;
+  }
+
+  /** Returns the name of the service. */
+  public String service() {
+    return service;
+  }
+
+  /** Makes a blocking call; see {@link ServiceChooser#call(ServiceChooser.Call)}. */
+  public <T extends @Nullable Object> T call(
+      Routing routing,
+      Delivery delivery,
+      ServiceChooser.Call<T> call,
+      Function<? super T, CallOutcome> outcome)
+      throws IOException, InterruptedException {
+    requireNonNull(call, "call");
+    requireNonNull(outcome, "outcome");
+    CallAttempt next = awaitAndBegin(routing);
+    while (true) {
+      try (CallAttempt attempt = next) {
+        try {
+          T response = call.send(attempt.entry());
+          attempt.end(outcome.apply(response));
+          return response;
+        } catch (IOException e) {
+          if (Thread.currentThread().isInterrupted()) {
+            throw e;
+          }
+          next = attempt.retryAfterFunction(e, delivery).orElseThrow(() -> e);
+        }
+      }
+    }
+  }
+
+  /** See {@link ServiceChooser#callAsync}. */
+  public <T extends @Nullable Object> CompletableFuture<T> callAsync(
+      Routing routing,
+      Delivery delivery,
+      Function<ServiceEntry, ? extends CompletionStage<T>> call,
+      Function<? super T, CallOutcome> outcome) {
+    return new AsyncCall<T>(
+            delivery, requireNonNull(call, "call"), requireNonNull(outcome, "outcome"))
+        .start(this, requireNonNull(routing, "routing"));
+  }
+
+  /**
+   * Returns a future that completes immediately unless the service has no instances yet and is
+   * still loading.
+   */
+  public CompletableFuture<Void> loaded() {
+    return selection().isEmpty() ? catalog.load(service) : Futures.DONE;
+  }
+
+  /** Begins a call's first attempt. If there is no instance, waits for the catalog to load. */
+  private CallAttempt awaitAndBegin(Routing routing) throws IOException, InterruptedException {
+    Optional<Chosen> chosen = choose(routing);
+    if (chosen.isPresent()) {
+      return chosen.get().begin();
+    }
+    try {
+      loaded().get();
+    } catch (ExecutionException e) {
+      throw new IOException("could not load " + service, e.getCause());
+    }
+    return choose(routing).orElseThrow(() -> noInstance(routing)).begin();
+  }
+
+  /**
+   * Chooses an instance for the next request. The result is empty if none is eligible or known; see
+   * {@link Selection#isUnknown}.
+   */
+  public Optional<Chosen> choose() {
+    return choose(Routing.DEFAULT);
+  }
+
+  /**
+   * Like {@link #choose()}, for a call with a hash key or a filter. Retries use the same key and
+   * filter.
+   */
+  public Optional<Chosen> choose(Routing routing) {
+    return pick(routing, null);
+  }
+
+  /**
+   * Like {@link #choose(Routing)}, but skips instances that the caller can't currently use, for
+   * example because it isn't connected to them.
+   */
+  public Optional<Chosen> choose(Routing routing, Predicate<? super ServiceEntry> isUsable) {
+    return pick(routing, isUsable);
+  }
+
+  private Optional<Chosen> pick(
+      Routing routing, @Nullable Predicate<? super ServiceEntry> isUsable) {
+    long now = settings.nanoTime.getAsLong();
+    Chosen chosen = state().roster.candidates(routing).pick(picker, routing, isUsable, now);
+    if (chosen != null && chosen.load().ejectIfHung(now)) {
+      ejectionChanges.incrementAndGet();
+      chosen = state().roster.candidates(routing).pick(picker, routing, isUsable, now);
+    }
+    return chosen == null ? Optional.empty() : chosen.with(routing).present;
+  }
+
+  /** Returns an exception that explains why no instance is available. */
+  public NoInstanceException noInstance() {
+    return noInstance(Routing.DEFAULT);
+  }
+
+  /** Like {@link #noInstance()}, for a call with the given routing. */
+  public NoInstanceException noInstance(Routing routing) {
+    ServiceView view = state().view;
+    if (!view.freshness().isCurrent()) {
+      return new NoInstanceException(
+          Reason.UNKNOWN,
+          "the instances of " + service + " are not known: " + view.freshness().reason());
+    }
+    if (view.isEmpty()) {
+      return new NoInstanceException(Reason.ABSENT, "the catalog has no service " + service);
+    }
+    String filter = routing.required().isEmpty() ? "" : " that matches the call's filter";
+    return new NoInstanceException(
+        Reason.NONE_ELIGIBLE,
+        "the catalog has no healthy instance of %s%s (%s registered)"
+            .formatted(service, filter, view.entries().size()));
+  }
+
+  /** See {@link ServiceChooser#await}. */
+  public ServiceEntry await(Duration timeout) throws InterruptedException, TimeoutException {
+    Optional<Chosen> chosen = choose();
+    if (chosen.isPresent()) {
+      return chosen.get().entry();
+    }
+    long deadline = System.nanoTime() + TimeUnit.NANOSECONDS.convert(timeout);
+    Semaphore changes = new Semaphore(0);
+    Subscription watch = catalog.watch(service, event -> changes.release());
+    try (watch) {
+      while (chosen.isEmpty()) {
+        long nanos = deadline - System.nanoTime();
+        if (nanos <= 0) {
+          throw new TimeoutException(
+              noInstance().getMessage() + " (waited " + timeout.toMillis() + " ms)");
+        }
+        // Poll, because no event fires when a drain ends or the catalog closes.
+        changes.tryAcquire(
+            Math.min(nanos, TimeUnit.MILLISECONDS.toNanos(100)), TimeUnit.NANOSECONDS);
+        chosen = choose();
+      }
+      return chosen.get().entry();
+    }
+  }
+
+  /**
+   * Returns the currently eligible instances that are not ejected, together with their shares and
+   * freshness.
+   */
+  public Selection selection() {
+    return selection(Routing.DEFAULT);
+  }
+
+  /** Like {@link #selection()}, for a call with the given routing. */
+  public Selection selection(Routing routing) {
+    return state().roster.candidates(routing).selection();
+  }
+
+  /** Returns whether the instance is currently ejected because of failed calls. */
+  public boolean isEjected(ServiceEntry entry) {
+    return state().roster.isEjected(entry);
+  }
+
+  /** Ends an instance's ejection early. Called when the client manages to connect to it. */
+  public void readmit(ServiceEntry entry) {
+    state().roster.readmit(entry);
+    ejectionChanges.incrementAndGet();
+  }
+
+  // Attempts.
+
+  CallAttempt begin(Chosen chosen) {
+    long now = settings.nanoTime.getAsLong();
+    retryBudget.deposit(now);
+    return new CallAttempt(chosen, now, null);
+  }
+
+  Optional<CallAttempt> retry(CallAttempt failed, Routing routing) {
+    long now = settings.nanoTime.getAsLong();
+    Chosen next;
+    try {
+      next = choose(routing, entry -> !failed.hasTried(entry)).orElse(null);
+    } catch (IllegalStateException closed) {
+      // Skip the retry and let the original failure propagate.
+      return Optional.empty();
+    }
+    if (next == null) {
+      return Optional.empty();
+    }
+    if (!retryBudget.tryWithdraw(now)) {
+      notifyListeners(listener -> listener.onRetryBudgetExhausted(failed.entry()));
+      return Optional.empty();
+    }
+    notifyListeners(listener -> listener.onRetry(failed.entry(), next.entry()));
+    return Optional.of(new CallAttempt(next, now, failed));
+  }
+
+  CallOutcome outcomeOf(int httpStatus) {
+    CallOutcome outcome = settings.httpOutcomes.apply(httpStatus);
+    return outcome.isResponse() ? outcome : CallOutcome.SERVER_ERROR;
+  }
+
+  void onEnd(Chosen chosen, InstanceLoad.Call call, CallOutcome outcome) {
+    long now = settings.nanoTime.getAsLong();
+    Ejection.Change change = chosen.load().end(call, outcome, now);
+    if (change == Ejection.Change.RETURNED) {
+      // This instance recovered while all instances were ejected, probably because of a shared
+      // fault. Readmit the others too, so that it doesn't receive all the traffic.
+      requireNonNull(state)
+          .roster
+          .candidates(chosen.routing())
+          .chosen()
+          .forEach(peer -> peer.load().readmit(now));
+    }
+    if (change != Ejection.Change.NONE) {
+      ejectionChanges.incrementAndGet();
+    }
+    if (change == Ejection.Change.EJECTED) {
+      ServiceEntry entry = chosen.entry();
+      Duration duration = Duration.ofNanos(chosen.load().ejectionLeftNanos(now));
+      LOG.info(
+          "ejected instance {}/{} of {} for {} s: {}",
+          entry.node().name(),
+          entry.instance().id(),
+          service,
+          duration.toSeconds(),
+          outcome);
+      notifyListeners(listener -> listener.onEjection(entry, outcome, duration));
+    }
+    if (outcome == CallOutcome.CONNECT_FAILURE || outcome == CallOutcome.NO_RESPONSE) {
+      catalog.source().requestProbe(chosen.entry());
+    }
+  }
+
+  private void notifyListeners(Consumer<ChooserListener> event) {
+    for (ChooserListener listener : settings.listeners) {
+      try {
+        event.accept(listener);
+      } catch (RuntimeException e) {
+        LOG.warn("a listener of the chooser for {} failed; the call continues", service, e);
+      }
+    }
+  }
+
+  // The roster.
+
+  Settings settings() {
+    return settings;
+  }
+
+  ServiceBaseline baseline() {
+    return baseline;
+  }
+
+  /** Returns a round-robin counter with a pseudorandom starting value. */
+  AtomicLong newTurn() {
+    return new AtomicLong(StableHash.mix(turnSeed.getAndIncrement()) >>> 32);
+  }
+
+  private State state() {
+    // Request the service each time, because sources stop watching unused services.
+    ServiceView view = catalog.lookup(service);
+    State last = state;
+    return last != null && isCurrent(last, view) ? last : renew();
+  }
+
+  private boolean isCurrent(State last, ServiceView view) {
+    return last.shows(view)
+        && last.ejectionChanges == ejectionChanges.get()
+        && last.roster.isCurrent();
+  }
+
+  /**
+   * Rebuilds the state. Synchronized so that concurrent rebuilds don't lose per-instance
+   * statistics.
+   */
+  private synchronized State renew() {
+    // Read this first, so that a concurrent change is not missed.
+    long changes = ejectionChanges.get();
+    ServiceView view = catalog.snapshot().service(service);
+    State last = state;
+    if (last != null && isCurrent(last, view)) {
+      return last;
+    }
+    Roster before = last == null ? null : last.roster;
+    Roster roster = new Roster(this, view, before);
+    if (roster.size() == 0 && view.isUnknown() && before != null && before.size() > 0) {
+      // Trying the last known instances is better than failing outright.
+      roster = new Roster(this, before.view().withFreshness(view.freshness()), before);
+    }
+    baseline.instances(roster.size());
+    State renewed = new State(view, changes, roster);
+    state = renewed;
+    return renewed;
+  }
+}

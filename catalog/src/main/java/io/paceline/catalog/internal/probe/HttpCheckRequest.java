@@ -1,0 +1,99 @@
+package io.paceline.catalog.internal.probe;
+
+import io.paceline.catalog.HostAndPort;
+import io.paceline.common.internal.collect.OrderedMap;
+import io.paceline.common.internal.validation.DisplayText;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.util.Map;
+import java.util.regex.Pattern;
+
+/**
+ * The request sent by an HTTP check (RFC 9112). URLs and header values are left out of error
+ * messages because they may contain secrets.
+ */
+public record HttpCheckRequest(String method, URI uri, Map<String, String> headers, String body) {
+  private static final Pattern TOKEN = Pattern.compile("[\\w!#$%&'*+.^`|~-]+");
+
+  /** Matches URL characters that {@link URI} rejects but Go and browsers accept. */
+  private static final Pattern UNSAFE =
+      Pattern.compile("[ \"<>\\\\^`{|}]|%(?!\\p{XDigit}{2})|(?<=[^/:]/[^?]{0,999})[\\[\\]]");
+
+  /** Validates the request to prevent header injection. */
+  public HttpCheckRequest {
+    requireToken("method", method);
+    HostAndPort unused = targetOf(uri);
+    headers = OrderedMap.copyOf(headers);
+    headers.forEach(HttpCheckRequest::requireHeader);
+  }
+
+  private static void requireHeader(String name, String value) {
+    requireToken("header name", name);
+    if (value.chars().anyMatch(Character::isISOControl)) {
+      throw new IllegalArgumentException("header " + name + " must not contain control characters");
+    }
+  }
+
+  private static void requireToken(String what, String text) {
+    if (!TOKEN.matcher(text).matches()) {
+      throw new IllegalArgumentException(
+          "invalid HTTP " + what + " \"" + DisplayText.excerpt(text) + "\"");
+    }
+  }
+
+  /** Returns the URL in ASCII, with unsafe characters percent-encoded. */
+  public static URI parse(String url) {
+    String safe =
+        UNSAFE.matcher(url).replaceAll(found -> "%%%02X".formatted((int) found.group().charAt(0)));
+    try {
+      return new URI(new URI(safe).toASCIIString());
+    } catch (URISyntaxException e) {
+      throw new IllegalArgumentException(
+          "invalid URL: " + e.getReason() + " at index " + e.getIndex());
+    }
+  }
+
+  /** Returns the server to connect to. */
+  public HostAndPort target() {
+    return targetOf(uri);
+  }
+
+  private static HostAndPort targetOf(URI uri) {
+    boolean https = "https".equalsIgnoreCase(uri.getScheme());
+    if (uri.getRawAuthority() == null || !(https || "http".equalsIgnoreCase(uri.getScheme()))) {
+      throw new IllegalArgumentException("not an absolute http or https URL");
+    }
+    try {
+      return HostAndPort.parse(hostHeader(uri), https ? 443 : 80);
+    } catch (IllegalArgumentException e) {
+      // If a password has an unescaped slash, the original message would leak the credentials.
+      throw uri.toString().contains("@")
+          ? new IllegalArgumentException(
+              "invalid URL: invalid host or port, or credentials that are not percent-encoded")
+          : e;
+    }
+  }
+
+  /** Returns the host and port exactly as they appear in the URL. */
+  public String hostHeader() {
+    return hostHeader(uri);
+  }
+
+  /**
+   * Returns a URL's host and port. Avoids {@link URI#getHost} because it rejects underscores, which
+   * can occur in container names.
+   */
+  private static String hostHeader(URI uri) {
+    return uri.getRawAuthority().substring(uri.getRawAuthority().lastIndexOf('@') + 1);
+  }
+
+  /** Returns whether the scheme is {@code https}. */
+  public boolean isHttps() {
+    return uri.getScheme().equalsIgnoreCase("https");
+  }
+
+  @Override
+  public String toString() {
+    return "HTTP " + method + " " + uri.getScheme() + "://" + hostHeader(uri) + uri.getRawPath();
+  }
+}

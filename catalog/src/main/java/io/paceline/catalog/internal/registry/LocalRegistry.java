@@ -1,0 +1,698 @@
+package io.paceline.catalog.internal.registry;
+
+import static java.util.Objects.requireNonNull;
+
+import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.internal.registry.RegistryOwner.Reservation;
+import io.paceline.catalog.internal.snapshot.NodeRecord;
+import io.paceline.catalog.registry.Acknowledgements;
+import io.paceline.catalog.registry.CheckResult;
+import io.paceline.catalog.registry.HealthCheck;
+import io.paceline.common.internal.concurrent.Futures;
+import io.paceline.common.internal.concurrent.SharedThreads;
+import io.paceline.common.internal.validation.DisplayText;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A registry that runs health checks in this process, and stores and publishes through a {@link
+ * RegistryOwner}. Its state belongs to the check timer thread, which starts on demand and never
+ * waits for the disk or the catalog.
+ *
+ * <pre>
+ * change:                 draft -> reserve capacity -> store -> publish -> the future completes
+ * new status of a check:  publish at once -> store soon
+ * new output of a check:  show in this registry at once -> publish within 5 minutes
+ * same result again:      store its new deadline within a second, if that has moved notably
+ * </pre>
+ *
+ * <p>A change that cannot be drafted, reserved or stored has had no effect, and the reservation
+ * guarantees that a stored change fits in the catalog. So nothing is ever rolled back (rule R6).
+ * Check results are published before they are stored, because a full or slow disk must not hide
+ * that a service is critical (rule R6).
+ */
+public final class LocalRegistry implements ManagedRegistry, AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(LocalRegistry.class);
+
+  private static final int BATCH_CHANGES_MAX = 1 << 14;
+
+  /** The window for batching check results into a single disk write. */
+  private static final Duration STORE_DELAY = Duration.ofMillis(100);
+
+  /**
+   * The minimum interval between disk writes for renewed check deadlines, regardless of how often
+   * checks report.
+   */
+  private static final Duration RENEWAL_DELAY = Duration.ofSeconds(1);
+
+  private static final Duration STORE_RETRY = Duration.ofSeconds(5);
+  private static final Duration STORE_AT_CLOSE = Duration.ofSeconds(2);
+
+  /**
+   * How long to defer publishing a result when only its output has changed (Consul: {@code
+   * check_update_interval}). Otherwise a check with a timestamp in its output would trigger a
+   * broadcast and wake every watcher on each run.
+   */
+  private static final Duration OUTPUT_DELAY = Duration.ofMinutes(5);
+
+  /** The drain time for {@link #drainAll}, which matches a typical shutdown grace period. */
+  private static final Duration STOP_TIME = Duration.ofSeconds(30);
+
+  private final String nodeName;
+  private final RegistryOwner owner;
+  private final CheckTimer timer;
+  private final Prober prober;
+  private final LongSupplier epochMillis;
+  private final HealthChecks running;
+  private final AliasChecks aliases;
+  private final RestartDrains restartDrains;
+  private final List<Supplier<CompletableFuture<Acknowledgements>>> acknowledgers =
+      new CopyOnWriteArrayList<>();
+
+  /**
+   * Calls that have not completed yet. {@link #close} must fail them explicitly, because the timer
+   * discards queued tasks when it closes.
+   */
+  private final Set<Call<?>> pending = ConcurrentHashMap.newKeySet();
+
+  /**
+   * The IDs of critical services queued for deregistration. Prevents a service from being queued
+   * repeatedly while a disk write is stalled.
+   */
+  private final Set<String> deregistering = ConcurrentHashMap.newKeySet();
+
+  /** The current state. The timer thread replaces it, and any thread may read it. */
+  private volatile RegistryState state = RegistryState.EMPTY;
+
+  private volatile Shown shown = new Shown(RegistryState.EMPTY, List.of());
+
+  // Confined to the timer thread.
+
+  /** Changes queued for the next batch. Only one batch is written at a time. */
+  private final Deque<Call<?>> waiting = new ArrayDeque<>();
+
+  private boolean writing;
+
+  /**
+   * The maximum number of changes per batch. Temporarily reduced after a batch is rejected for
+   * exceeding a catalog limit.
+   */
+  private int batchChangesMax = BATCH_CHANGES_MAX;
+
+  /** Completes when everything published so far is visible to readers. Never fails. */
+  private CompletableFuture<Void> published = Futures.DONE;
+
+  private final Map<String, CheckTimer.Pending> deferredOutputs = new HashMap<>();
+
+  /** Whether results have been published but not stored yet. */
+  private boolean resultsUnstored;
+
+  /** Whether a write of renewed deadlines is scheduled. */
+  private boolean renewalsDue;
+
+  private boolean storeFailureLogged;
+  private boolean closed; // guarded by this
+
+  private final AtomicReference<@Nullable CompletableFuture<Acknowledgements>> allDrained =
+      new AtomicReference<>();
+
+  /**
+   * Returns an empty registry.
+   *
+   * @param prober runs the network checks; the registry closes it
+   */
+  public static LocalRegistry of(String nodeName, RegistryOwner owner, Prober prober) {
+    requireNonNull(nodeName, "nodeName");
+    requireNonNull(prober, "prober");
+    return new LocalRegistry(
+        nodeName,
+        owner,
+        prober,
+        new ThreadedTimer("paceline-" + nodeName + "-checks"),
+        new SplittableRandom(),
+        System::currentTimeMillis);
+  }
+
+  LocalRegistry(
+      String nodeName,
+      RegistryOwner owner,
+      Prober prober,
+      CheckTimer timer,
+      RandomGenerator random,
+      LongSupplier epochMillis) {
+    this.nodeName = nodeName;
+    this.owner = owner;
+    this.timer = timer;
+    this.prober = prober;
+    this.epochMillis = epochMillis;
+    this.aliases = new AliasChecks(nodeName, owner::catalog, () -> state, timer);
+    this.restartDrains = new RestartDrains(this, timer, epochMillis);
+    this.running = new HealthChecks(new Results(), aliases, timer, random, prober);
+  }
+
+  // Queries.
+
+  @Override
+  @SuppressWarnings("ReferenceEquality") // RegistryState is immutable and replaced on every change
+  public List<ServiceInstance> registrations() {
+    RegistryState current = state;
+    Shown last = shown;
+    if (last.state() != current) {
+      last = new Shown(current, current.shown());
+      shown = last;
+    }
+    return last.services();
+  }
+
+  @Override
+  public Optional<RegisteredService> service(String id) {
+    return Optional.ofNullable(state.services().get(id));
+  }
+
+  @Override
+  public Map<String, RegisteredCheck> checks() {
+    return state.checks();
+  }
+
+  @Override
+  public List<CheckReport> nodeChecks() {
+    return state.nodeChecks();
+  }
+
+  // Changes.
+
+  @Override
+  public CompletableFuture<Void> register(ServiceInstance instance, List<HealthCheck> checks) {
+    List<HealthCheck> copy = List.copyOf(checks);
+    LocalService.requireValid(instance.id(), copy);
+    return change(
+        draft -> {
+          draft.register(instance, copy);
+          return null;
+        });
+  }
+
+  @Override
+  public <T> CompletableFuture<T> change(Function<? super RegistryDraft, T> change) {
+    Call<T> call = new Call<>(requireNonNull(change, "change"));
+    return submit(
+        call,
+        () -> {
+          waiting.addLast(call);
+          write();
+        });
+  }
+
+  /** Reserves, stores and publishes the next batch, unless a write is already in progress. */
+  private void write() {
+    if (writing || (waiting.isEmpty() && !resultsUnstored)) {
+      return;
+    }
+    Batch batch = draft();
+    writing = true;
+    resultsUnstored = false;
+    Futures.attempt(() -> reserve(batch))
+        // Store on the timer thread, so that nothing is written if the reservation completes after
+        // close().
+        .thenComposeAsync(reservation -> store(batch, reservation), timer::execute)
+        .whenComplete(
+            (reservation, failure) -> timer.execute(() -> onWritten(batch, reservation, failure)));
+  }
+
+  private void onWritten(Batch batch, Reservation reservation, @Nullable Throwable failure) {
+    writing = false;
+    try {
+      if (failure == null) {
+        commit(batch, reservation);
+      } else {
+        reject(batch, Futures.unwrap(failure));
+      }
+      // Fail the calls so that an unexpected exception does not leave callers hanging.
+    } catch (RuntimeException | Error e) {
+      batch.calls.forEach(call -> call.fail(e));
+      throw e;
+    } finally {
+      if (!waiting.isEmpty()) {
+        write();
+      }
+    }
+  }
+
+  /** Applies the queued changes in order. A change that throws fails without side effects. */
+  private Batch draft() {
+    ServiceTable services = state.services();
+    Map<String, Optional<LocalService>> changes = new LinkedHashMap<>();
+    List<Call<?>> calls = new ArrayList<>();
+    for (int i = 0; i < batchChangesMax && !waiting.isEmpty(); i++) {
+      Call<?> call = waiting.removeFirst();
+      Draft draft = new Draft(nodeName, epochMillis, owner::validate, services);
+      try {
+        call.applyTo(draft);
+        calls.add(call);
+        changes.putAll(draft.changed());
+        services = services.with(draft.changed());
+      } catch (Throwable e) {
+        // The change function is caller-supplied, so report anything it throws to the caller,
+        // including Errors.
+        call.fail(e);
+      }
+    }
+    RegistryState next = new RegistryState(services, Map.of(), state.allDrainingUntil());
+    List<String> modified =
+        changes.keySet().stream().filter(id -> next.differs(state, id)).toList();
+    return new Batch(calls, changes, modified, next, resultsUnstored);
+  }
+
+  private CompletableFuture<Reservation> reserve(Batch batch) {
+    return batch.modified.isEmpty()
+        ? CompletableFuture.completedFuture(nothing -> published)
+        : owner.reserve(batch.next.records(batch.modified), batch.next.removed(batch.modified));
+  }
+
+  /** Stores the batch and returns its reservation, or releases the reservation on failure. */
+  private CompletableFuture<Reservation> store(Batch batch, Reservation reservation) {
+    boolean needed = !batch.modified.isEmpty() || batch.withResults;
+    return Futures.attempt(() -> needed ? store(batch.next) : Futures.DONE)
+        .whenComplete(
+            (ok, failure) -> {
+              if (failure != null) {
+                reservation.release();
+              }
+            })
+        .thenApply(ok -> reservation);
+  }
+
+  private CompletableFuture<Void> store(RegistryState whole) {
+    return owner.store(() -> toStore(whole));
+  }
+
+  private Map<String, StoredService> toStore(RegistryState whole) {
+    long now = epochMillis.getAsLong();
+    Map<String, StoredService> stored = new LinkedHashMap<>();
+    whole
+        .services()
+        .all()
+        .forEach(service -> stored.put(service.key(), running.toStore(service, now)));
+    return stored;
+  }
+
+  /**
+   * Makes a stored batch the current state and publishes it. Check results that arrived during the
+   * write are included.
+   */
+  private void commit(Batch batch, Reservation reservation) {
+    storeFailureLogged = false;
+    batchChangesMax = Math.min(2 * batchChangesMax, BATCH_CHANGES_MAX);
+    Map<String, Optional<LocalService>> latest = new LinkedHashMap<>();
+    batch.changes.forEach(
+        (id, now) -> {
+          Optional<LocalService> before = Optional.ofNullable(state.services().get(id));
+          latest.put(
+              id,
+              now.map(
+                  service ->
+                      before
+                          .filter(old -> old.isContinuedBy(service))
+                          .map(service::withResultsOf)
+                          .orElse(service)));
+          RegistryLog.onChange(id, before, now);
+        });
+    replace(latest);
+    batch.calls.forEach(pending::remove); // already stored, so close() must not fail these calls
+    publish(batch.modified, reservation::publish)
+        .whenComplete((ok, failure) -> batch.calls.forEach(call -> call.complete(failure)));
+  }
+
+  /** Handles a batch that exceeded a catalog limit or could not be stored. */
+  private void reject(Batch batch, Throwable cause) {
+    boolean overLimit = cause instanceof IllegalArgumentException;
+    int size = batch.calls.size();
+    if (overLimit && size > 1) {
+      // Retry with half the batch size to isolate the offending change.
+      batchChangesMax = size / 2;
+      for (int i = size - 1; i >= 0; i--) {
+        waiting.addFirst(batch.calls.get(i));
+      }
+    } else {
+      if (overLimit && size == 1) {
+        LOG.warn(
+            "rejected a change of this node's services: {}",
+            DisplayText.excerpt(String.valueOf(cause.getMessage())));
+      }
+      batch.calls.forEach(call -> call.fail(cause));
+    }
+    if (batch.withResults) {
+      if (!overLimit && !storeFailureLogged) {
+        storeFailureLogged = true;
+        LOG.warn("could not store the check results; retrying: {}", cause.getMessage());
+      }
+      storeResultsIn(STORE_RETRY);
+    }
+  }
+
+  /** Applies the changes to the current state, starting and stopping checks as needed. */
+  private void replace(Map<String, Optional<LocalService>> changes) {
+    if (!changes.isEmpty()) {
+      state = state.with(changes);
+      changes.forEach(
+          (id, service) ->
+              service.ifPresentOrElse(s -> running.run(s, Map.of()), () -> running.stop(id)));
+      changes.forEach(restartDrains::onChange);
+    }
+  }
+
+  /**
+   * Publishes the current state of the given services through the owner. The returned future
+   * completes when that state is visible to readers.
+   */
+  private CompletableFuture<Void> publish(
+      List<String> ids, Function<List<ServiceInstance>, CompletableFuture<Void>> publisher) {
+    ids.stream()
+        .map(deferredOutputs::remove)
+        .filter(Objects::nonNull)
+        .forEach(CheckTimer.Pending::cancel);
+    aliases.onChange();
+    CompletableFuture<Void> seen = Futures.attempt(() -> publisher.apply(state.records(ids)));
+    published = seen.handle((ok, failure) -> null);
+    return seen;
+  }
+
+  // Draining.
+
+  @Override
+  public CompletableFuture<Acknowledgements> drainAll() {
+    CompletableFuture<Acknowledgements> first = new CompletableFuture<>();
+    CompletableFuture<Acknowledgements> earlier = allDrained.compareAndExchange(null, first);
+    if (earlier != null) {
+      return earlier.copy();
+    }
+    runUntilPublished(this::publishAllDraining)
+        .thenCompose(
+            shown ->
+                registrations().isEmpty()
+                    ? CompletableFuture.completedFuture(Acknowledgements.NONE)
+                    : awaitAcknowledgements())
+        .whenComplete(
+            (outcome, failure) -> {
+              if (failure == null) {
+                RegistryLog.onAllDrained(outcome);
+                first.complete(outcome);
+              } else {
+                first.completeExceptionally(Futures.unwrap(failure));
+              }
+            });
+    return first.copy();
+  }
+
+  private void publishAllDraining() {
+    state = state.withAllDraining(Instant.ofEpochMilli(epochMillis.getAsLong()).plus(STOP_TIME));
+    publish(List.of(RegisteredService.NODE), owner::publishStored)
+        .exceptionally(
+            failure -> {
+              LOG.warn("could not drain all services: {}", Futures.unwrap(failure).getMessage());
+              return null;
+            });
+  }
+
+  @Override
+  public CompletableFuture<Acknowledgements> acknowledged() {
+    return runUntilPublished(() -> {}).thenCompose(shown -> awaitAcknowledgements());
+  }
+
+  @Override
+  public void addAcknowledger(Supplier<CompletableFuture<Acknowledgements>> acknowledger) {
+    acknowledgers.add(acknowledger);
+  }
+
+  private CompletableFuture<Acknowledgements> awaitAcknowledgements() {
+    CompletableFuture<Acknowledgements> all =
+        CompletableFuture.completedFuture(Acknowledgements.NONE);
+    for (Supplier<CompletableFuture<Acknowledgements>> acknowledger : acknowledgers) {
+      all = all.thenCombine(acknowledger.get(), Acknowledgements::and);
+    }
+    return all;
+  }
+
+  // Check results.
+
+  @Override
+  public CompletableFuture<Void> report(
+      String id,
+      String checkId,
+      CheckResult result,
+      Consumer<? super RegisteredService> precondition) {
+    requireNonNull(id, "id");
+    requireNonNull(checkId, "checkId");
+    requireNonNull(result, "result");
+    requireNonNull(precondition, "precondition");
+    return runUntilPublished(
+        () -> {
+          Optional.ofNullable(state.services().get(id)).ifPresent(precondition);
+          running.report(id, checkId, result);
+        });
+  }
+
+  private final class Results implements HealthChecks.Listener {
+    @Override
+    public void onResult(String id, CheckReport result, boolean urgent) {
+      state = state.withResult(id, result);
+      if (urgent) {
+        RegistryLog.onStatus(id, result);
+        restartDrains.onChange(id, Optional.ofNullable(state.services().get(id)));
+        publishResults(id);
+      } else {
+        deferredOutputs.computeIfAbsent(
+            id, key -> timer.schedule(OUTPUT_DELAY.toNanos(), () -> publishResults(id)));
+      }
+    }
+
+    @Override
+    public void onRenewed() {
+      if (!renewalsDue) {
+        renewalsDue = true;
+        timer.schedule(
+            RENEWAL_DELAY.toNanos(),
+            () -> {
+              renewalsDue = false;
+              storeResultsIn(Duration.ZERO);
+            });
+      }
+    }
+
+    @Override
+    public void onCriticalForTooLong(String id, HealthCheck check) {
+      LocalService critical = state.services().get(id);
+      if (critical != null && !critical.isNode() && deregistering.add(id)) {
+        LOG.warn("deregistering service {}: its {} was critical for too long", id, check);
+        // Deregister by service rather than by ID, because an earlier queued change may reassign
+        // the ID to another owner.
+        change(draft -> ((Draft) draft).deregister(critical))
+            .whenComplete((existed, failure) -> deregistering.remove(id))
+            .exceptionally(
+                failure -> {
+                  LOG.warn("could not deregister service {}; retrying later", id, failure);
+                  return false;
+                });
+      }
+    }
+  }
+
+  private void publishResults(String id) {
+    publish(List.of(id), owner::publishStored)
+        .exceptionally(
+            failure -> {
+              LOG.debug("could not publish a result of service {}", id, failure);
+              return null;
+            });
+    storeResultsIn(STORE_DELAY);
+  }
+
+  private void storeResultsIn(Duration delay) {
+    if (!resultsUnstored) {
+      resultsUnstored = true;
+      timer.schedule(delay.toNanos(), this::storeResults);
+    }
+  }
+
+  private void storeResults() {
+    if (!writing) {
+      write();
+    } else if (resultsUnstored) {
+      timer.schedule(STORE_DELAY.toNanos(), this::storeResults);
+    }
+  }
+
+  // Restart and close.
+
+  /**
+   * Restores stored services into an empty registry. Each check keeps its last status unless that
+   * status expired while the process was down. Services that exceed the catalog's limits are logged
+   * and dropped.
+   *
+   * @return a future that completes when the services are visible to all readers on this node
+   */
+  public CompletableFuture<Void> restore(Map<String, StoredService> stored) {
+    return runUntilPublished(
+        () -> {
+          long now = epochMillis.getAsLong();
+          Map<String, Optional<LocalService>> restored = new LinkedHashMap<>();
+          stored.forEach(
+              (id, before) -> {
+                StoredService aged = before.at(now);
+                LocalService service = LocalService.restored(aged);
+                restored.put(id, Optional.of(service));
+                running.run(service, aged.times());
+              });
+          state = state.with(restored);
+          restored.keySet().stream().filter(id -> !id.isEmpty()).forEach(this::publishRestored);
+          NodeRecord.ofMember(state.nodeChecks())
+              .ifPresent(record -> Futures.logFailure(owner.publishStored(List.of(record))));
+        });
+  }
+
+  private void publishRestored(String id) {
+    publish(List.of(id), owner::publishStored)
+        .exceptionally(
+            failure -> {
+              timer.execute(
+                  () -> {
+                    String reason = Futures.unwrap(failure).getMessage();
+                    LOG.warn("could not restore service {}; dropping it: {}", id, reason);
+                    replace(Map.of(id, Optional.empty()));
+                  });
+              return null;
+            });
+  }
+
+  /** Closes the registry and waits for its threads to terminate. Idempotent. */
+  @Override
+  public synchronized void close() {
+    if (closed) {
+      return;
+    }
+    closed = true;
+    timer.close();
+
+    // Persist the checks' exact deadlines and last outputs. This also overwrites any in-flight
+    // batch, which must not survive a restart because its callers get an error.
+    if (resultsUnstored || writing || !state.checks().isEmpty()) {
+      SharedThreads.failAfter(STORE_AT_CLOSE, store(state))
+          .exceptionally(
+              failure -> {
+                LOG.warn("could not store the last check results", Futures.unwrap(failure));
+                return null;
+              })
+          .join();
+    }
+    running.stopAll();
+    prober.close();
+    pending.forEach(call -> call.fail(owner.closed()));
+  }
+
+  // Calls from other threads.
+
+  @Override
+  public CompletableFuture<Void> ping() {
+    Call<Void> call = new Call<>(draft -> null);
+    return submit(call, () -> call.complete(null));
+  }
+
+  /**
+   * Runs a task on the timer thread. The returned future completes when the task's changes are
+   * visible to readers.
+   */
+  private CompletableFuture<Void> runUntilPublished(Runnable task) {
+    Call<Void> call = new Call<>(draft -> null);
+    return submit(
+        call,
+        () -> {
+          try {
+            task.run();
+            published.thenRun(() -> call.complete(null));
+          } catch (RuntimeException | Error e) {
+            call.fail(e);
+          }
+        });
+  }
+
+  private <T> CompletableFuture<T> submit(Call<T> call, Runnable task) {
+    pending.add(call);
+    call.done.whenComplete((result, failure) -> pending.remove(call));
+    if (!timer.execute(task)) {
+      call.fail(owner.closed());
+    }
+    return call.done;
+  }
+
+  /** A pending registry call. It completes on a shared thread, so callbacks may block. */
+  private static final class Call<T> {
+    final CompletableFuture<T> done = new CompletableFuture<>();
+    private final Function<? super RegistryDraft, T> change;
+    private @Nullable T result;
+
+    Call(Function<? super RegistryDraft, T> change) {
+      this.change = change;
+    }
+
+    void applyTo(RegistryDraft draft) {
+      result = change.apply(draft);
+    }
+
+    void complete(@Nullable Throwable failure) {
+      if (failure == null) {
+        SharedThreads.complete(done, result);
+      } else {
+        fail(Futures.unwrap(failure));
+      }
+    }
+
+    void fail(Throwable cause) {
+      SharedThreads.fail(done, cause);
+    }
+  }
+
+  /**
+   * A group of changes that are reserved, stored and published together.
+   *
+   * @param changes the changed services, keyed by ID. An empty value indicates a removal
+   * @param modified the IDs to store and publish, excluding services that were re-registered
+   *     unchanged
+   * @param next the state after applying all changes
+   * @param withResults whether {@code next} contains check results that have not been stored yet
+   */
+  private record Batch(
+      List<Call<?>> calls,
+      Map<String, Optional<LocalService>> changes,
+      List<String> modified,
+      RegistryState next,
+      boolean withResults) {}
+
+  /**
+   * The reader-visible service list for a given state. Cached because every health query needs it.
+   */
+  private record Shown(RegistryState state, List<ServiceInstance> services) {}
+}

@@ -1,0 +1,215 @@
+package io.paceline.catalog.internal.registry;
+
+import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.internal.snapshot.Origin;
+import io.paceline.catalog.registry.HealthCheck;
+import io.paceline.common.internal.validation.Names;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * An immutable registered service, with methods for deriving updated copies.
+ *
+ * @param restored whether it was loaded from the data directory and has not been re-registered
+ *     since
+ * @param restarting whether it is draining because of {@link Draft#drainUntilRestart}
+ */
+record LocalService(
+    String key,
+    Origin origin,
+    ServiceInstance instance,
+    List<HealthCheck> checks,
+    Optional<ServiceToken> token,
+    boolean restored,
+    boolean restarting)
+    implements RegisteredService {
+  private static final String MAINTENANCE = "maintenance";
+  private static final int DEFINITION_CHARS_MAX = 8_192;
+
+  LocalService {
+    checks = List.copyOf(checks);
+  }
+
+  static LocalService restored(StoredService stored) {
+    return new LocalService(
+        stored.key(),
+        stored.origin(),
+        stored.instance(),
+        stored.checks(),
+        stored.token(),
+        true,
+        false);
+  }
+
+  /** Returns the placeholder service that represents the node, with no checks. */
+  static LocalService node() {
+    return new LocalService(
+        NODE,
+        Origin.JAVA,
+        ServiceInstance.builder("node").port(0).build(),
+        List.of(),
+        Optional.empty(),
+        false,
+        false);
+  }
+
+  boolean isNode() {
+    return key.isEmpty();
+  }
+
+  /**
+   * Returns whether a new registration under this ID has the same origin and service name as this
+   * one. If not, it inherits no state from this registration.
+   */
+  boolean isContinuedBy(Origin from, ServiceInstance described) {
+    return origin.equals(from) && Names.equal(instance.service(), described.service());
+  }
+
+  boolean isContinuedBy(LocalService next) {
+    return isContinuedBy(next.origin, next.instance);
+  }
+
+  LocalService withToken(ServiceToken value) {
+    return new LocalService(
+        key, origin, instance, checks, Optional.of(value), restored, restarting);
+  }
+
+  LocalService withRestarting(boolean value) {
+    return new LocalService(key, origin, instance, checks, token, restored, value);
+  }
+
+  /**
+   * Returns whether a drain started by {@link Draft#drainUntilRestart} is still in effect in the
+   * updated instance.
+   */
+  boolean isRestartingAs(ServiceInstance described) {
+    return restarting && described.drainingUntil().equals(instance.drainingUntil());
+  }
+
+  /** Returns the instance to persist, omitting any drain that must not outlive this process. */
+  ServiceInstance storedInstance() {
+    return restarting ? instance.toBuilder().notDraining().build() : instance;
+  }
+
+  // Local checks.
+
+  /**
+   * Returns a copy with the given instance and checks. A check inherits the last result of the
+   * check it replaces.
+   *
+   * @throws IllegalArgumentException if there are too many checks, duplicate IDs, or an oversized
+   *     check
+   */
+  LocalService with(ServiceInstance described, List<HealthCheck> wanted) {
+    requireValid(key, wanted);
+    Set<String> running = new HashSet<>();
+    checks.forEach(check -> running.add(check.id()));
+    wanted.forEach(check -> running.add(check.id()));
+    List<CheckReport> results = new ArrayList<>();
+    for (CheckReport given : described.checks()) {
+      boolean ofNode = given.isNodeCheck() && described.externalNode().isEmpty();
+      if (!ofNode && !running.contains(given.id())) {
+        // Keep results from checks that run outside this registry.
+        results.add(given);
+      }
+    }
+    wanted.forEach(check -> results.add(result(check)));
+    return new LocalService(
+        key,
+        origin,
+        described.toBuilder().checks(results).build(),
+        wanted,
+        token,
+        restored,
+        restarting);
+  }
+
+  /** Verifies that the checks have unique IDs and are within the count and size limits. */
+  static void requireValid(String key, List<HealthCheck> wanted) {
+    boolean ofNode = key.equals(NODE);
+    int max = ofNode ? NODE_CHECKS_MAX : CHECKS_MAX;
+    if (wanted.size() > max) {
+      throw new IllegalArgumentException(
+          "%s has %s checks, at most %s are allowed"
+              .formatted(ofNode ? "the node" : "a service", wanted.size(), max));
+    }
+    Set<String> ids = new HashSet<>();
+    for (HealthCheck check : wanted) {
+      if (!ids.add(check.id())) {
+        throw new IllegalArgumentException(
+            "two checks of a service have the id \"" + check.id() + "\"");
+      }
+      int chars = chars(check.definition().orElse(Map.of()));
+      if (chars > DEFINITION_CHARS_MAX) {
+        throw new IllegalArgumentException(
+            "the definition of check \"%s\" has %s characters, at most %s are allowed"
+                .formatted(check.id(), chars, DEFINITION_CHARS_MAX));
+      }
+    }
+  }
+
+  static int chars(Map<String, String> definition) {
+    return definition.entrySet().stream()
+        .mapToInt(entry -> entry.getKey().length() + entry.getValue().length())
+        .sum();
+  }
+
+  /**
+   * Returns a report for the given check, carrying over the status and output of any local check
+   * with the same ID.
+   */
+  CheckReport result(HealthCheck check) {
+    boolean runs = checks.stream().anyMatch(known -> known.id().equals(check.id()));
+    return CheckState.first(check, runs ? instance.check(check.id()) : Optional.empty());
+  }
+
+  /** Returns a copy with the latest results of the service's checks. */
+  LocalService withResultsOf(LocalService latest) {
+    ServiceInstance current = instance;
+    for (HealthCheck check : checks) {
+      if (latest.checks.stream().anyMatch(known -> known.id().equals(check.id()))) {
+        current = current.toBuilder().putCheck(latest.result(check)).build();
+      }
+    }
+    return withInstance(current);
+  }
+
+  LocalService withResult(CheckReport result) {
+    return withInstance(instance.toBuilder().putCheck(result).build());
+  }
+
+  private LocalService withInstance(ServiceInstance value) {
+    return new LocalService(key, origin, value, checks, token, restored, restarting);
+  }
+
+  // Maintenance.
+
+  /** Returns a copy in maintenance mode, represented by a critical check as in Consul. */
+  LocalService inMaintenance(String reason) {
+    String what = isNode() ? "Node" : "Service";
+    String noReason =
+        "Maintenance mode is enabled for this %s, but no reason was provided. This is a default message."
+            .formatted(what.toLowerCase(Locale.ROOT));
+    return withResult(
+        CheckReport.builder(
+                isNode() ? "_node_maintenance" : "_service_maintenance:" + key,
+                HealthStatus.CRITICAL)
+            .name(what + " Maintenance Mode")
+            .type(MAINTENANCE)
+            .notes(reason.isEmpty() ? noReason : reason)
+            .build());
+  }
+
+  LocalService withoutMaintenance() {
+    List<CheckReport> kept =
+        instance.checks().stream().filter(check -> !check.isMaintenance()).toList();
+    return withInstance(instance.toBuilder().checks(kept).build());
+  }
+}

@@ -1,0 +1,104 @@
+package io.paceline.catalog.internal.registry;
+
+import static java.util.Objects.requireNonNull;
+
+import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.registry.Acknowledgements;
+import io.paceline.catalog.registry.CheckResult;
+import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.common.internal.validation.Arguments;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+
+/**
+ * The internal registry interface, which adds atomic changes, node checks, maintenance mode and
+ * tokens. Pass {@link RegisteredService#NODE} as the service ID to refer to the node itself.
+ * Thread-safe.
+ */
+public interface ManagedRegistry extends ServiceRegistry {
+  /** Returns the service with the given ID, if it is registered. */
+  Optional<RegisteredService> service(String id);
+
+  /**
+   * Returns the local checks, keyed by ID. The same map instance is returned until a check is added
+   * or removed. If several checks share an ID, the first one wins.
+   */
+  Map<String, RegisteredCheck> checks();
+
+  /** Returns the last results of the node checks, including the node's maintenance check. */
+  List<CheckReport> nodeChecks();
+
+  /**
+   * Applies several changes atomically.
+   *
+   * @param change makes the changes on a draft. It runs on another thread, must not block, and may
+   *     run more than once. If it throws, the future fails with that exception
+   */
+  <T> CompletableFuture<T> change(Function<? super RegistryDraft, T> change);
+
+  /**
+   * Like {@link #report(String, String, CheckResult)}, but checks a precondition on the service
+   * atomically.
+   *
+   * @param precondition runs on another thread and must not block; if it throws, nothing is
+   *     reported, and the future fails with that exception
+   */
+  CompletableFuture<Void> report(
+      String id,
+      String checkId,
+      CheckResult result,
+      Consumer<? super RegisteredService> precondition);
+
+  @Override
+  default CompletableFuture<Void> report(String id, String checkId, CheckResult result) {
+    return report(id, checkId, result, owner -> {});
+  }
+
+  @Override
+  default CompletableFuture<Void> update(String id, UnaryOperator<ServiceInstance> change) {
+    requireNonNull(id, "id");
+    requireNonNull(change, "change");
+    return change(
+        draft -> {
+          draft.update(id, change);
+          return null;
+        });
+  }
+
+  @Override
+  default CompletableFuture<Acknowledgements> drain(String id, Duration time) {
+    Instant until = Instant.now().plus(Arguments.notNegative("drain time", time));
+    return update(id, old -> old.toBuilder().drainingUntil(until).build())
+        .thenCompose(published -> acknowledged());
+  }
+
+  @Override
+  default CompletableFuture<Boolean> deregister(String id) {
+    requireNonNull(id, "id");
+    return change(draft -> draft.deregister(id));
+  }
+
+  /**
+   * Registers a source of acknowledgements, such as the gossip peers or the Consul servers. Drains
+   * and {@link #acknowledged} wait for all such sources.
+   *
+   * @param acknowledger returns a future that completes once everything published so far has been
+   *     received; must not block
+   */
+  void addAcknowledger(Supplier<CompletableFuture<Acknowledgements>> acknowledger);
+
+  /**
+   * Checks that the registry thread is responsive. The future completes once the thread has run a
+   * no-op task, without waiting for disk I/O.
+   */
+  CompletableFuture<Void> ping();
+}

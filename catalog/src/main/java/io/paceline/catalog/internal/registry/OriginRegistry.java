@@ -1,0 +1,104 @@
+package io.paceline.catalog.internal.registry;
+
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.internal.snapshot.Origin;
+import io.paceline.common.internal.concurrent.Futures;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/**
+ * A view of a registry for one kind of {@link Origin}. It tags new registrations with that origin,
+ * and only lists and removes registrations of that kind. It is internal, so applications always
+ * register with {@link Origin#JAVA}. Thread-safe.
+ */
+public record OriginRegistry(ManagedRegistry registry, Origin.Kind kind) {
+  /** Applies a {@linkplain ManagedRegistry#change change} on behalf of an unnamed origin. */
+  public <T> CompletableFuture<T> change(Function<? super RegistryDraft, T> change) {
+    return change("", change);
+  }
+
+  /** Applies a {@linkplain ManagedRegistry#change change} on behalf of the named origin. */
+  public <T> CompletableFuture<T> change(String name, Function<? super RegistryDraft, T> change) {
+    Origin origin = new Origin(kind, name);
+    return registry.change(draft -> change.apply(((Draft) draft).from(origin)));
+  }
+
+  /**
+   * Like {@link #change(String, Function)}, but enforces a memory quota for a client with limited
+   * permissions. The change fails with {@link IllegalArgumentException} if the client's usage would
+   * exceed the registry's remaining free memory.
+   */
+  public <T> CompletableFuture<T> changeWithinShare(
+      String name, Function<? super RegistryDraft, T> change) {
+    return change(
+        name,
+        draft -> {
+          T result = change.apply(draft);
+          ((Draft) draft).requireFairShares();
+          return result;
+        });
+  }
+
+  /** Returns the service with the given ID, regardless of its origin. */
+  public Optional<RegisteredService> service(String id) {
+    return registry.service(id);
+  }
+
+  /** Returns whether the service was registered by the named origin. */
+  public boolean owns(String name, RegisteredService service) {
+    return ((LocalService) service).origin().equals(new Origin(kind, name));
+  }
+
+  private boolean owns(Optional<RegisteredService> service) {
+    return service.filter(one -> ((LocalService) one).origin().kind() == kind).isPresent();
+  }
+
+  /** Registers a service with no checks on behalf of an unnamed origin. */
+  public CompletableFuture<Void> register(ServiceInstance instance) {
+    return change(
+        draft -> {
+          draft.register(instance, List.of());
+          return null;
+        });
+  }
+
+  /**
+   * Returns the instances registered by this kind of origin, in the order they were first
+   * registered.
+   */
+  public List<ServiceInstance> instances() {
+    return registry.registrations().stream()
+        .filter(instance -> owns(registry.service(instance.id())))
+        .toList();
+  }
+
+  /**
+   * Removes a service, unless its ID has since been re-registered by a different kind of origin.
+   */
+  public CompletableFuture<Boolean> deregister(String id) {
+    return registry.change(draft -> owns(draft.service(id)) && draft.deregister(id));
+  }
+
+  /**
+   * Removes services restored from a previous run. If there are none, returns without starting the
+   * registry thread.
+   */
+  public CompletableFuture<Void> deregisterRestored() {
+    return instances().isEmpty() ? Futures.DONE : deregisterAll();
+  }
+
+  /** Removes all services registered by this kind of origin, including pending registrations. */
+  public CompletableFuture<Void> deregisterAll() {
+    return registry.change(
+        draft -> {
+          for (RegisteredService service : draft.services()) {
+            if (owns(Optional.of(service))) {
+              draft.deregister(service.key());
+            }
+          }
+          return null;
+        });
+  }
+}

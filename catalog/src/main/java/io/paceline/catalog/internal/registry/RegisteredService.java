@@ -1,0 +1,36 @@
+package io.paceline.catalog.internal.registry;
+
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.registry.HealthCheck;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A local service, as held by the registry and stored in the data directory. The node itself is
+ * represented as a service under {@link #NODE}: it has checks but is not published. Immutable.
+ */
+public interface RegisteredService {
+  /** The special service ID that refers to the node itself. */
+  String NODE = "";
+
+  /**
+   * The maximum number of local checks per service. The number is limited because all results must
+   * fit in the service's record.
+   */
+  int CHECKS_MAX = 24;
+
+  /** The maximum number of local node checks; each is copied into every service. */
+  int NODE_CHECKS_MAX = 24;
+
+  /** Returns the service's id, or {@link #NODE}. */
+  String key();
+
+  /** Returns the instance, including its latest check results. Node checks are not included. */
+  ServiceInstance instance();
+
+  /** Returns the checks that run locally. */
+  List<HealthCheck> checks();
+
+  /** Returns the service-specific Consul token, if any. See {@link RegistryDraft#setToken}. */
+  Optional<ServiceToken> token();
+}

@@ -1,0 +1,98 @@
+package io.paceline.catalog.internal.registry;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.registry.Acknowledgements;
+import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.common.internal.validation.DisplayText;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Logs each local registration change and check status change at INFO level. */
+final class RegistryLog {
+  private static final Logger LOG = LoggerFactory.getLogger(ServiceRegistry.class);
+
+  private static final int LABEL_BYTES_MAX = 63;
+
+  private RegistryLog() {}
+
+  /** Logs a change to a service. Nothing is logged if the service is re-registered unchanged. */
+  static void onChange(String key, Optional<LocalService> before, Optional<LocalService> now) {
+    if (now.isEmpty()) {
+      before.ifPresent(service -> LOG.info("deregistered {}", subject(key)));
+    } else if (before.isEmpty() && !now.get().isNode()) {
+      LOG.info("registered {}", subject(key));
+      warnIfNoLabel(now.get().instance().service());
+    } else if (before.isPresent() && !before.get().isContinuedBy(now.get())) {
+      LOG.info(
+          "{} now belongs to {}, registered by {}; it replaces an instance of {}, registered by {}",
+          subject(key),
+          DisplayText.line(now.get().instance().service()),
+          now.get().origin(),
+          DisplayText.line(before.get().instance().service()),
+          before.get().origin());
+      warnIfNoLabel(now.get().instance().service());
+    } else {
+      ServiceInstance old = before.orElse(LocalService.node()).instance();
+      ServiceInstance instance = now.get().instance();
+      onlyIn(instance, old).forEach(check -> onCheck(key, check, "began", "registered"));
+      onlyIn(old, instance).forEach(check -> onCheck(key, check, "ended", "deregistered"));
+      boolean drains = instance.drainingUntil().isPresent();
+      if (drains != old.drainingUntil().isPresent()) {
+        LOG.info("{} the drain of {}", drains ? "began" : "ended", subject(key));
+      }
+    }
+  }
+
+  /**
+   * Warns if the service name is not a valid DNS label. As in Consul, the name is still accepted.
+   */
+  private static void warnIfNoLabel(String service) {
+    if (service.contains(".") || service.getBytes(UTF_8).length > LABEL_BYTES_MAX) {
+      LOG.warn(
+          "DNS cannot find the service {} under its name: use a name without dots, of at most {}"
+              + " bytes",
+          DisplayText.excerpt(service),
+          LABEL_BYTES_MAX);
+    }
+  }
+
+  private static Stream<CheckReport> onlyIn(ServiceInstance one, ServiceInstance other) {
+    return one.checks().stream().filter(check -> other.check(check.id()).isEmpty());
+  }
+
+  private static void onCheck(
+      String key, CheckReport check, String maintenanceVerb, String checkVerb) {
+    if (check.isMaintenance()) {
+      LOG.info("{} maintenance of {}", maintenanceVerb, subject(key));
+    } else {
+      LOG.info("{} check {} of {}", checkVerb, DisplayText.excerpt(check.id()), subject(key));
+    }
+  }
+
+  static void onAllDrained(Acknowledgements outcome) {
+    if (!outcome.isComplete()) {
+      LOG.warn("drained all services, but calls may still arrive: {}", outcome);
+    } else if (outcome.received() > 0) {
+      LOG.info("drained all services: {}", outcome);
+    }
+  }
+
+  static void onStatus(String key, CheckReport result) {
+    String reason = result.output().isEmpty() ? "" : ": " + DisplayText.excerpt(result.output());
+    LOG.info(
+        "check {} of {} is now {}{}",
+        DisplayText.excerpt(result.id()),
+        subject(key),
+        result.status().text(),
+        reason);
+  }
+
+  private static String subject(String key) {
+    return key.equals(RegisteredService.NODE) ? "the node" : "service " + DisplayText.line(key);
+  }
+}

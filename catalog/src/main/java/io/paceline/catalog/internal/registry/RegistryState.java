@@ -1,0 +1,157 @@
+package io.paceline.catalog.internal.registry;
+
+import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.internal.snapshot.NodeChecks;
+import io.paceline.catalog.internal.snapshot.NodeRecord;
+import io.paceline.catalog.internal.snapshot.Origin;
+import io.paceline.catalog.registry.HealthCheck;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An immutable snapshot of a registry.
+ *
+ * @param services the services, including the node if it has checks
+ * @param checks the local checks, keyed by ID. The same map instance is reused until a check is
+ *     added or removed
+ * @param allDrainingUntil the deadline for the node-wide drain, set when the node begins shutting
+ *     down. It is visible to readers but not persisted
+ */
+record RegistryState(
+    ServiceTable services,
+    Map<String, RegisteredCheck> checks,
+    Optional<Instant> allDrainingUntil) {
+  static final RegistryState EMPTY =
+      new RegistryState(ServiceTable.EMPTY, Map.of(), Optional.empty());
+
+  RegistryState withAllDraining(Instant until) {
+    return new RegistryState(services, checks, Optional.of(until));
+  }
+
+  RegistryState with(Map<String, Optional<LocalService>> changes) {
+    ServiceTable now = services.with(changes);
+    boolean sameChecks =
+        changes.entrySet().stream()
+            .allMatch(
+                e ->
+                    areSame(
+                        checksOf(services.get(e.getKey())), checksOf(e.getValue().orElse(null))));
+    if (sameChecks) {
+      return new RegistryState(now, checks, allDrainingUntil);
+    }
+    Map<String, RegisteredCheck> all = new LinkedHashMap<>();
+    for (LocalService service : now.all()) {
+      service.checks().forEach(c -> all.putIfAbsent(c.id(), new RegisteredCheck(service.key(), c)));
+    }
+    return new RegistryState(now, Collections.unmodifiableMap(all), allDrainingUntil);
+  }
+
+  // A new TTL check object replaces the old one even if equal.
+  @SuppressWarnings("ReferenceEquality")
+  private static boolean areSame(List<HealthCheck> before, List<HealthCheck> now) {
+    return before.size() == now.size()
+        && IntStream.range(0, now.size()).allMatch(i -> before.get(i) == now.get(i));
+  }
+
+  private static List<HealthCheck> checksOf(@Nullable LocalService service) {
+    return service == null ? List.of() : service.checks();
+  }
+
+  /**
+   * Returns whether a service has a different origin, description, token or checks in the other
+   * state.
+   */
+  boolean differs(RegistryState other, String id) {
+    LocalService ours = services.get(id);
+    LocalService theirs = other.services.get(id);
+    return ours == null
+        || theirs == null
+        || !ours.origin().equals(theirs.origin())
+        || !ours.instance().equals(theirs.instance())
+        || !ours.token().equals(theirs.token())
+        || !definitions(ours).equals(definitions(theirs));
+  }
+
+  private static List<Optional<Map<String, String>>> definitions(LocalService service) {
+    return service.checks().stream().map(HealthCheck::definition).toList();
+  }
+
+  /** Returns a copy with a check's new result, or this state if the service no longer exists. */
+  RegistryState withResult(String id, CheckReport result) {
+    LocalService service = services.get(id);
+    if (service == null) {
+      return this;
+    }
+    return new RegistryState(services.with(service.withResult(result)), checks, allDrainingUntil);
+  }
+
+  List<CheckReport> nodeChecks() {
+    LocalService node = services.get(RegisteredService.NODE);
+    return node == null ? List.of() : node.instance().checks();
+  }
+
+  /** Returns all services as readers see them, with the node's checks and drain state applied. */
+  List<ServiceInstance> shown() {
+    return shown(List.of(RegisteredService.NODE));
+  }
+
+  /** Returns the existing services with these IDs, or all services if the IDs include the node. */
+  private List<ServiceInstance> shown(Collection<String> ids) {
+    List<CheckReport> ofNode = nodeChecks().stream().map(NodeChecks::mark).toList();
+    Stream<LocalService> wanted =
+        ids.contains(RegisteredService.NODE)
+            ? services.all().stream()
+            : ids.stream().map(services::get).filter(Objects::nonNull);
+    return wanted
+        .filter(service -> !service.isNode())
+        .map(service -> shown(service.instance(), ofNode))
+        .toList();
+  }
+
+  private ServiceInstance shown(ServiceInstance instance, List<CheckReport> ofNode) {
+    if ((ofNode.isEmpty() && allDrainingUntil.isEmpty()) || runsElsewhere(instance)) {
+      return instance;
+    }
+    List<CheckReport> all = new ArrayList<>(instance.checks());
+    all.addAll(ofNode);
+    ServiceInstance.Builder shown = instance.toBuilder().checks(all);
+    instance.drainingUntil().or(() -> allDrainingUntil).ifPresent(shown::drainingUntil);
+    return shown.build();
+  }
+
+  /**
+   * Returns whether an instance runs on another host and is therefore unaffected by this node's
+   * health.
+   */
+  private static boolean runsElsewhere(ServiceInstance instance) {
+    return instance.externalNode().isPresent() || Origin.Kind.MDNS.marks(instance);
+  }
+
+  /** Returns the records to publish after the given services or the node have changed. */
+  List<ServiceInstance> records(Collection<String> ids) {
+    List<ServiceInstance> records = new ArrayList<>(shown(ids));
+    if (ids.contains(RegisteredService.NODE)) {
+      NodeRecord.ofMember(nodeChecks()).ifPresent(records::add);
+    }
+    return records;
+  }
+
+  /** Returns the IDs of the records to remove after the given services or the node change. */
+  List<String> removed(Collection<String> ids) {
+    return ids.stream()
+        .filter(id -> id.isEmpty() ? nodeChecks().isEmpty() : services.get(id) == null)
+        .map(id -> id.isEmpty() ? NodeRecord.MEMBER_ID : id)
+        .toList();
+  }
+}

@@ -1,0 +1,93 @@
+package io.paceline.catalog.internal.registry;
+
+import io.paceline.catalog.HealthStatus;
+import io.paceline.common.internal.concurrent.Futures;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Ends drains started by {@link RegistryDraft#drainUntilRestart}. Confined to the timer thread. */
+final class RestartDrains {
+  private static final Logger LOG = LoggerFactory.getLogger(RestartDrains.class);
+
+  private static final long RETRY_MILLIS = 5_000;
+
+  private record Drain(Instant until, boolean critical, CheckTimer.Pending end) {}
+
+  private final ManagedRegistry registry;
+  private final CheckTimer timer;
+  private final LongSupplier epochMillis;
+  private final Map<String, Drain> byService = new HashMap<>();
+
+  RestartDrains(ManagedRegistry registry, CheckTimer timer, LongSupplier epochMillis) {
+    this.registry = registry;
+    this.timer = timer;
+    this.epochMillis = epochMillis;
+  }
+
+  /**
+   * Handles a change to a service or its status. The service argument is empty if the service was
+   * removed.
+   */
+  void onChange(String id, Optional<LocalService> service) {
+    Drain before = byService.remove(id);
+    if (before != null) {
+      before.end.cancel();
+    }
+    service
+        .filter(LocalService::restarting)
+        .ifPresent(
+            draining -> {
+              Instant until = draining.instance().drainingUntil().orElseThrow();
+              boolean critical = draining.instance().health() == HealthStatus.CRITICAL;
+              boolean restarted = before != null && before.critical && !critical;
+              endIn(
+                  restarted ? 0 : until.toEpochMilli() - epochMillis.getAsLong(),
+                  id,
+                  until,
+                  critical);
+            });
+  }
+
+  private void endIn(long millis, String id, Instant until, boolean critical) {
+    long nanos = TimeUnit.MILLISECONDS.toNanos(Math.max(0, millis));
+    byService.put(id, new Drain(until, critical, timer.schedule(nanos, () -> end(id, until))));
+  }
+
+  /**
+   * Ends the service's drain if its deadline still equals {@code until}. This avoids canceling a
+   * newer drain started by a change that was already queued.
+   */
+  private void end(String id, Instant until) {
+    registry
+        .change(
+            draft -> {
+              if (draft
+                  .service(id)
+                  .flatMap(now -> now.instance().drainingUntil())
+                  .equals(Optional.of(until))) {
+                draft.update(id, instance -> instance.toBuilder().notDraining().build());
+              }
+              return null;
+            })
+        .exceptionally(
+            failure -> {
+              timer.execute(() -> retry(id, Futures.unwrap(failure)));
+              return null;
+            });
+  }
+
+  private void retry(String id, Throwable cause) {
+    Drain drain = byService.get(id);
+    if (drain != null) {
+      LOG.warn("could not end the drain of service {}; retrying: {}", id, cause.getMessage());
+      drain.end.cancel();
+      endIn(RETRY_MILLIS, id, drain.until, drain.critical);
+    }
+  }
+}

@@ -1,0 +1,450 @@
+package io.paceline.catalog.internal.registry;
+
+import static java.util.Objects.requireNonNullElse;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
+import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.internal.probe.CheckSource;
+import io.paceline.catalog.internal.probe.Probe;
+import io.paceline.catalog.internal.registry.CheckTimer.Pending;
+import io.paceline.catalog.registry.CheckResult;
+import io.paceline.catalog.registry.HealthCheck;
+import io.paceline.common.internal.validation.DisplayText;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs one health check until it is stopped, applies its results, and tracks how long it has been
+ * critical. If no new result arrives in time, for any reason, the check turns critical (rule R7).
+ * Confined to the timer thread, although callbacks run on worker threads and probes run in the
+ * prober.
+ */
+final class RunningCheck {
+
+  private static final Logger LOG = LoggerFactory.getLogger(RunningCheck.class);
+  private static final Pending NOTHING = () -> {};
+  private static final String EXPIRED = "TTL expired"; // same message as Consul
+
+  /**
+   * The grace period for late results. It prevents a brief pause or load spike in this process from
+   * failing a check that has a short interval.
+   */
+  private static final Duration LATENESS_MAX = Duration.ofSeconds(5);
+
+  /**
+   * How often a non-TTL check's timers are persisted. Because the stored expiry time can lag
+   * behind, it is extended by two periods, and the check runs immediately after a restart.
+   */
+  private static final long STORE_PERIOD_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  // Small enough to convert to nanoseconds without overflowing a long.
+  private static final Duration VALIDITY_MAX = Duration.ofDays(150 * 365);
+
+  /** The minimum delay between runs while polling for recovery after a lost connection. */
+  private static final long RECOVERY_DELAY_MIN_NANOS = MILLISECONDS.toNanos(100);
+
+  private final String serviceId;
+  private final HealthCheck check;
+  private final CheckSource source;
+  private final CheckTimer timer;
+  private final RandomGenerator random;
+  private final Prober prober;
+  private final HealthChecks.Listener listener;
+  private final AliasChecks aliases;
+  private final CheckState state;
+  private final Optional<TargetWatch> watch;
+
+  private Pending nextRun = NOTHING;
+  private Pending timeout = NOTHING;
+  private Pending expiry = NOTHING;
+  private Pending reaper = NOTHING;
+
+  private long expiresAtNanos;
+  private long storedExpiresAtNanos;
+  private long criticalSinceNanos;
+
+  /** The run whose result is pending, or null if there is none. */
+  private @Nullable Future<CheckResult> awaited;
+
+  /** Whether a run is still in progress. A callback may continue after its timeout. */
+  private boolean busy;
+
+  /** The last published status. Null forces the next output to be published immediately. */
+  private @Nullable HealthStatus announced;
+
+  /** When the watched connection was lost; empty once the check is no longer critical. */
+  private OptionalLong lostAtNanos = OptionalLong.empty();
+
+  /**
+   * Whether to run again as soon as the current run finishes. Set when the connection is lost
+   * mid-run, because that run's result may already be out of date.
+   */
+  private boolean runDue;
+
+  private boolean stopped;
+
+  /** Creates an unstarted check with {@code last} as its initial result. */
+  RunningCheck(
+      String serviceId,
+      HealthCheck check,
+      CheckReport last,
+      CheckTimer timer,
+      RandomGenerator random,
+      Prober prober,
+      HealthChecks.Listener listener,
+      AliasChecks aliases) {
+    this.serviceId = serviceId;
+    this.check = check;
+    this.source = check.definition().map(CheckSource::read).orElseGet(CheckSource.Callback::new);
+    this.timer = timer;
+    this.random = random;
+    this.prober = prober;
+    this.listener = listener;
+    this.aliases = aliases;
+    this.state = new CheckState(check, last);
+    this.watch =
+        check.watchConnection() && source instanceof Probe probe
+            ? Optional.of(new TargetWatch(probe, check.timeout(), prober, timer, this::onLost))
+            : Optional.empty();
+    boolean unexplained = last.status() != HealthStatus.PASSING && last.output().isEmpty();
+    this.announced = unexplained ? null : last.status();
+  }
+
+  String serviceId() {
+    return serviceId;
+  }
+
+  HealthCheck check() {
+    return check;
+  }
+
+  CheckSource source() {
+    return source;
+  }
+
+  /**
+   * Starts the check. A TTL check starts counting down immediately. Other checks first run at a
+   * random point within one interval.
+   */
+  void start() {
+    expireIn(validityNanos(check));
+    storedExpiresAtNanos = expiresAtNanos;
+    criticalSinceNanos = timer.nanoTime();
+    if (!check.isTtl()) {
+      nextRun = timer.schedule(random.nextLong(check.interval().toNanos()), this::run);
+    }
+    updateReaper();
+  }
+
+  /** Resumes the check after a restart. Any check other than a TTL check runs immediately. */
+  void resume(CheckTimes times) {
+    long validity = validityNanos(check);
+    long criticalNanos = MILLISECONDS.toNanos(Math.max(0, times.criticalMillis()));
+    expireIn(Math.min(MILLISECONDS.toNanos(Math.max(0, times.validMillis())), validity));
+    storedExpiresAtNanos = expiresAtNanos;
+    criticalSinceNanos = timer.nanoTime() - criticalNanos;
+    if (!check.isTtl()) {
+      nextRun = timer.schedule(0, this::run);
+    }
+    if (state.status() == HealthStatus.CRITICAL && check.deregisterAfter().isPresent()) {
+      long after = check.deregisterAfter().get().toNanos();
+      // The service may have recovered during the downtime, so let the check run first.
+      long earliest = check.isTtl() ? 0 : Math.min(after, validity);
+      reaper =
+          timer.schedule(Math.max(earliest, after - criticalNanos), this::onCriticalForTooLong);
+    }
+  }
+
+  void stop() {
+    stopped = true;
+    nextRun.cancel();
+    expiry.cancel();
+    reaper.cancel();
+    watch.ifPresent(TargetWatch::release);
+    abandon();
+  }
+
+  /** Applies the result of a TTL or alias check, bypassing the success and failure thresholds. */
+  void report(CheckResult result) {
+    set(result);
+    renew();
+  }
+
+  private void set(CheckResult result) {
+    HealthStatus before = state.status();
+    if (state.set(result)) {
+      changed(before);
+    }
+  }
+
+  // Expiry.
+
+  /**
+   * Returns how long a result stays valid. Periodic checks are allowed two intervals to cover
+   * jitter and one skipped run.
+   */
+  private static long validityNanos(HealthCheck check) {
+    Duration validity =
+        check.isTtl()
+            ? check.interval()
+            : check.interval().multipliedBy(2).plus(check.timeout()).plus(LATENESS_MAX);
+    return (validity.compareTo(VALIDITY_MAX) < 0 ? validity : VALIDITY_MAX).toNanos();
+  }
+
+  private void renew() {
+    long validity = validityNanos(check);
+    expireIn(validity);
+    long lagMax = check.isTtl() ? validity / 10 : STORE_PERIOD_NANOS;
+    if (state.status() != HealthStatus.CRITICAL && expiresAtNanos - storedExpiresAtNanos > lagMax) {
+      listener.onRenewed();
+    }
+  }
+
+  private void expireIn(long nanos) {
+    expiry.cancel();
+    expiresAtNanos = timer.nanoTime() + nanos;
+    expiry = timer.schedule(nanos, this::onExpired);
+  }
+
+  private void onExpired() {
+    String last = state.record().output();
+    boolean critical = state.status() == HealthStatus.CRITICAL;
+    if (check.isTtl()) {
+      if (!critical || !last.startsWith(EXPIRED)) {
+        set(CheckResult.critical(ttlExpired(last)));
+      }
+    } else if (!critical) {
+      set(CheckResult.critical("the check could not run in time"));
+    }
+  }
+
+  /** Returns the output of a TTL check that has expired. */
+  static String ttlExpired(String lastOutput) {
+    return lastOutput.isEmpty()
+        ? EXPIRED
+        : EXPIRED + " (last output before timeout follows): " + lastOutput;
+  }
+
+  /** Captures the current timers so that they can be persisted. */
+  CheckTimes timesToStore(long epochMillis) {
+    long now = timer.nanoTime();
+    storedExpiresAtNanos = expiresAtNanos;
+    return times(check, epochMillis, expiresAtNanos - now, now - criticalSinceNanos);
+  }
+
+  /** Returns the timers to persist for a check that has not started yet. */
+  static CheckTimes initialTimes(HealthCheck check, long epochMillis) {
+    return times(check, epochMillis, validityNanos(check), 0);
+  }
+
+  private static CheckTimes times(
+      HealthCheck check, long epochMillis, long validNanos, long criticalNanos) {
+    long allowance = check.isTtl() ? 0 : 2 * STORE_PERIOD_NANOS;
+    return new CheckTimes(
+        epochMillis,
+        NANOSECONDS.toMillis(validNanos + allowance),
+        NANOSECONDS.toMillis(criticalNanos));
+  }
+
+  // Probes and callbacks.
+
+  private void run() {
+    // Schedule the next run first, so that an exception below cannot stop the check permanently.
+    nextRun = timer.schedule(delayNanos(), this::run);
+    if (busy) {
+      // Report a failure only if the previous run has timed out. The timeout may be longer than the
+      // interval.
+      if (awaited == null) {
+        onResult(CheckResult.critical("the previous run has not ended yet"));
+      }
+    } else if (source instanceof Probe probe) {
+      startProbe(probe);
+    } else if (source instanceof CheckSource.Alias) {
+      aliases.evaluate(this);
+    } else {
+      startCallback();
+    }
+  }
+
+  /**
+   * Called when the watched connection is lost, which usually means that the target process has
+   * exited.
+   */
+  private void onLost() {
+    lostAtNanos = OptionalLong.of(timer.nanoTime());
+    if (busy) {
+      runDue = true;
+    } else {
+      runIn(0);
+    }
+  }
+
+  private void runIn(long nanos) {
+    nextRun.cancel();
+    nextRun = timer.schedule(nanos, this::run);
+  }
+
+  /**
+   * Returns the delay until the next run. A target that has exited is probably restarting, so the
+   * delay is shortened to one eighth of its downtime so far. Otherwise the check could stay
+   * critical for a whole interval while a rolling deployment stops the next instance.
+   */
+  private long delayNanos() {
+    if (lostAtNanos.isEmpty()) {
+      return jittered();
+    }
+    long down = timer.nanoTime() - lostAtNanos.getAsLong();
+    return Math.min(jittered(), Math.max(RECOVERY_DELAY_MIN_NANOS, down / 8));
+  }
+
+  private long jittered() {
+    long interval = check.interval().toNanos();
+    long reach = interval / 100 * check.jitterPercent();
+    return interval - reach + random.nextLong(2 * reach + 1);
+  }
+
+  private void startProbe(Probe probe) {
+    CompletableFuture<CheckResult> run = prober.run(probe, check.timeout());
+    await(run);
+    run.whenComplete((result, failure) -> timer.execute(() -> onFinished(run)));
+  }
+
+  private void startCallback() {
+    FutureTask<CheckResult> run = new FutureTask<>(check.callback().orElseThrow());
+    timer.block(
+        () -> {
+          run.run();
+          timer.execute(() -> onFinished(run));
+        });
+    await(run);
+  }
+
+  private void await(Future<CheckResult> run) {
+    awaited = run;
+    busy = true;
+    timeout = timer.schedule(check.timeout().toNanos(), () -> onTimeout(run));
+  }
+
+  /** Returns the result of a completed run, converting any exception to a critical result. */
+  private CheckResult resultOf(Future<CheckResult> run) {
+    try {
+      return requireNonNullElse(run.get(), CheckResult.critical("the callback returned null"));
+    } catch (ExecutionException | InterruptedException e) {
+      // Log Errors with their stack trace, because the message alone does not show where they were
+      // thrown.
+      if (e.getCause() instanceof Error error) {
+        LOG.error("{} threw an error; marking the check as critical", check, error);
+      }
+      return CheckResult.critical(reason(requireNonNullElse(e.getCause(), e)));
+    }
+  }
+
+  /** Returns the exception's message, or its class name if it has none. */
+  private static String reason(Throwable e) {
+    String message = e.getMessage();
+    return message == null ? e.getClass().getSimpleName() : message;
+  }
+
+  private void onFinished(Future<CheckResult> run) {
+    busy = false;
+    if (isAwaited(run)) {
+      awaited = null;
+      timeout.cancel();
+      boolean unreachable =
+          run instanceof CompletableFuture<?> probe && probe.isCompletedExceptionally();
+      if (unreachable && lostAtNanos.isPresent()) {
+        // Bypass the failure threshold. It exists for transient failures, but the target process
+        // has exited.
+        set(resultOf(run));
+      }
+      onResult(resultOf(run));
+    }
+    if (runDue && !stopped) {
+      runDue = false;
+      runIn(0);
+    }
+  }
+
+  private void onTimeout(Future<CheckResult> run) {
+    if (isAwaited(run)) {
+      abandon();
+      onResult(CheckResult.critical("no response within " + DisplayText.of(check.timeout())));
+    }
+  }
+
+  @SuppressWarnings("ReferenceEquality") // each run has its own future
+  private boolean isAwaited(Future<CheckResult> run) {
+    return run == awaited;
+  }
+
+  private void abandon() {
+    Future<CheckResult> run = awaited;
+    awaited = null;
+    timeout.cancel();
+    if (run != null) {
+      run.cancel(/* mayInterruptIfRunning= */ true);
+    }
+  }
+
+  private void onResult(CheckResult result) {
+    if (!stopped) {
+      HealthStatus before = state.status();
+      if (state.on(result)) {
+        changed(before);
+      }
+      renew();
+      watch.ifPresent(
+          result.status() == HealthStatus.CRITICAL
+              ? TargetWatch::release
+              : TargetWatch::onResponded);
+      if (lostAtNanos.isPresent() && !runDue && state.status() != HealthStatus.CRITICAL) {
+        lostAtNanos = OptionalLong.empty();
+        runIn(jittered());
+      }
+    }
+  }
+
+  // Deregistration.
+
+  private void changed(HealthStatus before) {
+    if (before != HealthStatus.CRITICAL) {
+      criticalSinceNanos = timer.nanoTime();
+    }
+    updateReaper();
+    listener.onResult(serviceId, state.record(), state.status() != announced);
+    announced = state.status();
+  }
+
+  /**
+   * Starts the deregistration timer if the check is critical, and cancels it otherwise. The timer
+   * restarts each time it fires.
+   */
+  private void updateReaper() {
+    if (state.status() != HealthStatus.CRITICAL) {
+      reaper.cancel();
+      reaper = NOTHING;
+    } else if (reaper.equals(NOTHING)) {
+      check
+          .deregisterAfter()
+          .ifPresent(after -> reaper = timer.schedule(after.toNanos(), this::onCriticalForTooLong));
+    }
+  }
+
+  private void onCriticalForTooLong() {
+    reaper = NOTHING;
+    updateReaper();
+    listener.onCriticalForTooLong(serviceId, check);
+  }
+}

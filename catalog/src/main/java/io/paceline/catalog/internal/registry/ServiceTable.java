@@ -1,0 +1,64 @@
+package io.paceline.catalog.internal.registry;
+
+import io.paceline.common.internal.collect.SortedTree;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An immutable map of a registry's services, in order of first registration. Updates are O(log n),
+ * which matters because check results cause frequent updates.
+ */
+final class ServiceTable {
+  static final ServiceTable EMPTY = new ServiceTable(SortedTree.empty(), SortedTree.empty(), 0);
+
+  private final SortedTree<String, Long> positions;
+  private final SortedTree<Long, LocalService> byPosition;
+  private final long nextPosition;
+
+  private ServiceTable(
+      SortedTree<String, Long> positions,
+      SortedTree<Long, LocalService> byPosition,
+      long nextPosition) {
+    this.positions = positions;
+    this.byPosition = byPosition;
+    this.nextPosition = nextPosition;
+  }
+
+  @Nullable LocalService get(String key) {
+    Long position = positions.get(key);
+    return position == null ? null : byPosition.get(position);
+  }
+
+  List<LocalService> all() {
+    return byPosition.values();
+  }
+
+  /** Applies changes; an empty value removes the service. */
+  ServiceTable with(Map<String, Optional<LocalService>> changes) {
+    ServiceTable table = this;
+    for (Map.Entry<String, Optional<LocalService>> change : changes.entrySet()) {
+      Optional<LocalService> now = change.getValue();
+      table = now.isPresent() ? table.with(now.get()) : table.without(change.getKey());
+    }
+    return table;
+  }
+
+  ServiceTable with(LocalService service) {
+    Long position = positions.get(service.key());
+    return position == null
+        ? new ServiceTable(
+            positions.with(service.key(), nextPosition),
+            byPosition.with(nextPosition, service),
+            nextPosition + 1)
+        : new ServiceTable(positions, byPosition.with(position, service), nextPosition);
+  }
+
+  private ServiceTable without(String key) {
+    Long position = positions.get(key);
+    return position == null
+        ? this
+        : new ServiceTable(positions.without(key), byPosition.without(position), nextPosition);
+  }
+}

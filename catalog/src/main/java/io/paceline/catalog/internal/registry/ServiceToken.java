@@ -1,0 +1,37 @@
+package io.paceline.catalog.internal.registry;
+
+import com.google.auto.value.AutoValue;
+
+/**
+ * The ACL token used to write a local service to Consul. It is kept separate from the instance so
+ * that it is never gossiped or displayed. It is persisted only in the data directory.
+ */
+@AutoValue
+public abstract class ServiceToken {
+  private static final int LENGTH_MAX = 1_024;
+
+  ServiceToken() {}
+
+  /**
+   * Returns the token with the given secret ID.
+   *
+   * @throws IllegalArgumentException if the secret is not a valid header value. The message omits
+   *     the secret
+   */
+  public static ServiceToken of(String secret) {
+    if (!secret.matches("[!-~]{1," + LENGTH_MAX + "}")) {
+      throw new IllegalArgumentException(
+          "an ACL token must be 1 to " + LENGTH_MAX + " printable ASCII characters without spaces");
+    }
+    return new AutoValue_ServiceToken(secret);
+  }
+
+  /** Returns the secret ID. */
+  public abstract String secret();
+
+  /** Returns a string with the secret redacted. */
+  @Override
+  public final String toString() {
+    return "ServiceToken[hidden]";
+  }
+}

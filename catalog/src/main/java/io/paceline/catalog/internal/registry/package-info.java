@@ -1,0 +1,8 @@
+/**
+ * Stores, publishes and health-checks this process's services. Start with {@link
+ * io.paceline.catalog.internal.registry.LocalRegistry}. Not public API.
+ */
+@NullMarked
+package io.paceline.catalog.internal.registry;
+
+import org.jspecify.annotations.NullMarked;

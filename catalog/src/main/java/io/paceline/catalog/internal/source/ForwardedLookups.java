@@ -1,0 +1,48 @@
+package io.paceline.catalog.internal.source;
+
+import io.paceline.catalog.Freshness;
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.ServiceEntry;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Forwards lookups to the Consul servers when they cannot be answered from a snapshot. This covers
+ * prepared queries and reads from WAN-federated datacenters. Results may be up to a second old.
+ *
+ * <p>Each future completes on a shared thread within two seconds, or fails if the answer cannot be
+ * determined. An empty datacenter name means the local datacenter. Thread-safe and non-blocking.
+ */
+public interface ForwardedLookups {
+  /**
+   * Returns the datacenters known to the Consul servers, including their own. During a server
+   * outage, returns the last known list.
+   */
+  CompletableFuture<List<String>> datacenters();
+
+  /** Returns the instances of a service, regardless of health. */
+  CompletableFuture<List<ServiceEntry>> service(String datacenter, String name);
+
+  /** Returns the node with the given name. */
+  CompletableFuture<Optional<NodeEntry>> node(String datacenter, String name);
+
+  /** Executes a prepared query. The result is empty if the query does not exist. */
+  CompletableFuture<PreparedQueryResult> preparedQuery(String datacenter, String nameOrId);
+
+  /**
+   * The result of a prepared query.
+   *
+   * @param entries the instances, which come from another datacenter if the query failed over
+   * @param ttl the DNS TTL, if the query defines one
+   * @param freshness current unless gossip suggests that the result is outdated. In that case, an
+   *     empty list does not prove that there are no instances
+   */
+  record PreparedQueryResult(
+      List<ServiceEntry> entries, Optional<Duration> ttl, Freshness freshness) {
+    public PreparedQueryResult {
+      entries = List.copyOf(entries);
+    }
+  }
+}

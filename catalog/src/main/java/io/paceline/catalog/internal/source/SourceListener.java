@@ -1,0 +1,21 @@
+package io.paceline.catalog.internal.source;
+
+import io.paceline.common.internal.concurrent.Futures;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/**
+ * A subscriber to a {@link CatalogSource}. Both callbacks run on the source's threads and must not
+ * block.
+ *
+ * @param onChange called after each change
+ * @param delivered returns a future that completes once this subscriber has passed all changes so
+ *     far to the application's listeners. A member waits for this before acknowledging a peer's
+ *     drain (rule S3)
+ */
+public record SourceListener(Runnable onChange, Supplier<CompletableFuture<Void>> delivered) {
+  /** Returns a listener that does not delay drain acknowledgements. */
+  public static SourceListener of(Runnable onChange) {
+    return new SourceListener(onChange, () -> Futures.DONE);
+  }
+}

@@ -1,5 +1,0 @@
-/** Code shared by the gossip, DNS and HTTP servers. Not public API. */
-@NullMarked
-package io.paceline.catalog.server;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * Utilities for building and comparing catalog snapshots and for identifying special records. Not
- * public API.
- */
-@NullMarked
-package io.paceline.catalog.snapshot;
-
-import org.jspecify.annotations.NullMarked;

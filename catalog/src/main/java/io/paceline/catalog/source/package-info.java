@@ -1,8 +1,0 @@
-/**
- * Catalog data sources. {@link io.paceline.catalog.source.CatalogSource} has implementations for
- * gossip, for Consul and for a merged view of both. Not public API.
- */
-@NullMarked
-package io.paceline.catalog.source;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,44 @@
+package io.paceline.catalog.internal.registry;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.internal.snapshot.Origin;
+import io.paceline.testing.Extended;
+import io.paceline.testing.Promise;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class FairSharesTest {
+  private static final String LARGE = "x".repeat(250);
+
+  private ServiceTable services = ServiceTable.EMPTY;
+
+  @Test
+  @Promise("T4")
+  @Extended
+  void the_pods_of_one_namespace_leave_room_for_those_of_another() {
+    int pods = 0;
+    while (addsPod("shop", "web-" + pods)) {
+      pods++;
+    }
+    assertThat(pods).isPositive();
+    assertThat(addsPod("bank", "db-0")).isTrue();
+  }
+
+  private boolean addsPod(String namespace, String name) {
+    Draft draft = new Draft("a", () -> 0, instance -> {}, services);
+    List<String> tags = IntStream.range(0, 100).mapToObj(i -> i + LARGE).toList();
+    ServiceInstance instance =
+        ServiceInstance.builder("s").id("pod:" + namespace + ":" + name).port(1).tags(tags).build();
+    draft.from(new Origin(Origin.Kind.POD, "uid-" + name)).register(instance, List.of());
+    try {
+      draft.requireFairShares();
+    } catch (IllegalArgumentException e) {
+      return false;
+    }
+    services = services.with(draft.changed());
+    return true;
+  }
+}

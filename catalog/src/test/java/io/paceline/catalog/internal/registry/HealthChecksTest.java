@@ -1,0 +1,442 @@
+package io.paceline.catalog.internal.registry;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.WatchedCatalog;
+import io.paceline.catalog.internal.probe.Probe;
+import io.paceline.catalog.internal.snapshot.Origin;
+import io.paceline.catalog.registry.CheckResult;
+import io.paceline.catalog.registry.HealthCheck;
+import io.paceline.testing.Promise;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/** Tests check scheduling and result handling, in virtual time. */
+class HealthChecksTest {
+  private static final Duration INTERVAL = Duration.ofSeconds(10);
+
+  /** Restored state for a TCP check, which makes the check run immediately. */
+  private static final Map<String, CheckTimes> RESTORED_TCP =
+      Map.of("tcp", new CheckTimes(0, 60_000, 0));
+
+  /** Urgent results and deregistrations, one line each. */
+  private final List<String> notifications = new ArrayList<>();
+
+  private final HealthChecks.Listener listener =
+      new HealthChecks.Listener() {
+        @Override
+        public void onResult(String service, CheckReport result, boolean urgent) {
+          if (urgent) {
+            notifications.add(
+                service + " " + result.id() + " " + result.status() + " " + result.output());
+          }
+        }
+
+        @Override
+        public void onCriticalForTooLong(String service, HealthCheck check) {
+          notifications.add(service + " " + check.id() + " for too long");
+        }
+
+        @Override
+        public void onRenewed() {}
+      };
+
+  private final long seed = Long.getLong("paceline.seed", new Random().nextLong());
+  private final VirtualTimer timer = new VirtualTimer();
+  private final HealthChecks checks =
+      new HealthChecks(
+          listener,
+          new AliasChecks("a", new WatchedCatalog()::front, () -> RegistryState.EMPTY, timer),
+          timer,
+          new Random(seed),
+          this::probe);
+
+  /** The pending network probes, which the test completes. */
+  private final List<CompletableFuture<CheckResult>> probes = new ArrayList<>();
+
+  /** The callback's next result. */
+  private CheckResult answer = CheckResult.PASSING;
+
+  private int runs;
+
+  private final HealthCheck callback =
+      HealthCheck.callback(
+              () -> {
+                runs++;
+                return answer;
+              })
+          .id("c")
+          .interval(INTERVAL)
+          .jitterPercent(0)
+          .build();
+
+  private CompletableFuture<CheckResult> probe(Probe probe, Duration timeout) {
+    CompletableFuture<CheckResult> run = new CompletableFuture<>();
+    probes.add(run);
+    return run;
+  }
+
+  private void run(String service, HealthCheck... wanted) {
+    checks.run(service(service, wanted), Map.of());
+  }
+
+  private static LocalService service(String id, HealthCheck... wanted) {
+    ServiceInstance instance = ServiceInstance.builder(id).port(0).build();
+    return new LocalService(id, Origin.JAVA, instance, List.of(), Optional.empty(), false, false)
+        .with(instance, List.of(wanted));
+  }
+
+  @Test
+  void a_check_is_critical_until_its_first_run_within_the_first_interval() {
+    assertThat(service("web", callback).instance().checks())
+        .containsExactly(
+            CheckReport.builder("c", HealthStatus.CRITICAL).name("").type("callback").build());
+    run("web", callback);
+    timer.pass(INTERVAL);
+    assertThat(runs).as("seed %s", seed).isEqualTo(1);
+    assertThat(notifications).containsExactly("web c PASSING ");
+  }
+
+  @Test
+  void a_check_may_begin_in_another_status() {
+    HealthCheck optimistic = callback.toBuilder().initially(HealthStatus.PASSING).build();
+    assertThat(service("web", optimistic).instance().health()).isEqualTo(HealthStatus.PASSING);
+    run("web", optimistic);
+    timer.pass(INTERVAL.multipliedBy(5));
+    assertThat(notifications).isEmpty();
+  }
+
+  @Test
+  void the_first_run_says_why_a_service_that_never_came_up_is_critical() {
+    answer = CheckResult.critical("connection refused");
+    run("web", callback);
+    timer.pass(INTERVAL.multipliedBy(5));
+    assertThat(notifications).containsExactly("web c CRITICAL connection refused");
+  }
+
+  @Test
+  void it_runs_once_in_every_interval() {
+    run("web", callback);
+    timer.pass(INTERVAL.multipliedBy(100));
+    assertThat(runs).as("seed %s", seed).isEqualTo(100);
+  }
+
+  @Test
+  void with_jitter_the_intervals_differ_within_their_bounds() {
+    List<Long> at = new ArrayList<>();
+    HealthCheck jittered =
+        HealthCheck.callback(
+                () -> {
+                  at.add(timer.nanoTime());
+                  return CheckResult.PASSING;
+                })
+            .interval(INTERVAL)
+            .jitterPercent(20)
+            .build();
+    run("web", jittered);
+    timer.pass(INTERVAL.multipliedBy(200));
+    List<Long> gaps = new ArrayList<>();
+    for (int i = 1; i < at.size(); i++) {
+      gaps.add((at.get(i) - at.get(i - 1)) / 1_000_000);
+    }
+    assertThat(gaps).as("seed %s", seed).allMatch(ms -> ms >= 8_000 && ms <= 12_000);
+    assertThat(gaps.stream().distinct().count()).as("seed %s", seed).isGreaterThan(100);
+  }
+
+  @Test
+  void a_new_output_alone_is_not_urgent() {
+    run("web", callback);
+    timer.pass(INTERVAL);
+    answer = CheckResult.passing("another output");
+    timer.pass(INTERVAL.multipliedBy(10));
+    assertThat(notifications).hasSize(1);
+  }
+
+  @Test
+  void a_status_changes_only_after_enough_results_in_a_row() {
+    run("web", callback.toBuilder().failuresBeforeCritical(3).successesBeforePassing(2).build());
+    timer.pass(INTERVAL.multipliedBy(2));
+    assertThat(notifications).containsExactly("web c PASSING ");
+    notifications.clear();
+    run(CheckResult.critical("1"));
+    run(CheckResult.critical("2"));
+    run(CheckResult.PASSING);
+    run(CheckResult.critical("3"));
+    run(CheckResult.warning("4"));
+    assertThat(notifications).isEmpty();
+    run(CheckResult.critical("5"));
+    assertThat(notifications).containsExactly("web c CRITICAL 5");
+    notifications.clear();
+    run(CheckResult.PASSING);
+    run(CheckResult.critical("6"));
+    run(CheckResult.PASSING);
+    assertThat(notifications).isEmpty();
+    run(CheckResult.warning("7"));
+    assertThat(notifications).containsExactly("web c WARNING 7");
+  }
+
+  private void run(CheckResult result) {
+    answer = result;
+    timer.pass(INTERVAL);
+  }
+
+  @Test
+  void an_exception_is_critical_and_its_message_the_output() {
+    run("web", throwing(new IllegalStateException("the pool is empty")));
+    timer.pass(INTERVAL);
+    assertThat(notifications).containsExactly("web callback CRITICAL the pool is empty");
+  }
+
+  @Test
+  void an_exception_without_a_message_says_its_kind_and_null_is_critical_too() {
+    run("a", throwing(new java.util.NoSuchElementException()));
+    run("b", passingFirst(HealthCheck.callback(() -> null).build()));
+    timer.pass(INTERVAL);
+    assertThat(notifications)
+        .containsExactlyInAnyOrder(
+            "a callback CRITICAL NoSuchElementException",
+            "b callback CRITICAL the callback returned null");
+  }
+
+  @Test
+  void a_check_runs_again_after_an_error() {
+    Callable<CheckResult> failsOnce =
+        () -> {
+          if (++runs == 1) {
+            throw new StackOverflowError();
+          }
+          return CheckResult.PASSING;
+        };
+    run("web", HealthCheck.callback(failsOnce).interval(INTERVAL).build());
+    timer.pass(INTERVAL.multipliedBy(3));
+    assertThat(notifications)
+        .containsExactly("web callback CRITICAL StackOverflowError", "web callback PASSING ");
+  }
+
+  private static HealthCheck throwing(RuntimeException e) {
+    Callable<CheckResult> thrower =
+        () -> {
+          throw e;
+        };
+    return passingFirst(HealthCheck.callback(thrower).build());
+  }
+
+  private static HealthCheck passingFirst(HealthCheck check) {
+    return check.toBuilder().initially(HealthStatus.PASSING).build();
+  }
+
+  @Test
+  void failures_warn_before_they_are_critical() {
+    run(
+        "web",
+        passingFirst(callback).toBuilder()
+            .failuresBeforeWarning(2)
+            .failuresBeforeCritical(4)
+            .build());
+    for (int i = 1; i <= 4; i++) {
+      run(CheckResult.critical("run " + i));
+    }
+    assertThat(notifications).containsExactly("web c WARNING run 2", "web c CRITICAL run 4");
+  }
+
+  // Timeouts.
+
+  @Test
+  @Promise("R7")
+  void a_result_expires_during_a_long_pause_and_not_during_a_short_one() {
+    run("web", passingFirst(callback).toBuilder().failuresBeforeCritical(3).build());
+    timer.pass(INTERVAL);
+    timer.holds = true;
+    timer.pause(INTERVAL);
+    timer.pass(Duration.ZERO);
+    timer.held.remove(0).run();
+    timer.pass(Duration.ZERO);
+    assertThat(notifications).as("seed %s", seed).isEmpty();
+
+    timer.pause(Duration.ofMinutes(1));
+    timer.pass(Duration.ZERO);
+    assertThat(notifications).containsExactly("web c CRITICAL the check could not run in time");
+    timer.held.remove(0).run();
+    timer.pass(Duration.ZERO);
+    assertThat(notifications).endsWith("web c PASSING ");
+  }
+
+  @Test
+  void a_run_may_take_longer_than_the_interval_within_its_timeout() {
+    timer.holds = true;
+    run("web", passingFirst(callback).toBuilder().timeout(INTERVAL.multipliedBy(5)).build());
+    timer.pass(INTERVAL.multipliedBy(4));
+    assertThat(timer.held).hasSize(1);
+    assertThat(notifications).isEmpty();
+  }
+
+  @Test
+  void a_run_that_times_out_is_critical_and_its_late_result_is_ignored() {
+    timer.holds = true;
+    run("web", passingFirst(callback));
+    timer.pass(INTERVAL);
+    Runnable late = timer.held.isEmpty() ? null : timer.held.get(0);
+    timer.pass(Duration.ofSeconds(2));
+    assertThat(notifications)
+        .as("seed %s", seed)
+        .containsExactly("web c CRITICAL no response within 2 s");
+    if (late != null) {
+      late.run();
+    }
+    timer.pass(Duration.ofSeconds(1));
+    assertThat(notifications).hasSize(1);
+  }
+
+  @Test
+  void no_run_starts_while_the_previous_one_hangs() {
+    timer.holds = true;
+    List<Runnable> all = new ArrayList<>();
+    run("web", passingFirst(callback));
+    for (int i = 0; i < 500; i++) {
+      timer.pass(Duration.ofMillis(100));
+      timer.held.stream().filter(run -> !all.contains(run)).forEach(all::add);
+    }
+    assertThat(all).as("seed %s", seed).hasSize(1);
+    timer.holds = false;
+    all.get(0).run(); // the run finally returns
+    timer.pass(INTERVAL);
+    assertThat(notifications).endsWith("web c PASSING ");
+  }
+
+  @Test
+  void a_probe_is_cancelled_after_its_timeout() {
+    checks.run(service("web", passingFirst(HealthCheck.tcp("127.0.0.1", 1).build())), RESTORED_TCP);
+    timer.pass(Duration.ofSeconds(2));
+    assertThat(probes).singleElement().matches(CompletableFuture::isCancelled);
+    assertThat(notifications).containsExactly("web tcp CRITICAL no response within 2 s");
+  }
+
+  @Test
+  void a_probe_is_cancelled_when_its_check_stops() {
+    checks.run(service("web", HealthCheck.tcp("127.0.0.1", 1).build()), RESTORED_TCP);
+    timer.pass(Duration.ZERO);
+    checks.stop("web");
+    assertThat(probes).singleElement().matches(CompletableFuture::isCancelled);
+  }
+
+  // TTL.
+
+  @Test
+  void a_ttl_check_passes_from_a_report_on_for_as_long_as_reports_come() {
+    run("web", HealthCheck.ttl(INTERVAL).build());
+    for (int i = 0; i < 5; i++) {
+      report(CheckResult.passing("fine"));
+      timer.pass(INTERVAL.minusNanos(1));
+    }
+    assertThat(notifications).containsExactly("web ttl PASSING fine");
+    timer.pass(Duration.ofNanos(1));
+    assertThat(notifications)
+        .endsWith("web ttl CRITICAL TTL expired (last output before timeout follows): fine");
+    report(CheckResult.warning("slow"));
+    assertThat(notifications).endsWith("web ttl WARNING slow");
+  }
+
+  private void report(CheckResult result) {
+    checks.report("web", "ttl", result);
+  }
+
+  @Test
+  void a_report_to_a_check_that_is_not_there_or_no_ttl_check_fails_and_says_so() {
+    run("web", callback);
+    for (String service : List.of("web", "other")) {
+      assertThatIllegalArgumentException()
+          .isThrownBy(() -> checks.report(service, "c", CheckResult.PASSING))
+          .withMessageContaining(service);
+    }
+  }
+
+  @Test
+  void the_same_check_registered_again_runs_on_as_it_was() {
+    HealthCheck tcp = HealthCheck.tcp("127.0.0.1", 1).interval(INTERVAL).build();
+    run("web", tcp);
+    long waiting = timer.waiting();
+    for (int i = 0; i < 20; i++) {
+      timer.pass(INTERVAL.dividedBy(10));
+      probes.forEach(run -> run.complete(CheckResult.critical("refused")));
+      timer.pass(Duration.ZERO);
+      run("web", tcp.toBuilder().id("tcp").build()); // equal, but not the same object
+    }
+    assertThat(timer.waiting()).isEqualTo(waiting);
+    assertThat(notifications).as("seed %s", seed).hasSize(1);
+  }
+
+  // Deregistration.
+
+  @Test
+  void a_changing_output_does_not_postpone_the_deregistration() {
+    run("web", callback.toBuilder().deregisterAfter(INTERVAL.multipliedBy(3)).build());
+    for (int i = 0; i < 4; i++) {
+      run(CheckResult.critical("run " + i));
+    }
+    assertThat(notifications).contains("web c for too long");
+  }
+
+  @Test
+  void a_service_that_is_critical_for_too_long_is_reported_for_deregistration() {
+    Duration after = Duration.ofMinutes(1);
+    run("web", passingFirst(callback).toBuilder().deregisterAfter(after).build());
+    answer = CheckResult.critical("down");
+    timer.pass(INTERVAL);
+    assertThat(notifications).containsExactly("web c CRITICAL down");
+    notifications.clear();
+    timer.pass(Duration.ofSeconds(50));
+    assertThat(notifications).as("seed %s", seed).isEmpty();
+    timer.pass(INTERVAL);
+    assertThat(notifications).containsExactly("web c for too long");
+  }
+
+  @Test
+  void a_recovery_resets_the_deregistration_timer() {
+    run("web", passingFirst(callback).toBuilder().deregisterAfter(Duration.ofSeconds(35)).build());
+    for (int i = 0; i < 5; i++) {
+      run(CheckResult.critical("down"));
+      run(CheckResult.critical("down"));
+      run(CheckResult.PASSING);
+    }
+    assertThat(notifications).as("seed %s", seed).doesNotContain("web c for too long");
+  }
+
+  @Test
+  void new_checks_replace_the_old_ones_and_an_empty_list_stops_them() {
+    run("web", callback);
+    timer.pass(INTERVAL);
+    run("web", HealthCheck.ttl(INTERVAL).deregisterAfter(INTERVAL).build());
+    timer.pass(Duration.ofSeconds(1));
+    int before = runs;
+    run("web");
+    timer.pass(INTERVAL.multipliedBy(10));
+    assertThat(runs).isEqualTo(before);
+    assertThat(notifications).hasSize(1);
+    assertThat(timer.waiting()).isZero();
+  }
+
+  @Test
+  void too_many_checks_or_two_of_one_id_are_refused_with_the_rule() {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> service("web", callback, callback))
+        .withMessageContaining("\"c\"");
+    List<HealthCheck> many = new ArrayList<>();
+    for (int i = 0; i < 25; i++) {
+      many.add(callback.toBuilder().id("c" + i).build());
+    }
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> service("web", many.toArray(HealthCheck[]::new)))
+        .withMessageContaining("25 checks, at most 24");
+  }
+}

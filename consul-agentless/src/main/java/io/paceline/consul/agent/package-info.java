@@ -1,5 +1,0 @@
-/** Lets a non-member process discover and register services through Paceline agents. */
-@NullMarked
-package io.paceline.consul.agent;
-
-import org.jspecify.annotations.NullMarked;

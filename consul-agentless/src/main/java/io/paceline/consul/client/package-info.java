@@ -1,5 +1,0 @@
-/** The HTTP client for the Consul servers: connections, limits, server selection and failover. */
-@NullMarked
-package io.paceline.consul.client;
-
-import org.jspecify.annotations.NullMarked;

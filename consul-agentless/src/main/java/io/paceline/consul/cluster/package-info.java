@@ -1,5 +1,0 @@
-/** A view of the gossip cluster, used for syncing and reaping. */
-@NullMarked
-package io.paceline.consul.cluster;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Adapts a gossip node for the Consul integration. No other package here depends on gossip. */
-@NullMarked
-package io.paceline.consul.gossip;
-
-import org.jspecify.annotations.NullMarked;

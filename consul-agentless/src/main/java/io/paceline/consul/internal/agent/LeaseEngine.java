@@ -1,0 +1,274 @@
+package io.paceline.consul.internal.agent;
+
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.registry.Acknowledgements;
+import io.paceline.common.internal.ratelimit.Backoff;
+import io.paceline.consul.ConsulException;
+import io.paceline.consul.ConsulException.Kind;
+import io.paceline.consul.internal.client.Alarm;
+import io.paceline.consul.internal.client.ConsulAddress;
+import io.paceline.consul.internal.client.ConsulRequest;
+import io.paceline.consul.internal.client.ConsulResponse;
+import io.paceline.consul.internal.client.Pending;
+import io.paceline.consul.internal.client.Pending.Done;
+import io.paceline.consul.internal.client.ServerGroup;
+import io.paceline.consul.internal.json.AcknowledgementsJson;
+import io.paceline.consul.internal.json.ConsulJson;
+import io.paceline.consul.internal.json.GoDuration;
+import io.paceline.consul.internal.json.LeaseJson;
+import io.paceline.consul.internal.read.ServerMonitor;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * Keeps the instances of this process registered with one of several agents. It is confined to the
+ * driver thread.
+ *
+ * <p>Each instance has a <em>lease</em>: after registering it, the engine always keeps a renewal
+ * request open. The agent removes the instance when that connection closes, and fails the renewal
+ * when it is about to stop. After a failure, the {@link ServerMonitor} selects another agent. The
+ * instance is registered there, and is deregistered from the previous agent only after the members
+ * have acknowledged the new registration. Clients therefore briefly see the instance twice, but it
+ * is never missing.
+ */
+final class LeaseEngine {
+  private static final Logger log = LoggerFactory.getLogger(LeaseEngine.class);
+
+  /**
+   * How long the agent holds a renewal before it responds. It is short, so that the engine fails
+   * over from a hung agent before the lease expires after 15 s.
+   */
+  private static final Duration HOLD = Duration.ofSeconds(5);
+
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration BACKOFF_FIRST = Duration.ofMillis(50);
+  private static final Duration BACKOFF_LONGEST = Duration.ofSeconds(2);
+
+  private final ServerGroup agents;
+  private final ServerMonitor monitor;
+  private final Map<String, Lease> leases = new LinkedHashMap<>();
+  private final List<Pending<Done>> awaitingSettled = new ArrayList<>();
+
+  /**
+   * Creates the engine and starts probing the agents at an interval derived from {@code maxStale}.
+   */
+  LeaseEngine(ServerGroup agents, Duration maxStale) {
+    this.agents = agents;
+    this.monitor = new ServerMonitor(agents, maxStale, this::onProbed);
+    monitor.probe();
+  }
+
+  /** Sets the instances to keep registered with the agent. Any others are deregistered. */
+  void update(List<ServiceInstance> instances) {
+    Map<String, ServiceInstance> wanted = new HashMap<>();
+    for (ServiceInstance instance : instances) {
+      wanted.put(instance.id(), instance);
+      leases.computeIfAbsent(instance.id(), Lease::new);
+    }
+    List.copyOf(leases.values()).forEach(lease -> lease.want(wanted.get(lease.id)));
+  }
+
+  /** Completes when an agent has accepted or rejected every change made so far. */
+  Pending<Done> settled() {
+    Pending<Done> settled = new Pending<>();
+    settled.onCancel(() -> awaitingSettled.remove(settled));
+    awaitingSettled.add(settled);
+    completeIfSettled();
+    return settled;
+  }
+
+  private void completeIfSettled() {
+    if (leases.values().stream().allMatch(Lease::isSettled)) {
+      List<Pending<Done>> waiting = List.copyOf(awaitingSettled);
+      awaitingSettled.clear();
+      waiting.forEach(settled -> settled.complete(Done.DONE));
+    }
+  }
+
+  /**
+   * Completes when the members have either acknowledged or failed to acknowledge all changes made
+   * so far.
+   */
+  Pending<Acknowledgements> acknowledged() {
+    return settled()
+        .then(done -> awaitMembers(monitor.server()))
+        .map(
+            outcome ->
+                leases.values().stream().anyMatch(lease -> lease.refused)
+                    ? outcome.and(RemoteAgents.NOT_ACKNOWLEDGED)
+                    : outcome);
+  }
+
+  private Pending<Acknowledgements> awaitMembers(ConsulAddress agent) {
+    return agents
+        .sendTo(agent, ConsulRequest.put(TIMEOUT, "", "paceline", "acknowledged"))
+        .map(response -> response.as(AcknowledgementsJson.class).toOutcome());
+  }
+
+  private void onProbed() {
+    List.copyOf(leases.values()).forEach(Lease::followSelectedAgent);
+  }
+
+  /** The lease of one instance. At most one request is in flight; {@link #next} chooses it. */
+  private final class Lease {
+    private final String id;
+    private final Alarm retry = new Alarm(agents.driver(), this::next);
+    private final Backoff backoff =
+        Backoff.withFullJitter(BACKOFF_FIRST, BACKOFF_LONGEST, agents.random());
+
+    /**
+     * The agents that the instance may be registered with, including any whose response was lost.
+     */
+    private final Set<ConsulAddress> holders = new LinkedHashSet<>();
+
+    // The desired state, or null if the instance should be deregistered.
+    private @Nullable ServiceInstance wanted;
+    private ConsulAddress agent = monitor.server();
+    // Whether the desired state is registered with the current agent.
+    private boolean registered;
+    private boolean refused;
+    private boolean releasing;
+    // The instance being registered, or null if no registration is in flight.
+    private @Nullable ServiceInstance sending;
+    private Pending<?> request = Pending.done();
+
+    Lease(String id) {
+      this.id = id;
+    }
+
+    void want(@Nullable ServiceInstance instance) {
+      if (!Objects.equals(instance, wanted)) {
+        wanted = instance;
+        registered = false;
+        refused = false;
+        // Let an in-flight write finish. If we aborted it, the agent could still apply it after our
+        // next write.
+        if (sending == null && !releasing) {
+          next();
+        }
+      }
+    }
+
+    void followSelectedAgent() {
+      if (wanted != null && !agent.equals(monitor.server())) {
+        next();
+      }
+    }
+
+    boolean isSettled() {
+      return registered || refused;
+    }
+
+    private void next() {
+      request.cancel();
+      retry.cancel();
+      sending = null;
+      registered &= agent.equals(monitor.server());
+      agent = monitor.server();
+      releasing = wanted == null;
+      if (wanted == null) {
+        request = release();
+        return;
+      }
+      Pending<Done> step = !registered ? register(wanted) : holders.size() > 1 ? move() : renew();
+      request = step;
+      step.onResult(done -> next(), this::onFailure);
+    }
+
+    private Pending<Done> register(ServiceInstance instance) {
+      sending = instance;
+      holders.add(agent);
+      String body = ConsulJson.write(LeaseJson.of(instance));
+      return agents
+          .sendTo(agent, ConsulRequest.put(TIMEOUT, body, "paceline", "lease"))
+          .recover(this::explainMissingEndpoint)
+          .thenRun(
+              () -> {
+                log.debug("registered instance {} at agent {}", id, agent);
+                registered = instance.equals(wanted);
+                refused = false;
+                completeIfSettled();
+              });
+    }
+
+    private Pending<ConsulResponse> explainMissingEndpoint(ConsulException e) {
+      String text =
+          agent
+              + " is not a Paceline agent; if it is Consul, use the consul setting instead of agent";
+      return Pending.failed(
+          e.kind() == Kind.NOT_FOUND ? new ConsulException(Kind.REJECTED, text, e) : e);
+    }
+
+    /**
+     * Deregisters the instance from its previous agents once the members know about the new
+     * registration. If the token is not allowed to wait for the members, the instance is
+     * deregistered immediately. This method does not wait for the previous agents, because a hung
+     * one would delay the renewal.
+     */
+    private Pending<Done> move() {
+      return awaitMembers(agent)
+          .handle(
+              outcome -> Pending.done(),
+              e -> ServerGroup.isRefusal(e) ? Pending.done() : Pending.failed(e))
+          .thenRun(
+              () -> {
+                log.info("moved instance {} to agent {}", id, agent);
+                holders.stream().filter(former -> !former.equals(agent)).forEach(this::deregister);
+                holders.retainAll(Set.of(agent));
+              });
+    }
+
+    private Pending<Done> renew() {
+      ConsulRequest renewal =
+          ConsulRequest.put(HOLD.plus(TIMEOUT), "", "paceline", "lease", id)
+              .with("wait", GoDuration.text(HOLD));
+      return agents.sendTo(agent, renewal).thenRun(backoff::reset);
+    }
+
+    private Pending<Done> release() {
+      List<Pending<ConsulResponse>> all = holders.stream().map(this::deregister).toList();
+      // If deregistration fails, the instance stays on that agent until its lease expires.
+      Pending<Done> released =
+          Pending.forEach(all, one -> one.handle(ok -> Pending.done(), e -> Pending.done()));
+      return released.thenRun(
+          () -> {
+            if (wanted == null) {
+              leases.remove(id);
+              completeIfSettled();
+            } else {
+              retry.set(0);
+            }
+          });
+    }
+
+    private Pending<ConsulResponse> deregister(ConsulAddress holder) {
+      return agents.sendTo(
+          holder, ConsulRequest.put(TIMEOUT, "", "agent", "service", "deregister", id));
+    }
+
+    private void onFailure(ConsulException e) {
+      boolean isRefusal = ServerGroup.isRefusal(e);
+      log.atLevel(isRefusal && !refused ? Level.WARN : Level.DEBUG)
+          .log("could not register instance {}; retrying: {}", id, e.getMessage());
+      registered = false;
+      refused = isRefusal && (sending == null || sending.equals(wanted));
+      sending = null;
+      if (ServerGroup.mayWorkElsewhere(e)) {
+        monitor.onFailure(agent);
+      }
+      retry.set(backoff.nextNanos());
+      completeIfSettled();
+    }
+  }
+}

@@ -1,0 +1,169 @@
+package io.paceline.consul.internal.agent;
+
+import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.internal.front.CatalogFront;
+import io.paceline.catalog.registry.Acknowledgements;
+import io.paceline.common.internal.concurrent.Futures;
+import io.paceline.common.internal.concurrent.SharedThreads;
+import io.paceline.consul.internal.client.LoadedConfig;
+import io.paceline.consul.internal.client.Pending;
+import io.paceline.consul.internal.client.ServerGroup;
+import io.paceline.consul.internal.client.ServerKind;
+import io.paceline.consul.internal.cluster.Cluster;
+import io.paceline.consul.internal.read.ConsulSource;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Connects a non-member process to Paceline agents. The agents' catalog is read by the same engine
+ * as the Consul catalog, and a {@link LeaseEngine} registers the local services. Thread-safe.
+ */
+public final class RemoteAgents implements AutoCloseable {
+  static final Acknowledgements NOT_ACKNOWLEDGED = Acknowledgements.of(0, List.of("the agent"));
+
+  private static final Duration RELEASE_MAX = Duration.ofSeconds(2);
+
+  private final ServerGroup agents;
+  private final SharedThreads.Lease sharedThreads;
+  private final CatalogFront catalog;
+  private final Cluster local;
+  private final String address;
+
+  private volatile boolean active;
+
+  // Confined to the driver thread. A read-only process has no engine.
+  private @Nullable LeaseEngine engine;
+  private boolean hasLeft;
+
+  /**
+   * Starts reading the catalog without waiting for an agent to respond. Nothing is registered until
+   * {@link #register} is called.
+   *
+   * @param local this process's services
+   * @param address the default address for instances without one, or empty to use the agent's node
+   *     address
+   */
+  public RemoteAgents(LoadedConfig config, Cluster local, String address) {
+    this.agents = ServerGroup.of(ServerKind.AGENT, config);
+    this.sharedThreads = SharedThreads.lease();
+    this.catalog = CatalogFront.open(new ConsulSource(agents, /* followAll= */ false));
+    this.local = local;
+    this.address = address;
+  }
+
+  /**
+   * Checks that an agent can register the instance for this process.
+   *
+   * @throws IllegalArgumentException if the instance is on an external node
+   */
+  public static void requireValid(ServiceInstance instance) {
+    if (instance.externalNode().isPresent()) {
+      throw new IllegalArgumentException(
+          "only a member can register an external node; give instance %s an address instead"
+              .formatted(instance.id()));
+    }
+  }
+
+  /** Returns the catalog read from the agents. It contains only the services in use. */
+  public CatalogFront catalog() {
+    return catalog;
+  }
+
+  /** Registers the local services and keeps them registered. Must be called only once. */
+  public void register() {
+    active = true;
+    local.registry().addAcknowledger(this::acknowledged);
+    local.catalog().watchAll(changed -> update(), agents.driver());
+  }
+
+  private void update() {
+    List<ServiceInstance> instances = hasLeft ? List.of() : local.registry().registrations();
+    if (engine == null && !instances.isEmpty()) {
+      engine = new LeaseEngine(agents, agents.config().settings().maxStale());
+    }
+    if (engine != null) {
+      engine.update(instances.stream().map(this::atAgent).toList());
+    }
+  }
+
+  /**
+   * Returns the instance as it is registered at the agent. This process's name is appended to the
+   * instance ID and the check IDs, because many processes share the agent's node.
+   */
+  private ServiceInstance atAgent(ServiceInstance instance) {
+    String suffix = "@" + local.localName();
+    List<CheckReport> checks =
+        instance.checks().stream()
+            .map(
+                check ->
+                    CheckReport.builder(check.id() + suffix, check.status())
+                        .name(check.name())
+                        .notes(check.notes())
+                        .output(check.output())
+                        .build())
+            .toList();
+    return instance.toBuilder()
+        .id(instance.id() + suffix)
+        .address(instance.address().orElse(address))
+        .checks(checks)
+        .build();
+  }
+
+  private CompletableFuture<Acknowledgements> acknowledged() {
+    return await(
+        Acknowledgements.TIME_LIMIT,
+        NOT_ACKNOWLEDGED,
+        () -> {
+          // Pick up any changes that the watch hasn't delivered yet.
+          update();
+          return engine == null ? Pending.of(Acknowledgements.NONE) : engine.acknowledged();
+        });
+  }
+
+  /**
+   * Drains the local services and then deregisters them from the agent. The catalog remains
+   * readable afterward.
+   *
+   * @return a future that always completes normally within five seconds
+   */
+  public CompletableFuture<Void> leave() {
+    if (!active) {
+      return Futures.DONE;
+    }
+    return local
+        .registry()
+        .drainAll()
+        .exceptionally(closed -> NOT_ACKNOWLEDGED)
+        .thenCompose(drained -> await(RELEASE_MAX, Pending.Done.DONE, this::release))
+        .thenRun(() -> active = false);
+  }
+
+  private Pending<Pending.Done> release() {
+    hasLeft = true;
+    update();
+    return engine == null ? Pending.done() : engine.settled();
+  }
+
+  /**
+   * Runs {@code work} on the driver thread. The returned future completes on a shared thread, and
+   * yields {@code fallback} if the work fails or times out.
+   */
+  private <T> CompletableFuture<T> await(Duration limit, T fallback, Supplier<Pending<T>> work) {
+    return SharedThreads.completeAfter(limit, agents.submit(work), fallback)
+        .handleAsync(
+            (result, failure) -> failure == null ? result : fallback, SharedThreads.EXECUTOR);
+  }
+
+  /** Closes the connections. Without a prior {@link #leave}, the agent treats this as a crash. */
+  @Override
+  public void close() {
+    active = false;
+    catalog.close();
+    agents.close();
+    sharedThreads.close();
+  }
+}

@@ -1,0 +1,57 @@
+package io.paceline.consul.internal.client;
+
+import java.time.Duration;
+
+/**
+ * How long a server may hold this client's blocking queries (Consul: {@code wait}).
+ *
+ * <p>The wait starts at the configured value, and shrinks if a proxy times requests out earlier. A
+ * proxy's timeout is recognized when two consecutive queries are terminated after a similar time.
+ * The wait then becomes 80 % of that time, but at least 10 s. Queries that fail simultaneously do
+ * not count, because their server may have gone down.
+ *
+ * <p>The caller supplies the time. This class is confined to the driver thread.
+ */
+final class BlockingWait {
+  private static final long WAIT_MIN_NANOS = Duration.ofSeconds(10).toNanos();
+  private static final long PROXY_TIMEOUT_MIN_NANOS = Duration.ofSeconds(5).toNanos();
+
+  private long waitNanos;
+
+  /** How long the last failed query had been held, or 0 if no proxy timeout is suspected. */
+  private long failedAfterNanos;
+
+  private long failedAt;
+
+  BlockingWait(Duration configured) {
+    this.waitNanos = configured.toNanos();
+  }
+
+  Duration get() {
+    return Duration.ofNanos(waitNanos);
+  }
+
+  /**
+   * Records a response. If it took longer than the last failed query, that failure was not a proxy
+   * timeout.
+   */
+  void onResponse(long sentAt, long nowNanos) {
+    if (nowNanos - sentAt > failedAfterNanos) {
+      failedAfterNanos = 0;
+    }
+  }
+
+  /** Records that a query has failed before its deadline. */
+  void onEarlyFailure(long sentAt, long nowNanos) {
+    long tookNanos = nowNanos - sentAt;
+    if (tookNanos < PROXY_TIMEOUT_MIN_NANOS) {
+      return;
+    }
+    if (Math.abs(tookNanos - failedAfterNanos) >= failedAfterNanos / 5) {
+      failedAfterNanos = tookNanos;
+      failedAt = nowNanos;
+    } else if (sentAt - failedAt >= 0) {
+      waitNanos = Math.min(waitNanos, Math.max(tookNanos / 5 * 4, WAIT_MIN_NANOS));
+    }
+  }
+}

@@ -1,0 +1,54 @@
+package io.paceline.consul.internal.client;
+
+import java.io.IOException;
+import java.io.InputStream;
+
+/**
+ * A response body that throws {@link BodyTooLargeException} if it exceeds a size limit. Not
+ * thread-safe.
+ */
+final class BoundedInput extends InputStream {
+  private final InputStream body;
+  private final long bytesMax;
+  private long bytes;
+
+  BoundedInput(InputStream body, long bytesMax) {
+    this.body = body;
+    this.bytesMax = bytesMax;
+  }
+
+  @Override
+  public int read() throws IOException {
+    int next = body.read();
+    count(next < 0 ? 0 : 1);
+    return next;
+  }
+
+  @Override
+  public int read(byte[] into, int offset, int length) throws IOException {
+    int read = body.read(into, offset, length);
+    count(Math.max(0, read));
+    return read;
+  }
+
+  @Override
+  public void close() throws IOException {
+    body.close();
+  }
+
+  private void count(int read) throws BodyTooLargeException {
+    bytes += read;
+    if (bytes > bytesMax) {
+      throw new BodyTooLargeException(bytesMax);
+    }
+  }
+
+  /** A response exceeded the size limit. */
+  static final class BodyTooLargeException extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    BodyTooLargeException(long bytesMax) {
+      super("the response has more than " + bytesMax + " bytes");
+    }
+  }
+}

@@ -1,0 +1,140 @@
+package io.paceline.consul.internal.client;
+
+import io.paceline.catalog.Subscription;
+import io.paceline.common.internal.ratelimit.Backoff;
+import io.paceline.consul.ConsulException;
+import io.paceline.consul.ReadConsistency;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs a stale-mode blocking query in a loop to notify an engine of changes without polling.
+ * Responses are only hints: they may be outdated or duplicated, and a hung server sends none at
+ * all. The engine must therefore confirm a change before acting on it.
+ *
+ * <p>The watch does not probe its server. Instead, it uses the same server as this process's other
+ * requests and restarts when they fail over or recover, so session renewals double as its health
+ * check. This class is confined to the driver thread.
+ */
+public final class ChangeWatch implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(ChangeWatch.class);
+
+  private static final Duration GAP = Duration.ofSeconds(1);
+
+  /** Receives each response. */
+  @FunctionalInterface
+  public interface Listener {
+    void onResponse(ConsulResponse response) throws ConsulException;
+  }
+
+  private final ServerGroup servers;
+  private final List<String> path;
+  private final Listener listener;
+  private final Backoff backoff;
+  private final Alarm next;
+
+  private final Duration waitMax;
+  private final List<Subscription> subscriptions;
+
+  private long index; // valid for the current server only
+  private Pending<Long> running = Pending.none();
+  private boolean closed;
+
+  /**
+   * Starts watching a path under {@code /v1}. A server holds a query for at most {@code waitMax}.
+   */
+  public ChangeWatch(ServerGroup servers, List<String> path, Duration waitMax, Listener listener) {
+    this.servers = servers;
+    this.path = path;
+    this.listener = listener;
+    this.backoff = Backoff.withFullJitter(GAP, Duration.ofSeconds(30), servers.random());
+    this.waitMax = waitMax;
+    this.next = new Alarm(servers.driver(), this::send);
+    this.subscriptions =
+        List.of(
+            servers.onSwitch(this::startOver),
+            servers.onRecovery(() -> servers.driver().execute(this::onRecovery)));
+    next.set(GAP.toNanos());
+  }
+
+  /**
+   * Returns whether a query is waiting for a change. If a backup is restored between two queries,
+   * the watch does not notice.
+   */
+  public boolean isWaiting() {
+    return index > 0 && running.isOpen();
+  }
+
+  private void startOver() {
+    index = 0;
+    // Restart only an in-flight query. Don't cut a backoff short, because all servers may be
+    // failing.
+    if (running.isOpen()) {
+      running.cancel();
+      scheduleNext(0);
+    }
+  }
+
+  private void onRecovery() {
+    startOver();
+    scheduleNext(0);
+  }
+
+  private void send() {
+    ConsulAddress server = servers.current();
+
+    Duration wait = Collections.min(List.of(servers.blockingWait(), waitMax));
+    ConsulRequest query =
+        ConsulRequest.get(servers.requestDeadline(), path.toArray(String[]::new))
+            .with(ReadConsistency.STALE)
+            .blocking(index, wait);
+    boolean inCatalog = !path.get(0).equals("session");
+    running =
+        (inCatalog ? servers.watches().send(server, query) : servers.sendTo(server, query))
+            .map(
+                response -> {
+                  listener.onResponse(response);
+                  return response.headers().index().orElse(0);
+                });
+    running.onResult(this::onIndex, e -> onFailure(server, e));
+  }
+
+  /**
+   * Stores the index and schedules the next query. If the index went backwards, it is reset to 0,
+   * as the Consul documentation requires.
+   */
+  private void onIndex(long received) {
+    index = received < index ? 0 : received;
+    if (index > 0) {
+      backoff.reset();
+    }
+    scheduleNext(index > 0 ? 0 : backoff.nextNanos());
+  }
+
+  private void onFailure(ConsulAddress server, ConsulException e) {
+    log.debug("could not watch {}; retrying: {}", path, e.getMessage());
+    if (ServerGroup.mayWorkElsewhere(e)) {
+      servers.use(servers.pick(server));
+    }
+
+    index = 0;
+    scheduleNext(backoff.nextNanos());
+  }
+
+  private void scheduleNext(long extraNanos) {
+    if (!closed) {
+      next.set(GAP.toNanos() + extraNanos);
+    }
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+    subscriptions.forEach(Subscription::close);
+    next.cancel();
+    running.cancel();
+  }
+}

@@ -1,0 +1,117 @@
+package io.paceline.consul.internal.client;
+
+import io.paceline.consul.ConsulException;
+import io.paceline.consul.ConsulException.Kind;
+import io.paceline.consul.internal.client.WireRequest.Reuse;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * A pool of connections to one server for one kind of request. Exchanges take the most recently
+ * used available connection, which lets surplus connections expire. If the pool is exhausted, an
+ * exchange waits up to the connect timeout. Confined to the transport's event loop.
+ */
+final class ConnectionPool {
+  /**
+   * The idle timeout for spare connections. It is short because other processes may share the
+   * server's connection limit, but long enough to span the pause between two blocking queries.
+   */
+  private static final Duration SPARE_IDLE_MAX = Duration.ofSeconds(3);
+
+  private record Waiting(Exchange exchange, Future<?> timeout) {}
+
+  /** Whether new connections may use pipelining. Shared by all of the transport's pools. */
+  final AtomicBoolean pipelining;
+
+  private final LoadedConfig config;
+  private final Dialer dialer;
+  private final Duration idleMax;
+  private final Runnable onEmpty;
+
+  private final Deque<ServerConnection> connections = new ArrayDeque<>();
+  private final Deque<Waiting> waiting = new ArrayDeque<>();
+
+  /** Creates a pool that runs {@code onEmpty} whenever its last connection has closed. */
+  ConnectionPool(
+      LoadedConfig config,
+      Dialer dialer,
+      Duration idleMax,
+      AtomicBoolean pipelining,
+      Runnable onEmpty) {
+    this.config = config;
+    this.dialer = dialer;
+    this.idleMax = idleMax;
+    this.pipelining = pipelining;
+    this.onEmpty = onEmpty;
+  }
+
+  void send(Exchange exchange) {
+    boolean full = connections.size() >= exchange.request.pool().connections();
+    Optional<ServerConnection> usable =
+        connections.stream().filter(one -> one.canCarry(exchange)).findFirst();
+    if (usable.isPresent() && (full || exchange.request.reuse() != Reuse.NEVER)) {
+      usable.get().send(exchange);
+    } else if (full) {
+      enqueue(exchange);
+    } else {
+      ServerConnection added = new ServerConnection(this, config, dialer.dial(exchange.server));
+      connections.addFirst(added);
+      added.send(exchange);
+    }
+  }
+
+  private void enqueue(Exchange exchange) {
+    String text = "too many concurrent requests to " + exchange.server;
+    Future<?> timeout =
+        exchange.after(
+            config.connectTimeout(),
+            () -> exchange.fail(new ConsulException(Kind.OVERLOADED, text)));
+    Waiting place = new Waiting(exchange, timeout);
+    waiting.add(place);
+    exchange.onAbort(
+        () -> {
+          waiting.remove(place);
+          timeout.cancel(false);
+        });
+  }
+
+  /**
+   * Returns an idle connection to the pool. It gets the long idle timeout only if all other
+   * connections are idle too.
+   */
+  void onIdle(ServerConnection connection) {
+    connections.remove(connection);
+    boolean spare = !connections.stream().allMatch(ServerConnection::isIdle);
+    connections.forEach(other -> other.expireWithin(SPARE_IDLE_MAX));
+    connections.addFirst(connection);
+    connection.expireWithin(spare ? SPARE_IDLE_MAX : idleMax);
+    serveWaiting();
+  }
+
+  /** Removes a closed connection and resends its unanswered requests. */
+  void onClosed(ServerConnection connection, List<Exchange> unanswered) {
+    connections.remove(connection);
+    unanswered.forEach(this::send);
+    serveWaiting();
+    if (connections.isEmpty()) {
+      onEmpty.run();
+    }
+  }
+
+  private void serveWaiting() {
+    Waiting next = waiting.poll();
+    if (next != null) {
+      next.timeout().cancel(false);
+      send(next.exchange());
+    }
+  }
+
+  void closeIdle() {
+    connections.stream().filter(ServerConnection::isIdle).toList().forEach(ServerConnection::close);
+  }
+}

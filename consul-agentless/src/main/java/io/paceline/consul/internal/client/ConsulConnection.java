@@ -1,0 +1,74 @@
+package io.paceline.consul.internal.client;
+
+import io.paceline.catalog.internal.front.CatalogFront;
+import io.paceline.common.internal.concurrent.SharedThreads;
+import io.paceline.consul.ConsulException;
+import io.paceline.consul.internal.read.ConsulFront;
+import io.paceline.consul.internal.read.ConsulSource;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The implementation of {@code ConsulServers}. It owns the client for one datacenter's servers and
+ * the catalogs that use that client. Thread-safe.
+ */
+public final class ConsulConnection implements AutoCloseable {
+  private final ServerGroup group;
+  private final List<CatalogFront> catalogs = new ArrayList<>();
+  private final SharedThreads.Lease sharedThreads = SharedThreads.lease();
+  private boolean closed; // guarded by this
+
+  public ConsulConnection(ServerGroup group) {
+    this.group = group;
+  }
+
+  /** Creates the client without connecting. */
+  public static ConsulConnection of(LoadedConfig config) {
+    return new ConsulConnection(ServerGroup.of(config));
+  }
+
+  /**
+   * Starts watching Consul's catalog with blocking queries, and returns a catalog that answers from
+   * memory. It runs until this client is closed, so call this method once and keep the result.
+   *
+   * @throws IllegalStateException if this client is closed
+   */
+  public ConsulFront startCatalog() {
+    return start(/* followAll= */ false);
+  }
+
+  /**
+   * Like {@link #startCatalog}, but tracks all services and nodes from the start. The server
+   * resends the entire catalog on every change.
+   */
+  public ConsulFront startFullCatalog() {
+    return start(/* followAll= */ true);
+  }
+
+  private synchronized ConsulFront start(boolean followAll) {
+    if (closed) {
+      throw new IllegalStateException("the Consul client is closed");
+    }
+    ConsulFront catalog = new ConsulFront(new ConsulSource(group, followAll));
+    catalogs.add(catalog);
+    return catalog;
+  }
+
+  public ServerGroup group() {
+    return group;
+  }
+
+  /**
+   * Closes the catalogs and aborts in-flight requests, whose callers get a {@link ConsulException}.
+   */
+  @Override
+  public void close() {
+    synchronized (this) {
+      // No catalogs can be added after this point, so the list is safe to read without the lock.
+      closed = true;
+    }
+    catalogs.forEach(CatalogFront::close);
+    group.close();
+    sharedThreads.close();
+  }
+}

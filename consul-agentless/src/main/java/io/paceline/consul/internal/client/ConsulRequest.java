@@ -1,0 +1,181 @@
+package io.paceline.consul.internal.client;
+
+import io.paceline.catalog.Bytes;
+import io.paceline.consul.ReadConsistency;
+import io.paceline.consul.internal.client.WireRequest.Pool;
+import io.paceline.consul.internal.client.WireRequest.Reuse;
+import io.paceline.consul.internal.json.GoDuration;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * One request to Consul's HTTP API, independent of the target server.
+ *
+ * @param method the HTTP method
+ * @param segments the path after {@code /v1}, unescaped
+ * @param query the parameters in order; a parameter with an empty value is a flag
+ * @param body the JSON body, or empty if there is none
+ * @param deadline the timeout for the whole exchange, from the wait for a connection to the last
+ *     byte
+ * @param token the ACL token, or {@link ConsulToken#NONE} to use this process's token
+ * @param reuse which connection the request may use
+ */
+public record ConsulRequest(
+    Method method,
+    List<String> segments,
+    Map<String, String> query,
+    String body,
+    Duration deadline,
+    ConsulToken token,
+    Reuse reuse) {
+
+  public enum Method {
+    GET,
+    PUT,
+    POST
+  }
+
+  public ConsulRequest {
+    segments = List.copyOf(segments);
+    query = Collections.unmodifiableMap(new LinkedHashMap<>(query));
+    if (segments.stream().anyMatch(s -> s.isEmpty() || s.equals(".") || s.equals(".."))) {
+      // Reject dot segments, because a proxy could normalize them and change the path.
+      throw new IllegalArgumentException("a path segment is empty, \".\" or \"..\": " + segments);
+    }
+  }
+
+  public static ConsulRequest get(Duration deadline, String... segments) {
+    return new ConsulRequest(
+        Method.GET, List.of(segments), Map.of(), "", deadline, ConsulToken.NONE, Reuse.IDLE);
+  }
+
+  public static ConsulRequest put(Duration deadline, String body, String... segments) {
+    return new ConsulRequest(
+        Method.PUT, List.of(segments), Map.of(), body, deadline, ConsulToken.NONE, Reuse.IDLE);
+  }
+
+  public static ConsulRequest post(Duration deadline, String body, String... segments) {
+    return new ConsulRequest(
+        Method.POST, List.of(segments), Map.of(), body, deadline, ConsulToken.NONE, Reuse.IDLE);
+  }
+
+  /** Returns the timeout of a blocking query. The server adds up to 1/16 of the wait as jitter. */
+  public static Duration blockingDeadline(Duration requestTimeout, Duration wait) {
+    return wait.plus(wait.dividedBy(16)).plus(requestTimeout);
+  }
+
+  public ConsulRequest with(String parameter, String value) {
+    Map<String, String> more = new LinkedHashMap<>(query);
+    more.put(parameter, value);
+    return new ConsulRequest(method, segments, more, body, deadline, token, reuse);
+  }
+
+  public ConsulRequest with(ConsulToken other) {
+    return new ConsulRequest(method, segments, query, body, deadline, other, reuse);
+  }
+
+  public ConsulRequest with(Reuse other) {
+    return new ConsulRequest(method, segments, query, body, deadline, token, other);
+  }
+
+  public ConsulRequest with(ReadConsistency consistency) {
+    return switch (consistency) {
+      case DEFAULT -> this;
+      case STALE -> with("stale", "");
+      case CONSISTENT -> with("consistent", "");
+    };
+  }
+
+  /** Returns whether the server may hold the response back until something changes. */
+  public boolean isBlocking() {
+    return query.containsKey("index");
+  }
+
+  /** Returns the index that the query blocks on, or 0 for a non-blocking request. */
+  long index() {
+    return Long.parseLong(query.getOrDefault("index", "0"));
+  }
+
+  /** Returns this read as a blocking query, or unchanged if the index is 0. */
+  public ConsulRequest blocking(long index, Duration wait) {
+    if (index == 0) {
+      return this;
+    }
+    Duration longer = blockingDeadline(deadline, wait);
+    return new ConsulRequest(method, segments, query, body, longer, token, Reuse.IDLE)
+        .with("index", Long.toString(index))
+        .with("wait", wait.toMillis() + "ms");
+  }
+
+  /** Returns how long a server may hold the request. */
+  Duration blockingWait() {
+    return GoDuration.parse(query.getOrDefault("wait", "0s")).orElseThrow();
+  }
+
+  /** Returns a non-blocking copy of this query. */
+  ConsulRequest nonBlocking(Duration timeout) {
+    Map<String, String> fewer = new LinkedHashMap<>(query);
+    fewer.remove("index");
+    fewer.remove("wait");
+    return new ConsulRequest(method, segments, fewer, body, timeout, token, reuse);
+  }
+
+  /**
+   * Returns a copy of this request with a filter that matches no nodes, making it cheap to serve.
+   */
+  ConsulRequest matchingNoNode() {
+    return with("node-meta", "_none:_none");
+  }
+
+  /** Returns a cheap, stale-mode copy of this query that fetches only the index. */
+  ConsulRequest indexOnly() {
+    return matchingNoNode().with(ReadConsistency.STALE).with(Reuse.PIPELINED);
+  }
+
+  /** Returns the escaped path and query. They contain no secret, so they may be logged. */
+  public String target() {
+    String path = segments.stream().map(s -> "/" + escape(s)).collect(Collectors.joining());
+    List<String> parameters = new ArrayList<>();
+    query.forEach((k, v) -> parameters.add(v.isEmpty() ? escape(k) : escape(k) + "=" + escape(v)));
+    return "/v1" + path + (parameters.isEmpty() ? "" : "?" + String.join("&", parameters));
+  }
+
+  private Pool pool() {
+    if (isBlocking()) {
+      return Pool.WATCHES;
+    }
+    // Lease renewals are long polls too. They can borrow the FORWARDED pool, because only
+    // non-agents renew leases and they have no other use for that pool.
+    return query.containsKey("wait") ? Pool.FORWARDED : Pool.CONTROL;
+  }
+
+  public WireRequest toWire() {
+    return new WireRequest(
+        method.name(),
+        target(),
+        Map.of(),
+        Optional.of(token).filter(ConsulToken::isPresent),
+        Bytes.utf8(body),
+        deadline,
+        pool(),
+        reuse);
+  }
+
+  /** Percent-encodes text. URLEncoder is meant for forms, and differs from RFC 3986 only in "+". */
+  public static String escape(String text) {
+    return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
+  }
+
+  @Override
+  public String toString() {
+    return method + " " + target();
+  }
+}

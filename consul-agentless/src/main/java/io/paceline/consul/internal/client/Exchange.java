@@ -1,0 +1,149 @@
+package io.paceline.consul.internal.client;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.EventLoop;
+import io.netty.handler.codec.http.HttpResponse;
+import io.paceline.common.internal.concurrent.LoggedTask;
+import io.paceline.common.internal.net.SocketErrors;
+import io.paceline.common.internal.validation.DisplayText;
+import io.paceline.consul.ConsulException;
+import io.paceline.consul.ConsulException.Kind;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An in-flight request, from acquiring a connection to reading the last byte of the response. It
+ * completes exactly once. It is confined to the transport's event loop.
+ */
+final class Exchange {
+  /** Receives the response on the event loop. It must not block. */
+  interface Receiver {
+    /** Receives the status and the headers. Throwing an exception rejects the response. */
+    void onHead(HttpResponse head, Exchange exchange) throws IOException;
+
+    /** Receives a body chunk, which is valid only during the call. Throw to reject the response. */
+    void onContent(ByteBuf part, Exchange exchange) throws IOException;
+
+    void onEnd();
+
+    void onFailure(ConsulException failure);
+  }
+
+  final ConsulAddress server;
+  final WireRequest request;
+  final Receiver receiver;
+
+  private final EventLoop loop;
+  private Runnable onAbort = () -> {};
+  private Runnable onEnd = () -> {};
+  private @Nullable ServerConnection connection;
+  private @Nullable Future<?> deadline;
+  private boolean ended;
+
+  Exchange(EventLoop loop, ConsulAddress server, WireRequest request, Receiver receiver) {
+    this.loop = loop;
+    this.server = server;
+    this.request = request;
+    this.receiver = receiver;
+  }
+
+  /** Starts the deadline timer. If it expires, the exchange fails and {@code onTimeout} runs. */
+  void startDeadline(Runnable onTimeout) {
+    deadline =
+        after(
+            request.deadline(),
+            () -> {
+              fail(new ConsulException(Kind.UNREACHABLE, timeoutMessage()));
+              if (connection != null) {
+                connection.fail(new IOException("another request on the connection timed out"));
+              }
+              onTimeout.run();
+            });
+  }
+
+  String timeoutMessage() {
+    return server + ": no response within " + DisplayText.of(request.deadline());
+  }
+
+  /**
+   * Cancels the deadline timer. Streaming receivers call this because they enforce their own
+   * timeouts.
+   */
+  void stopDeadline() {
+    if (deadline != null) {
+      deadline.cancel(false);
+    }
+  }
+
+  Future<?> after(Duration delay, Runnable task) {
+    return loop.schedule(LoggedTask.of(task), delay.toNanos(), TimeUnit.NANOSECONDS);
+  }
+
+  /** Sets the action that releases the exchange's queue slot or connection after a failure. */
+  void onAbort(Runnable action) {
+    onAbort = action;
+  }
+
+  void onEnd(Runnable action) {
+    onEnd = action;
+  }
+
+  void attach(ServerConnection sending) {
+    connection = sending;
+  }
+
+  /** Pauses or resumes reading the response, which applies TCP backpressure to the server. */
+  void setReading(boolean reading) {
+    if (connection != null && !ended) {
+      connection.setReading(reading);
+    }
+  }
+
+  boolean hasEnded() {
+    return ended;
+  }
+
+  void succeed() {
+    if (end()) {
+      receiver.onEnd();
+    }
+  }
+
+  void cancel() {
+    fail(new ConsulException(Kind.CANCELLED, "closed while waiting for " + server));
+  }
+
+  /** Fails the exchange because its connection broke or could not be opened. */
+  void failUnreachable(Throwable cause) {
+    String what = SocketErrors.describe(cause);
+    Throwable marked = connection == null ? new NotSentException(cause) : cause;
+    fail(new ConsulException(Kind.UNREACHABLE, server + ": " + what, marked));
+  }
+
+  void fail(ConsulException failure) {
+    if (end()) {
+      onAbort.run();
+      receiver.onFailure(failure);
+    }
+  }
+
+  private boolean end() {
+    boolean first = !ended;
+    ended = true;
+    stopDeadline();
+    onEnd.run();
+    return first;
+  }
+
+  /** Marks a failure that occurred before any byte of the request was sent. */
+  static final class NotSentException extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    NotSentException(Throwable cause) {
+      super(cause);
+    }
+  }
+}

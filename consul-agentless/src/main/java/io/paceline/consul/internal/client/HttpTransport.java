@@ -1,0 +1,209 @@
+package io.paceline.consul.internal.client;
+
+import static java.util.Objects.requireNonNull;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.nio.NioEventLoopGroup;
+import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpUtil;
+import io.netty.util.concurrent.FastThreadLocalThread;
+import io.paceline.common.internal.concurrent.LoggedTask;
+import io.paceline.common.internal.concurrent.OwnedThreads;
+import io.paceline.consul.ConsulException;
+import io.paceline.consul.ConsulException.Kind;
+import io.paceline.consul.internal.client.BoundedInput.BodyTooLargeException;
+import io.paceline.consul.internal.client.WireRequest.Pool;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An asynchronous HTTP/1.1 client for Consul servers that runs on a single Netty event loop (ADR
+ * 126). Each call sends one request to one server. The client does not retry failed requests,
+ * follow redirects, store cookies, use the JVM's proxy settings or log headers.
+ *
+ * <p>Each request is represented by an {@link Exchange}. The server's {@link ConnectionPool}
+ * assigns it a {@link ServerConnection}, using the {@link Dialer} to open one if necessary. The
+ * connection passes the response to the exchange's receiver. A failure, timeout or cancellation
+ * closes the connection, because HTTP/1.1 has no other way to abort a request.
+ *
+ * <p>Thread-safe; only {@link #close} blocks.
+ */
+public final class HttpTransport implements AutoCloseable {
+  /**
+   * The idle timeout. It is longer than the session renewal interval, and shorter than the servers'
+   * 120 s idle timeout.
+   */
+  private static final Duration IDLE_MAX = Duration.ofSeconds(30);
+
+  private static final Duration CLOSE_MAX = Duration.ofSeconds(2);
+
+  private record Route(ConsulAddress server, Pool pool) {}
+
+  private final LoadedConfig config;
+  private final Duration idleMax;
+  private final OwnedThreads thread =
+      new OwnedThreads(work -> new FastThreadLocalThread(work, "paceline-consul-io"));
+  private final EventLoopGroup group;
+  private final EventLoop loop;
+  private final Dialer dialer;
+  private boolean closed; // guarded by this
+
+  // Confined to the event loop.
+  private final Map<Route, ConnectionPool> pools = new HashMap<>();
+  private final AtomicBoolean pipelining = new AtomicBoolean(true);
+  private final Set<Exchange> exchanges = new LinkedHashSet<>();
+
+  /** Creates the client. Its thread starts with the first request. */
+  public HttpTransport(LoadedConfig config) {
+    this(config, IDLE_MAX);
+  }
+
+  // NioEventLoopGroup is deprecated in Netty 4.2, but 4.1 lacks its replacement (ADR 106).
+  @SuppressWarnings("deprecation")
+  HttpTransport(LoadedConfig config, Duration idleMax) {
+    this.config = config;
+    this.idleMax = idleMax;
+    this.group = new NioEventLoopGroup(1, thread);
+    this.loop = group.next();
+    this.dialer = new Dialer(config, loop);
+  }
+
+  /**
+   * Sends a request and buffers the response. Canceling the future aborts the request.
+   *
+   * @return a future that completes on the event loop with the response, regardless of its status.
+   *     It fails with {@link ConsulException} if there is no complete response
+   */
+  public CompletableFuture<ConsulResponse> fetch(ConsulAddress server, ConsulRequest request) {
+    Buffer buffer = new Buffer();
+    Exchange exchange = newExchange(server, request.toWire(), buffer);
+    buffer.response.whenComplete(
+        (response, failure) -> {
+          if (buffer.response.isCancelled()) {
+            onLoop(exchange::cancel);
+          }
+        });
+    start(exchange);
+    return buffer.response;
+  }
+
+  /** Sends a request and streams the response. */
+  StreamedResponse open(ConsulAddress server, WireRequest request) {
+    StreamedResponse response = new StreamedResponse(this, server, request);
+    start(response.exchange());
+    return response;
+  }
+
+  /** Looks up the addresses of a host, without blocking. */
+  CompletableFuture<List<InetAddress>> resolve(String host) {
+    return dialer.resolve(host);
+  }
+
+  /**
+   * Returns whether the request failed before any of it was sent, in which case even a write is
+   * safe to retry.
+   */
+  public static boolean wasNotSent(ConsulException e) {
+    return e.getCause() instanceof Exchange.NotSentException;
+  }
+
+  Exchange newExchange(ConsulAddress server, WireRequest request, Exchange.Receiver receiver) {
+    return new Exchange(loop, server, request, receiver);
+  }
+
+  private void start(Exchange exchange) {
+    if (!onLoop(() -> dispatch(exchange))) {
+      exchange.receiver.onFailure(new ConsulException(Kind.CANCELLED, "closed"));
+    }
+  }
+
+  /**
+   * Runs the task on the event loop. If the transport is closed, drops the task and returns false.
+   */
+  synchronized boolean onLoop(Runnable task) {
+    if (!closed) {
+      loop.execute(LoggedTask.of(task));
+    }
+    return !closed;
+  }
+
+  private void dispatch(Exchange exchange) {
+    exchanges.add(exchange);
+    exchange.onEnd(() -> exchanges.remove(exchange));
+    // Close all idle connections on a timeout. This host's address may have changed, in which case
+    // they are dead too.
+    exchange.startDeadline(() -> List.copyOf(pools.values()).forEach(ConnectionPool::closeIdle));
+    pools
+        .computeIfAbsent(
+            new Route(exchange.server, exchange.request.pool()),
+            route ->
+                new ConnectionPool(config, dialer, idleMax, pipelining, () -> pools.remove(route)))
+        .send(exchange);
+  }
+
+  /** Fails in-flight requests, closes all connections, and waits for the thread to exit. */
+  @Override
+  public void close() {
+    synchronized (this) {
+      onLoop(() -> List.copyOf(exchanges).forEach(Exchange::cancel));
+      closed = true;
+    }
+    group.shutdownGracefully(0, CLOSE_MAX.toSeconds(), TimeUnit.SECONDS);
+    thread.join(CLOSE_MAX);
+  }
+
+  /** Buffers the raw response body. Decompression is deferred until it is parsed. */
+  private final class Buffer implements Exchange.Receiver {
+    final CompletableFuture<ConsulResponse> response = new CompletableFuture<>();
+    private final ByteArrayOutputStream body = new ByteArrayOutputStream();
+    private @Nullable HttpResponse head;
+
+    @Override
+    public void onHead(HttpResponse received, Exchange exchange) throws IOException {
+      head = received;
+      requireRoomFor(HttpUtil.getContentLength(received, 0L));
+    }
+
+    @Override
+    public void onContent(ByteBuf part, Exchange exchange) throws IOException {
+      requireRoomFor(part.readableBytes());
+      part.readBytes(body, part.readableBytes());
+    }
+
+    private void requireRoomFor(long bytes) throws IOException {
+      if (bytes > config.bodyBytesMax() - body.size()) {
+        throw new BodyTooLargeException(config.bodyBytesMax());
+      }
+    }
+
+    @Override
+    public void onEnd() {
+      HttpResponse received = requireNonNull(head);
+      response.complete(
+          new ConsulResponse(
+              received.status().code(),
+              ConsulResponse.Headers.parse(received.headers()::get),
+              body.toByteArray(),
+              "gzip".equalsIgnoreCase(received.headers().get("Content-Encoding")),
+              config.bodyBytesMax()));
+    }
+
+    @Override
+    public void onFailure(ConsulException failure) {
+      response.completeExceptionally(failure);
+    }
+  }
+}

@@ -1,0 +1,600 @@
+package io.paceline.consul.internal.client;
+
+import static java.util.Objects.requireNonNull;
+
+import io.paceline.catalog.Subscription;
+import io.paceline.common.internal.concurrent.Unloading;
+import io.paceline.common.internal.validation.RequiredLibraries;
+import io.paceline.consul.ConsulException;
+import io.paceline.consul.ConsulException.Kind;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The client underlying {@code ConsulConnection}. The first request goes to a random server, and
+ * later requests stick to that server. If a failed request might succeed elsewhere, it fails over
+ * to a server that has not failed recently. Retrying after all servers have failed is up to the
+ * caller.
+ *
+ * <p>The client uses its {@link ConsulDriver} to read the clock and send requests. {@link #send}
+ * and {@link #sendTo} must be called on the driver thread. All other methods are thread-safe.
+ */
+public final class ServerGroup implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(ServerGroup.class);
+
+  private static final Pattern UNKNOWN_FIELD = Pattern.compile("unknown field \"([^\"]{1,64})\"");
+
+  private final ServerKind kind;
+  private final LoadedConfig config;
+  // Only needed to forward requests, so it is null in simulations.
+  private final @Nullable HttpTransport transport;
+  private final ConsulDriver driver;
+  private final BlockingWait blockingWait;
+
+  private final WatchScheduler watches;
+  private final Map<ConsulAddress, ServerName> names = new LinkedHashMap<>();
+  private final AtomicBoolean outage = new AtomicBoolean();
+  private final List<Runnable> recoveryListeners = new CopyOnWriteArrayList<>();
+
+  private final List<Runnable> switchListeners = new CopyOnWriteArrayList<>();
+  private final Set<CompletableFuture<?>> submitted = ConcurrentHashMap.newKeySet();
+  private volatile @Nullable DatacenterCheck datacenterCheck;
+  private volatile boolean closed;
+
+  private final LongAdder requests = new LongAdder();
+  private volatile Optional<String> defaultAclPolicy = Optional.empty();
+  private final Map<ConsulAddress, CircuitBreaker> breakers = new LinkedHashMap<>();
+
+  /**
+   * The server that {@link #send} tries first. Sticking to one server minimizes the number of
+   * requests sent to a hung server, which would apply them when it resumes, after newer requests
+   * have gone elsewhere. Confined to the driver thread.
+   */
+  private @Nullable ConsulAddress lastUsed;
+
+  /** JSON fields to omit from requests because this cluster's servers do not support them. */
+  private final Set<String> unknownFields = new TreeSet<>();
+
+  /** Creates a client with a dedicated thread. Closing it closes the transport. */
+  public ServerGroup(
+      LoadedConfig config, HttpTransport transport, LongSupplier nanoTime, RandomGenerator random) {
+    this(ServerKind.CONSUL, config, transport, new ThreadDriver(transport, nanoTime, random));
+  }
+
+  /** Creates a client that runs on the given driver. Closing the client closes the driver. */
+  public ServerGroup(ServerKind kind, LoadedConfig config, ConsulDriver driver) {
+    this(kind, config, null, driver);
+  }
+
+  private ServerGroup(
+      ServerKind kind,
+      LoadedConfig config,
+      @Nullable HttpTransport transport,
+      ConsulDriver driver) {
+    this.kind = kind;
+    this.config = config;
+    this.blockingWait = new BlockingWait(config.blockingQueryWait());
+    this.transport = transport;
+    this.driver = driver;
+    this.watches = new WatchScheduler(this);
+    for (ConsulAddress server : config.servers()) {
+      names.put(server, new ServerName(server, driver, this::updateServers));
+    }
+    updateServers();
+  }
+
+  /** Creates the client without connecting. */
+  public static ServerGroup of(LoadedConfig config) {
+    return of(ServerKind.CONSUL, config);
+  }
+
+  /** Like {@link #of(LoadedConfig)}, but for servers of any kind. */
+  public static ServerGroup of(ServerKind kind, LoadedConfig config) {
+    RequiredLibraries.of("the Consul client")
+        .requireNetty()
+        .require("io.netty", "netty-codec-http", "io.netty.handler.codec.http.HttpRequest")
+        .require("com.google.code.gson", "gson", "com.google.gson.JsonElement")
+        .require(
+            "com.github.ben-manes.caffeine",
+            "caffeine",
+            "com.github.benmanes.caffeine.cache.Cache");
+    Unloading.initializeNetty();
+    HttpTransport transport = new HttpTransport(config);
+    return new ServerGroup(
+        kind, config, transport, new ThreadDriver(transport, System::nanoTime, new Random()));
+  }
+
+  /**
+   * Returns whether a response may have been filtered by ACLs. Consul reports filtering only for
+   * requests with a token, so anonymous requests are assumed to be filtered if the default policy
+   * is deny.
+   */
+  public boolean mayHide(ConsulResponse.Headers headers) {
+    return headers.filteredByAcls() || (headers.defaultDeny() && !config().token().isPresent());
+  }
+
+  public ServerKind kind() {
+    return kind;
+  }
+
+  public LoadedConfig config() {
+    return config;
+  }
+
+  /** Returns the servers: one for each IP address of each configured host. */
+  public synchronized List<ConsulAddress> addresses() {
+    return List.copyOf(breakers.keySet());
+  }
+
+  /** Returns the number of requests sent to all servers, including failed ones. */
+  public long requests() {
+    return requests.sum();
+  }
+
+  /**
+   * Returns the default ACL policy ("allow" or "deny") from the last successful response, if any.
+   */
+  public Optional<String> defaultAclPolicy() {
+    return defaultAclPolicy;
+  }
+
+  /** Like {@link #send}, but blocks. Never call it on the driver thread. */
+  public ConsulResponse call(ConsulRequest request) throws ConsulException {
+    return await(() -> send(request));
+  }
+
+  /**
+   * Submits work to the driver thread from any other thread. The returned future completes on the
+   * driver thread, so its callbacks must not block. It fails with {@code CANCELLED} if this client
+   * is closed first. Canceling the future cancels the work.
+   */
+  @SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
+  public <T> CompletableFuture<T> submit(Supplier<Pending<T>> work) {
+    CompletableFuture<T> result = new CompletableFuture<>();
+    submitted.add(result);
+    result.whenComplete((value, failure) -> submitted.remove(result));
+    driver.execute(
+        () -> {
+          Pending<T> running = Pending.done().then(start -> work.get());
+          running.onResult(result::complete, result::completeExceptionally);
+          result.whenComplete((value, failure) -> driver.execute(running::cancel));
+        });
+    if (closed) {
+      failSubmitted();
+    }
+    return result;
+  }
+
+  /** Like {@link #submit}, but blocks until completion. Never call it on the driver thread. */
+  public <T> T await(Supplier<Pending<T>> work) throws ConsulException {
+    try {
+      return submit(work).join();
+    } catch (CompletionException e) {
+      if (e.getCause() instanceof ConsulException failure) {
+        throw failure;
+      }
+      throw e;
+    }
+  }
+
+  private void failSubmitted() {
+    submitted.forEach(
+        one -> one.completeExceptionally(new ConsulException(Kind.CANCELLED, "closed")));
+  }
+
+  /** Returns the driver that runs this client's engines. */
+  public ConsulDriver driver() {
+    return driver;
+  }
+
+  /**
+   * Tries the servers in turn until one responds with status 200. If none does, the result is the
+   * last server's failure. Call it on the driver thread.
+   */
+  public Pending<ConsulResponse> send(ConsulRequest request) {
+    return send(request, lastUsed);
+  }
+
+  /** Like {@link #send(ConsulRequest)}, but tries the given server first if it is available. */
+  public Pending<ConsulResponse> send(ConsulRequest request, @Nullable ConsulAddress preferred) {
+    List<ConsulAddress> order = order(null);
+    return failOver(
+        preferred != null && order.contains(preferred) ? preferred : order.get(0),
+        request,
+        new HashSet<>());
+  }
+
+  private Pending<ConsulResponse> failOver(
+      ConsulAddress server, ConsulRequest request, Set<ConsulAddress> tried) {
+    use(server);
+    tried.add(server);
+    return sendTo(server, request)
+        .recover(
+            e -> {
+              List<ConsulAddress> remaining = available();
+              remaining.removeAll(tried);
+              if (!mayWorkElsewhere(e) || remaining.isEmpty()) {
+                throw e;
+              }
+              log.debug("{} at {} failed: {}", request, server, e.getMessage());
+              return failOver(remaining.get(0), request, tried);
+            });
+  }
+
+  /** Returns the scheduler for catalog watches. It must only be used on the driver thread. */
+  public WatchScheduler watches() {
+    return watches;
+  }
+
+  /** Returns the server that {@link #send} tries first. Call it on the driver thread. */
+  ConsulAddress current() {
+    List<ConsulAddress> available = order(null);
+    if (lastUsed == null || !available.contains(lastUsed)) {
+      use(available.get(0));
+    }
+    return requireNonNull(lastUsed);
+  }
+
+  /** Switches to the given server. Must be called on the driver thread. */
+  void use(ConsulAddress server) {
+    if (!server.equals(lastUsed)) {
+      lastUsed = server;
+      switchListeners.forEach(Runnable::run);
+    }
+  }
+
+  /** Registers a listener that runs on the driver thread whenever the current server changes. */
+  Subscription onSwitch(Runnable listener) {
+    switchListeners.add(listener);
+    return () -> switchListeners.remove(listener);
+  }
+
+  /**
+   * Sends a request to this server only. A status other than 200 is a failure. Call it on the
+   * driver thread.
+   */
+  public Pending<ConsulResponse> sendTo(ConsulAddress server, ConsulRequest request) {
+    DatacenterCheck check = datacenterCheck;
+    if (check == null || check.isDone()) {
+      return sendUnchecked(server, request);
+    }
+    Duration deadline = request.index() > 0 ? requestDeadline() : request.deadline();
+    return check.verifyThen(
+        server,
+        deadline,
+        read -> sendUnchecked(server, read),
+        () -> sendUnchecked(server, request));
+  }
+
+  /**
+   * Makes all later requests, except forwarded ones, wait until the datacenter check has passed.
+   */
+  public void require(DatacenterCheck check) {
+    datacenterCheck = check;
+  }
+
+  private Pending<ConsulResponse> sendUnchecked(ConsulAddress server, ConsulRequest request) {
+    requests.increment();
+    long sentAt = driver.nanoTime();
+    refreshNames(false);
+    ServerName name = names.get(server);
+    return (name == null ? Pending.of(server) : name.awaitRoute())
+        .then(route -> driver.send(route, request))
+        .map(
+            response -> {
+              ConsulResponse accepted = accept(server, request, response);
+              blockingWait.onResponse(sentAt, driver.nanoTime());
+              return isInterrupted(request, sentAt, accepted)
+                  ? accepted.withIndexReset()
+                  : accepted;
+            })
+        .recover(
+            e -> {
+              boolean early = driver.nanoTime() - sentAt < request.deadline().toNanos();
+              if (early && request.index() > 0) {
+                blockingWait.onEarlyFailure(sentAt, driver.nanoTime());
+              }
+              throw recordFailure(server, request, e);
+            });
+  }
+
+  /**
+   * Returns whether a blocking query returned early with an unchanged index. This happens when the
+   * server restores a backup, and the response still contains the old data. The index in such a
+   * response is reset to 0 so that callers start over.
+   */
+  private boolean isInterrupted(ConsulRequest request, long sentAt, ConsulResponse response) {
+    return kind == ServerKind.CONSUL
+        && request.index() > 0
+        && response.headers().index().orElse(0) == request.index()
+        && driver.nanoTime() - sentAt < request.blockingWait().toNanos();
+  }
+
+  /**
+   * Returns how long a blocking query should wait. The wait is shorter than the configured value if
+   * a proxy has timed out earlier queries. Call it on the driver thread.
+   */
+  public Duration blockingWait() {
+    return blockingWait.get();
+  }
+
+  private ConsulResponse accept(
+      ConsulAddress server, ConsulRequest request, ConsulResponse response) throws ConsulException {
+    if (!response.isSuccess()) {
+      throw refusal(route(server), request, response);
+    }
+    onSuccess(server);
+    defaultAclPolicy = Optional.of(response.headers().defaultDeny() ? "deny" : "allow");
+    if (!request.token().isPresent()
+        && response.headers().knownLeader().orElse(true)
+        && outage.getAndSet(false)) {
+      recoveryListeners.forEach(Runnable::run);
+    }
+    return response;
+  }
+
+  private ConsulException recordFailure(
+      ConsulAddress server, ConsulRequest request, ConsulException e) {
+    if (isServersFault(e)) {
+      onFailure(server, e);
+    }
+    watches.onFailure(e);
+    if (!request.token().isPresent() && isOutage(e)) {
+      outage.set(true);
+    }
+    return e;
+  }
+
+  /**
+   * Returns whether the failure indicates an outage in which all writes from this process would
+   * fail.
+   */
+  private synchronized boolean isOutage(ConsulException e) {
+    long now = driver.nanoTime();
+    String text = String.valueOf(e.getMessage());
+    return text.contains("No cluster leader")
+        || text.contains("ACL not found")
+        || (e.kind() == Kind.UNREACHABLE
+            && breakers.values().stream().noneMatch(breaker -> breaker.allows(now)));
+  }
+
+  /**
+   * Registers a listener that runs when a request succeeds after an outage. An outage means that no
+   * server is reachable, there is no leader, or the servers don't recognize this process's token.
+   * The listener must not block.
+   */
+  public Subscription onRecovery(Runnable listener) {
+    recoveryListeners.add(listener);
+    return () -> recoveryListeners.remove(listener);
+  }
+
+  /**
+   * Forwards a request to the given server without failover and blocks until {@code reader} has
+   * consumed the response. The reader is called for any status code.
+   *
+   * @param cancellation aborts the request when completed
+   */
+  public <T> T stream(
+      ConsulAddress server,
+      WireRequest request,
+      CompletableFuture<?> cancellation,
+      ResponseReader<T> reader)
+      throws ConsulException {
+    requests.increment();
+    driver.execute(() -> refreshNames(false));
+    StreamedResponse response = requireNonNull(transport).open(route(server), request);
+    cancellation.whenComplete((value, failure) -> response.close());
+    try {
+      return response.read(
+          (status, headers, body) -> {
+            onSuccess(server);
+            return reader.read(status, headers, body);
+          });
+    } catch (ConsulException e) {
+      // Don't blame the server once the headers have arrived, because the reader may have caused
+      // the failure.
+      if (!response.hasHead() && isServersFault(e)) {
+        onFailure(server, e);
+      }
+      throw e;
+    }
+  }
+
+  public static ConsulException refusal(
+      ConsulAddress server, ConsulRequest request, ConsulResponse response) {
+    String text = server + " returned " + response.status() + " for " + request;
+    // Transactions report an ACL denial as 409.
+    boolean denied = response.mentions("Permission denied");
+    Kind kind = denied ? Kind.DENIED : response.failure();
+    // Servers built with Go versions before 1.22 redirect names such as "a//b" even when they are
+    // escaped. Treat the redirect as a rejection.
+    if (response.status() / 100 == 3
+        && request.segments().stream().anyMatch(s -> s.contains("/"))) {
+      kind = Kind.REJECTED;
+    }
+    return new ConsulException(kind, text + ": " + response.reason());
+  }
+
+  /** Returns whether retries will fail until the request or its token's permissions change. */
+  public static boolean isRefusal(ConsulException e) {
+    return e.kind() == Kind.DENIED || e.kind() == Kind.REJECTED;
+  }
+
+  /** Returns whether a request that failed with this error might succeed on another server. */
+  public static boolean mayWorkElsewhere(ConsulException e) {
+    return switch (e.kind()) {
+      case UNREACHABLE, BAD_RESPONSE, SERVER_ERROR, RATE_LIMITED -> true;
+      case OVERLOADED, DENIED, ACLS_DISABLED, NOT_FOUND, CONFLICT, REJECTED, CANCELLED -> false;
+    };
+  }
+
+  /**
+   * Returns whether the failure is specific to one server, rather than caused by the cluster or the
+   * request.
+   */
+  private static boolean isServersFault(ConsulException e) {
+    return e.kind() == Kind.UNREACHABLE
+        || e.kind() == Kind.BAD_RESPONSE
+        || e.kind() == Kind.RATE_LIMITED;
+  }
+
+  /** Picks a server for long-running use, avoiding the given one if possible. */
+  public ConsulAddress pick(@Nullable ConsulAddress other) {
+    return order(other).get(0);
+  }
+
+  /**
+   * Returns the available servers in random order, with the given one last. If none is available,
+   * returns only the server that becomes available next.
+   */
+  public synchronized List<ConsulAddress> order(@Nullable ConsulAddress last) {
+    List<ConsulAddress> usable = available();
+    if (usable.isEmpty()) {
+      return List.of(soonest(driver.nanoTime()));
+    }
+    if (last != null && usable.remove(last)) {
+      usable.add(last);
+    }
+    return usable;
+  }
+
+  private synchronized List<ConsulAddress> available() {
+    long now = driver.nanoTime();
+    List<ConsulAddress> usable = new ArrayList<>();
+    breakers.forEach(
+        (server, breaker) -> {
+          if (breaker.allows(now)) {
+            usable.add(server);
+          }
+        });
+    shuffle(usable);
+    return usable;
+  }
+
+  private ConsulAddress soonest(long now) {
+    return breakers.entrySet().stream()
+        .min(Comparator.comparingLong(entry -> entry.getValue().remaining(now)))
+        .orElseThrow()
+        .getKey();
+  }
+
+  private void shuffle(List<ConsulAddress> list) {
+    for (int i = list.size() - 1; i > 0; i--) {
+      Collections.swap(list, i, random().nextInt(i + 1));
+    }
+  }
+
+  private synchronized void onSuccess(ConsulAddress server) {
+    CircuitBreaker breaker = breakers.get(server);
+    if (breaker != null) {
+      breaker.onSuccess();
+    }
+  }
+
+  private synchronized void onFailure(ConsulAddress server, ConsulException e) {
+    driver.execute(() -> refreshNames(true));
+    CircuitBreaker breaker = breakers.get(server);
+    if (breaker == null) {
+      return;
+    }
+    long now = driver.nanoTime();
+    boolean wasInUse = breaker.allows(now);
+    breaker.onFailure(now);
+    if (wasInUse) {
+      long seconds = Duration.ofNanos(breaker.remaining(now)).toSeconds();
+      // Strip the server address from the exception message, so that it is not logged twice.
+      String reason =
+          String.valueOf(e.getMessage())
+              .replaceFirst("^" + Pattern.quote(route(server).toString()) + ":? ", "");
+      log.warn(
+          "{} {} failed; not using it for {} s: {}", kind.server(), route(server), seconds, reason);
+    }
+  }
+
+  /** Returns the server's resolved address, or the given address if its IP is not yet known. */
+  ConsulAddress route(ConsulAddress server) {
+    ServerName name = names.get(server);
+    return name == null ? server : name.route();
+  }
+
+  private void refreshNames(boolean afterFailure) {
+    names.values().forEach(name -> name.refresh(afterFailure));
+  }
+
+  private synchronized void updateServers() {
+    List<ConsulAddress> wanted =
+        names.values().stream().flatMap(name -> name.servers().stream()).toList();
+    breakers.keySet().retainAll(wanted);
+    wanted.forEach(server -> breakers.computeIfAbsent(server, s -> new CircuitBreaker()));
+  }
+
+  /**
+   * Handles an "unknown field" error by omitting that field from later requests. Consul rejects any
+   * request body that contains an unknown field and names the field in the error message.
+   *
+   * @return whether to retry without the field
+   */
+  public boolean dropsUnknownField(ConsulException e, Set<String> droppable) {
+    var named = UNKNOWN_FIELD.matcher(String.valueOf(e.getMessage()));
+    if (e.kind() != Kind.REJECTED || !named.find() || !droppable.contains(named.group(1))) {
+      return false;
+    }
+    dropField(named.group(1));
+    return true;
+  }
+
+  /** Omits a field from all later requests. */
+  public synchronized void dropField(String field) {
+    if (unknownFields.add(field)) {
+      log.debug("the Consul servers do not support the field {}; omitting it", field);
+    }
+  }
+
+  public synchronized boolean knowsField(String field) {
+    return !unknownFields.contains(field);
+  }
+
+  /** Returns the timeout of a non-blocking request. */
+  public Duration requestDeadline() {
+    return config.requestTimeout();
+  }
+
+  public long nanoTime() {
+    return driver.nanoTime();
+  }
+
+  public RandomGenerator random() {
+    return driver.random();
+  }
+
+  /** Aborts in-flight requests; waiting callers get a {@link ConsulException}. */
+  @Override
+  public void close() {
+    closed = true;
+    driver.close();
+    failSubmitted();
+  }
+}

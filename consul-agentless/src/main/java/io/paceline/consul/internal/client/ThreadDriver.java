@@ -1,0 +1,94 @@
+package io.paceline.consul.internal.client;
+
+import io.paceline.catalog.Subscription;
+import io.paceline.common.internal.concurrent.LoggingScheduler;
+import io.paceline.common.internal.concurrent.OwnedThreads;
+import io.paceline.consul.ConsulException;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.random.RandomGenerator;
+
+/** Runs the engines on a dedicated thread, with the real clock and the real network. */
+final class ThreadDriver implements ConsulDriver {
+  private static final Duration RESOLVE_MAX = Duration.ofSeconds(2);
+  private static final Duration CLOSE_MAX = Duration.ofSeconds(2);
+
+  private final HttpTransport transport;
+  private final LongSupplier nanoTime;
+  private final RandomGenerator random;
+  private final OwnedThreads owned = new OwnedThreads("paceline-consul");
+  private final LoggingScheduler thread = new LoggingScheduler(owned);
+
+  ThreadDriver(HttpTransport transport, LongSupplier nanoTime, RandomGenerator random) {
+    this.transport = transport;
+    this.nanoTime = nanoTime;
+    this.random = random;
+    thread.setRemoveOnCancelPolicy(true);
+    thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+    thread.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
+  }
+
+  @Override
+  public long nanoTime() {
+    return nanoTime.getAsLong();
+  }
+
+  @Override
+  public RandomGenerator random() {
+    return random;
+  }
+
+  @Override
+  public void execute(Runnable task) {
+    thread.execute(task);
+  }
+
+  @Override
+  public Subscription schedule(long delayNanos, Runnable task) {
+    Future<?> timer = thread.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
+    return () -> timer.cancel(false);
+  }
+
+  @Override
+  public Pending<ConsulResponse> send(ConsulAddress server, ConsulRequest request) {
+    Pending<ConsulResponse> result = new Pending<>();
+    CompletableFuture<ConsulResponse> response = transport.fetch(server, request);
+    result.onCancel(() -> response.cancel(false));
+    response.whenComplete(
+        (received, failure) -> {
+          if (failure == null) {
+            execute(() -> result.complete(received));
+            // Any other exception means that the request was canceled.
+          } else if (failure instanceof ConsulException e) {
+            execute(() -> result.fail(e));
+          }
+        });
+    return result;
+  }
+
+  @Override
+  public Pending<List<String>> resolve(String host) {
+    Pending<List<String>> result = new Pending<>();
+    Subscription timeout = schedule(RESOLVE_MAX.toNanos(), () -> result.complete(List.of()));
+    transport
+        .resolve(host)
+        .thenApply(found -> found.stream().map(InetAddress::getHostAddress).toList())
+        .exceptionally(unknown -> List.of())
+        .thenAcceptAsync(result::complete, this)
+        .thenRun(timeout::close);
+    return result;
+  }
+
+  @Override
+  public void close() {
+    thread.shutdown();
+    transport.close();
+    owned.join(CLOSE_MAX);
+  }
+}

@@ -1,0 +1,60 @@
+package io.paceline.consul.internal.client;
+
+import io.paceline.catalog.Bytes;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * An encoded request, ready for the transport. It either originates in this process or is forwarded
+ * on behalf of a client.
+ *
+ * @param target the escaped path and query
+ * @param token the ACL token, or empty to use this process's token
+ * @param deadline the timeout for the whole exchange. For {@link Pool#FORWARDED}, it applies
+ *     separately to the response headers and to each body read
+ */
+public record WireRequest(
+    String method,
+    String target,
+    Map<String, String> headers,
+    Optional<ConsulToken> token,
+    Bytes body,
+    Duration deadline,
+    Pool pool,
+    Reuse reuse) {
+
+  /** Controls how a request may reuse pooled connections. */
+  public enum Reuse {
+    /** Uses a connection that has no other request in flight. */
+    IDLE,
+    /**
+     * May share a connection with other pipelined requests. Intended for reads that a server
+     * answers from memory.
+     */
+    PIPELINED,
+    /** Always opens a new connection, to test whether the server still accepts connections. */
+    NEVER
+  }
+
+  /**
+   * The connection pools, one per kind of request so that they cannot starve each other. Their
+   * combined size stays within Consul's default {@code http_max_conns_per_client} of 200.
+   */
+  public enum Pool {
+    CONTROL(12),
+    WATCHES(72),
+    FORWARDED(116);
+
+    private final int connections;
+
+    Pool(int connections) {
+      this.connections = connections;
+    }
+
+    /** Returns the maximum number of connections to each server. */
+    public int connections() {
+      return connections;
+    }
+  }
+}

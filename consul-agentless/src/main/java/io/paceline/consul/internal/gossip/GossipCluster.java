@@ -1,0 +1,83 @@
+package io.paceline.consul.internal.gossip;
+
+import io.paceline.catalog.Subscription;
+import io.paceline.catalog.internal.front.CatalogFront;
+import io.paceline.catalog.internal.registry.ManagedRegistry;
+import io.paceline.consul.internal.cluster.Cluster;
+import io.paceline.consul.internal.cluster.ClusterMember;
+import io.paceline.consul.internal.cluster.ClusterMember.Status;
+import io.paceline.gossip.GossipNode;
+import io.paceline.gossip.cluster.Member;
+import io.paceline.gossip.cluster.MembershipEvent;
+import io.paceline.gossip.internal.embedded.DefaultGossipNode;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+
+/** A {@link GossipNode}'s view of its cluster. Thread-safe. */
+public final class GossipCluster implements Cluster {
+  private record Snapshot(String name, Map<String, String> tags, Status status)
+      implements ClusterMember {}
+
+  private final DefaultGossipNode node;
+
+  private GossipCluster(DefaultGossipNode node) {
+    this.node = node;
+  }
+
+  /**
+   * Returns a view of the given node's cluster. The caller remains responsible for closing the
+   * node.
+   */
+  public static Cluster of(DefaultGossipNode node) {
+    return new GossipCluster(node);
+  }
+
+  @Override
+  public String localName() {
+    return node.name();
+  }
+
+  @Override
+  public List<ClusterMember> members() {
+    return node.members().stream().map(GossipCluster::snapshot).toList();
+  }
+
+  @Override
+  public Optional<ClusterMember> member(String name) {
+    return node.member(name).map(GossipCluster::snapshot);
+  }
+
+  @Override
+  public Subscription listen(Consumer<ClusterMember> listener, Executor executor) {
+    return node.listen(event -> listener.accept(after(event)), executor);
+  }
+
+  @Override
+  public CatalogFront catalog() {
+    return node.catalog();
+  }
+
+  @Override
+  public ManagedRegistry registry() {
+    return node.registry();
+  }
+
+  static ClusterMember after(MembershipEvent event) {
+    return event instanceof MembershipEvent.Reaped
+        ? new Snapshot(event.member().name(), event.member().tags(), Status.REAPED)
+        : snapshot(event.member());
+  }
+
+  static ClusterMember snapshot(Member member) {
+    Status status =
+        switch (member.status()) {
+          case ALIVE, LEAVING -> member.crashed() ? Status.FAILED : Status.ALIVE;
+          case FAILED -> Status.FAILED;
+          case LEFT -> Status.LEFT;
+        };
+    return new Snapshot(member.name(), member.tags(), status);
+  }
+}

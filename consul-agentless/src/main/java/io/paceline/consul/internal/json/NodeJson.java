@@ -1,0 +1,72 @@
+package io.paceline.consul.internal.json;
+
+import com.google.gson.annotations.JsonAdapter;
+import com.google.gson.annotations.SerializedName;
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.internal.snapshot.MemberNode;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** A catalog node (Consul: {@code Node}). */
+public record NodeJson(
+    @SerializedName("ID") String id,
+    String node,
+    String address,
+    String datacenter,
+    @JsonAdapter(NullIfEmpty.class) Map<String, String> taggedAddresses,
+    @JsonAdapter(NullIfEmpty.class) Map<String, String> meta,
+    long createIndex,
+    long modifyIndex) {
+
+  /** Returns the HTTP API representation of the node. */
+  public static NodeJson of(NodeEntry node) {
+    return new NodeJson(
+        node.id().orElse(""),
+        node.name(),
+        node.address(),
+        node.datacenter(),
+        taggedAddresses(node),
+        node.meta(),
+        0,
+        0);
+  }
+
+  /**
+   * Returns a node's tagged addresses. For a Paceline member, the LAN and WAN addresses default to
+   * the node address, as they do for a Consul agent.
+   */
+  public static Map<String, String> taggedAddresses(NodeEntry node) {
+    if (!node.taggedAddresses().isEmpty() || !MemberNode.isMember(node)) {
+      return node.taggedAddresses();
+    }
+    return taggedAddresses(node.address(), Map.of());
+  }
+
+  /** Adds the default tagged addresses to the configured ones, as a Consul agent does. */
+  public static Map<String, String> taggedAddresses(
+      String address, Map<String, String> configured) {
+    Map<String, String> addresses = new TreeMap<>(configured);
+    for (String network : List.of("lan", "wan")) {
+      String own = addresses.computeIfAbsent(network, absent -> address);
+      String family = AddressFamily.of(own);
+      if (!family.isEmpty()) {
+        addresses.putIfAbsent(network + "_" + family, own);
+      }
+    }
+    return addresses;
+  }
+
+  /**
+   * Converts a node from a server response.
+   *
+   * @throws IllegalArgumentException if the catalog model rejects it
+   */
+  public NodeEntry toEntry() {
+    return NodeEntry.builder(node, address, datacenter)
+        .id(id)
+        .meta(meta)
+        .taggedAddresses(taggedAddresses)
+        .build();
+  }
+}

@@ -1,0 +1,263 @@
+package io.paceline.consul.internal.json;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonNull;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
+import com.google.gson.annotations.SerializedName;
+import com.google.gson.reflect.TypeToken;
+import java.lang.reflect.AnnotatedParameterizedType;
+import java.lang.reflect.AnnotatedType;
+import java.lang.reflect.RecordComponent;
+import java.math.BigDecimal;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Normalizes a request before Gson binds it to a record, so that names and types match exactly and
+ * no values are missing. This is needed because Gson matches names case-sensitively, silently drops
+ * unknown fields, and coerces "80" to 80. Wrong types and unknown fields are rejected with an error
+ * that spells the field name as the client did.
+ */
+final class Normalizer {
+  private static final ClassValue<Schema> SCHEMAS =
+      new ClassValue<>() {
+        @Override
+        protected Schema computeValue(Class<?> type) {
+          return new Schema(type);
+        }
+      };
+
+  private Normalizer() {}
+
+  static JsonObject record(JsonElement json, Class<?> type) {
+    Schema schema = SCHEMAS.get(type);
+    JsonObject normal = new JsonObject();
+    if (json instanceof JsonObject object) {
+      object.asMap().forEach((name, value) -> addField(schema, name, value, normal));
+    }
+    for (Field field : schema.required) {
+      if (!normal.has(field.name)) {
+        normal.add(field.name, zero(field.shape.type));
+      }
+    }
+    return normal;
+  }
+
+  private static void addField(Schema schema, String name, JsonElement value, JsonObject normal) {
+    if (value.isJsonNull() || schema.skips(name, value)) {
+      return;
+    }
+    Field field = schema.field(name);
+    if (field != null) {
+      normal.add(field.name, value(name, value, field.shape));
+    } else if (!schema.ignoresUnknown) {
+      throw invalid("json: unknown field \"" + name + '"');
+    }
+  }
+
+  private static JsonElement value(String name, JsonElement value, Shape shape) {
+    if (value.isJsonNull() && shape.nullable) {
+      return value;
+    }
+    Class<?> type = shape.type;
+    if (type == String.class) {
+      return value.isJsonNull() ? zero(type) : new JsonPrimitive(string(name, value));
+    } else if (type == boolean.class || type == Boolean.class) {
+      require(value instanceof JsonPrimitive flag && flag.isBoolean(), name, "true or false");
+    } else if (type == int.class || type == Integer.class) {
+      return new JsonPrimitive(integer(name, value, Integer.SIZE));
+    } else if (type == long.class || type == Long.class) {
+      return new JsonPrimitive(integer(name, value, Long.SIZE));
+    } else if (type == double.class || type == Double.class) {
+      require(isNumber(value) && Double.isFinite(value.getAsDouble()), name, "a finite number");
+    } else if (type == List.class) {
+      require(value.isJsonArray(), name, "an array");
+      JsonArray list = new JsonArray();
+      value.getAsJsonArray().forEach(one -> list.add(value(name, one, shape.element())));
+      return list;
+    } else if (type == Map.class) {
+      JsonObject map = new JsonObject();
+      object(name, value)
+          .asMap()
+          .forEach((key, one) -> map.add(key, value(name, one, shape.element())));
+      return map;
+    } else if (type == JsonObject.class) {
+      return object(name, value);
+    } else if (type == Duration.class) {
+      return new JsonPrimitive(duration(name, value).toString());
+    } else if (type.isRecord() && type != RawJson.class) {
+      return record(object(name, value), type);
+    }
+    return value;
+  }
+
+  static JsonElement zero(Class<?> type) {
+    if (type == String.class) {
+      return new JsonPrimitive("");
+    } else if (type == boolean.class) {
+      return new JsonPrimitive(false);
+    } else if (type == List.class) {
+      return new JsonArray();
+    } else if (type == Map.class || type == JsonObject.class) {
+      return new JsonObject();
+    } else if (type == Duration.class) {
+      return new JsonPrimitive(Duration.ZERO.toString());
+    }
+    return type.isRecord() ? record(JsonNull.INSTANCE, type) : new JsonPrimitive(0);
+  }
+
+  /**
+   * Returns whether this is a Go zero value, or an object that contains only zero values. Clients
+   * send these for unset fields.
+   */
+  static boolean isZero(JsonElement value) {
+    if (value instanceof JsonObject object) {
+      return object.asMap().values().stream().allMatch(Normalizer::isZero);
+    }
+    if (value instanceof JsonArray array) {
+      return array.isEmpty();
+    }
+    return List.of("null", "false", "0", "\"\"").contains(value.toString());
+  }
+
+  static JsonObject object(String name, JsonElement value) {
+    require(value.isJsonObject(), name, "an object");
+    return value.getAsJsonObject();
+  }
+
+  static String string(String name, JsonElement value) {
+    require(value instanceof JsonPrimitive text && text.isString(), name, "a string");
+    return value.getAsString();
+  }
+
+  /** Parses a string such as {@code 10s}, or a number of nanoseconds. */
+  static Duration duration(String name, JsonElement value) {
+    if (isNumber(value)) {
+      return Duration.ofNanos(exact(name, value, "a duration"));
+    }
+    String text = string(name, value);
+    return text.isEmpty()
+        ? Duration.ZERO
+        : GoDuration.parse(text)
+            .orElseThrow(() -> invalid("time: invalid duration \"" + text + '"'));
+  }
+
+  private static long integer(String name, JsonElement value, int bits) {
+    require(isNumber(value), name, "a number");
+    String expected = bits == Integer.SIZE ? "a 32-bit integer" : "a 64-bit integer";
+    long number = exact(name, value, expected);
+    require(bits == Long.SIZE || number == (int) number, name, expected);
+    return number;
+  }
+
+  private static long exact(String name, JsonElement number, String expected) {
+    try {
+      return new BigDecimal(number.getAsString()).longValueExact();
+    } catch (ArithmeticException | NumberFormatException e) {
+      throw invalid(name + " must be " + expected);
+    }
+  }
+
+  private static boolean isNumber(JsonElement value) {
+    return value instanceof JsonPrimitive number && number.isNumber();
+  }
+
+  private static void require(boolean condition, String name, String expected) {
+    if (!condition) {
+      throw invalid(name + " must be " + expected);
+    }
+  }
+
+  /** Returns an exception with the same message prefix as Consul's decoding errors. */
+  static IllegalArgumentException invalid(String what) {
+    return new IllegalArgumentException("Request decode failed: " + what);
+  }
+
+  /** A declared type. {@code argument} is a list's element type or a map's value type. */
+  record Shape(Class<?> type, boolean nullable, @Nullable Shape argument) {
+    static Shape of(AnnotatedType declared) {
+      Shape argument = null;
+      if (declared instanceof AnnotatedParameterizedType generic) {
+        AnnotatedType[] arguments = generic.getAnnotatedActualTypeArguments();
+        argument = of(arguments[arguments.length - 1]);
+      }
+      return new Shape(
+          TypeToken.get(declared.getType()).getRawType(),
+          declared.isAnnotationPresent(Nullable.class),
+          argument);
+    }
+
+    Shape element() {
+      return requireNonNull(argument);
+    }
+  }
+
+  private record Field(String name, Shape shape) {}
+
+  /** The fields of one record class, keyed by every name that a client may use. Immutable. */
+  private static final class Schema {
+    private final Map<String, Field> fields = new HashMap<>();
+    private final List<Field> required = new ArrayList<>();
+    private final Map<String, Unsupported.Feature> unsupported = new HashMap<>();
+    private final Set<String> ignored = new HashSet<>();
+    private final boolean ignoresUnknown;
+
+    Schema(Class<?> type) {
+      Arrays.stream(type.getRecordComponents()).forEach(this::add);
+      for (Unsupported group : type.getAnnotationsByType(Unsupported.class)) {
+        Arrays.stream(group.fields()).forEach(name -> unsupported.put(key(name), group.feature()));
+      }
+      Ignored others = type.getAnnotation(Ignored.class);
+      ignoresUnknown = others != null && others.unknownFields();
+      if (others != null) {
+        Arrays.stream(others.value()).forEach(name -> ignored.add(key(name)));
+      }
+    }
+
+    private void add(RecordComponent component) {
+      SerializedName given = component.getAccessor().getAnnotation(SerializedName.class);
+      String java = component.getName();
+      String name =
+          given != null ? given.value() : Character.toUpperCase(java.charAt(0)) + java.substring(1);
+      Field field = new Field(name, Shape.of(component.getAnnotatedType()));
+      fields.put(name, field);
+      fields.put(key(name), field);
+      if (given != null) {
+        Arrays.stream(given.alternate()).forEach(other -> fields.put(key(other), field));
+      }
+      if (!field.shape.nullable) {
+        required.add(field);
+      }
+    }
+
+    @Nullable Field field(String name) {
+      Field exact = fields.get(name);
+      return exact != null ? exact : fields.get(key(name));
+    }
+
+    /** Returns whether to ignore a request field. Throws if an unsupported field is set. */
+    boolean skips(String name, JsonElement value) {
+      Unsupported.Feature feature = unsupported.get(key(name));
+      if (feature != null && feature.isRequestedBy(name, value)) {
+        throw new UnsupportedFieldException(name, feature);
+      }
+      return feature != null || ignored.contains(key(name));
+    }
+
+    private static String key(String name) {
+      return name.toLowerCase(Locale.ROOT).replace("_", "");
+    }
+  }
+}

@@ -1,0 +1,171 @@
+package io.paceline.consul.internal.mapping;
+
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.Transport;
+import io.paceline.catalog.TxtAttributes;
+import io.paceline.catalog.internal.snapshot.Origin;
+import io.paceline.consul.internal.json.ServiceJson;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Uses Consul's service metadata to store the instance properties that Consul has no field for:
+ * transport, zone, draining, warm-up and TXT attributes. Default values are not written, so an
+ * instance that uses none of them looks like any other Consul instance.
+ *
+ * <pre>
+ * paceline-transport  udp
+ * paceline-zone       eu-1a
+ * paceline-draining   epoch milliseconds
+ * paceline-warm-up    PT30S
+ * paceline-started    epoch milliseconds, when the warm-up began
+ * paceline-txt-0 …    the strings of the TXT record, in order, decoded as UTF-8
+ * </pre>
+ */
+public final class ServiceMeta {
+  private static final String PREFIX = "paceline-";
+  private static final String TRANSPORT = PREFIX + "transport";
+  private static final String ZONE = PREFIX + "zone";
+  private static final String DRAINING = PREFIX + "draining";
+  private static final String WARM_UP = PREFIX + "warm-up";
+  private static final String STARTED = PREFIX + "started";
+  private static final String TXT = PREFIX + "txt-";
+
+  /** Consul's limits for service metadata. */
+  private static final int PAIRS_MAX = 64;
+
+  private static final int KEY_MAX = 128;
+  private static final int VALUE_MAX = 512;
+
+  private ServiceMeta() {}
+
+  /**
+   * Returns the metadata to register for an instance.
+   *
+   * @throws IllegalArgumentException if the metadata breaks Consul's rules
+   */
+  public static Map<String, String> write(ServiceInstance instance) {
+    Map<String, String> meta = new LinkedHashMap<>(instance.meta());
+    if (instance.transport() != Transport.TCP) {
+      meta.put(TRANSPORT, instance.transport().label());
+    }
+    instance.zone().ifPresent(zone -> meta.put(ZONE, zone));
+    instance
+        .drainingUntil()
+        .ifPresent(end -> meta.put(DRAINING, Long.toString(end.toEpochMilli())));
+    if (!instance.warmUp().isZero()) {
+      meta.put(WARM_UP, instance.warmUp().toString());
+    }
+    instance.startedAt().ifPresent(start -> meta.put(STARTED, Long.toString(start.toEpochMilli())));
+    List<String> strings = instance.attributes().strings().stream().map(Bytes::utf8).toList();
+    for (int i = 0; i < strings.size(); i++) {
+      meta.put(TXT + i, strings.get(i));
+    }
+    check(meta);
+    return meta;
+  }
+
+  /**
+   * Validates the metadata of a service or a node.
+   *
+   * @throws IllegalArgumentException if it breaks Consul's rules
+   */
+  public static void check(Map<String, String> meta) {
+    if (meta.size() > PAIRS_MAX) {
+      throw new IllegalArgumentException(
+          "Consul allows at most " + PAIRS_MAX + " meta pairs, not " + meta.size());
+    }
+    meta.forEach(ServiceMeta::checkPair);
+  }
+
+  private static void checkPair(String key, String value) {
+    if (!key.matches("[A-Za-z0-9_-]{1," + KEY_MAX + "}")) {
+      throw new IllegalArgumentException(
+          "Consul's meta keys must be 1 to 128 letters, digits, '-' and '_', not \"" + key + "\"");
+    }
+    if (key.startsWith("consul-")) {
+      throw new IllegalArgumentException(
+          "Consul reserves meta keys that begin with \"consul-\", such as \"" + key + "\"");
+    }
+    int bytes = value.getBytes(StandardCharsets.UTF_8).length;
+    if (bytes > VALUE_MAX) {
+      throw new IllegalArgumentException(
+          "the meta value of \"" + key + "\" has " + bytes + " bytes; Consul allows at most 512");
+    }
+  }
+
+  /**
+   * Converts a service from a server response, including the properties encoded in its metadata.
+   * The node and checks are left unset.
+   *
+   * @throws IllegalArgumentException if the service is not a valid instance. The returned builder
+   *     may also throw this exception
+   */
+  public static ServiceInstance.Builder toInstance(ServiceJson service) {
+    ServiceInstance.Builder instance = service.toInstance();
+    read(service.meta(), instance);
+    return instance;
+  }
+
+  /** Decodes metadata produced by {@link #write}, ignoring invalid values. */
+  static void read(Map<String, String> meta, ServiceInstance.Builder into) {
+    Map<String, String> plain = new LinkedHashMap<>();
+    Map<Integer, String> strings = new TreeMap<>();
+    meta.forEach(
+        (key, value) -> {
+          if (!key.startsWith(PREFIX) || key.equals(Origin.META)) {
+            plain.put(key, value);
+          } else if (key.matches(TXT + "[0-9]{1,2}")) {
+            strings.put(Integer.valueOf(key.substring(TXT.length())), value);
+          }
+        });
+    into.meta(plain).zone(meta.getOrDefault(ZONE, ""));
+    if ("udp".equals(meta.get(TRANSPORT))) {
+      into.transport(Transport.UDP);
+    }
+    time(meta.get(DRAINING)).ifPresent(into::drainingUntil);
+    time(meta.get(STARTED)).ifPresent(into::startedAt);
+    duration(meta.get(WARM_UP)).ifPresent(into::warmUp);
+    into.attributes(attributes(new ArrayList<>(strings.values())));
+  }
+
+  private static TxtAttributes attributes(List<String> strings) {
+    try {
+      return TxtAttributes.of(strings.stream().map(ServiceMeta::attribute).toList());
+    } catch (IllegalArgumentException e) {
+      return TxtAttributes.NONE;
+    }
+  }
+
+  private static TxtAttributes.Attribute attribute(String text) {
+    int equals = text.indexOf('=');
+    return equals < 0
+        ? TxtAttributes.Attribute.of(text)
+        : TxtAttributes.Attribute.of(
+            text.substring(0, equals), Bytes.utf8(text.substring(equals + 1)));
+  }
+
+  private static Optional<Instant> time(@Nullable String text) {
+    return text != null && text.matches("[0-9]{1,18}")
+        ? Optional.of(Long.valueOf(text)).filter(millis -> millis > 0).map(Instant::ofEpochMilli)
+        : Optional.empty();
+  }
+
+  private static Optional<Duration> duration(@Nullable String text) {
+    try {
+      return Optional.ofNullable(text).map(Duration::parse).filter(d -> !d.isNegative());
+    } catch (DateTimeParseException e) {
+      return Optional.empty();
+    }
+  }
+}

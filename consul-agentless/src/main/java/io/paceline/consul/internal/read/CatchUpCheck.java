@@ -1,0 +1,150 @@
+package io.paceline.consul.internal.read;
+
+import io.paceline.consul.internal.client.Alarm;
+import io.paceline.consul.internal.client.CatalogActivity;
+import io.paceline.consul.internal.client.ConsulRequest;
+import io.paceline.consul.internal.client.ConsulResponse;
+import io.paceline.consul.internal.client.Pending;
+import io.paceline.consul.internal.client.ServerGroup;
+import io.paceline.consul.internal.client.ServerKind;
+import io.paceline.consul.internal.read.ServerMonitor.Epoch;
+import java.time.Duration;
+import java.util.function.Consumer;
+
+/**
+ * Checks that the selected server has caught up with the leader's catalog index (rule A5). This is
+ * needed because a restarted server reports a known leader before it has finished replaying its
+ * log. A successful check remains valid until a server fails or another is selected. This class is
+ * confined to the driver thread.
+ */
+final class CatchUpCheck {
+  // After the server first responds, the check times out after this delay plus a few round trips.
+  // Otherwise the consistent read would block for 7 s when there is no leader.
+  private static final long TIMEOUT_NANOS = Duration.ofMillis(500).toNanos();
+  private static final int TIMEOUT_ROUND_TRIPS = 4;
+
+  /** The interval for polling the server's index, long enough for a commit to reach a follower. */
+  private static final long POLL_NANOS = Duration.ofMillis(100).toNanos();
+
+  enum Status {
+    /** The server or the leader has not responded. */
+    UNKNOWN,
+    BEHIND,
+    CAUGHT_UP
+  }
+
+  private final ServerGroup servers;
+  private final ServerMonitor monitor;
+  private final Alarm timeout;
+  private final Alarm poll;
+  private Pending<Status> check = Pending.none();
+  private Pending<ConsulResponse> leaderRead = Pending.none();
+  private Pending<ConsulResponse> serverRead = Pending.none();
+  private Epoch epoch;
+  private long leaderIndex;
+  private long serverIndex;
+  private Status status = Status.UNKNOWN;
+
+  CatchUpCheck(ServerGroup servers, ServerMonitor monitor) {
+    this.servers = servers;
+    this.monitor = monitor;
+    this.epoch = new Epoch(monitor.server(), -1); // obsolete, so the first check is due
+    this.timeout = new Alarm(servers.driver(), this::finish);
+    this.poll = new Alarm(servers.driver(), this::readServerIndex);
+  }
+
+  /**
+   * Returns the status of the selected server. If a check is due or in progress, the result
+   * completes after that check.
+   */
+  Pending<Status> status() {
+    if (monitor.isOutage()) {
+      return Pending.of(Status.UNKNOWN);
+    }
+    if (isObsolete()) {
+      start();
+    }
+    return check.isOpen() ? check.fork() : Pending.of(status);
+  }
+
+  /**
+   * Starts a check if the server has not passed one yet, so that lookups rarely have to wait for a
+   * check.
+   */
+  void onProbed() {
+    if (monitor.isInContact() && (isObsolete() || status != Status.CAUGHT_UP)) {
+      start();
+    }
+  }
+
+  private boolean isObsolete() {
+    return !epoch.equals(monitor.epoch());
+  }
+
+  private void start() {
+    if (servers.kind() == ServerKind.AGENT
+        || (check.isOpen() && epoch.server().equals(monitor.server()))) {
+      return;
+    }
+    close();
+    if (!check.isOpen()) { // otherwise, its callers now wait for the new server
+      check = new Pending<>();
+    }
+    status = Status.UNKNOWN;
+    epoch = monitor.epoch();
+    leaderRead =
+        servers.sendTo(
+            epoch.server(), CatalogActivity.leaderIndexRequest(servers.requestDeadline()));
+    readServerIndex();
+    compareAfter(leaderRead, headers -> leaderIndex = headers.index().orElse(0));
+  }
+
+  private void readServerIndex() {
+    long sentAt = servers.nanoTime();
+    ConsulRequest request = CatalogActivity.indexRequest(servers.requestDeadline());
+    serverRead = servers.sendTo(epoch.server(), request);
+    compareAfter(
+        serverRead,
+        headers -> {
+          serverIndex = headers.index().orElse(0);
+          long roundTrip = servers.nanoTime() - sentAt;
+          boolean hasLeader = headers.knownLeader().orElse(true);
+          timeout.setNoLaterThan(hasLeader ? TIMEOUT_NANOS + TIMEOUT_ROUND_TRIPS * roundTrip : 0);
+        });
+  }
+
+  private void compareAfter(
+      Pending<ConsulResponse> read, Consumer<ConsulResponse.Headers> onHeaders) {
+    read.onResult(
+        response -> {
+          onHeaders.accept(response.headers());
+          if (!leaderRead.isOpen() && !serverRead.isOpen()) {
+            compare();
+          }
+        },
+        e -> finish());
+  }
+
+  private void compare() {
+    if (serverIndex >= leaderIndex) {
+      status = Status.CAUGHT_UP;
+      finish();
+    } else {
+      status = Status.BEHIND;
+      poll.set(POLL_NANOS);
+    }
+  }
+
+  private void finish() {
+    close();
+    check.complete(isObsolete() ? Status.UNKNOWN : status);
+  }
+
+  /** Aborts the check in progress. An aborted check does not count as a server failure. */
+  void close() {
+    leaderRead.cancel();
+    serverRead.cancel();
+    timeout.cancel();
+    poll.cancel();
+  }
+}

@@ -1,0 +1,220 @@
+package io.paceline.consul.internal.read;
+
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.Subscription;
+import io.paceline.catalog.internal.snapshot.MemberNode;
+import io.paceline.catalog.internal.source.CatalogSource;
+import io.paceline.catalog.internal.source.ForwardedLookups;
+import io.paceline.catalog.internal.source.MemorySource;
+import io.paceline.catalog.internal.source.SourceListener;
+import io.paceline.common.internal.concurrent.Futures;
+import io.paceline.common.internal.concurrent.SharedThreads;
+import io.paceline.common.internal.validation.Names;
+import io.paceline.consul.internal.client.ConsulAddress;
+import io.paceline.consul.internal.client.Pending;
+import io.paceline.consul.internal.client.ServerGroup;
+import io.paceline.consul.internal.cluster.Cluster;
+import io.paceline.consul.internal.cluster.ClusterMember;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A catalog source backed by Consul. It tracks services that are configured, retained or recently
+ * requested, and reports all others as unknown.
+ *
+ * <p>This class is a thread-safe facade that dispatches calls to the {@link ReadEngine} on the
+ * driver thread.
+ */
+public final class ConsulSource implements CatalogSource {
+  private final ServerGroup servers;
+  private final MemorySource published = new MemorySource();
+  private final Interest interest;
+  private final ServerLookups lookups;
+  // Cached to avoid allocating a method reference on every lookup.
+  private final Consumer<String> onWanted = this::follow;
+  private volatile Supplier<CompletableFuture<Void>> overlayCaughtUp = () -> Futures.DONE;
+  private volatile boolean closed;
+
+  /** The engine, or null before startup and after closing. It is confined to the driver thread. */
+  private @Nullable ReadEngine engine;
+
+  /**
+   * Starts following services. Close this source before closing the Consul client.
+   *
+   * @param followAll whether to track all services and nodes from the start, in which case the
+   *     server resends the entire catalog on every change
+   */
+  public ConsulSource(ServerGroup servers, boolean followAll) {
+    this.servers = servers;
+    this.interest = new Interest(servers.config().idle(), servers::nanoTime);
+    this.lookups =
+        new ServerLookups(servers, servers.config().settings().consistency(), this::probedServer);
+    published.publish(SnapshotPublisher.initial(servers.kind()));
+    servers
+        .driver()
+        .execute(() -> engine = new ReadEngine(servers, followAll, interest, published));
+  }
+
+  public ServerGroup servers() {
+    return servers;
+  }
+
+  /** Overlays this process's current instances on their entries in Consul. */
+  public void overlay(OwnInstances own) {
+    withEngine(started -> started.overlay(own));
+  }
+
+  /**
+   * Sets a hook that {@link #caughtUp} uses to wait for pending {@link #overlay} calls from another
+   * thread.
+   */
+  public void awaitOverlay(Supplier<CompletableFuture<Void>> caughtUp) {
+    overlayCaughtUp = caughtUp;
+  }
+
+  /**
+   * Skips the session check for the nodes of members that gossip shows to be alive (rule A6).
+   * Otherwise every member would have to watch a session list that grows with the cluster.
+   *
+   * @param cluster identifies this cluster's nodes in Consul
+   */
+  public void trustAliveMembers(Cluster peers, String cluster) {
+    Predicate<NodeEntry> hasAliveMember =
+        node ->
+            MemberNode.registrant(node)
+                .filter(name -> cluster.equals(node.meta().get("gossip")))
+                .flatMap(peers::member)
+                .filter(member -> member.status() == ClusterMember.Status.ALIVE)
+                .filter(member -> member.tags().containsKey(ClusterMember.ACCESS_TAG))
+                .isPresent();
+    withEngine(started -> started.sessions().trust(hasAliveMember));
+  }
+
+  /** Checks a polled service for changes ahead of its turn. A watched service is unaffected. */
+  public void pollNow(String service) {
+    withEngine(started -> started.pollNow(Names.lowerCase(service)));
+  }
+
+  /**
+   * Returns a future that completes once the listeners have received the current answers, including
+   * the latest changes to this process's own instances. The future never fails.
+   */
+  public CompletableFuture<Void> delivered() {
+    return caughtUp().thenCompose(overlaid -> published.delivered());
+  }
+
+  /**
+   * Returns a future that completes on another thread once the driver thread has run its queued
+   * tasks or the client is closed. It never fails.
+   */
+  private CompletableFuture<Void> afterQueuedTasks() {
+    return closed
+        ? Futures.DONE
+        : servers
+            .submit(Pending::done)
+            .handleAsync((done, failure) -> null, SharedThreads.EXECUTOR);
+  }
+
+  private @Nullable ConsulAddress probedServer() {
+    return engine == null ? null : engine.server();
+  }
+
+  private void follow(String name) {
+    withEngine(started -> started.onWanted(name));
+  }
+
+  private void withEngine(Consumer<ReadEngine> call) {
+    servers
+        .driver()
+        .execute(
+            () -> {
+              if (engine != null) {
+                call.accept(engine);
+              }
+            });
+  }
+
+  @Override
+  public CatalogSnapshot snapshot() {
+    return published.snapshot();
+  }
+
+  @Override
+  public Subscription subscribe(SourceListener listener) {
+    return published.subscribe(listener);
+  }
+
+  @Override
+  public boolean request(String service) {
+    String name = Names.lowerCase(service);
+    if (name.equals(Interest.ALL) || !interest.onLookup(name, onWanted) || closed) {
+      return false;
+    }
+    CatalogSnapshot shown = snapshot();
+    // Also keep waiting if the answer came from a full-catalog query that is no longer wanted,
+    // because that query may stop before this service's own query has a result.
+    return shown.service(name).freshness().isUnknown()
+        || (!shown.freshness().isUnknown() && !interest.contains(Interest.ALL));
+  }
+
+  @Override
+  public Subscription retain(String service) {
+    String name = Names.lowerCase(service);
+    return OneService.canRead(name) ? watch(name) : () -> {};
+  }
+
+  @Override
+  public boolean requestAll() {
+    return interest.onLookup(Interest.ALL, onWanted)
+        && !closed
+        && snapshot().freshness().isUnknown();
+  }
+
+  @Override
+  public Subscription retainAll() {
+    return watch(Interest.ALL);
+  }
+
+  private Subscription watch(String name) {
+    interest.onWatch(name);
+    follow(name);
+    AtomicBoolean open = new AtomicBoolean(true);
+    return () -> {
+      if (open.getAndSet(false)) {
+        interest.onUnwatch(name);
+      }
+    };
+  }
+
+  @Override
+  public CompletableFuture<Void> caughtUp() {
+    return overlayCaughtUp.get().thenCompose(called -> afterQueuedTasks());
+  }
+
+  @Override
+  public Optional<ForwardedLookups> forwardedLookups() {
+    return Optional.of(lookups);
+  }
+
+  @Override
+  // No-op, because only gossip can probe members.
+  public void requestProbe(ServiceEntry entry) {}
+
+  @Override
+  public void close() {
+    closed = true;
+    withEngine(
+        started -> {
+          started.close();
+          engine = null;
+        });
+    lookups.close();
+  }
+}

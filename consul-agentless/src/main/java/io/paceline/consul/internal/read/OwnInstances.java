@@ -1,0 +1,91 @@
+package io.paceline.consul.internal.read;
+
+import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.internal.snapshot.DrainCheck;
+import io.paceline.common.internal.validation.Names;
+import io.paceline.consul.internal.mapping.ServiceMeta;
+import io.paceline.consul.internal.register.NodeEntries;
+import io.paceline.consul.internal.register.OwnNode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The desired instances for this process's Consul node. They override or hide the corresponding
+ * Consul entries, which lag by a round trip. An instance that is not yet in Consul is never added,
+ * because Consul's ACLs may reject it (rule A1).
+ *
+ * @param address the node address
+ */
+public record OwnInstances(OwnNode node, String address, NodeEntries wanted) {
+  /** Returns the given Consul node with this process's pending writes applied. */
+  NodeEntry update(NodeEntry copy) {
+    return isOurs(copy) ? copy.toBuilder().address(address).build() : copy;
+  }
+
+  private boolean isOurs(NodeEntry copy) {
+    return node.isOurs(copy.id().orElse(""), copy.meta());
+  }
+
+  /**
+   * Returns the given Consul entry with this process's pending writes applied, or empty if the
+   * entry is being removed.
+   */
+  Optional<ServiceEntry> update(ServiceEntry copy) {
+    if (!isOurs(copy.node())) {
+      return Optional.of(copy);
+    }
+    ServiceInstance local = wanted.services().get(copy.instance().id());
+    if (local == null || !Names.equal(local.service(), copy.instance().service())) {
+      return Optional.empty();
+    }
+    List<CheckReport> checks = new ArrayList<>();
+    copy.instance().checks().stream()
+        .filter(check -> check.id().equals(node.livenessId()))
+        .map(OwnInstances::alive)
+        .forEach(checks::add);
+    node.nodeChecks(wanted).forEach(check -> checks.add(check.toReport()));
+    node.checks(local).forEach(check -> checks.add(check.toReport()));
+    return Optional.of(
+        ServiceEntry.of(
+            DrainCheck.removedFrom(describe(local, copy).checks(checks).build()),
+            update(copy.node())));
+  }
+
+  /**
+   * Forces this process's liveness check to passing. Consul reports it as critical before the
+   * session is created and after the process is wrongly declared dead.
+   */
+  private static CheckReport alive(CheckReport liveness) {
+    return liveness.toBuilder().status(HealthStatus.PASSING).build();
+  }
+
+  private ServiceInstance.Builder describe(ServiceInstance local, ServiceEntry copy) {
+    try {
+      return ServiceMeta.toInstance(node.service(local))
+          .tags(local.enableTagOverride() ? copy.instance().tags() : local.tags());
+    } catch (IllegalArgumentException e) {
+      // The local instance is not valid in Consul, so keep Consul's version. RegistrySync logs the
+      // error.
+      return copy.instance().toBuilder();
+    }
+  }
+
+  /** Returns the names of the services with an added, changed or removed instance. */
+  List<String> changedSince(OwnInstances before) {
+    return Stream.concat(missingIn(before), before.missingIn(this)).distinct().toList();
+  }
+
+  private Stream<String> missingIn(OwnInstances other) {
+    boolean all =
+        !address.equals(other.address) || !wanted.nodeChecks().equals(other.wanted.nodeChecks());
+    return wanted.services().values().stream()
+        .filter(instance -> all || !instance.equals(other.wanted.services().get(instance.id())))
+        .map(ServiceInstance::service);
+  }
+}

@@ -1,0 +1,205 @@
+package io.paceline.consul.internal.read;
+
+import io.paceline.catalog.Freshness;
+import io.paceline.consul.ConsulException;
+import io.paceline.consul.ConsulException.Kind;
+import io.paceline.consul.internal.client.Alarm;
+import io.paceline.consul.internal.client.ConsulAddress;
+import io.paceline.consul.internal.client.ConsulDriver;
+import io.paceline.consul.internal.client.Pending;
+import io.paceline.consul.internal.client.ServerGroup;
+import io.paceline.consul.internal.client.ServerKind;
+import io.paceline.consul.internal.read.CatchUpCheck.Status;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * Runs a {@link BlockingQuery} in a loop and holds its latest result. Pauses between requests to
+ * honor the query's rate limit and backoff. Confined to the driver thread.
+ */
+final class QueryFollower {
+  private static final Logger log = LoggerFactory.getLogger(QueryFollower.class);
+
+  /** Dependencies shared by all of a catalog's query followers. */
+  record Context(
+      ServerKind kind,
+      ConsulDriver driver,
+      ServerMonitor monitor,
+      CatchUpCheck catchUp,
+      ReconnectJitter jitter) {}
+
+  private final Context context;
+  private final CatalogPart part;
+  private final BlockingQuery query;
+  private final Consumer<QueryFollower> onChange;
+  private final Alarm pause;
+  private CatalogPart.@Nullable Result result;
+  private Pending<CatalogPart.Result> request = Pending.none();
+  private Pending<?> check = Pending.none();
+  private long failedAt;
+  private int failures; // consecutive failures
+  private boolean failsEverywhere;
+  private boolean backingOff;
+  private boolean warned;
+
+  /** Creates a follower that calls the listener after each response and each failure. */
+  QueryFollower(
+      Context context, CatalogPart part, BlockingQuery query, Consumer<QueryFollower> onChange) {
+    this.context = context;
+    this.part = part;
+    this.query = query;
+    this.onChange = onChange;
+    this.pause = new Alarm(context.driver(), this::send);
+  }
+
+  void start() {
+    LeaderContact probed = context.monitor().contact();
+    if (probed != null) {
+      // Record a baseline for comparison with the next probe.
+      query.onProbe(probed);
+    }
+    pause.set(query.reserve(now()));
+  }
+
+  /** Returns the latest result, or null if there is none yet. */
+  CatalogPart.@Nullable Result result() {
+    return result;
+  }
+
+  Freshness freshness() {
+    return context.monitor().corrected(query.freshness(now()));
+  }
+
+  /** Returns whether the last request has failed. */
+  boolean isFailing() {
+    return query.isFailing();
+  }
+
+  /** Returns whether the given number of retries is exhausted, or no retry can succeed. */
+  boolean hasFailed(int retries) {
+    return failures > (failsEverywhere ? 0 : retries);
+  }
+
+  /** Applies a probe result, which either confirms the query's result or restarts the query. */
+  void onProbe(LeaderContact probed) {
+    if (query.onProbe(probed)) {
+      startOver();
+    }
+  }
+
+  /** Cancels the current request or pause and schedules a new request. */
+  private void startOver() {
+    backingOff = false;
+    endRequest(query.reserve(now()));
+  }
+
+  /**
+   * Switches to the newly selected server. Any backoff in progress is not cut short, because all
+   * servers may be failing.
+   */
+  void leaveServer() {
+    if (!pause.isSet()) {
+      startOver();
+    }
+  }
+
+  /**
+   * Ends the backoff early when a probe shows that the server has recovered. This applies to every
+   * successful probe, because a request sent during an outage may time out after the first one.
+   * Rate-limit waits are left alone, because each restart would reserve a later slot and the
+   * request would never be sent.
+   */
+  void onServerResponds(boolean afterOutage) {
+    if (backingOff
+        && pause.isSet()
+        && (afterOutage || (query.isUnanswered() && hasWaitedForAProbe()))) {
+      startOver();
+    }
+  }
+
+  /**
+   * Returns whether half a probe interval has passed since the failure. A server restart breaks all
+   * queries at once, so ending their backoffs any sooner would make them all retry together.
+   */
+  private boolean hasWaitedForAProbe() {
+    return now() - failedAt >= context.monitor().interval().toNanos() / 2;
+  }
+
+  private void send() {
+    backingOff = false;
+    if (query.dependsOnCatchUp()) {
+      Pending<Status> status = context.catchUp().status();
+      check = status;
+      status.onResult(this::read, e -> read(Status.UNKNOWN));
+    } else {
+      read(Status.UNKNOWN);
+    }
+  }
+
+  private void read(Status status) {
+    ConsulAddress server = context.monitor().server();
+    query.setServerCaughtUp(status == Status.CAUGHT_UP);
+    request = part.read(server, query.next(server, now()));
+    request.onResult(found -> onResult(server, found), e -> onFailure(server, e));
+  }
+
+  private void onResult(ConsulAddress server, CatalogPart.Result found) {
+    try {
+      if (query.onResponse(now(), found.headers(), found.entries())) {
+        result = found;
+        failures = 0;
+        warned = false;
+      }
+    } catch (ConsulException e) {
+      onFailure(server, e);
+      return;
+    }
+    endRequest(query.reserve(now()));
+    onChange.accept(this);
+  }
+
+  private void onFailure(ConsulAddress server, ConsulException e) {
+    // Server failures are logged once for all queries. Warn only about query-specific errors.
+    boolean ownFault = !ServerGroup.mayWorkElsewhere(e) && e.kind() != Kind.CANCELLED;
+    log.atLevel(ownFault && !warned ? Level.WARN : Level.DEBUG)
+        .log(
+            "could not read {} from {}; retrying: {}",
+            query,
+            context.kind().source(),
+            e.getMessage());
+    warned |= ownFault;
+    failedAt = now();
+    failures++;
+    failsEverywhere = ownFault || query.isUnknownToAgent(e.kind());
+    backingOff = true;
+    // Failover does not help if the leader fails a confirming read. Nor does it help if a healthy
+    // agent does not know the answer, because other agents will not know it either.
+    if (ServerGroup.mayWorkElsewhere(e)
+        && !query.needsConfirmation()
+        && !query.isUnknownToAgent(e.kind())) {
+      context.monitor().onFailure(server);
+    }
+    long spread = e.kind() == Kind.UNREACHABLE ? context.jitter().onBroken(now()) : 0;
+    endRequest(Math.max(query.onFailure(e) + spread, query.reserve(now())));
+    onChange.accept(this);
+  }
+
+  private void endRequest(long pauseNanos) {
+    close();
+    pause.set(pauseNanos);
+  }
+
+  private long now() {
+    return context.driver().nanoTime();
+  }
+
+  /** Aborts the request in progress, or the pause before the next one. */
+  void close() {
+    pause.cancel();
+    request.cancel();
+    check.cancel();
+  }
+}

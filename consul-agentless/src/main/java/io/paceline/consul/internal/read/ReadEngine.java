@@ -1,0 +1,367 @@
+package io.paceline.consul.internal.read;
+
+import static io.paceline.consul.internal.read.Interest.ALL;
+import static java.util.Objects.requireNonNull;
+
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.internal.snapshot.Cause;
+import io.paceline.catalog.internal.source.MemorySource;
+import io.paceline.common.internal.ratelimit.Backoff;
+import io.paceline.consul.ConsulConfig;
+import io.paceline.consul.internal.client.Alarm;
+import io.paceline.consul.internal.client.ConsulAddress;
+import io.paceline.consul.internal.client.ServerGroup;
+import io.paceline.consul.internal.client.ServerKind;
+import io.paceline.consul.internal.client.WatchScheduler;
+import io.paceline.consul.internal.read.CatalogPart.Result;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Maintains a local copy of the parts of Consul's catalog that clients are using (rule A3).
+ *
+ * <p>Each service in the clients' {@link Interest} has a {@link QueryFollower}. While a client
+ * needs the service and node lists, a single full-catalog query replaces the per-service queries.
+ * The {@link ServerMonitor} selects the server and tracks its staleness, and the {@link
+ * WatchScheduler} multiplexes queries over the available connections. Each result is passed to the
+ * {@link SnapshotPublisher} once the {@link SessionWatch} has determined whether the instances'
+ * owners are still running.
+ *
+ * <p>A response only updates the query it belongs to. Once a second, the engine also stops idle
+ * queries and recomputes freshness. The engine has no clock or thread of its own and is confined to
+ * the {@code ConsulDriver} thread.
+ */
+final class ReadEngine {
+  /**
+   * How long to keep watching a nonexistent service after its last lookup. Applies only once the
+   * blocking query limit has been reached.
+   */
+  private static final Duration ABSENT_IDLE = Duration.ofSeconds(30);
+
+  private static final Duration TICK_MAX = Duration.ofSeconds(1);
+  private static final Duration BACKOFF_FIRST = Duration.ofMillis(250);
+  private static final Duration BACKOFF_LONGEST = Duration.ofSeconds(30);
+
+  /**
+   * The maximum backoff for reads from an agent. It is short because agents return an error for a
+   * service whose state is unknown, and the service may come back at any time.
+   */
+  private static final Duration AGENT_BACKOFF_LONGEST = Duration.ofSeconds(1);
+
+  private final ServerGroup servers;
+  private final Duration maxStale;
+  private final boolean followAll;
+  private final Interest interest;
+  private final MemorySource published;
+  private final ServerMonitor monitor;
+  private final CatchUpCheck catchUp;
+  private final SessionWatch sessions;
+  private final SnapshotPublisher publisher;
+  private final QueryFollower.Context context;
+  private final Alarm tick;
+  private final Alarm update;
+  private final Map<String, QueryFollower> running = new LinkedHashMap<>();
+  private final Set<String> withNewVerdict = new TreeSet<>();
+  private ConsulAddress server;
+  private boolean wasInContact;
+  private boolean everythingWanted;
+  // If followAll is set, this stays false until the whole catalog has loaded.
+  private boolean started;
+
+  /** Creates and starts the engine. */
+  ReadEngine(ServerGroup servers, boolean followAll, Interest interest, MemorySource published) {
+    this.servers = servers;
+    this.maxStale = servers.config().settings().maxStale();
+    this.followAll = followAll;
+    this.interest = interest;
+    this.published = published;
+    this.tick = new Alarm(servers.driver(), this::onTick);
+    this.update = new Alarm(servers.driver(), this::update);
+    this.monitor = new ServerMonitor(servers, maxStale, this::onProbed);
+    this.catchUp = new CatchUpCheck(servers, monitor);
+    this.sessions = new SessionWatch(servers, monitor, catchUp, this::onVerdict);
+    this.publisher = new SnapshotPublisher(servers, published, sessions::corrected);
+    this.context =
+        new QueryFollower.Context(
+            servers.kind(),
+            servers.driver(),
+            monitor,
+            catchUp,
+            new ReconnectJitter(servers.random()));
+    this.server = monitor.server();
+    if (followAll) {
+      interest.onWatch(ALL);
+    }
+    monitor.probe();
+    tick.set(0);
+  }
+
+  /** Starts tracking a service that a client has requested, unless it is already tracked. */
+  void onWanted(String name) {
+    if (!running.containsKey(name) && !isCovered(name)) {
+      update.setNoLaterThan(0);
+    } else if (settle(name)) {
+      published.notifyListeners();
+    }
+  }
+
+  /** Polls the query that covers this service, unless the server holds that query open. */
+  void pollNow(String name) {
+    servers.watches().pollNow(partFor(running.containsKey(name) ? name : ALL).path());
+  }
+
+  void overlay(OwnInstances own) {
+    publisher.overlay(own);
+    publish();
+  }
+
+  ConsulAddress server() {
+    return monitor.server();
+  }
+
+  SessionWatch sessions() {
+    return sessions;
+  }
+
+  private void onTick() {
+    Duration length = Collections.min(List.of(TICK_MAX, monitor.interval()));
+    tick.set(length.toNanos());
+    update();
+  }
+
+  private void onProbed() {
+    followSelectedServer();
+    catchUp.onProbed();
+    LeaderContact probed = monitor.contact();
+    if (probed != null && monitor.isInContact()) {
+      servers.watches().onProbe(probed.server(), probed.index(), monitor.interval());
+    }
+    for (QueryFollower query : running.values()) {
+      if (probed != null) {
+        query.onProbe(probed);
+      }
+      if (monitor.isInContact()) {
+        query.onServerResponds(/* afterOutage= */ !wasInContact);
+      }
+    }
+    wasInContact = monitor.isInContact();
+    sessions.onProbed();
+    update();
+  }
+
+  private void followSelectedServer() {
+    if (!server.equals(monitor.server())) {
+      server = monitor.server();
+      running.values().forEach(QueryFollower::leaveServer);
+    }
+  }
+
+  private void onVerdict(String query) {
+    withNewVerdict.add(query);
+    update.setNoLaterThan(0);
+  }
+
+  private void onResponse(String name, QueryFollower query) {
+    followSelectedServer();
+    boolean first = publisher.result(name) == null;
+    show(name, query);
+    if (name.equals(ALL)) {
+      // The full-catalog result may make per-service queries redundant.
+      update();
+      return;
+    }
+    if (first && running.containsKey(ALL)) {
+      update.setNoLaterThan(0); // the full-catalog query may no longer be needed
+    }
+    publish();
+    if (settle(name)) {
+      published.notifyListeners();
+    }
+  }
+
+  /** Starts and stops queries to match the services in use, and publishes their results. */
+  private void update() {
+    update.cancel();
+    running.forEach(this::show);
+    withNewVerdict.forEach(publisher::refresh);
+    withNewVerdict.clear();
+    Set<String> wanted = wanted();
+    Set<String> needed = neededQueries(wanted);
+    for (String name : List.copyOf(running.keySet())) {
+      if (!needed.contains(name)) {
+        end(name);
+      }
+    }
+    for (String name : needed) {
+      if (!running.containsKey(name)) {
+        follow(name);
+      }
+    }
+    publish();
+    boolean anySettled = false;
+    for (String name : wanted) {
+      anySettled |= settle(name);
+    }
+    if (anySettled) {
+      published.notifyListeners();
+    }
+  }
+
+  private Set<String> wanted() {
+    if (running.size() >= ConsulConfig.WATCHES_MAX) {
+      // Evict nonexistent services early, so that typos and DNS search-domain lookups don't take
+      // connections away from real services.
+      CatalogSnapshot shown = published.snapshot();
+      interest.forget(name -> !name.equals(ALL) && shown.service(name).isAbsent(), ABSENT_IDLE);
+    }
+    Set<String> names = interest.names();
+    // Don't expire services during an outage, because they couldn't be reloaded.
+    if (monitor.isOutage()) {
+      running.keySet().stream().filter(this::hasInstances).forEach(names::add);
+    }
+    everythingWanted = names.contains(ALL);
+    return names;
+  }
+
+  private boolean hasInstances(String name) {
+    Result result = publisher.result(name);
+    return result != null && !result.entries().isEmpty();
+  }
+
+  /**
+   * Returns the queries that should be running. The full-catalog query is kept until the
+   * per-service queries replacing it have results, so that no service in use becomes unknown during
+   * the handover.
+   */
+  private Set<String> neededQueries(Set<String> wanted) {
+    Set<String> needed = new LinkedHashSet<>(wanted);
+    boolean awaitsEverything = followAll && !hasResult(ALL);
+    needed.removeIf(name -> !name.equals(ALL) && (awaitsEverything || isCovered(name)));
+    if (hasResult(ALL) && !wanted.stream().allMatch(this::canReplaceEverything)) {
+      needed.add(ALL);
+    }
+    return needed;
+  }
+
+  /**
+   * Returns whether the full-catalog query makes a dedicated query for this service unnecessary.
+   * Returns false if ACLs may have hidden the service, or if the full-catalog query is failing
+   * while the server is otherwise healthy.
+   */
+  private boolean isCovered(String name) {
+    QueryFollower all = running.get(ALL);
+    return everythingWanted
+        && all != null
+        && publisher.everythingCovers(name)
+        && !(all.isFailing() && monitor.isInContact() && !all.freshness().isCurrent());
+  }
+
+  private boolean canReplaceEverything(String name) {
+    return hasResult(name) || (isFailing(name) && monitor.isInContact());
+  }
+
+  private void follow(String name) {
+    CatalogPart part = partFor(name);
+    Duration longest = servers.kind() == ServerKind.AGENT ? AGENT_BACKOFF_LONGEST : BACKOFF_LONGEST;
+    Backoff backoff = Backoff.withFullJitter(BACKOFF_FIRST, longest, servers.random());
+    BlockingQuery rules =
+        new BlockingQuery(
+            servers.kind(),
+            part.path(),
+            servers.config(),
+            servers::blockingWait,
+            backoff,
+            servers.nanoTime());
+    QueryFollower query =
+        new QueryFollower(context, part, rules, changed -> onResponse(name, changed));
+    running.put(name, query);
+    query.start();
+    show(name, query);
+  }
+
+  private CatalogPart partFor(String name) {
+    if (servers.kind() == ServerKind.AGENT) {
+      return new AgentPart(name, Long.toHexString(servers.random().nextLong()), servers);
+    }
+    return name.equals(ALL) ? new AllServices(servers) : new OneService(name, servers);
+  }
+
+  private void end(String name) {
+    QueryFollower query = requireNonNull(running.remove(name));
+    query.close();
+    sessions.track(name, List.of(), /* resultIndex= */ 0);
+    publisher.forget(name);
+    if (name.equals(ALL)) {
+      running.forEach(this::show);
+    }
+  }
+
+  // Reference equality detects new results, because each response is a new object.
+  @SuppressWarnings("ReferenceEquality")
+  private void show(String name, QueryFollower query) {
+    Result result = query.result();
+    if (result == null && hasResult(ALL)) {
+      publisher.forget(name);
+    } else if (result == null
+        || result == publisher.result(name)
+        || sessions.track(name, result.entries(), result.headers().index().orElse(0))) {
+      publisher.show(name, result, query.freshness());
+    }
+  }
+
+  /**
+   * Marks a name as no longer pending if its result has arrived or is unlikely to. Returns whether
+   * waiting lookups need to be notified.
+   */
+  private boolean settle(String name) {
+    return (hasResult(name) || isCovered(name) || isUnavailable(name)) && interest.settle(name);
+  }
+
+  private boolean isUnavailable(String name) {
+    QueryFollower query = running.getOrDefault(name, running.get(ALL));
+    // Outside an outage, don't give up on the first failure, because the retry may succeed on
+    // another server.
+    int retries = monitor.isOutage() ? 0 : servers.addresses().size();
+    return monitor.isUnreachable() || (query != null && query.hasFailed(retries));
+  }
+
+  private void publish() {
+    started = started || hasResult(ALL) || !followAll;
+    LeaderContact contact = monitor.contact();
+    ServerKind kind = servers.kind();
+    if (contact == null || !started) {
+      Cause cause = monitor.isOutage() ? Cause.UNAVAILABLE : Cause.NOT_LOADED;
+      publisher.publish(cause.unknown(monitor.detailedFailureReason()));
+    } else {
+      publisher.publish(
+          monitor.corrected(
+              contact.freshness(servers.nanoTime(), maxStale, kind, monitor.failureReason())));
+    }
+  }
+
+  private boolean hasResult(String name) {
+    return publisher.result(name) != null;
+  }
+
+  private boolean isFailing(String name) {
+    QueryFollower query = running.get(name);
+    return query != null && query.isFailing();
+  }
+
+  /** Cancels all requests and timers. The last snapshot stays readable. */
+  void close() {
+    running.values().forEach(QueryFollower::close);
+    servers.watches().onCatalogClosed();
+    sessions.close();
+    catchUp.close();
+    monitor.close();
+    tick.cancel();
+    update.cancel();
+  }
+}

@@ -1,0 +1,299 @@
+package io.paceline.consul.internal.read;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import io.paceline.catalog.Freshness;
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.internal.source.ForwardedLookups;
+import io.paceline.common.internal.concurrent.SharedThreads;
+import io.paceline.common.internal.ratelimit.TokenBucket;
+import io.paceline.consul.ConsulException;
+import io.paceline.consul.ConsulException.Kind;
+import io.paceline.consul.ReadConsistency;
+import io.paceline.consul.internal.client.Alarm;
+import io.paceline.consul.internal.client.ConsulAddress;
+import io.paceline.consul.internal.client.ConsulRequest;
+import io.paceline.consul.internal.client.ConsulResponse;
+import io.paceline.consul.internal.client.Pending;
+import io.paceline.consul.internal.client.ServerGroup;
+import io.paceline.consul.internal.json.GoDuration;
+import io.paceline.consul.internal.json.NodeServicesJson;
+import io.paceline.consul.internal.json.QueryResultJson;
+import io.paceline.consul.internal.mapping.HealthResponse;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Implements {@link ForwardedLookups} by querying a server. Results are cached, so each distinct
+ * lookup is sent at most once a second (rule A9).
+ */
+final class ServerLookups implements ForwardedLookups {
+  private static final Logger log = LoggerFactory.getLogger(ServerLookups.class);
+
+  /**
+   * The maximum number of concurrent lookups. Kept low so that at least half of the connections
+   * remain available for registrations and probes.
+   */
+  private static final int RUNNING_MAX = 4;
+
+  private static final int QUEUED_MAX = 256;
+  private static final int CACHED_MAX = 1_024;
+  private static final Duration CACHE_TTL = Duration.ofSeconds(1);
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
+  private static final PreparedQueryResult NO_QUERY =
+      new PreparedQueryResult(List.of(), Optional.empty(), Freshness.CURRENT);
+
+  private record Key(String datacenter, String name) {}
+
+  private final ServerGroup servers;
+  private final ReadConsistency consistency;
+  private final Supplier<@Nullable ConsulAddress> probedServer;
+
+  // Confined to the driver thread.
+  private final TokenBucket warnings = TokenBucket.onePer(Duration.ofMinutes(1));
+  private final Set<Lookup<?>> queued = new LinkedHashSet<>();
+  private final Set<Lookup<?>> running = new LinkedHashSet<>();
+
+  private final Set<Lookup<?>> open = ConcurrentHashMap.newKeySet();
+  private volatile boolean closed;
+  private final Cache<Key, CompletableFuture<List<String>>> lists;
+  private final Cache<Key, CompletableFuture<List<ServiceEntry>>> services;
+  private final Cache<Key, CompletableFuture<Optional<NodeEntry>>> nodes;
+  private final Cache<Key, CompletableFuture<PreparedQueryResult>> queries;
+  private volatile @Nullable List<String> lastDatacenters;
+
+  /**
+   * Creates an instance that prefers the server being probed by the catalog. Lookups can't detect a
+   * hung server on their own, because their timeout is too short to count as a server failure.
+   */
+  ServerLookups(
+      ServerGroup servers,
+      ReadConsistency consistency,
+      Supplier<@Nullable ConsulAddress> probedServer) {
+    this.probedServer = probedServer;
+    this.servers = servers;
+    this.consistency = consistency;
+    this.lists = recent();
+    this.services = recent();
+    this.nodes = recent();
+    this.queries = recent();
+  }
+
+  private <T> Cache<Key, CompletableFuture<T>> recent() {
+    return Caffeine.newBuilder()
+        .expireAfterWrite(CACHE_TTL)
+        .maximumSize(CACHED_MAX)
+        .ticker(servers::nanoTime)
+        .executor(Runnable::run)
+        .build();
+  }
+
+  @Override
+  public CompletableFuture<List<String>> datacenters() {
+    return lists
+        .get(new Key("", ""), key -> submit(this::readDatacenters))
+        .exceptionallyCompose(
+            failure -> {
+              List<String> last = lastDatacenters;
+              return last == null ? CompletableFuture.failedFuture(failure) : completedFuture(last);
+            });
+  }
+
+  @Override
+  public CompletableFuture<List<ServiceEntry>> service(String datacenter, String name) {
+    return lookUp(services, new Key(datacenter, name), List.of(), this::readService);
+  }
+
+  @Override
+  public CompletableFuture<Optional<NodeEntry>> node(String datacenter, String name) {
+    return lookUp(nodes, new Key(datacenter, name), Optional.empty(), this::readNode);
+  }
+
+  @Override
+  public CompletableFuture<PreparedQueryResult> preparedQuery(String datacenter, String nameOrId) {
+    return lookUp(queries, new Key(datacenter, nameOrId), NO_QUERY, this::executeQuery);
+  }
+
+  private <T> CompletableFuture<T> lookUp(
+      Cache<Key, CompletableFuture<T>> recent,
+      Key wanted,
+      T absent,
+      Function<Key, Pending<T>> read) {
+    return OneService.canRead(wanted.name()) && !wanted.name().contains("/")
+        ? recent.get(wanted, key -> submit(() -> read.apply(key))).copy()
+        : completedFuture(absent);
+  }
+
+  private Pending<List<String>> readDatacenters() {
+    return get("", "catalog", "datacenters")
+        .map(
+            response -> {
+              if (!(response.json() instanceof JsonArray list)) {
+                throw new ConsulException(
+                    Kind.BAD_RESPONSE, "the response is not a list of datacenters");
+              }
+              List<String> names = list.asList().stream().map(JsonElement::getAsString).toList();
+              lastDatacenters = names;
+              return names;
+            });
+  }
+
+  private Pending<List<ServiceEntry>> readService(Key key) {
+    return get(key.datacenter(), "health", "service", key.name())
+        .map(
+            response -> {
+              List<ServiceEntry> entries = HealthResponse.parse(response.body());
+              requireNotHidden(entries.isEmpty(), response);
+              return List.copyOf(entries);
+            });
+  }
+
+  private Pending<Optional<NodeEntry>> readNode(Key key) {
+    return get(key.datacenter(), "catalog", "node", key.name()).map(ServerLookups::decodeNode);
+  }
+
+  private static Optional<NodeEntry> decodeNode(ConsulResponse response) throws ConsulException {
+    boolean absent = response.json().isJsonNull();
+    requireNotHidden(absent, response);
+    return absent
+        ? Optional.empty()
+        : Optional.of(response.as(NodeServicesJson.class).node().toEntry());
+  }
+
+  private Pending<PreparedQueryResult> executeQuery(Key key) {
+    return get(key.datacenter(), "query", key.name(), "execute")
+        .map(ServerLookups::decodeQueryResult)
+        .recover(e -> e.kind() == Kind.NOT_FOUND ? Pending.of(NO_QUERY) : Pending.failed(e));
+  }
+
+  private static PreparedQueryResult decodeQueryResult(ConsulResponse response)
+      throws ConsulException {
+    QueryResultJson result = response.as(QueryResultJson.class);
+    List<ServiceEntry> entries = new ArrayList<>();
+    result.nodes().forEach(json -> HealthResponse.addIfValid(json, entries));
+    requireNotHidden(entries.isEmpty(), response);
+    return new PreparedQueryResult(
+        entries, GoDuration.parse(result.dns().ttl()), Freshness.CURRENT);
+  }
+
+  private static void requireNotHidden(boolean empty, ConsulResponse response)
+      throws ConsulException {
+    if (empty && response.headers().filteredByAcls()) {
+      throw new ConsulException(Kind.DENIED, "ACLs have filtered out all results");
+    }
+  }
+
+  private Pending<ConsulResponse> get(String datacenter, String... path) {
+    ConsulRequest request = ConsulRequest.get(servers.requestDeadline(), path).with(consistency);
+    return servers.send(
+        datacenter.isEmpty() ? request : request.with("dc", datacenter), probedServer.get());
+  }
+
+  private <T> CompletableFuture<T> submit(Supplier<Pending<T>> read) {
+    Lookup<T> lookup = new Lookup<>(read);
+    // Add the lookup before checking the closed flag, so that a concurrent close() can't miss it.
+    open.add(lookup);
+    if (closed) {
+      lookup.abandon();
+    } else {
+      servers.driver().execute(lookup::enqueue);
+    }
+    return lookup.result;
+  }
+
+  /** Fails all pending and future lookups. */
+  void close() {
+    closed = true;
+    open.forEach(Lookup::abandon);
+  }
+
+  /**
+   * A single lookup. Its future completes on a shared thread to keep callers' callbacks off the
+   * driver thread.
+   */
+  private final class Lookup<T> {
+    private final Supplier<Pending<T>> read;
+    private final CompletableFuture<T> result = new CompletableFuture<>();
+
+    /**
+     * The lookup timeout. It cancels the request, so that a slow remote datacenter is not counted
+     * as a server failure.
+     */
+    private final Alarm timeout =
+        new Alarm(servers.driver(), () -> fail(new TimeoutException("no response in time")));
+
+    private Pending<T> request = Pending.none();
+
+    Lookup(Supplier<Pending<T>> read) {
+      this.read = read;
+    }
+
+    void enqueue() {
+      if (queued.size() >= QUEUED_MAX) {
+        fail(new ConsulException(Kind.RATE_LIMITED, QUEUED_MAX + " lookups are waiting"));
+        return;
+      }
+      timeout.set(TIMEOUT.toNanos());
+      queued.add(this);
+      startNext();
+    }
+
+    private void startNext() {
+      if (running.size() < RUNNING_MAX && !queued.isEmpty() && !closed) {
+        queued.iterator().next().start();
+      }
+    }
+
+    private void start() {
+      queued.remove(this);
+      running.add(this);
+      request = read.get();
+      request.onResult(
+          value -> {
+            SharedThreads.complete(result, value);
+            end();
+          },
+          this::fail);
+    }
+
+    private void fail(Exception failure) {
+      if (!closed && warnings.tryTake(servers.nanoTime())) {
+        log.warn(
+            "could not forward a lookup to Consul (logged once a minute): {}", failure.toString());
+      }
+      SharedThreads.fail(result, failure);
+      end();
+    }
+
+    private void end() {
+      timeout.cancel();
+      request.cancel();
+      open.remove(this);
+      queued.remove(this);
+      running.remove(this);
+      startNext();
+    }
+
+    void abandon() {
+      open.remove(this);
+      SharedThreads.fail(result, new ConsulException(Kind.CANCELLED, "the catalog is closed"));
+    }
+  }
+}

@@ -1,0 +1,365 @@
+package io.paceline.consul.internal.read;
+
+import static java.util.stream.Collectors.toSet;
+
+import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.internal.snapshot.MemberNode;
+import io.paceline.common.internal.validation.Names;
+import io.paceline.consul.ConsulException;
+import io.paceline.consul.ReadConsistency;
+import io.paceline.consul.internal.client.Alarm;
+import io.paceline.consul.internal.client.CatalogActivity;
+import io.paceline.consul.internal.client.ConsulAddress;
+import io.paceline.consul.internal.client.ConsulRequest;
+import io.paceline.consul.internal.client.ConsulResponse;
+import io.paceline.consul.internal.client.ConsulToken;
+import io.paceline.consul.internal.client.Pending;
+import io.paceline.consul.internal.client.ServerGroup;
+import io.paceline.consul.internal.client.ServerKind;
+import io.paceline.consul.internal.client.WireRequest.Reuse;
+import io.paceline.consul.internal.json.SessionJson;
+import io.paceline.consul.internal.mapping.NodeIdentity;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds the Paceline nodes that Consul still shows as passing after their session has ended.
+ *
+ * <p>Older servers do not update any check when a session ends, and there may be no process left to
+ * mark the node critical. As long as the catalog has a node that could be affected, a single
+ * blocking query watches the session list. If a node's session is missing from the list, the watch
+ * double-checks by reading that node's sessions, because the list may predate the node or be
+ * filtered by ACLs. Consul reports whether it filtered a response, so the token does not need
+ * permission to read sessions.
+ *
+ * <p>A node is assumed to be alive if Consul cannot be queried. This class is confined to the
+ * driver thread.
+ */
+final class SessionWatch {
+  private static final Logger log = LoggerFactory.getLogger(SessionWatch.class);
+
+  /**
+   * The delay between reads of the session list. Every lock in the datacenter changes that list.
+   */
+  private static final long PAUSE_NANOS = Duration.ofSeconds(2).toNanos();
+
+  /** The extra delay for each node whose sessions must be read individually. */
+  private static final long PAUSE_PER_NODE_NANOS = Duration.ofMillis(50).toNanos();
+
+  private enum Verdict {
+    /** No response has arrived yet. */
+    NONE,
+    /** The member is alive in gossip, so its session does not matter. */
+    MEMBER_ALIVE,
+    ALIVE,
+    ENDED
+  }
+
+  private record Key(String node, String session) {
+    static Key of(SessionJson session) {
+      return new Key(Names.lowerCase(session.node()), session.name());
+    }
+  }
+
+  /** A node whose liveness depends on a session. */
+  private static final class Owner {
+    final Key key;
+    final NodeEntry node;
+    final Set<String> queries = new TreeSet<>();
+    Verdict verdict = Verdict.NONE;
+
+    /** The index of the last result that showed the node as passing. */
+    long seenAtIndex;
+
+    Owner(Key key, NodeEntry node) {
+      this.key = key;
+      this.node = node;
+    }
+  }
+
+  private final ServerGroup servers;
+  private final ServerMonitor monitor;
+  private final CatchUpCheck catchUp;
+  private final Consumer<String> onVerdict;
+  private final Alarm nextList;
+  private final Map<Key, Owner> owners = new LinkedHashMap<>();
+  private final Map<String, Set<Owner>> byQuery = new HashMap<>();
+  private final Set<Owner> toRead = new LinkedHashSet<>();
+  private Predicate<NodeEntry> hasLiveMember;
+  private Pending<ConsulResponse> listRead = Pending.none();
+  private Pending<Boolean> nodeRead = Pending.none();
+
+  /** The sessions in the most recent list, or null until the first request completes. */
+  private @Nullable Set<Key> listed;
+
+  private BlockingQuery.ConsulIndex index = BlockingQuery.ConsulIndex.START;
+  private ServerMonitor.Epoch epoch;
+
+  /**
+   * Creates a watch, which stays idle until it is needed.
+   *
+   * @param onVerdict called with a query's name when its result is ready to publish or must be
+   *     republished
+   */
+  SessionWatch(
+      ServerGroup servers,
+      ServerMonitor monitor,
+      CatchUpCheck catchUp,
+      Consumer<String> onVerdict) {
+    this.servers = servers;
+    this.monitor = monitor;
+    this.epoch = monitor.epoch();
+    this.catchUp = catchUp;
+    this.onVerdict = onVerdict;
+    // An agent has already checked the sessions, using its own token and gossip.
+    this.hasLiveMember = node -> servers.kind() == ServerKind.AGENT;
+    this.nextList = new Alarm(servers.driver(), this::readList);
+  }
+
+  /** Sets the predicate that tests whether a node's member is known to be running. */
+  void trust(Predicate<NodeEntry> nodes) {
+    hasLiveMember = nodes;
+  }
+
+  /**
+   * Tracks the sessions of the instances that a query returned.
+   *
+   * @param resultIndex the Consul index of the query's result, or 0 if there is none
+   * @return true if the state of every instance's session is known
+   */
+  boolean track(String query, List<ServiceEntry> entries, long resultIndex) {
+    Set<Owner> now = new LinkedHashSet<>();
+    for (ServiceEntry entry : entries) {
+      if (unbackedLiveness(entry).isPresent()) {
+        now.add(owners.computeIfAbsent(keyOf(entry), key -> new Owner(key, entry.node())));
+      }
+    }
+    Set<Owner> before = now.isEmpty() ? byQuery.remove(query) : byQuery.put(query, now);
+    for (Owner owner : before == null ? Set.<Owner>of() : before) {
+      if (!now.contains(owner) && owner.queries.remove(query) && owner.queries.isEmpty()) {
+        owners.remove(owner.key);
+        toRead.remove(owner);
+      }
+    }
+    for (Owner owner : now) {
+      owner.seenAtIndex = resultIndex;
+      if (owner.verdict == Verdict.NONE) {
+        review(owner);
+      }
+      owner.queries.add(query);
+    }
+    return now.stream().noneMatch(owner -> owner.verdict == Verdict.NONE);
+  }
+
+  /** Returns the entry as a server that supports session checks would report it. */
+  ServiceEntry corrected(ServiceEntry entry) {
+    Optional<CheckReport> liveness = unbackedLiveness(entry);
+    Owner owner = liveness.isEmpty() ? null : owners.get(keyOf(entry));
+    if (owner == null || owner.verdict != Verdict.ENDED) {
+      return entry;
+    }
+    CheckReport ended =
+        liveness.orElseThrow().toBuilder()
+            .status(HealthStatus.CRITICAL)
+            .output("the session has ended")
+            .build();
+    return ServiceEntry.of(entry.instance().toBuilder().putCheck(ended).build(), entry.node());
+  }
+
+  /** Returns a Paceline node's liveness check if it is passing but is not backed by a session. */
+  private static Optional<CheckReport> unbackedLiveness(ServiceEntry entry) {
+    return MemberNode.registrant(entry.node())
+        .map(NodeIdentity::livenessId)
+        .flatMap(
+            id -> entry.instance().checks().stream().filter(one -> one.id().equals(id)).findFirst())
+        .filter(check -> check.status() != HealthStatus.CRITICAL)
+        .filter(check -> !check.type().equals("session"));
+  }
+
+  private static Key keyOf(ServiceEntry entry) {
+    String member = MemberNode.registrant(entry.node()).orElseThrow();
+    return new Key(Names.lowerCase(entry.node().name()), NodeIdentity.sessionName(member));
+  }
+
+  /** Handles membership changes and server switches. Call it after each round of probes. */
+  void onProbed() {
+    if (!epoch.equals(monitor.epoch())) { // the query may wait for an index that never comes
+      epoch = monitor.epoch();
+      index = BlockingQuery.ConsulIndex.START;
+      if (listed != null && listRead.isOpen()) {
+        listRead.cancel();
+        readList();
+      }
+    }
+    for (Owner owner : owners.values()) {
+      if (hasLiveMember.test(owner.node) != (owner.verdict == Verdict.MEMBER_ALIVE)) {
+        review(owner);
+      }
+    }
+    if (owners.values().stream().allMatch(owner -> owner.verdict == Verdict.MEMBER_ALIVE)) {
+      close();
+    }
+  }
+
+  private void review(Owner owner) {
+    if (hasLiveMember.test(owner.node)) {
+      decide(owner, Verdict.MEMBER_ALIVE);
+      return;
+    }
+    if (owner.verdict == Verdict.MEMBER_ALIVE || (listed != null && listed.contains(owner.key))) {
+      decide(owner, Verdict.ALIVE);
+    }
+    if (listed == null) {
+      if (!listRead.isOpen()) {
+        readList();
+      }
+    } else if (!listed.contains(owner.key)) {
+      toRead.add(owner);
+      readNextNode();
+    }
+  }
+
+  private void decide(Owner owner, Verdict verdict) {
+    Verdict before = owner.verdict;
+    owner.verdict = verdict;
+    if (before == Verdict.NONE || (before == Verdict.ENDED) != (verdict == Verdict.ENDED)) {
+      owner.queries.forEach(onVerdict);
+    }
+  }
+
+  private void readList() {
+    ConsulRequest request =
+        get("session", "list")
+            .with(Reuse.PIPELINED)
+            .blocking(index.value(), servers.blockingWait());
+    listRead = servers.sendTo(monitor.server(), request.with(ReadConsistency.STALE));
+    listRead.onResult(this::onList, this::onListFailure);
+  }
+
+  private void onList(ConsulResponse response) {
+    try {
+      listed = response.asList(SessionJson.class).stream().map(Key::of).collect(toSet());
+    } catch (ConsulException e) {
+      onListFailure(e);
+      return;
+    }
+    index = index.next(response.headers().index());
+    for (Owner owner : owners.values()) {
+      if (owner.verdict != Verdict.ENDED
+          || servers.mayHide(response.headers())
+          || listed.contains(owner.key)) {
+        review(owner);
+      }
+    }
+    nextList.set(PAUSE_NANOS + toRead.size() * PAUSE_PER_NODE_NANOS);
+  }
+
+  private void onListFailure(ConsulException e) {
+    log.debug("could not list Consul's sessions; retrying: {}", e.getMessage());
+    index = BlockingQuery.ConsulIndex.START;
+    listed = listed == null ? Set.of() : listed;
+    owners.values().forEach(this::assumeAlive);
+    nextList.set(monitor.interval().toNanos());
+  }
+
+  private void assumeAlive(Owner owner) {
+    if (owner.verdict == Verdict.NONE) {
+      decide(owner, Verdict.ALIVE);
+    }
+  }
+
+  private void readNextNode() {
+    if (nodeRead.isOpen() || toRead.isEmpty()) {
+      return;
+    }
+    Owner owner = toRead.iterator().next();
+    nodeRead = catchUp.status().then(status -> mayHaveSession(owner, status));
+    nodeRead.onResult(alive -> onNode(owner, alive), this::onNodeFailure);
+  }
+
+  private Pending<Boolean> mayHaveSession(Owner owner, CatchUpCheck.Status status) {
+    if (!OneService.canRead(owner.node.name())) {
+      return Pending.of(true);
+    }
+    ConsulAddress server = monitor.server();
+    // A server that is behind may not have the session of a node that the leader has reported.
+    Pending<ReadConsistency> consistency =
+        switch (status) {
+          case CAUGHT_UP -> Pending.of(ReadConsistency.STALE);
+          case BEHIND -> Pending.of(ReadConsistency.CONSISTENT);
+          case UNKNOWN ->
+              requireIndex(server, owner.seenAtIndex).map(reached -> ReadConsistency.STALE);
+        };
+    return consistency
+        .then(mode -> servers.sendTo(server, get("session", "node", owner.node.name()).with(mode)))
+        .map(response -> servers.mayHide(response.headers()) || hasSession(response, owner));
+  }
+
+  /** Fails unless the server's catalog has reached the given index. This needs no leader. */
+  private Pending<Pending.Done> requireIndex(ConsulAddress server, long required) {
+    return servers
+        .sendTo(server, CatalogActivity.indexRequest(servers.requestDeadline()))
+        .map(
+            response -> {
+              if (response.headers().index().orElse(0) < required) {
+                throw new ConsulException(
+                    ConsulException.Kind.SERVER_ERROR,
+                    server + " has not reached index " + required);
+              }
+              return Pending.Done.DONE;
+            });
+  }
+
+  private static boolean hasSession(ConsulResponse response, Owner owner) throws ConsulException {
+    return response.asList(SessionJson.class).stream().map(Key::of).anyMatch(owner.key::equals);
+  }
+
+  private void onNode(Owner owner, boolean alive) {
+    boolean listedMeanwhile = listed != null && listed.contains(owner.key);
+    if (toRead.remove(owner) && owner.verdict != Verdict.MEMBER_ALIVE) {
+      decide(owner, alive || listedMeanwhile ? Verdict.ALIVE : Verdict.ENDED);
+    }
+    readNextNode();
+  }
+
+  /** Drops the pending per-node reads. They are queued again when the next session list arrives. */
+  private void onNodeFailure(ConsulException e) {
+    toRead.clear();
+    listRead.cancel();
+    onListFailure(e);
+  }
+
+  /**
+   * Builds a GET request. Falls back to the anonymous token if none is configured, because Consul
+   * only reports ACL filtering for requests that carry a token.
+   */
+  private ConsulRequest get(String... path) {
+    ConsulRequest request = ConsulRequest.get(servers.requestDeadline(), path);
+    return servers.config().token().isPresent() ? request : request.with(ConsulToken.ANONYMOUS);
+  }
+
+  /** Cancels all requests. The watch restarts if another node needs it. */
+  void close() {
+    listRead.cancel();
+    nodeRead.cancel();
+    nextList.cancel();
+    toRead.clear();
+    listed = null;
+    index = BlockingQuery.ConsulIndex.START;
+  }
+}

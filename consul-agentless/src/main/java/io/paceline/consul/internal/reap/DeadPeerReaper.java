@@ -1,0 +1,543 @@
+package io.paceline.consul.internal.reap;
+
+import io.paceline.catalog.Subscription;
+import io.paceline.common.internal.hash.RendezvousRank;
+import io.paceline.common.internal.ratelimit.Backoff;
+import io.paceline.consul.ConsulException;
+import io.paceline.consul.ConsulException.Kind;
+import io.paceline.consul.internal.client.Alarm;
+import io.paceline.consul.internal.client.Pending;
+import io.paceline.consul.internal.client.Pending.Done;
+import io.paceline.consul.internal.client.ServerGroup;
+import io.paceline.consul.internal.cluster.Cluster;
+import io.paceline.consul.internal.cluster.ClusterMember;
+import io.paceline.consul.internal.cluster.ClusterMember.Status;
+import io.paceline.consul.internal.mapping.NodeIdentity;
+import io.paceline.consul.internal.reap.PeerNodes.PeerRecord;
+import io.paceline.consul.internal.reap.PeerNodes.SessionState;
+import io.paceline.consul.internal.register.NodeDescription;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Cleans up after processes that stopped without removing their nodes from Consul (Consul: the
+ * leader's {@code reconcile}). Every registration runs a reaper. This class is confined to the
+ * driver thread, except for {@link #follow} and {@link #counts}.
+ *
+ * <p>An orphan is a node whose process may have stopped. The reaper reads the orphan from the
+ * leader, marks it critical, and removes it ten minutes later. Both writes use compare-and-set. The
+ * reaper acts in two cases:
+ *
+ * <ol>
+ *   <li>Gossip reports that the member has failed, left or stopped using Consul, and the node has
+ *       not been re-registered since. The reaper reacts within seconds; five members act in turn, 3
+ *       s apart. Failure reports are trusted only while the local gossip catalog is current.
+ *   <li>The node has no session. This check does not rely on past events, so it covers all other
+ *       cases: running without gossip, missed events, mass failures, and members that the local
+ *       member never saw. A process that runs outside this cluster or is partitioned from it keeps
+ *       renewing its session, so it is left alone.
+ * </ol>
+ *
+ * <p>A periodic sweep finds nodes without a session, using stale reads of the node and session
+ * lists. A process with rank r sweeps every 30 s · (r + 1)², so every process sweeps eventually,
+ * but a cluster of any size averages fewer than two sweeps per 30 s (rule A8). The rank is derived
+ * from gossip membership. A process without gossip peers takes its rank from the {@link
+ * SessionQueue}, which also triggers a sweep as soon as a session ends. With gossip, the top-ranked
+ * process uses the queue's watch as long as some node's liveness depends solely on its session.
+ */
+public final class DeadPeerReaper implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(DeadPeerReaper.class);
+
+  private static final int RANKS = 5;
+  private static final long SECOND = Duration.ofSeconds(1).toNanos();
+  private static final long MINUTE = 60 * SECOND;
+  private static final long SWEEP_INTERVAL = 30 * SECOND;
+
+  /** How long a critical node stays in the catalog, on average. */
+  private static final long REMOVE_AFTER = 10 * MINUTE;
+
+  /** How long to suspend session checks if the token lacks permission to read sessions. */
+  private static final long HIDDEN_SESSIONS_PAUSE = 5 * MINUTE;
+
+  /**
+   * Caps the rank so that the sweep interval cannot overflow. At this rank, the interval is about a
+   * year.
+   */
+  private static final int SWEEP_RANK_MAX = 1_000;
+
+  /** Limits a reaper to ten inspections per second, and therefore to ten writes per second. */
+  private static final long STEP_GAP = SECOND / 10;
+
+  /** The maximum number of orphans to track at once. A later sweep finds the rest. */
+  private static final int ORPHANS_MAX = 10_000;
+
+  /**
+   * The initial retry delay. It is short because the leader may have failed along with the member,
+   * and electing a new one takes only seconds.
+   */
+  private static final Duration RETRY_FIRST = Duration.ofSeconds(1);
+
+  private static final Duration RETRY_LONGEST = Duration.ofSeconds(10);
+
+  /**
+   * Reaper statistics.
+   *
+   * @param markedCritical the number of dead members whose services were marked critical
+   * @param removed the number of dead members whose nodes were removed
+   */
+  public record Counts(int markedCritical, int removed) {}
+
+  /** What gossip has reported about a node's current registration. */
+  private enum Report {
+    FAILED,
+    LEFT,
+    /** Gossip has reported nothing, so liveness depends on the session. */
+    NONE
+  }
+
+  /** A node whose process may have stopped. */
+  private final class Orphan {
+    final String member;
+    final int rank;
+    final Backoff backoff = Backoff.withFullJitter(RETRY_FIRST, RETRY_LONGEST, servers.random());
+    Report report;
+    long inspectAt = now();
+    long version = -1; // the node's version; negative until the node is read
+    long removeAt;
+
+    Orphan(String member, Report report, int rank) {
+      this.member = member;
+      this.report = report;
+      this.rank = rank;
+    }
+
+    long waitNanos() {
+      return Math.max(inspectAt - now(), report == Report.NONE ? pausedUntil - now() : 0);
+    }
+
+    boolean awaitsRemoval() {
+      return inspectAt == removeAt;
+    }
+
+    /** Returns false once the member has come back, which may happen during an inspection. */
+    boolean isOrphan() {
+      return equals(orphans.get(member));
+    }
+  }
+
+  private final ServerGroup servers;
+  private final NodeDescription own;
+  private final PeerNodes peers;
+  private final SessionQueue queue;
+  private final Alarm nextStep;
+  private final MassFailureGuard guard = new MassFailureGuard();
+  private final Map<String, ClusterMember> members = new TreeMap<>();
+  private final Map<String, Orphan> orphans = new TreeMap<>();
+
+  private String datacenter = "";
+  private BooleanSupplier gossipIsCurrent = () -> false;
+  private Subscription membership = () -> {};
+
+  private Pending<Done> step = Pending.done();
+  private long steppedAt;
+  private long sweptAt;
+
+  /** An upper bound on the time from {@code sweptAt} to the next sweep, regardless of rank. */
+  private long sweepWithin = Long.MAX_VALUE;
+
+  // The reaper pauses after an ACL denial, because the request for the next orphan would probably
+  // be denied too.
+  private long pausedUntil;
+  private boolean denialLogged;
+  private boolean closed;
+  private volatile Counts counts = new Counts(0, 0);
+
+  /** Starts a reaper for this registration's peers. May be called from any thread. */
+  public DeadPeerReaper(ServerGroup servers, NodeDescription own) {
+    this.servers = servers;
+    this.own = own;
+    this.peers = new PeerNodes(servers, own);
+    this.queue = new SessionQueue(servers, peers, own.member(), this::onSessionEnded);
+    this.nextStep = new Alarm(servers.driver(), this::step);
+    servers.driver().execute(this::start);
+  }
+
+  /**
+   * Schedules the first sweep, leaving time for this process to join the cluster and open its
+   * session.
+   */
+  private void start() {
+    steppedAt = now() - STEP_GAP;
+    pausedUntil = now();
+    sweptAt = now() - servers.random().nextLong(SWEEP_INTERVAL * 2 / 3);
+    scheduleStep();
+  }
+
+  /**
+   * Starts acting on gossip membership events. Members with access to this Consul datacenter act in
+   * rank order.
+   */
+  public void follow(Cluster cluster, String consulDatacenter) {
+    servers
+        .driver()
+        .execute(
+            () -> {
+              if (!closed) {
+                useGossip(
+                    consulDatacenter,
+                    cluster.members(),
+                    () -> cluster.catalog().snapshot().freshness().isCurrent());
+                membership = cluster.listen(this::onEvent, servers.driver());
+              }
+            });
+  }
+
+  void useGossip(String consulDatacenter, List<ClusterMember> known, BooleanSupplier isCurrent) {
+    datacenter = consulDatacenter;
+    gossipIsCurrent = isCurrent;
+    known.forEach(member -> members.put(member.name(), member));
+  }
+
+  /** Returns the counters since startup. */
+  public Counts counts() {
+    return counts;
+  }
+
+  // Membership and session events.
+
+  void onEvent(ClusterMember member) {
+    String name = member.name();
+    ClusterMember before = members.put(name, member);
+    boolean stoppedUsingConsul =
+        before != null && before.hasAccessTo(datacenter) && !member.hasAccessTo(datacenter);
+    if (before != null && before.status() == member.status() && !stoppedUsingConsul) {
+      return;
+    }
+    switch (member.status()) {
+      case ALIVE -> {
+        guard.onReturn(name);
+        orphans.remove(name);
+        if (stoppedUsingConsul) {
+          onGone(name, Report.LEFT);
+        }
+      }
+      case FAILED -> {
+        guard.onDeath(now(), name);
+        onGone(name, Report.FAILED);
+      }
+      // A member that left gracefully may still have failed to deregister.
+      case LEFT -> onGone(name, Report.LEFT);
+      case REAPED -> members.remove(name);
+    }
+    if (!closed && !step.isOpen()) {
+      // Defer the step so that the rank is computed only once for a burst of events.
+      nextStep.setNoLaterThan(STEP_GAP);
+    }
+  }
+
+  private void onGone(String member, Report report) {
+    int rank = RendezvousRank.of(own.member(), member, writers());
+    if (rank < RANKS) {
+      adopt(new Orphan(member, report, rank));
+    }
+  }
+
+  private void adopt(Orphan orphan) {
+    if (!orphan.member.equals(own.member()) && orphans.size() < ORPHANS_MAX) {
+      orphans.put(orphan.member, orphan);
+    }
+  }
+
+  /**
+   * Schedules a sweep. The first process in the queue sweeps immediately. The others wait a random
+   * delay, because many processes without a session may have been woken together.
+   */
+  private void onSessionEnded() {
+    long delay = queue.position() == 0 ? 0 : servers.random().nextLong(5 * SECOND);
+    sweepWithin = Math.max(2 * SECOND, now() - sweptAt + delay);
+    scheduleStep();
+  }
+
+  /** Returns the alive members that write to Consul. */
+  private List<String> writers() {
+    return members.keySet().stream().filter(this::maintainsItsNode).toList();
+  }
+
+  private boolean maintainsItsNode(String name) {
+    ClusterMember member = members.get(name);
+    return member != null && member.status() == Status.ALIVE && member.hasAccessTo(datacenter);
+  }
+
+  private boolean hasGossipPeers() {
+    return members.keySet().stream()
+        .anyMatch(name -> !name.equals(own.member()) && maintainsItsNode(name));
+  }
+
+  private int sweepRank() {
+    return hasGossipPeers()
+        ? RendezvousRank.of(own.member(), own.cluster(), writers())
+        : queue.position();
+  }
+
+  // Sweeps and inspections, which run one at a time.
+
+  private void scheduleStep() {
+    if (!closed && !step.isOpen()) {
+      long wait = sweepWaitNanos();
+      for (Orphan orphan : orphans.values()) {
+        wait = Math.min(wait, orphan.waitNanos());
+      }
+      nextStep.set(Math.max(wait, steppedAt + STEP_GAP - now()));
+    }
+  }
+
+  private long sweepWaitNanos() {
+    long turn = Math.min(sweepRank(), SWEEP_RANK_MAX) + 1L;
+    long interval = Math.min(SWEEP_INTERVAL * turn * turn, sweepWithin);
+    return Math.max(sweptAt + interval - now(), pausedUntil - now());
+  }
+
+  /** Runs the next sweep or inspection. Orphans reported by gossip take priority. */
+  private void step() {
+    steppedAt = now();
+    Optional<Orphan> due =
+        orphans.values().stream()
+            .filter(orphan -> orphan.waitNanos() <= 0)
+            .min(
+                Comparator.<Orphan, Report>comparing(orphan -> orphan.report)
+                    .thenComparingLong(orphan -> orphan.inspectAt - steppedAt));
+    if (sweepWaitNanos() <= 0 && due.filter(orphan -> orphan.report != Report.NONE).isEmpty()) {
+      step = sweep();
+      step.onResult(done -> scheduleStep(), this::onSweepFailure);
+    } else if (due.isPresent()) {
+      Orphan orphan = due.get();
+      step = inspect(orphan).thenRun(orphan.backoff::reset);
+      step.onResult(done -> scheduleStep(), e -> onFailure(orphan, e));
+    } else {
+      scheduleStep();
+    }
+  }
+
+  private Pending<Done> sweep() {
+    sweptAt = now();
+    sweepWithin = Long.MAX_VALUE;
+    return peers
+        .list()
+        .then(
+            versions -> {
+              versions.keySet().removeIf(this::maintainsItsNode);
+              return versions.isEmpty() && hasGossipPeers()
+                  ? Pending.done().thenRun(queue::close)
+                  : peers.listHolders().then(holders -> onLists(versions, holders));
+            });
+  }
+
+  private Pending<Done> onLists(Map<String, Long> versions, List<String> holders) {
+    if (!hasGossipPeers()) {
+      queue.lineUp(holders);
+    } else if (sweepRank() == 0 && holders.stream().anyMatch(versions::containsKey)) {
+      queue.lead(holders);
+    } else {
+      queue.close();
+    }
+    Set<String> running = Set.copyOf(holders);
+    int rank = Math.min(sweepRank(), RANKS - 1);
+    versions.forEach(
+        (member, version) -> {
+          Orphan known = orphans.get(member);
+          if (known == null && !running.contains(member)) {
+            adopt(new Orphan(member, Report.NONE, rank));
+          } else if (known != null && known.version != version) { // the node was re-registered
+            known.inspectAt = now() + Math.min(known.inspectAt - now(), SWEEP_INTERVAL / 2);
+          }
+        });
+    return verifyMarks(versions.keySet());
+  }
+
+  /**
+   * Schedules another inspection for orphans that are no longer marked critical. Restoring a backup
+   * can undo the critical status without changing the node's version.
+   */
+  private Pending<Done> verifyMarks(Set<String> listed) {
+    List<String> marked =
+        orphans.values().stream()
+            .filter(Orphan::awaitsRemoval)
+            .map(orphan -> orphan.member)
+            .filter(listed::contains)
+            .toList();
+    if (marked.isEmpty()) {
+      return Pending.done();
+    }
+    return peers
+        .notCritical(marked)
+        .map(
+            unmarked -> {
+              unmarked.stream()
+                  .map(orphans::get)
+                  .filter(Objects::nonNull)
+                  .forEach(orphan -> orphan.inspectAt = now());
+              return Done.DONE;
+            });
+  }
+
+  private void onSweepFailure(ConsulException e) {
+    log.debug("could not list the nodes in Consul; retrying later: {}", e.getMessage());
+    // Retry early, because no gossip peer or session watch will trigger a sweep soon.
+    if (!hasGossipPeers() && !queue.isWatching()) {
+      sweepWithin = SWEEP_INTERVAL / 3 + servers.random().nextLong(SWEEP_INTERVAL / 3);
+    }
+    scheduleStep();
+  }
+
+  private Pending<Done> inspect(Orphan orphan) {
+    if (orphan.report == Report.FAILED && guard.isTripped(now(), alive())) {
+      log.info(
+          "too many members failed at once, so the fault may be local; marking {} critical in"
+              + " Consul only if its session ends",
+          orphan.member);
+      orphan.report = Report.NONE;
+    }
+    return (orphan.report == Report.NONE ? hasSession(orphan) : Pending.of(false))
+        .then(
+            running ->
+                running ? Pending.of(Optional.<PeerRecord>empty()) : peers.read(orphan.member))
+        .then(record -> record.isPresent() ? decide(orphan, record.get()) : forget(orphan));
+  }
+
+  /** Stops tracking the orphan. A later sweep finds its node again if its session ends. */
+  private Pending<Done> forget(Orphan orphan) {
+    orphans.remove(orphan.member, orphan);
+    return Pending.done();
+  }
+
+  private Pending<Boolean> hasSession(Orphan orphan) {
+    return peers
+        .sessionOf(orphan.member)
+        .map(
+            state -> {
+              if (state == SessionState.HIDDEN) {
+                pause(HIDDEN_SESSIONS_PAUSE);
+                queue.close();
+                throw new ConsulException(Kind.DENIED, "ACLs hide the sessions of its node");
+              }
+              return state == SessionState.HELD;
+            });
+  }
+
+  private Pending<Done> decide(Orphan orphan, PeerRecord record) {
+    if (record.version() != orphan.version) {
+      onRegistration(orphan, record.version());
+      return Pending.done();
+    }
+    // If the gossip catalog is not current, this member may be the one that is partitioned.
+    boolean mayBeIsolated = orphan.report == Report.FAILED && !gossipIsCurrent.getAsBoolean();
+    return (mayBeIsolated ? hasSession(orphan) : Pending.of(false))
+        .then(
+            running ->
+                running || !orphan.isOrphan()
+                    ? inspectAt(orphan, now() + 3 * SECOND)
+                    : repair(orphan, record));
+  }
+
+  /**
+   * Records a newly seen node version and schedules another inspection. Nothing is written yet,
+   * because the member may still refute the failure or open its session.
+   */
+  private void onRegistration(Orphan orphan, long version) {
+    if (orphan.version >= 0) {
+      // Discard the gossip report, because the process has re-registered since then.
+      orphan.report = Report.NONE;
+    }
+    orphan.version = version;
+    orphan.inspectAt =
+        now() + SECOND + 3 * SECOND * orphan.rank + servers.random().nextLong(SECOND);
+    long kept = REMOVE_AFTER * 3 / 4 + servers.random().nextLong(REMOVE_AFTER / 2);
+    orphan.removeAt = orphan.report == Report.LEFT ? now() : now() + kept + MINUTE * orphan.rank;
+  }
+
+  private Pending<Done> repair(Orphan orphan, PeerRecord record) {
+    if (!record.isCritical()) {
+      String reason =
+          orphan.report == Report.NONE ? "its session has ended" : "gossip: declared dead";
+      return peers
+          .turnCritical(record, reason)
+          .then(
+              written -> {
+                counts = new Counts(counts.markedCritical() + 1, counts.removed());
+                log.info(
+                    "{} is not an alive member; marked its services critical in Consul",
+                    orphan.member);
+                return inspectAt(orphan, orphan.removeAt);
+              });
+    }
+    if (now() - orphan.removeAt < 0) {
+      return inspectAt(orphan, orphan.removeAt);
+    }
+    return peers
+        .remove(record)
+        .then(
+            written -> {
+              counts = new Counts(counts.markedCritical(), counts.removed() + 1);
+              log.info("removed the node of {} from Consul", orphan.member);
+              return forget(orphan);
+            });
+  }
+
+  private static Pending<Done> inspectAt(Orphan orphan, long nanos) {
+    orphan.inspectAt = nanos;
+    return Pending.done();
+  }
+
+  private void onFailure(Orphan orphan, ConsulException e) {
+    boolean denied = e.kind() == Kind.DENIED;
+    orphan.inspectAt = now() + (denied ? SWEEP_INTERVAL : orphan.backoff.nextNanos());
+    if (denied) {
+      pause(SWEEP_INTERVAL);
+    }
+    if (denied && !denialLogged) {
+      denialLogged = true;
+      log.warn(
+          "could not reconcile the node of {}, which is not an alive member; retrying. The token"
+              + " needs node_prefix \"{}-\" { policy = \"write\" } and session_prefix \"{}-\" {"
+              + " policy = \"read\" }: {}",
+          orphan.member,
+          NodeIdentity.PREFIX,
+          NodeIdentity.PREFIX,
+          e.getMessage());
+    } else {
+      log.debug("could not reconcile the node of {}: {}", orphan.member, e.getMessage());
+    }
+    scheduleStep();
+  }
+
+  private void pause(long nanos) {
+    pausedUntil = now() + Math.max(nanos, pausedUntil - now());
+  }
+
+  private int alive() {
+    return (int) members.values().stream().filter(m -> m.status() == Status.ALIVE).count();
+  }
+
+  private long now() {
+    return servers.nanoTime();
+  }
+
+  /** Stops the reaper. Session expiry and other reapers still handle dead peers. */
+  @Override
+  public void close() {
+    closed = true;
+    membership.close();
+    nextStep.cancel();
+    step.cancel();
+    queue.close();
+  }
+}

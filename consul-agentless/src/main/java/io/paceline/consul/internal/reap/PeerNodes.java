@@ -1,0 +1,206 @@
+package io.paceline.consul.internal.reap;
+
+import static java.util.stream.Collectors.toSet;
+
+import io.paceline.catalog.HealthStatus;
+import io.paceline.consul.ConsulException;
+import io.paceline.consul.ReadConsistency;
+import io.paceline.consul.internal.client.ConsulRequest;
+import io.paceline.consul.internal.client.ConsulResponse;
+import io.paceline.consul.internal.client.Pending;
+import io.paceline.consul.internal.client.ServerGroup;
+import io.paceline.consul.internal.json.CheckJson;
+import io.paceline.consul.internal.json.ConsulJson;
+import io.paceline.consul.internal.json.NodeJson;
+import io.paceline.consul.internal.json.NodeServicesJson;
+import io.paceline.consul.internal.json.SessionJson;
+import io.paceline.consul.internal.json.TxnOpJson;
+import io.paceline.consul.internal.mapping.NodeIdentity;
+import io.paceline.consul.internal.register.NodeDescription;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Reads this cluster's nodes from the Consul catalog and performs fenced writes to them. Only the
+ * member that owns a node ever marks it passing. Peers can mark the node critical or remove it, but
+ * only if it has not changed since they read it.
+ */
+final class PeerNodes {
+  /**
+   * The request timeout. Kept short so that failover is quick if a server went down along with the
+   * member.
+   */
+  private static final Duration DEADLINE = Duration.ofSeconds(3);
+
+  /**
+   * A peer's node as read from the leader.
+   *
+   * @param liveness the node's liveness check, or empty if the node has no such check
+   */
+  record PeerRecord(NodeJson node, Optional<CheckJson> liveness) {
+    /**
+     * Returns a value that changes with each registration. The incarnation is unsuitable, because
+     * it resets when the node is removed.
+     */
+    long version() {
+      return node.modifyIndex();
+    }
+
+    boolean isCritical() {
+      return liveness.map(check -> check.is(HealthStatus.CRITICAL)).orElse(true);
+    }
+  }
+
+  /** The state of a member's session, according to the leader. */
+  enum SessionState {
+    HELD,
+    ENDED,
+    /** The node has sessions that the token is not allowed to read. */
+    HIDDEN
+  }
+
+  private final ServerGroup servers;
+  private final NodeDescription own;
+
+  /**
+   * Creates a view of the nodes that have the same prefix and cluster as the given registration.
+   */
+  PeerNodes(ServerGroup servers, NodeDescription own) {
+    this.servers = servers;
+    this.own = own;
+  }
+
+  /** Lists the members that have a node, with each node's version. Uses a stale read. */
+  Pending<Map<String, Long>> list() {
+    return servers
+        .send(staleRead("catalog", "nodes").with("node-meta", "agentless:paceline"))
+        .map(
+            response -> {
+              Map<String, Long> versions = new TreeMap<>();
+              for (NodeJson node : response.asList(NodeJson.class)) {
+                memberOf(node).ifPresent(member -> versions.put(member, node.modifyIndex()));
+              }
+              return versions;
+            });
+  }
+
+  /**
+   * Returns the subset of the given members whose liveness check is not critical. Uses a stale
+   * read.
+   */
+  Pending<List<String>> notCritical(List<String> members) {
+    return servers
+        .send(staleRead("health", "state", "critical").with("node-meta", "agentless:paceline"))
+        .map(
+            response -> {
+              Set<List<String>> critical =
+                  response.asList(CheckJson.class).stream()
+                      .map(check -> List.of(check.node(), check.checkId()))
+                      .collect(toSet());
+              return members.stream()
+                  .filter(
+                      member ->
+                          !critical.contains(
+                              List.of(nodeName(member), NodeIdentity.livenessId(member))))
+                  .toList();
+            });
+  }
+
+  /** Lists the members that hold a session, as {@link #holders} does. */
+  Pending<List<String>> listHolders() {
+    return servers.send(staleRead("session", "list")).map(this::holders);
+  }
+
+  /** Returns the members that hold a session in this list, oldest session first. */
+  List<String> holders(ConsulResponse sessions) throws ConsulException {
+    return sessions.asList(SessionJson.class).stream()
+        .sorted(Comparator.comparingLong(SessionJson::createIndex))
+        .flatMap(session -> holderOf(session).stream())
+        .distinct()
+        .toList();
+  }
+
+  private Optional<String> holderOf(SessionJson session) {
+    String member = session.name().substring(0, Math.max(0, session.name().lastIndexOf(':')));
+    return Optional.of(member)
+        .filter(name -> session.name().equals(NodeIdentity.sessionName(name)))
+        .filter(name -> session.node().equals(nodeName(name)));
+  }
+
+  private ConsulRequest staleRead(String... path) {
+    return ConsulRequest.get(servers.requestDeadline(), path).with(ReadConsistency.STALE);
+  }
+
+  /** Returns the node's member, or empty if the node does not belong to this cluster. */
+  private Optional<String> memberOf(NodeJson node) {
+    return Optional.ofNullable(node.meta().get("member"))
+        .filter(member -> own.cluster().equals(node.meta().get("gossip")))
+        .filter(member -> node.node().equals(nodeName(member)));
+  }
+
+  String nodeName(String member) {
+    return NodeIdentity.of(member).name();
+  }
+
+  Pending<SessionState> sessionOf(String member) {
+    return fromLeader("session", member)
+        .map(
+            response -> {
+              if (response.headers().filteredByAcls()) {
+                return SessionState.HIDDEN;
+              }
+              return holders(response).contains(member) ? SessionState.HELD : SessionState.ENDED;
+            });
+  }
+
+  /**
+   * Reads a member's node, or returns empty if this cluster has no such node. The check is read
+   * before the node, so that a registration between the two reads shows up as a new node version.
+   */
+  Pending<Optional<PeerRecord>> read(String member) {
+    String livenessId = NodeIdentity.livenessId(member);
+    return fromLeader("health", member)
+        .map(response -> response.asList(CheckJson.class))
+        .map(checks -> checks.stream().filter(one -> one.checkId().equals(livenessId)).findFirst())
+        .then(
+            liveness ->
+                fromLeader("catalog", member)
+                    .map(
+                        response ->
+                            Optional.of(response.as(NodeServicesJson.class).node())
+                                .filter(node -> memberOf(node).equals(Optional.of(member)))
+                                .map(node -> new PeerRecord(node, liveness))));
+  }
+
+  private Pending<ConsulResponse> fromLeader(String api, String member) {
+    return servers.send(
+        ConsulRequest.get(DEADLINE, api, "node", nodeName(member))
+            .with(ReadConsistency.CONSISTENT));
+  }
+
+  /**
+   * Marks the liveness check critical, unless it has been modified since it was read. The write
+   * drops the check definition, but the member restores it when it comes back.
+   */
+  Pending<ConsulResponse> turnCritical(PeerRecord record, String reason) {
+    CheckJson dead = record.liveness().orElseThrow().withResult(HealthStatus.CRITICAL, reason);
+    return transact(TxnOpJson.compareAndSet(dead));
+  }
+
+  /**
+   * Removes the node along with its services and checks, unless it has been modified since it was
+   * read.
+   */
+  Pending<ConsulResponse> remove(PeerRecord record) {
+    return transact(TxnOpJson.compareAndDelete(record.node()));
+  }
+
+  private Pending<ConsulResponse> transact(TxnOpJson operation) {
+    return servers.send(ConsulRequest.put(DEADLINE, ConsulJson.write(List.of(operation)), "txn"));
+  }
+}

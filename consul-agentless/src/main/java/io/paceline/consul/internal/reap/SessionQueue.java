@@ -1,0 +1,115 @@
+package io.paceline.consul.internal.reap;
+
+import io.paceline.consul.ConsulException;
+import io.paceline.consul.internal.client.ChangeWatch;
+import io.paceline.consul.internal.client.ConsulResponse;
+import io.paceline.consul.internal.client.ServerGroup;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Detects stopped peers without using gossip, at a cost that is independent of the number of peers.
+ * Applies ZooKeeper's leader election recipe to Consul sessions.
+ *
+ * <p>Processes are ordered by session age. The head of the queue watches the full session list, and
+ * every other process watches only its predecessor's session. New processes join at the tail, so
+ * they do not affect the others. No matter how many processes stop at once, the oldest survivor
+ * notices, because it either is the head or has lost its predecessor. A process without a session
+ * is placed last and watches the head.
+ */
+final class SessionQueue implements AutoCloseable {
+  private static final List<String> ALL_SESSIONS = List.of("session", "list");
+
+  /**
+   * The maximum wait time for a blocking query. A process without a session notices a hung server
+   * only when its watch times out.
+   */
+  private static final Duration WAIT_MAX = Duration.ofSeconds(55);
+
+  private final ServerGroup servers;
+  private final PeerNodes peers;
+  private final String self;
+  private final Runnable onEnded;
+
+  private int position;
+  private List<String> path = List.of();
+  private Set<String> watched = Set.of();
+  private @Nullable ChangeWatch watch;
+
+  /**
+   * Creates the queue. When a watched session ends, {@code onEnded} runs, and the caller must call
+   * {@link #lineUp} again.
+   */
+  SessionQueue(ServerGroup servers, PeerNodes peers, String self, Runnable onEnded) {
+    this.servers = servers;
+    this.peers = peers;
+    this.self = self;
+    this.onEnded = onEnded;
+  }
+
+  /**
+   * Finds this process's queue position among the session holders, which are sorted oldest first.
+   */
+  void lineUp(List<String> holders) {
+    int own = holders.indexOf(self);
+    position = own >= 0 ? own : Math.max(1, holders.size());
+    List<String> next = ALL_SESSIONS;
+    watched = Set.copyOf(holders);
+    if (own != 0 && !holders.isEmpty()) {
+      String before = holders.get(Math.max(0, own - 1));
+      next = List.of("session", "node", peers.nodeName(before));
+      watched = Set.of(before);
+    }
+    watch(next);
+  }
+
+  /** Moves this process to the head of the queue, because gossip has ranked it first. */
+  void lead(List<String> holders) {
+    position = 0;
+    watched = Set.copyOf(holders);
+    watch(ALL_SESSIONS);
+  }
+
+  private void watch(List<String> next) {
+    if (watch == null || !next.equals(path)) {
+      stopWatching();
+      path = next;
+      watch = new ChangeWatch(servers, path, WAIT_MAX, this::onSessions);
+    }
+  }
+
+  private void onSessions(ConsulResponse response) throws ConsulException {
+    Set<String> holders = Set.copyOf(peers.holders(response));
+    if (holders.containsAll(watched)) {
+      watched = holders;
+    } else {
+      stopWatching();
+      onEnded.run();
+    }
+  }
+
+  /** Returns the number of processes ahead of this one, or 0 if it is not in the queue. */
+  int position() {
+    return position;
+  }
+
+  boolean isWatching() {
+    return watch != null;
+  }
+
+  /** Leaves the queue until the next call to {@link #lineUp}. */
+  @Override
+  public void close() {
+    position = 0;
+    stopWatching();
+  }
+
+  private void stopWatching() {
+    if (watch != null) {
+      watch.close();
+      watch = null;
+    }
+  }
+}

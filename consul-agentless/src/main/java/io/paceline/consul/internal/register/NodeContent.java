@@ -1,0 +1,448 @@
+package io.paceline.consul.internal.register;
+
+import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.internal.snapshot.NodeRecord;
+import io.paceline.common.internal.ratelimit.Backoff;
+import io.paceline.common.internal.validation.Names;
+import io.paceline.consul.ConsulException;
+import io.paceline.consul.ConsulException.Kind;
+import io.paceline.consul.ReadConsistency;
+import io.paceline.consul.internal.client.ConsulDriver;
+import io.paceline.consul.internal.client.ConsulToken;
+import io.paceline.consul.internal.client.Pending;
+import io.paceline.consul.internal.client.Pending.Done;
+import io.paceline.consul.internal.json.CheckJson;
+import io.paceline.consul.internal.json.ServiceJson;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reconciles the services and checks on this process's node with their desired state.
+ *
+ * <p>Each item (a service or a check) succeeds or fails independently. A failed item is retried
+ * with its own backoff, or immediately if it changes. The write as a whole fails only on a server
+ * failure.
+ */
+final class NodeContent {
+  private static final Logger log = LoggerFactory.getLogger(NodeContent.class);
+
+  private static final Duration RETRY_FIRST = Duration.ofSeconds(1);
+  private static final Duration RETRY_LONGEST = Duration.ofSeconds(30);
+
+  /**
+   * A pending write.
+   *
+   * @param action a description of the write, such as "register service web"
+   * @param content identifies what the request would write. It is never logged, because it may hold
+   *     a token
+   */
+  private record Change(String action, Object content, Supplier<Pending<Done>> write) {}
+
+  private record Failure(Object content, ConsulException reason, Backoff backoff, long retryAt) {}
+
+  private final OwnNode node;
+  private final NodeWriter writer;
+  private final ConsulDriver driver;
+
+  private Map<String, ServiceInstance> registered = Map.of(); // as registered by the application
+  private NodeEntries wanted = NodeEntries.EMPTY;
+  // A token is kept until its service has been removed from Consul.
+  private final Map<String, ConsulToken> tokens = new HashMap<>();
+  private final Map<String, Failure> failures = new LinkedHashMap<>(); // keyed by action
+
+  // The services and checks currently in the catalog, keyed by ID.
+  private final Map<String, ServiceInstance> written = new LinkedHashMap<>();
+  private final Map<String, CheckJson> checks = new LinkedHashMap<>();
+
+  /**
+   * The IDs of services that may exist on the node. Includes foreign services, as well as services
+   * whose write failed, since a failed write may still have been applied.
+   */
+  private final Set<String> present = new LinkedHashSet<>();
+
+  NodeContent(OwnNode node, NodeWriter writer, ConsulDriver driver) {
+    this.node = node;
+    this.writer = writer;
+    this.driver = driver;
+  }
+
+  void want(Collection<ServiceInstance> instances) {
+    Map<String, ServiceInstance> byId = new LinkedHashMap<>();
+    instances.forEach(instance -> byId.put(instance.id(), instance));
+    if (!byId.equals(registered)) {
+      registered = byId;
+      wanted = node.entries(instances);
+    }
+  }
+
+  boolean isWanted(String id) {
+    return registered.containsKey(id);
+  }
+
+  boolean isWanted(ServiceInstance instance) {
+    return instance.equals(registered.get(instance.id()));
+  }
+
+  void useToken(String id, ConsulToken token) {
+    tokens.put(id, token);
+  }
+
+  private ConsulToken token(String id) {
+    return tokens.getOrDefault(id, ConsulToken.NONE);
+  }
+
+  // Pending changes.
+
+  private List<ServiceInstance> unwritten() {
+    return wanted.services().values().stream().filter(service -> !isWritten(service.id())).toList();
+  }
+
+  private List<Change> serviceRemovals() {
+    return present.stream()
+        .filter(id -> !wanted.services().containsKey(id) || isRenamed(id))
+        .map(id -> new Change("deregister service " + id, id, () -> removeService(id)))
+        .toList();
+  }
+
+  /**
+   * Returns whether the service with this ID has been renamed. If so, the old service must be
+   * removed first, or Consul would not wake blocking queries on the old name.
+   */
+  private boolean isRenamed(String id) {
+    ServiceInstance before = written.get(id);
+    ServiceInstance after = wanted.services().get(id);
+    return before != null && after != null && !Names.equal(before.service(), after.service());
+  }
+
+  private List<Change> nodeCheckWrites() {
+    return node.nodeChecks(wanted).stream()
+        .filter(check -> !check.equals(checks.get(check.checkId())))
+        .map(check -> new Change("register check " + check.checkId(), check, () -> write(check)))
+        .toList();
+  }
+
+  private List<Change> serviceWrites() {
+    return unwritten().stream().map(this::serviceWrite).toList();
+  }
+
+  private Change serviceWrite(ServiceInstance service) {
+    ConsulToken token = token(service.id());
+    return new Change(
+        "register service " + service.id(),
+        List.of(service, token.secret()),
+        () -> writeOrWithdraw(service, token));
+  }
+
+  /**
+   * Returns the changes that remove obsolete checks. A check is not removed until its service has
+   * been written, because the replacement check may also be critical.
+   */
+  private List<Change> checkRemovals() {
+    Set<String> kept = wantedCheckIds();
+    return checks.values().stream()
+        .filter(check -> !kept.contains(check.checkId()))
+        .filter(check -> check.isOfNode() || isWritten(check.serviceId()))
+        .map(c -> new Change("deregister check " + c.checkId(), c, () -> removeCheck(c)))
+        .toList();
+  }
+
+  private Set<String> wantedCheckIds() {
+    Set<String> ids = new HashSet<>(wanted.nodeChecks().keySet());
+    wanted.services().values().forEach(one -> one.checks().forEach(check -> ids.add(check.id())));
+    return ids;
+  }
+
+  private List<Change> pending() {
+    return Stream.of(serviceRemovals(), nodeCheckWrites(), serviceWrites(), checkRemovals())
+        .flatMap(List::stream)
+        .toList();
+  }
+
+  private Optional<Failure> failure(Change change) {
+    return Optional.ofNullable(failures.get(change.action()))
+        .filter(failure -> failure.content().equals(change.content()));
+  }
+
+  private long waitNanos(Change change) {
+    long now = driver.nanoTime();
+    return failure(change).map(failure -> Math.max(0, failure.retryAt() - now)).orElse(0L);
+  }
+
+  /** Returns the time until the next write is due, or {@link Long#MAX_VALUE} if none is pending. */
+  long waitNanos() {
+    return pending().stream().mapToLong(this::waitNanos).min().orElse(Long.MAX_VALUE);
+  }
+
+  // Writing.
+
+  /** Writes the node and its liveness check, together with the first service if possible. */
+  Pending<Done> writeNode(long incarnation) {
+    Optional<ServiceInstance> first =
+        unwritten().stream()
+            .filter(service -> !token(service.id()).isPresent())
+            .filter(service -> !failures.containsKey(serviceWrite(service).action()))
+            .findFirst();
+    if (first.isEmpty() || !nodeCheckWrites().isEmpty()) {
+      return writer.writeNode(incarnation, null);
+    }
+    present.add(first.get().id());
+    return withCatalogTags(first.get())
+        .then(tagged -> writer.writeNode(incarnation, tagged))
+        .thenRun(() -> onWritten(first.get()))
+        .recover(e -> requireItemsFault(e).then(done -> writer.writeNode(incarnation, null)));
+  }
+
+  /**
+   * Performs the writes that are due, in an order that never shows a service as passing before its
+   * checks pass.
+   */
+  Pending<Done> write() {
+    return apply(serviceRemovals())
+        .then(done -> apply(nodeCheckWrites()))
+        .then(done -> apply(serviceWrites()))
+        .then(done -> apply(checkRemovals()));
+  }
+
+  /** Removes services left over from a previous run, unless they are still wanted. */
+  Pending<Done> remove(List<String> leftovers) {
+    present.addAll(leftovers);
+    return apply(serviceRemovals());
+  }
+
+  private Pending<Done> apply(List<Change> changes) {
+    return Pending.forEach(
+        changes, change -> waitNanos(change) > 0 ? Pending.done() : attempt(change));
+  }
+
+  private Pending<Done> attempt(Change change) {
+    return change
+        .write()
+        .get()
+        .thenRun(() -> failures.remove(change.action()))
+        .recover(e -> requireItemsFault(e).thenRun(() -> onFailure(change, e)));
+  }
+
+  /**
+   * Succeeds if the item caused the failure, and fails if the servers did. Consul returns 500 both
+   * for an invalid item and when it has no leader, so this method issues a read to tell the two
+   * apart.
+   */
+  private Pending<Done> requireItemsFault(ConsulException e) {
+    return switch (e.kind()) {
+      case DENIED, REJECTED, CONFLICT -> Pending.done();
+      case SERVER_ERROR -> writer.readChecks(ReadConsistency.CONSISTENT).map(read -> Done.DONE);
+      default -> Pending.failed(e);
+    };
+  }
+
+  private void onFailure(Change change, ConsulException e) {
+    Failure last = failures.get(change.action());
+    if (last == null || last.reason().kind() != e.kind()) {
+      log.warn("could not {} in Consul; retrying: {}", change.action(), e.getMessage());
+    }
+    Backoff backoff =
+        last == null
+            ? Backoff.withFullJitter(RETRY_FIRST, RETRY_LONGEST, driver.random())
+            : last.backoff();
+    long retryAt = driver.nanoTime() + Math.max(RETRY_FIRST.toNanos(), backoff.nextNanos());
+    failures.put(change.action(), new Failure(change.content(), e, backoff, retryAt));
+  }
+
+  /** Discards tokens and recorded failures for writes that are no longer needed. */
+  void forgetObsolete() {
+    tokens.keySet().removeIf(id -> !wanted.services().containsKey(id) && !present.contains(id));
+    if (!failures.isEmpty()) {
+      failures.keySet().retainAll(new HashSet<>(pending().stream().map(Change::action).toList()));
+    }
+  }
+
+  /**
+   * Writes a service. If the write is denied and the service is critical, removes it instead, so
+   * that a deleted token cannot leave a failed service looking healthy in Consul. Removal requires
+   * only the {@code node:write} permission.
+   */
+  private Pending<Done> writeOrWithdraw(ServiceInstance service, ConsulToken token) {
+    return write(service, token)
+        .recover(
+            e ->
+                e.kind() == Kind.DENIED && isCritical(service)
+                    ? withdraw(service.id()).then(done -> Pending.<Done>failed(e))
+                    : Pending.failed(e));
+  }
+
+  /**
+   * Removes the service if Consul might show it as healthy. If there is no record of writing the
+   * service, reads the node to see whether a previous run registered it.
+   */
+  private Pending<Done> withdraw(String id) {
+    ServiceInstance last = written.get(id);
+    Pending<Boolean> maySeemHealthy =
+        last == null
+            ? writer.readNode(ReadConsistency.CONSISTENT).map(n -> n.services().containsKey(id))
+            : Pending.of(!isCritical(last));
+    return maySeemHealthy.then(healthy -> healthy ? removeService(id) : Pending.done());
+  }
+
+  private static boolean isCritical(ServiceInstance service) {
+    return service.health() == HealthStatus.CRITICAL;
+  }
+
+  private Pending<Done> write(ServiceInstance service, ConsulToken token) {
+    present.add(service.id());
+    return withCatalogTags(service)
+        .then(writer.with(token)::writeService)
+        .thenRun(() -> onWritten(service));
+  }
+
+  /**
+   * Returns the service with the catalog's tags if {@code EnableTagOverride} is set, unless this
+   * process has changed the tags itself.
+   */
+  private Pending<ServiceInstance> withCatalogTags(ServiceInstance service) {
+    boolean retagged = !written.getOrDefault(service.id(), service).tags().equals(service.tags());
+    if (!service.enableTagOverride() || retagged) {
+      return Pending.of(service);
+    }
+    return writer
+        .readNode(ReadConsistency.CONSISTENT)
+        .map(
+            stored -> {
+              ServiceJson theirs = stored.services().get(service.id());
+              return theirs == null ? service : withTags(service, theirs.tags());
+            });
+  }
+
+  private static ServiceInstance withTags(ServiceInstance service, List<String> tags) {
+    try {
+      return service.toBuilder().tags(tags).build();
+    } catch (IllegalArgumentException e) { // Consul accepts tags that we reject
+      log.warn(
+          "could not keep the tags that Consul has for service {}; overwriting them: {}",
+          service.id(),
+          e.getMessage());
+      return service;
+    }
+  }
+
+  private void onWritten(ServiceInstance service) {
+    written.put(service.id(), service);
+    node.checks(service).forEach(check -> checks.put(check.checkId(), check));
+  }
+
+  private Pending<Done> write(CheckJson check) {
+    return writer.writeCheck(check).thenRun(() -> checks.put(check.checkId(), check));
+  }
+
+  private Pending<Done> removeService(String id) {
+    return writer
+        .with(token(id))
+        .removeService(id)
+        .thenRun(
+            () -> {
+              present.remove(id);
+              written.remove(id);
+              checks.values().removeIf(check -> check.serviceId().equals(id));
+            });
+  }
+
+  private Pending<Done> removeCheck(CheckJson check) {
+    return writer
+        .with(token(check.serviceId()))
+        .removeCheck(check.checkId())
+        .thenRun(() -> checks.remove(check.checkId()));
+  }
+
+  /** Schedules all failed writes to be retried at the given time. */
+  void retryAt(long at) {
+    failures.replaceAll(
+        (action, last) -> new Failure(last.content(), last.reason(), last.backoff(), at));
+  }
+
+  // Drift detection.
+
+  /** Reads the node and compares it with what this process wrote. */
+  Pending<Drift> drift(long incarnation, ReadConsistency consistency) {
+    return writer
+        .readNode(consistency)
+        .then(
+            stored ->
+                writer
+                    .readChecks(consistency)
+                    .map(
+                        found ->
+                            Drift.between(
+                                node,
+                                incarnation,
+                                written.values(),
+                                checks.values(),
+                                stored,
+                                found)))
+        .map(all -> all.withoutForeign(wanted.services().keySet(), wantedCheckIds()));
+  }
+
+  /** Schedules the writes that undo the drift. */
+  void onDrift(Drift drift) {
+    drift.services().forEach(written::remove);
+    drift.checks().forEach(checks::remove);
+    present.addAll(drift.foreignServices());
+    drift.foreignChecks().forEach(check -> checks.put(check.checkId(), check));
+  }
+
+  /** Schedules a full rewrite, but keeps track of the services that may still exist on the node. */
+  void onNodeLost() {
+    written.clear();
+    checks.clear();
+    // Past failures may no longer apply, because Consul denies per-service tokens while the node is
+    // missing.
+    failures.clear();
+  }
+
+  // State.
+
+  /** Returns whether the catalog contains the desired version of the service. */
+  private boolean isWritten(String id) {
+    return written.containsKey(id) && Objects.equals(written.get(id), wanted.services().get(id));
+  }
+
+  /** Returns whether the catalog contains this exact service or node record. */
+  boolean has(ServiceInstance instance) {
+    return isWanted(instance)
+        && (NodeRecord.isOfMember(instance)
+            ? nodeCheckWrites().isEmpty()
+            : isWritten(instance.id()));
+  }
+
+  boolean isPresent(String id) {
+    return present.contains(id);
+  }
+
+  /**
+   * Returns the error, if the servers have denied or rejected the desired version of the service.
+   */
+  Optional<ConsulException> refusal(String id) {
+    return Optional.ofNullable(wanted.services().get(id))
+        .flatMap(service -> failure(serviceWrite(service)))
+        .map(Failure::reason)
+        .filter(reason -> reason.kind() != Kind.SERVER_ERROR);
+  }
+
+  Optional<String> problem() {
+    return failures.entrySet().stream()
+        .findFirst()
+        .map(one -> "could not " + one.getKey() + ": " + one.getValue().reason().getMessage());
+  }
+}

@@ -1,0 +1,138 @@
+package io.paceline.consul.internal.register;
+
+import com.google.auto.value.AutoValue;
+import io.paceline.consul.internal.mapping.NodeIdentity;
+import io.paceline.consul.internal.mapping.ServiceMeta;
+import java.util.List;
+import java.util.Map;
+
+/** The node that represents this process in Consul's catalog. Immutable. */
+@AutoValue
+public abstract class NodeDescription {
+
+  NodeDescription() {}
+
+  /** Returns the default configuration for the given member and address. See {@link #builder}. */
+  public static NodeDescription of(String member, String address) {
+    return builder(member, address).build();
+  }
+
+  /** Returns a builder with the given {@link #member()} and {@link #address()}. */
+  public static Builder builder(String member, String address) {
+    return new AutoValue_NodeDescription.Builder()
+        .member(member)
+        .address(address)
+        .cluster("")
+        .meta(Map.of())
+        .taggedAddresses(Map.of())
+        .expectedProcesses(100);
+  }
+
+  /** Returns a builder that is initialized with these settings. */
+  public abstract Builder toBuilder();
+
+  /**
+   * Returns this process's name, which must be unique in the datacenter and stable across restarts.
+   * If gossip is enabled, this is the member name.
+   */
+  public abstract String member();
+
+  /** Returns the node's IP address or host name. */
+  public abstract String address();
+
+  /** See {@link Builder#cluster}. */
+  public abstract String cluster();
+
+  /** See {@link Builder#expectedProcesses}. */
+  public abstract int expectedProcesses();
+
+  /** See {@link Builder#meta}. */
+  public abstract Map<String, String> meta();
+
+  /** See {@link Builder#taggedAddresses}. */
+  public abstract Map<String, String> taggedAddresses();
+
+  /** Returns the node's name in the Consul catalog. */
+  public String node() {
+    return NodeIdentity.of(member()).name();
+  }
+
+  /** Returns the node's ID in the Consul catalog. */
+  public String nodeId() {
+    return NodeIdentity.of(member()).id();
+  }
+
+  /** Returns the ID of the node check that turns critical when this process fails. */
+  public String livenessCheck() {
+    return NodeIdentity.livenessId(member());
+  }
+
+  /** Returns the name of the session that keeps the node alive. */
+  public String sessionName() {
+    return NodeIdentity.sessionName(member());
+  }
+
+  /** Validates and returns node metadata. May be called before the node is known. */
+  public static Map<String, String> requireValidMeta(Map<String, String> meta) {
+    ServiceMeta.check(meta);
+    for (String key : List.of("agentless", "member", "gossip", "incarnation")) {
+      if (meta.containsKey(key)) {
+        throw new IllegalArgumentException(
+            "the key \"" + key + "\" is reserved for identifying the owner of the node");
+      }
+    }
+    return meta;
+  }
+
+  /** A builder for {@link NodeDescription}. Not thread-safe. */
+  @AutoValue.Builder
+  public abstract static class Builder {
+    Builder() {}
+
+    abstract Builder member(String value);
+
+    /** Sets the node's initial address. Use {@code NodeRegistration.moveTo} to change it later. */
+    public abstract Builder address(String value);
+
+    /**
+     * Sets the cluster name. Processes in the same cluster may mark this node critical if it fails.
+     * Default: empty.
+     */
+    public abstract Builder cluster(String value);
+
+    /**
+     * Sets how many processes are expected to register at the same time. Writes are jittered over a
+     * window of 10 ms times this number, so that they do not all hit the leader at once. Only tests
+     * change this. Default: 100.
+     */
+    public abstract Builder expectedProcesses(int value);
+
+    /** Sets the node's metadata. Default: none. */
+    public abstract Builder meta(Map<String, String> value);
+
+    /**
+     * Sets tagged addresses, overriding the defaults derived from the node address. Default: none.
+     */
+    public abstract Builder taggedAddresses(Map<String, String> value);
+
+    abstract NodeDescription autoBuild();
+
+    /**
+     * Builds the configuration.
+     *
+     * @throws IllegalArgumentException if a setting is invalid
+     */
+    public NodeDescription build() {
+      NodeDescription config = autoBuild();
+      String address = config.address();
+      if (config.member().isEmpty() || address.isEmpty()) {
+        throw new IllegalArgumentException("a registration needs a member name and an address");
+      }
+      if (address.equals("0.0.0.0") || address.equals("::")) {
+        throw new IllegalArgumentException("address (" + address + ") must not be a wildcard");
+      }
+
+      return config;
+    }
+  }
+}

@@ -1,0 +1,257 @@
+package io.paceline.consul.internal.register;
+
+import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.internal.snapshot.NodeChecks;
+import io.paceline.consul.internal.json.CheckJson;
+import io.paceline.consul.internal.json.NodeJson;
+import io.paceline.consul.internal.json.RegisterJson;
+import io.paceline.consul.internal.json.ServiceJson;
+import io.paceline.consul.internal.json.SessionJson;
+import io.paceline.consul.internal.mapping.NodeIdentity;
+import io.paceline.consul.internal.mapping.ServiceMeta;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Builds the JSON that represents this process's node, services and checks in the Consul catalog.
+ * Fields that the servers do not support are omitted.
+ */
+public final class OwnNode {
+  /** The fields that can be omitted if the servers are too old to support them. */
+  static final Set<String> DROPPABLE =
+      Set.of("SessionName", "Weights", "TaggedAddresses", "Interval", "Timeout");
+
+  private final NodeDescription config;
+  private final NodeIdentity identity;
+  private final Predicate<String> knowsField;
+  private String address;
+  private Map<String, String> userMeta;
+  private boolean passing;
+
+  /**
+   * Creates the node. The predicate tests whether the servers support a given {@link #DROPPABLE}
+   * field.
+   */
+  public OwnNode(NodeDescription config, Predicate<String> knowsField) {
+    this.config = config;
+    this.address = config.address();
+    this.userMeta = config.meta();
+    this.identity = new NodeIdentity(config.node(), config.nodeId());
+    this.knowsField = knowsField;
+  }
+
+  String name() {
+    return identity.name();
+  }
+
+  public String id() {
+    return identity.id();
+  }
+
+  String address() {
+    return address;
+  }
+
+  Map<String, String> userMeta() {
+    return userMeta;
+  }
+
+  void setUserMeta(Map<String, String> value) {
+    userMeta = value;
+  }
+
+  void moveTo(String value) {
+    address = value;
+  }
+
+  public String livenessId() {
+    return config.livenessCheck();
+  }
+
+  String sessionName() {
+    return config.sessionName();
+  }
+
+  /** Returns whether the servers turn the liveness check critical when the session ends. */
+  boolean isSessionBacked() {
+    return knowsField.test("SessionName");
+  }
+
+  /**
+   * Returns whether a catalog node belongs to this process or a previous run of it. The ID alone is
+   * not enough, because members with the same name in different clusters derive the same ID.
+   */
+  public boolean isOurs(String nodeId, Map<String, String> meta) {
+    return id().equals(nodeId)
+        && config.member().equals(meta.get("member"))
+        && config.cluster().equals(meta.get("gossip"));
+  }
+
+  /** Returns whether a node in the catalog has this node's addresses and metadata. */
+  boolean matches(NodeJson found, long incarnation) {
+    Map<String, String> tagged = taggedAddresses();
+    Map<String, String> meta = new HashMap<>(found.meta());
+    meta.remove("consul-version"); // added by newer servers
+    return found.address().equals(address)
+        && meta.equals(meta(incarnation))
+        && (tagged == null || tagged.equals(found.taggedAddresses()));
+  }
+
+  private @Nullable Map<String, String> taggedAddresses() {
+    return knowsField.test("TaggedAddresses")
+        ? NodeJson.taggedAddresses(address, config.taggedAddresses())
+        : null;
+  }
+
+  /**
+   * Sets the status to write for the liveness check. A passing check must be rewritten as passing,
+   * because a critical status would invalidate application sessions.
+   */
+  void setPassing(boolean livenessPassing) {
+    passing = livenessPassing;
+  }
+
+  boolean isPassing() {
+    return passing;
+  }
+
+  private Map<String, String> meta(long incarnation) {
+    Map<String, String> meta = new TreeMap<>(userMeta);
+    meta.put("agentless", "paceline");
+    meta.put("member", config.member());
+    meta.put("gossip", config.cluster());
+    meta.put("incarnation", Long.toString(incarnation));
+    return meta;
+  }
+
+  /**
+   * Returns a request that registers the node, its liveness check, and optionally a service with
+   * its checks.
+   */
+  RegisterJson registration(long incarnation, @Nullable ServiceInstance instance) {
+    List<CheckJson> checks = new ArrayList<>(List.of(liveness()));
+    if (instance != null) {
+      checks.addAll(checks(instance));
+    }
+    return new RegisterJson(
+        id(),
+        name(),
+        address(),
+        /* datacenter= */ null,
+        taggedAddresses(),
+        meta(incarnation),
+        instance == null ? null : service(instance),
+        /* check= */ null,
+        checks,
+        /* skipNodeUpdate= */ false);
+  }
+
+  /**
+   * Returns a register request that leaves an existing node unchanged. If the servers have lost the
+   * node, they recreate it from this request. In that case, the metadata identifies the node as
+   * ours, and incarnation 0 signals that it needs to be rewritten.
+   */
+  RegisterJson update(ServiceInstance instance) {
+    return update(service(instance), checks(instance));
+  }
+
+  RegisterJson update(CheckJson check) {
+    return update(null, List.of(check));
+  }
+
+  private RegisterJson update(@Nullable ServiceJson service, List<CheckJson> checks) {
+    return new RegisterJson(
+        id(),
+        name(),
+        address(),
+        null,
+        null,
+        meta(0),
+        service,
+        null,
+        checks,
+        /* skipNodeUpdate= */ true);
+  }
+
+  /**
+   * Returns the liveness check. A new check starts out critical, and the servers mark it passing
+   * once the session is created. With older servers, this process has to mark it passing itself.
+   */
+  private CheckJson liveness() {
+    return CheckJson.forServers(
+        name(),
+        livenessId(),
+        "liveness of " + config.member(),
+        passing ? HealthStatus.PASSING : HealthStatus.CRITICAL,
+        isSessionBacked() ? sessionName() : null);
+  }
+
+  /** Returns whether the liveness check is missing or not passing. */
+  boolean isLivenessLost(List<CheckJson> found) {
+    return found.stream()
+        .noneMatch(check -> check.checkId().equals(livenessId()) && check.is(HealthStatus.PASSING));
+  }
+
+  /**
+   * Returns whether the liveness check is passing without being backed by a session. This happens
+   * on older servers.
+   */
+  boolean isPassingWithoutSession(List<CheckJson> found) {
+    return !isLivenessLost(found)
+        && found.stream()
+            .noneMatch(
+                check -> check.checkId().equals(livenessId()) && "session".equals(check.type()));
+  }
+
+  SessionJson.Create session(Duration ttl) {
+    return new SessionJson.Create(
+        name(),
+        sessionName(),
+        ttl.toMillis() + "ms",
+        /* behavior= */ "delete",
+        /* lockDelay= */ "0s",
+        /* nodeChecks= */ List.of(),
+        // Pass empty check lists, because the default is serfHealth and this node has no such
+        // check.
+        /* checks= */ List.of());
+  }
+
+  public ServiceJson service(ServiceInstance instance) {
+    return ServiceJson.forServers(instance, ServiceMeta.write(instance), knowsField);
+  }
+
+  /** Converts instances to this node's service and check entries. */
+  public NodeEntries entries(Collection<ServiceInstance> instances) {
+    return NodeEntries.of(instances, livenessId());
+  }
+
+  /** Returns the checks for an instance taken from {@link #entries}. */
+  public List<CheckJson> checks(ServiceInstance instance) {
+    return instance.checks().stream()
+        .map(check -> check(instance.id(), instance.service(), check))
+        .toList();
+  }
+
+  public List<CheckJson> nodeChecks(NodeEntries entries) {
+    return entries.nodeChecks().values().stream()
+        .map(check -> check("", "", NodeChecks.unmark(check)))
+        .toList();
+  }
+
+  private CheckJson check(String serviceId, String service, CheckReport report) {
+    CheckJson check = CheckJson.forServers(name(), serviceId, service, report);
+    return knowsField.test("Interval") && knowsField.test("Timeout")
+        ? report.definition().map(check::withTimesOf).orElse(check)
+        : check;
+  }
+}

@@ -1,0 +1,684 @@
+package io.paceline.consul.internal.register;
+
+import static io.paceline.consul.internal.client.ServerGroup.isRefusal;
+
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.Subscription;
+import io.paceline.common.internal.ratelimit.Backoff;
+import io.paceline.common.internal.validation.DisplayText;
+import io.paceline.consul.ConsulException;
+import io.paceline.consul.ConsulException.Kind;
+import io.paceline.consul.ReadConsistency;
+import io.paceline.consul.internal.client.Alarm;
+import io.paceline.consul.internal.client.ChangeWatch;
+import io.paceline.consul.internal.client.ConsulResponse;
+import io.paceline.consul.internal.client.ConsulToken;
+import io.paceline.consul.internal.client.Pending;
+import io.paceline.consul.internal.client.Pending.Done;
+import io.paceline.consul.internal.client.ServerGroup;
+import io.paceline.consul.internal.json.CheckJson;
+import io.paceline.consul.internal.json.NodeJson;
+import io.paceline.consul.internal.mapping.NodeIdentity;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps this process's node in the Consul catalog in sync with the desired state (Consul:
+ * anti-entropy). This class is confined to the driver thread.
+ *
+ * <p>The node moves through several {@linkplain Stage stages}. Initially no node is needed, so
+ * nothing is written until something is registered. When the first service is registered, the
+ * engine claims the name, writes the node with a critical liveness check, and opens a session. Only
+ * then does the check pass. Readers and reapers can therefore assume that a passing node without a
+ * session belongs to a stopped process. If the node is lost or a peer marks it critical, the engine
+ * claims and writes it again.
+ *
+ * <p>Work is done in sequential rounds so that writes reach Consul in order. Each round picks up
+ * the latest desired state and runs the {@linkplain Task tasks} that are due. Tasks fail
+ * independently, and each is retried indefinitely with its own backoff. Only {@link Session}
+ * renewal and the node watches run concurrently with a round.
+ *
+ * <p>Unchanged entries are not rewritten; instead, a drift check detects whether they have been
+ * lost. It runs about 10 s after a watch reports a change to the node, in case the change came from
+ * a restored backup or from an old write that a hung server applied late. The check uses a stale
+ * read and confirms any differences with the leader, because a follower may not have the latest
+ * write. Other processes may have lost their entries too, so repairs are jittered over the time
+ * that {@code expectedProcesses} processes would need at 100 writes per second.
+ */
+public final class RegistrationEngine implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(RegistrationEngine.class);
+
+  private static final long SECOND = Duration.ofSeconds(1).toNanos();
+  private static final Duration BACKOFF_FIRST = Duration.ofMillis(250);
+  private static final Duration BACKOFF_LONGEST = Duration.ofSeconds(30);
+  private static final long VERIFY_NANOS = 30 * SECOND;
+  private static final long LEFTOVER_NANOS = 10 * SECOND;
+
+  /** The interval between drift checks while the watches are working and report no change. */
+  private static final Duration VERIFY_WATCHED = Duration.ofMinutes(5);
+
+  /**
+   * The delay between a node change and the drift check. Checking sooner would remove a previous
+   * run's services before they could be re-registered.
+   */
+  private static final long VERIFY_CHANGE_NANOS = LEFTOVER_NANOS;
+
+  /** Restoring a lost node takes at least two writes: the registration and the session. */
+  private static final int WRITES_PER_REPAIR = 2;
+
+  private static final long SPREAD_PER_WRITE_NANOS = SECOND / 100;
+  private static final long SPREAD_MAX_NANOS = 30 * SECOND;
+  private static final long START_SPREAD_MAX_NANOS = 5 * SECOND;
+
+  /**
+   * How long to wait for an in-flight write when leaving. If the write were aborted, it could still
+   * be applied after the node is removed.
+   */
+  private static final long LAST_WRITE_NANOS = SECOND;
+
+  /** The request timeout during a leave. It is short enough to fail over past two hung servers. */
+  private static final Duration LEAVE_REQUEST_MAX = Duration.ofMillis(1_300);
+
+  private enum Stage {
+    /** No node is needed, but a previous run may have left one that must be reclaimed. */
+    UNWANTED,
+    /** No node is needed, and none exists. */
+    ABSENT,
+    /**
+     * A node is needed but not yet claimed. It may be missing, outdated, or owned by another
+     * process.
+     */
+    UNCLAIMED,
+    /** The node is in the catalog, but its liveness check is not passing yet. */
+    WRITTEN,
+    /** The node is alive in the catalog. */
+    ALIVE
+  }
+
+  /** A unit of work that runs during a round if it is needed and due. */
+  private final class Task {
+    final BooleanSupplier needed;
+    final Supplier<Pending<Done>> work;
+    final Backoff backoff =
+        Backoff.withFullJitter(BACKOFF_FIRST, BACKOFF_LONGEST, servers.random());
+    long dueAt = servers.nanoTime();
+    @Nullable ConsulException problem;
+
+    Task(BooleanSupplier needed, Supplier<Pending<Done>> work) {
+      this.needed = needed;
+      this.work = work;
+    }
+
+    void dueIn(long nanos) {
+      dueAt = servers.nanoTime() + nanos;
+    }
+
+    void dueNoLaterThan(long nanos) {
+      dueIn(Math.min(nanos, dueAt - servers.nanoTime()));
+    }
+
+    long waitNanos() {
+      return needed.getAsBoolean() ? Math.max(0, dueAt - servers.nanoTime()) : Long.MAX_VALUE;
+    }
+  }
+
+  private final ServerGroup servers;
+  private final NodeDescription config;
+  private final Runnable onRound;
+  private final OwnNode node;
+  private final NodeWriter writer;
+  private final NodeContent content;
+  private final Session session;
+  private final Alarm nextRound;
+  private final Subscription recoveries;
+
+  private final Task verify;
+  private final Task write;
+  private final Task openSession;
+  private final List<Task> tasks;
+
+  // The desired state and pending events for the next round.
+  private Map<String, ServiceInstance> wanted = Map.of();
+  private Map<String, ConsulToken> tokens = Map.of();
+  private String address;
+  private Map<String, String> meta;
+  private boolean nodeWanted;
+  private boolean sessionEnded;
+  private boolean hasUpdates;
+
+  private Stage stage = Stage.UNWANTED;
+  private long startedAt;
+  // Whether a warning has been logged for the current run of failures.
+  private boolean hasWarned;
+  private long incarnation;
+  private Pending<Done> round = Pending.done();
+  private Runnable afterRound = () -> {};
+  // Set if the servers refused the node in the last round.
+  private @Nullable ConsulException nodeRefusal;
+  private List<ChangeWatch> watches = List.of();
+
+  private boolean closed;
+
+  /**
+   * Starts the engine. The constructor may be called on any thread.
+   *
+   * @param onRound called after each round, when the state may have changed
+   */
+  public RegistrationEngine(ServerGroup servers, NodeDescription config, Runnable onRound) {
+    this.servers = servers;
+    this.config = config;
+    this.onRound = onRound;
+    this.address = config.address();
+    this.meta = config.meta();
+    this.node = new OwnNode(config, servers::knowsField);
+    this.writer = new NodeWriter(servers, node, servers.requestDeadline());
+    this.content = new NodeContent(node, writer, servers.driver());
+    this.session = new Session(servers, node, this::onSessionEnded);
+    this.nextRound = new Alarm(servers.driver(), this::startRound);
+    this.verify = new Task(this::isWritten, this::verify);
+    this.write = new Task(this::hasSomethingToWrite, this::write);
+    this.openSession = new Task(() -> stage == Stage.WRITTEN, this::openSession);
+    this.tasks = List.of(verify, write, openSession);
+    this.recoveries = servers.onRecovery(() -> servers.driver().execute(this::onRecovery));
+    servers.driver().execute(this::start);
+  }
+
+  private void start() {
+    startedAt = servers.nanoTime();
+    write.dueIn(spread(1, START_SPREAD_MAX_NANOS));
+    scheduleRound();
+  }
+
+  // Desired state and events.
+
+  /**
+   * Sets the desired instances.
+   *
+   * @param instances the instances, keyed by ID
+   * @param ownTokens the tokens used to write and remove the instances, keyed by instance ID
+   */
+  public void want(Map<String, ServiceInstance> instances, Map<String, ConsulToken> ownTokens) {
+    wanted = new LinkedHashMap<>(instances);
+    tokens = new LinkedHashMap<>(ownTokens);
+    nodeWanted |= !instances.isEmpty();
+    // Retry refused tasks soon, because a caller may be waiting for its registration.
+    for (Task task : tasks) {
+      if (task.problem != null && isRefusal(task.problem)) {
+        task.dueNoLaterThan(SECOND);
+      }
+    }
+    onUpdate();
+  }
+
+  /** Registers the node even if it has no service. */
+  public void wantNode() {
+    nodeWanted = true;
+    onUpdate();
+  }
+
+  /**
+   * Sets the node's desired address. The node is then claimed and written again, but keeps its
+   * session and its services.
+   */
+  public void wantAddress(String value) {
+    address = value;
+    onUpdate();
+  }
+
+  /**
+   * Sets the node's desired metadata. The change is applied in the same way as an address change.
+   */
+  public void wantMeta(Map<String, String> value) {
+    meta = value;
+    onUpdate();
+  }
+
+  private void onSessionEnded() {
+    sessionEnded = true;
+    onUpdate();
+  }
+
+  /**
+   * Cuts all backoffs short and schedules an early drift check. The catalog may have missed changes
+   * or lost data during the outage, and readers are about to trust it again.
+   */
+  private void onRecovery() {
+    long soon = spread(1, SPREAD_MAX_NANOS);
+    tasks.forEach(task -> task.dueNoLaterThan(soon));
+    session.retryWithin(soon);
+    content.retryAt(servers.nanoTime() + soon);
+    scheduleRound();
+  }
+
+  /**
+   * Detects when a peer marks the node critical. Session renewal would not reveal this, because the
+   * session remains valid.
+   */
+  private void onChecks(ConsulResponse response) throws ConsulException {
+    if (stage == Stage.ALIVE
+        && verify.problem == null
+        && node.isLivenessLost(response.asList(CheckJson.class))) {
+      verify.dueIn(0);
+    }
+    onNodeChanged();
+  }
+
+  private void onNodeChanged() {
+    if (verify.problem == null) {
+      verify.dueNoLaterThan(VERIFY_CHANGE_NANOS + servers.random().nextLong(2 * SECOND));
+      scheduleRound();
+    }
+  }
+
+  private void onUpdate() {
+    hasUpdates = true;
+    scheduleRound();
+  }
+
+  // Reconciliation rounds.
+
+  private void scheduleRound() {
+    if (closed || round.isOpen()) {
+      return;
+    }
+    long wait = hasUpdates ? 0 : Math.min(verify.waitNanos(), openSession.waitNanos());
+    if (wait > 0 && write.needed.getAsBoolean()) {
+      long itemWait = isWritten() ? content.waitNanos() : 0;
+      wait = Math.min(wait, Math.max(write.waitNanos(), itemWait));
+    }
+    if (wait != Long.MAX_VALUE) {
+      nextRound.set(wait);
+    }
+  }
+
+  private void startRound() {
+    round =
+        Pending.done().thenRun(this::takeUpdates).then(done -> Pending.forEach(tasks, this::run));
+    round.onResult(done -> endRound(), bug -> endRound());
+  }
+
+  private void takeUpdates() {
+    hasUpdates = false;
+    nodeRefusal = null;
+    takeInstances();
+    if (nodeWanted && (stage == Stage.UNWANTED || stage == Stage.ABSENT)) {
+      stage = Stage.UNCLAIMED;
+      write.problem = null;
+    }
+    if (!address.equals(node.address()) || !meta.equals(node.userMeta())) {
+      node.moveTo(address);
+      node.setUserMeta(meta);
+      stage = isWritten() ? Stage.UNCLAIMED : stage;
+    }
+    if (sessionEnded) {
+      loseNode();
+    }
+  }
+
+  /**
+   * Picks up the latest desired instances. Called again after the node is read, so that a service
+   * registered during the read is not removed by mistake.
+   */
+  private void takeInstances() {
+    content.want(wanted.values());
+    tokens.forEach(content::useToken);
+  }
+
+  private Pending<Done> run(Task task) {
+    if (closed || task.waitNanos() > 0) {
+      return Pending.done();
+    }
+    return Pending.done()
+        .then(start -> task.work.get())
+        .thenRun(
+            () -> {
+              task.backoff.reset();
+              task.problem = null;
+            })
+        .recover(e -> Pending.done().thenRun(() -> onFailure(task, e)));
+  }
+
+  /**
+   * Schedules a retry. Rejected requests use the longest interval, because they keep failing until
+   * an operator intervenes.
+   */
+  private void onFailure(Task task, ConsulException e) {
+    hasWarned &= tasks.stream().anyMatch(one -> one.problem != null);
+    if (stage != Stage.UNWANTED && !hasWarned) {
+      hasWarned = true;
+      log.warn("could not register node {}; retrying: {}", node.name(), e.getMessage());
+    }
+    task.problem = e;
+    task.dueIn(isRefusal(e) ? verifyInterval() : Math.max(1, task.backoff.nextNanos()));
+    if (isRefusal(e) && stage != Stage.ALIVE) {
+      nodeRefusal = e;
+    }
+  }
+
+  private void endRound() {
+    content.forgetObsolete();
+    for (Task task : tasks) {
+      if (task.problem != null && !task.needed.getAsBoolean()) {
+        task.problem = null;
+      }
+    }
+    scheduleRound();
+    afterRound.run();
+    onRound.run();
+  }
+
+  private boolean isWritten() {
+    return stage == Stage.WRITTEN || stage == Stage.ALIVE;
+  }
+
+  // Writing.
+
+  private boolean hasSomethingToWrite() {
+    return isWritten() ? content.waitNanos() != Long.MAX_VALUE : stage != Stage.ABSENT;
+  }
+
+  private Pending<Done> write() {
+    return switch (stage) {
+      case UNWANTED, ABSENT -> lookForEarlierNode();
+      case UNCLAIMED -> writeNode().then(done -> content.write());
+      case WRITTEN, ALIVE -> content.write();
+    };
+  }
+
+  /**
+   * Looks for a node left behind by a previous run. Peers never touch a running member's node, so
+   * its old services would otherwise stay registered forever. The lookup is retried until the
+   * leader returns a result, because a follower may lag and a rejected token may become valid
+   * again.
+   */
+  private Pending<Done> lookForEarlierNode() {
+    return writer
+        .readNode(ReadConsistency.CONSISTENT)
+        .map(stored -> node.isOurs(stored.node().id(), stored.node().meta()))
+        .then(
+            found -> {
+              nodeWanted |= found;
+              stage = found ? Stage.UNCLAIMED : Stage.ABSENT;
+              return Pending.done();
+            });
+  }
+
+  private Pending<Done> writeNode() {
+    verify.dueIn(verifyInterval());
+    return claim(writer)
+        .then(this::dropLeftovers)
+        .then(done -> content.writeNode(incarnation))
+        .thenRun(() -> stage = Stage.WRITTEN);
+  }
+
+  /**
+   * Claims the node and returns its service IDs. Takes over a node left by a previous run, but
+   * fails if the node belongs to another process.
+   */
+  private Pending<Set<String>> claim(NodeWriter reader) {
+    return reader
+        .readNode(ReadConsistency.CONSISTENT)
+        .then(
+            stored -> {
+              NodeJson found = stored.node();
+              boolean exists = !found.node().isEmpty();
+              requireOurs(exists, found);
+              incarnation = Math.max(incarnation, NodeIdentity.incarnation(found.meta())) + 1;
+              return (exists ? isLivenessPassing(reader) : Pending.of(false))
+                  .map(
+                      passing -> {
+                        node.setPassing(passing);
+                        return stored.services().keySet();
+                      });
+            });
+  }
+
+  private void requireOurs(boolean exists, NodeJson found) throws ConsulException {
+    if (exists && !node.isOurs(found.id(), found.meta())) {
+      String cluster = found.meta().get("gossip");
+      String owner =
+          cluster == null ? "" : " (of the cluster \"" + DisplayText.excerpt(cluster) + "\")";
+      throw new ConsulException(
+          Kind.DENIED,
+          "node %s belongs to another process%s; not changing it".formatted(node.name(), owner));
+    }
+  }
+
+  /**
+   * Removes leftover services from a claimed node. If the node is dead, they must be removed before
+   * it becomes alive again. If it stayed alive across a restart, applications get a short grace
+   * period after the restart to re-register them.
+   */
+  private Pending<Done> dropLeftovers(Set<String> found) {
+    List<String> leftovers = found.stream().filter(id -> !content.isWanted(id)).sorted().toList();
+    if (leftovers.isEmpty()) {
+      return Pending.done();
+    }
+    long graceNanos = startedAt + LEFTOVER_NANOS - servers.nanoTime();
+    Pending<Boolean> stayedAlive =
+        node.isPassing() ? session.find().map(Optional::isPresent) : Pending.of(false);
+    return stayedAlive.then(
+        alive -> {
+          takeInstances();
+          return alive && graceNanos > 0
+              ? Pending.done().thenRun(() -> verify.dueIn(graceNanos))
+              : content.remove(leftovers);
+        });
+  }
+
+  // Session management.
+
+  private Pending<Done> openSession() {
+    return session
+        .open()
+        .then(
+            isNew ->
+                isLivenessPassing(writer)
+                    .then(passing -> passing ? Pending.done() : turnPassing(isNew)))
+        .thenRun(this::onAlive);
+  }
+
+  /**
+   * Makes the liveness check pass. Consul marks the check as passing only when a session is
+   * created, so a reused session is replaced. If a new session has no effect either, the servers
+   * are too old for session checks, and this process writes the status itself.
+   */
+  private Pending<Done> turnPassing(boolean sessionIsNew) {
+    if (node.isSessionBacked() && !sessionIsNew) {
+      return session
+          .destroy()
+          .then(done -> session.open())
+          .then(isNew -> isLivenessPassing(writer))
+          .then(passing -> passing ? Pending.done() : turnPassing(true));
+    }
+    servers.dropField("SessionName");
+    node.setPassing(true);
+    return writer.writeNode(incarnation, null);
+  }
+
+  private Pending<Boolean> isLivenessPassing(NodeWriter reader) {
+    return reader
+        .readChecks(ReadConsistency.CONSISTENT)
+        .map(
+            found -> {
+              // Stop writing "session" checks: these servers ignore them, but readers would trust
+              // them.
+              if (node.isPassingWithoutSession(found)) {
+                servers.dropField("SessionName");
+              }
+              return !node.isLivenessLost(found);
+            });
+  }
+
+  private void onAlive() {
+    stage = Stage.ALIVE;
+    if (watches.isEmpty() && !closed) {
+      watches =
+          List.of(watch("health", this::onChecks), watch("catalog", response -> onNodeChanged()));
+    }
+  }
+
+  private ChangeWatch watch(String api, ChangeWatch.Listener listener) {
+    return new ChangeWatch(servers, List.of(api, "node", node.name()), VERIFY_WATCHED, listener);
+  }
+
+  // Drift detection.
+
+  private Pending<Done> verify() {
+    verify.dueIn(isWatched() ? VERIFY_WATCHED.toNanos() : verifyInterval());
+    return drift(ReadConsistency.STALE)
+        .then(seen -> seen.isNone() ? Pending.of(seen) : drift(ReadConsistency.CONSISTENT))
+        .then(confirmed -> Pending.done().thenRun(() -> repair(confirmed)));
+  }
+
+  /**
+   * Returns whether the watches can be relied on to report the next change. This requires a
+   * session, because without renewals the watched server could fail unnoticed.
+   */
+  private boolean isWatched() {
+    return stage == Stage.ALIVE && watches.stream().allMatch(ChangeWatch::isWaiting);
+  }
+
+  /**
+   * Compares the node with what was written. The liveness check is ignored while the session is
+   * still being opened.
+   */
+  private Pending<Drift> drift(ReadConsistency consistency) {
+    return content
+        .drift(incarnation, consistency)
+        .map(drift -> stage == Stage.ALIVE ? drift : drift.withoutLiveness());
+  }
+
+  private void repair(Drift drift) {
+    if (drift.isNone()) {
+      return;
+    }
+    log.info("node {} is out of sync with the catalog; repairing it: {}", node.name(), drift);
+    if (drift.nodeLost() || drift.livenessLost()) {
+      loseNode();
+    }
+    takeInstances();
+    // This only schedules the repairs, so nothing is removed until the node has been reclaimed.
+    content.onDrift(drift);
+  }
+
+  /** Schedules a full rewrite, using a higher incarnation to refute the failure. */
+  private void loseNode() {
+    stage = Stage.UNCLAIMED;
+    sessionEnded = false;
+    session.forget();
+    content.onNodeLost();
+    write.dueIn(spread(WRITES_PER_REPAIR, SPREAD_MAX_NANOS));
+  }
+
+  /** Returns a random delay, up to the time needed for every process to make this many writes. */
+  private long spread(int writes, long maxNanos) {
+    long needed = SPREAD_PER_WRITE_NANOS * writes * config.expectedProcesses();
+    return servers.random().nextLong(Math.min(needed, maxNanos) + 1);
+  }
+
+  private long verifyInterval() {
+    return VERIFY_NANOS * 4 / 5 + servers.random().nextLong(VERIFY_NANOS * 2 / 5);
+  }
+
+  // Stopping.
+
+  /**
+   * Stops the engine and removes the node and its session from the catalog in a single Raft entry.
+   * Fails if the node belongs to another process.
+   */
+  public Pending<Done> leave() {
+    stop();
+    Pending<Done> quiet = new Pending<>();
+    if (round.isOpen()) {
+      afterRound = () -> quiet.complete(Done.DONE);
+      servers.driver().schedule(LAST_WRITE_NANOS, afterRound);
+    } else {
+      quiet.complete(Done.DONE);
+    }
+    return quiet.thenRun(this::close).then(done -> remove());
+  }
+
+  private Pending<Done> remove() {
+    NodeWriter last = new NodeWriter(servers, node, LEAVE_REQUEST_MAX);
+    return switch (stage) {
+      case UNWANTED, ABSENT -> Pending.done();
+      case UNCLAIMED -> claim(last).then(services -> last.removeNode());
+      case WRITTEN, ALIVE -> last.removeNode();
+    };
+  }
+
+  private void stop() {
+    closed = true;
+    nextRound.cancel();
+    recoveries.close();
+    watches.forEach(ChangeWatch::close);
+  }
+
+  /** Stops without sending any more requests. The node remains until its session expires. */
+  @Override
+  public void close() {
+    stop();
+    round.cancel();
+    session.forget();
+  }
+
+  // Status as of the last round.
+
+  /** Returns whether the catalog contains this exact instance and its node is alive. */
+  public boolean has(ServiceInstance instance) {
+    return hasNode() && content.has(instance);
+  }
+
+  /** Returns whether the node is alive in the catalog. */
+  public boolean hasNode() {
+    return stage == Stage.ALIVE && !sessionEnded;
+  }
+
+  /** Returns whether the entire desired state, if any, has been written to the catalog. */
+  public boolean isComplete() {
+    return nodeWanted
+        ? hasNode() && wanted.values().stream().allMatch(this::has)
+        : stage == Stage.ABSENT;
+  }
+
+  /** Returns whether the instance with this ID is known to be absent from the catalog. */
+  public boolean hasNothingOf(String id) {
+    return !content.isPresent(id);
+  }
+
+  /**
+   * Returns the error if the servers denied or rejected this instance or its node. The write is
+   * retried regardless.
+   */
+  public Optional<ConsulException> refusal(ServiceInstance instance) {
+    return content
+        .refusal(instance.id())
+        .or(() -> Optional.ofNullable(nodeRefusal))
+        // Don't report a refusal while updates are pending, because they may include a new token.
+        .filter(refusal -> !hasUpdates && content.isWanted(instance));
+  }
+
+  /** Returns the error that keeps the catalog from reaching the desired state, if there is one. */
+  public Optional<String> problem() {
+    return tasks.stream()
+        .flatMap(task -> Optional.ofNullable(task.problem).stream())
+        .map(problem -> String.valueOf(problem.getMessage()))
+        .findFirst()
+        .or(content::problem);
+  }
+
+  /** Returns how many times the node has been claimed. */
+  public long incarnation() {
+    return incarnation;
+  }
+}

@@ -1,0 +1,183 @@
+package io.paceline.consul.internal.register;
+
+import io.paceline.common.internal.ratelimit.Backoff;
+import io.paceline.consul.ConsulException;
+import io.paceline.consul.ConsulException.Kind;
+import io.paceline.consul.ReadConsistency;
+import io.paceline.consul.internal.client.Alarm;
+import io.paceline.consul.internal.client.ConsulRequest;
+import io.paceline.consul.internal.client.Pending;
+import io.paceline.consul.internal.client.Pending.Done;
+import io.paceline.consul.internal.client.ServerGroup;
+import io.paceline.consul.internal.json.ConsulJson;
+import io.paceline.consul.internal.json.SessionJson;
+import java.time.Duration;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The Consul session that backs this process's liveness check. It is renewed on a separate timer,
+ * so a slow write cannot delay a renewal. The leader handles renewals in memory, without writing a
+ * Raft entry.
+ */
+final class Session {
+  private static final Logger log = LoggerFactory.getLogger(Session.class);
+  private static final Duration RETRY_FIRST = Duration.ofSeconds(1);
+  private static final Duration RETRY_LONGEST = Duration.ofSeconds(4);
+
+  private final ServerGroup servers;
+  private final OwnNode node;
+  private final long ttlNanos;
+  private final Runnable onEnded;
+  private final Alarm nextRenewal;
+  private final Backoff backoff = Backoff.withoutJitter(RETRY_FIRST, RETRY_LONGEST);
+
+  private @Nullable String id;
+  private long renewedAt;
+  private boolean failing;
+  private Pending<Boolean> renewal = Pending.none();
+
+  /**
+   * Creates a session without opening it. {@code onEnded} runs if a renewal finds that Consul has
+   * invalidated the session.
+   */
+  Session(ServerGroup servers, OwnNode node, Runnable onEnded) {
+    this.servers = servers;
+    this.node = node;
+    this.ttlNanos = servers.config().settings().sessionTtl().toNanos();
+    this.onEnded = onEnded;
+    this.nextRenewal = new Alarm(servers.driver(), this::renewHeld);
+  }
+
+  /**
+   * Opens the session and returns whether it is new. A previous run's session is reused if
+   * possible, because letting it expire would turn the liveness check critical.
+   */
+  Pending<Boolean> open() {
+    forget();
+    return find()
+        .then(
+            found ->
+                (found.isPresent() ? reuse(found.get()) : create())
+                    .map(
+                        opened -> {
+                          id = opened;
+                          onRenewed();
+                          return !found.equals(Optional.of(opened));
+                        }));
+  }
+
+  /** Destroys the session. Used when it no longer keeps the liveness check passing. */
+  Pending<Done> destroy() {
+    String held = id;
+    forget();
+    return held == null
+        ? Pending.done()
+        : servers.send(put("{}", "session", "destroy", held)).thenRun(() -> {});
+  }
+
+  /**
+   * Retries a failed renewal within the given time, because readers do not trust a node without a
+   * session.
+   */
+  void retryWithin(long nanos) {
+    if (failing && nextRenewal.isSet()) {
+      nextRenewal.setNoLaterThan(nanos);
+    }
+  }
+
+  /** Stops renewing the session. */
+  void forget() {
+    id = null;
+    nextRenewal.cancel();
+    renewal.cancel();
+  }
+
+  /** Asks the leader for the ID of the node's session, which a previous run may have created. */
+  Pending<Optional<String>> find() {
+    ConsulRequest request =
+        ConsulRequest.get(servers.requestDeadline(), "session", "node", node.name())
+            .with(ReadConsistency.CONSISTENT);
+    return servers
+        .send(request)
+        .map(
+            response ->
+                response.asList(SessionJson.class).stream()
+                    .filter(session -> session.name().equals(node.sessionName()))
+                    .map(SessionJson::id)
+                    .findFirst());
+  }
+
+  private Pending<String> reuse(String found) {
+    return renew(found).then(valid -> valid ? Pending.of(found) : create());
+  }
+
+  private Pending<String> create() {
+    return servers
+        .send(put(ConsulJson.write(node.session(Duration.ofNanos(ttlNanos))), "session", "create"))
+        .map(
+            response -> {
+              String created = response.as(SessionJson.class).id();
+              if (created.isEmpty()) {
+                throw new ConsulException(Kind.BAD_RESPONSE, "the response has no session ID");
+              }
+              log.debug("session {} keeps node {} alive", created, node.name());
+              return created;
+            });
+  }
+
+  /** Renews a session and returns whether it still exists. */
+  private Pending<Boolean> renew(String session) {
+    return servers
+        .send(put("", "session", "renew", session))
+        .map(response -> true)
+        .recover(e -> e.kind() == Kind.NOT_FOUND ? Pending.of(false) : Pending.failed(e));
+  }
+
+  private ConsulRequest put(String body, String... segments) {
+    return ConsulRequest.put(servers.requestDeadline(), body, segments);
+  }
+
+  private void renewHeld() {
+    if (id != null) {
+      renewal = renew(id);
+      renewal.onResult(this::onRenewal, this::onFailure);
+    }
+  }
+
+  private void onRenewal(boolean valid) {
+    if (valid) {
+      onRenewed();
+    } else {
+      log.info("Consul has ended the session of node {}; creating a new one", node.name());
+      forget();
+      onEnded.run();
+    }
+  }
+
+  /**
+   * Schedules the next renewal. Consul expires a session after twice its TTL, so the session
+   * survives three consecutive failed renewals.
+   */
+  private void onRenewed() {
+    backoff.reset();
+    failing = false;
+    renewedAt = servers.nanoTime();
+    long interval = ttlNanos * 2 / 5;
+    nextRenewal.set(interval - interval / 10 + servers.random().nextLong(interval / 5 + 1));
+  }
+
+  /**
+   * Retries a failed renewal, quickly at first, until a server reports that the session is invalid.
+   * A session survives a server outage, because a new leader restarts the session's TTL.
+   */
+  private void onFailure(ConsulException e) {
+    log.debug("could not renew the session of node {}: {}", node.name(), e.getMessage());
+    failing = true;
+    boolean overdue = servers.nanoTime() - renewedAt > 2 * ttlNanos;
+    long retry = Math.min(backoff.nextNanos(), ttlNanos / 6);
+    nextRenewal.set(overdue ? servers.random().nextLong(ttlNanos + 1) : retry);
+  }
+}

@@ -1,5 +1,0 @@
-/** Maps Paceline's model to the Consul catalog: node names, service metadata and entries. */
-@NullMarked
-package io.paceline.consul.mapping;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Follows Consul's catalog with blocking queries, and publishes it as snapshots. */
-@NullMarked
-package io.paceline.consul.read;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Marks dead peers' nodes critical in Consul and later removes them. */
-@NullMarked
-package io.paceline.consul.reap;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Keeps this process's node, session and services in Consul's catalog (Consul: anti-entropy). */
-@NullMarked
-package io.paceline.consul.register;
-
-import org.jspecify.annotations.NullMarked;

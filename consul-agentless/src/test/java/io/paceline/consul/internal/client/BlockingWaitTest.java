@@ -1,0 +1,53 @@
+package io.paceline.consul.internal.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+final class BlockingWaitTest {
+  private static final long SECOND = 1_000_000_000L;
+
+  private final BlockingWait wait = new BlockingWait(Duration.ofMinutes(5));
+
+  private void cut(long fromSecond, long toSecond) {
+    wait.onEarlyFailure(fromSecond * SECOND, toSecond * SECOND);
+  }
+
+  @Test
+  void two_disconnects_in_a_row_after_the_same_time_shorten_the_wait() {
+    cut(0, 30);
+    wait.onResponse(30 * SECOND, 31 * SECOND);
+    assertThat(wait.get()).hasMinutes(5);
+
+    cut(31, 61);
+    assertThat(wait.get()).hasSeconds(24);
+  }
+
+  @Test
+  void wait_is_not_shortened_below_10_s() {
+    cut(0, 6);
+    cut(6, 12);
+
+    assertThat(wait.get()).hasSeconds(10);
+  }
+
+  @Test
+  void server_that_goes_down_does_not_shorten_the_wait() {
+    cut(0, 30);
+    cut(0, 30);
+    cut(30, 31);
+    cut(31, 32);
+
+    assertThat(wait.get()).hasMinutes(5);
+  }
+
+  @Test
+  void query_that_outlasts_a_disconnect_shows_that_it_was_no_timeout() {
+    cut(0, 30);
+    wait.onResponse(30 * SECOND, 90 * SECOND);
+    cut(90, 120);
+
+    assertThat(wait.get()).hasMinutes(5);
+  }
+}

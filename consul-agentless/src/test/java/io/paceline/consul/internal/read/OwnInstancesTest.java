@@ -1,0 +1,85 @@
+package io.paceline.consul.internal.read;
+
+import static io.paceline.catalog.HealthStatus.CRITICAL;
+import static io.paceline.catalog.HealthStatus.PASSING;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.internal.snapshot.NodeChecks;
+import io.paceline.consul.internal.register.NodeDescription;
+import io.paceline.consul.internal.register.OwnNode;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+final class OwnInstancesTest {
+  private static final ServiceInstance WEB = ServiceInstance.builder("web").port(0).build();
+
+  private final OwnNode node = new OwnNode(NodeDescription.of("a", "10.0.0.1"), field -> true);
+
+  private ServiceInstance shown(ServiceInstance local, ServiceInstance inConsul) {
+    return shown(local, inConsul, "");
+  }
+
+  private ServiceInstance shown(ServiceInstance local, ServiceInstance inConsul, String cluster) {
+    NodeEntry at =
+        NodeEntry.builder("paceline-a", "10.0.0.1", "dc1")
+            .id(node.id())
+            .meta(Map.of("member", "a", "gossip", cluster))
+            .build();
+    return new OwnInstances(node, "10.0.0.1", node.entries(List.of(local)))
+        .update(ServiceEntry.of(inConsul, at))
+        .orElseThrow()
+        .instance();
+  }
+
+  private static ServiceInstance withCriticalNodeCheck(String id) {
+    return WEB.toBuilder()
+        .putCheck(NodeChecks.mark(CheckReport.builder(id, CRITICAL).build()))
+        .build();
+  }
+
+  @Test
+  void own_liveness_passes_and_other_node_checks_come_from_the_registry() {
+    assertThat(shown(WEB, withCriticalNodeCheck(node.livenessId())).health()).isEqualTo(PASSING);
+    assertThat(shown(WEB, withCriticalNodeCheck("disk")).health()).isEqualTo(PASSING);
+    assertThat(shown(withCriticalNodeCheck("disk"), WEB).health()).isEqualTo(CRITICAL);
+  }
+
+  @Test
+  void own_instance_has_the_new_address_before_consul_does() {
+    NodeEntry old =
+        NodeEntry.builder("paceline-a", "10.0.0.1", "dc1")
+            .id(node.id())
+            .meta(Map.of("member", "a", "gossip", ""))
+            .build();
+    OwnInstances moved = new OwnInstances(node, "10.0.0.2", node.entries(List.of(WEB)));
+    assertThat(moved.update(ServiceEntry.of(WEB, old)).orElseThrow().address())
+        .isEqualTo("10.0.0.2");
+  }
+
+  @Test
+  void overridable_tags_come_from_consul() {
+    ServiceInstance local = WEB.toBuilder().tags("standby").enableTagOverride(true).build();
+    assertThat(shown(local, local.toBuilder().tags("primary").build()).tags())
+        .containsExactly("primary");
+  }
+
+  @Test
+  void node_of_the_same_name_in_another_cluster_is_shown_as_consul_has_it() {
+    assertThat(shown(WEB.toBuilder().port(1).build(), WEB, "green").port()).isZero();
+  }
+
+  @Test
+  void status_is_shown_even_if_the_description_is_invalid_for_consul() {
+    ServiceInstance local =
+        WEB.toBuilder()
+            .meta(Map.of("no spaces", ""))
+            .putCheck(CheckReport.builder("ttl", CRITICAL).build())
+            .build();
+    assertThat(shown(local, WEB).health()).isEqualTo(CRITICAL);
+  }
+}

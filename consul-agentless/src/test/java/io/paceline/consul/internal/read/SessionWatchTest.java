@@ -1,0 +1,179 @@
+package io.paceline.consul.internal.read;
+
+import static io.paceline.consul.internal.read.ReadingProcess.putOfMember;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.ServiceView;
+import io.paceline.consul.ConsulConfig;
+import io.paceline.consul.internal.client.ConsulToken;
+import io.paceline.consul.internal.client.ServerGroup;
+import io.paceline.consul.internal.client.ServerKind;
+import io.paceline.consul.model.ConsulModel;
+import io.paceline.consul.model.ModelServer;
+import io.paceline.consul.model.VirtualDriver;
+import io.paceline.testing.Promise;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * Tests how a reader reports a killed process's instances when the servers don't support session
+ * checks.
+ */
+final class SessionWatchTest {
+  private final ConsulModel consul = new ConsulModel(ConsulModel.newClock(), 3, 1);
+
+  /** Creates a session that is never renewed, so it expires after twice its TTL. */
+  private void openSession(String member, int ttlSeconds) {
+    consul.put(
+        "session/create",
+        """
+        {"Node":"paceline-%1$s","Name":"%1$s:session","TTL":"%2$ss","NodeChecks":[],"Checks":[]}
+        """
+            .formatted(member, ttlSeconds));
+  }
+
+  private static boolean offers(ServiceView view) {
+    return view.entries().stream().anyMatch(one -> one.instance().health() == HealthStatus.PASSING);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, false", "true, false", "false, true"})
+  @Promise("A6")
+  void instance_is_critical_while_its_node_has_no_session(boolean followAll, boolean withAcls) {
+    putOfMember(consul, "a", "web");
+    openSession("a", 25);
+    // The token lacks the session:read permission.
+    if (withAcls) {
+      consul.setToken(
+          "reader",
+          "node_prefix \"\" { policy = \"read\" } service_prefix \"\" { policy = \"read\" }");
+    }
+    ReadingProcess reader =
+        new ReadingProcess(
+            consul, withAcls ? ConsulToken.of("reader") : ConsulToken.NONE, followAll);
+    reader.current("web");
+    reader.pass(45);
+    assertThat(offers(reader.shown("web"))).isTrue();
+
+    reader.within(10, () -> !offers(reader.shown("web")));
+    assertThat(consul.status("paceline-a", "a:liveness")).isEqualTo("passing");
+
+    openSession("a", 25);
+    reader.within(4, () -> offers(reader.shown("web")));
+  }
+
+  @Test
+  void reader_that_starts_after_the_end_of_a_session_never_returns_the_instance() {
+    putOfMember(consul, "a", "web");
+    ReadingProcess reader = new ReadingProcess(consul);
+    List<Boolean> offered = new ArrayList<>();
+    reader.catalog.watchLoaded(now -> offered.add(offers(now.service("web"))), Runnable::run);
+
+    assertThat(reader.current("web").entries()).hasSize(1);
+    assertThat(offered).containsOnly(false);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0", "1"})
+  void ended_session_does_not_make_a_lookup_wait_for_a_lost_leader(int uptimeSeconds) {
+    putOfMember(consul, "a", "web");
+    ReadingProcess reader = new ReadingProcess(consul);
+    reader.pass(uptimeSeconds);
+    consul.servers().forEach(server -> server.setIsolated(true));
+
+    reader.within(1, () -> !reader.catalog.lookup("web").entries().isEmpty());
+
+    assertThat(offers(reader.shown("web"))).isFalse();
+  }
+
+  @Test
+  void node_that_is_newer_than_the_list_of_sessions_is_never_shown_as_critical() {
+    putOfMember(consul, "a", "web");
+    openSession("a", 600);
+    ReadingProcess reader = new ReadingProcess(consul);
+    reader.current("web");
+
+    putOfMember(consul, "b", "db");
+    openSession("b", 600);
+
+    assertThat(offers(reader.current("db"))).isTrue();
+  }
+
+  @Test
+  @Promise("A6")
+  void lagging_server_without_a_leader_does_not_end_a_session_that_it_has_not_seen() {
+    ModelServer leader = consul.leader().orElseThrow();
+    ModelServer follower =
+        consul.servers().stream().filter(one -> !one.equals(leader)).findFirst().orElseThrow();
+    follower.setLag(Duration.ofMinutes(10));
+    putOfMember(consul, "a", "web");
+    openSession("a", 600);
+    ReadingProcess reader = new ReadingProcess(consul, ConsulConfig.of(follower.address()));
+    assertThat(offers(reader.current("web"))).isTrue();
+
+    follower.setIsolated(true);
+    reader.pass(60);
+
+    assertThat(offers(reader.shown("web"))).isTrue();
+  }
+
+  @Test
+  void list_of_sessions_follows_a_server_name_that_moves() {
+    putOfMember(consul, "a", "web");
+    openSession("a", 600);
+    ModelServer before = consul.servers().get(0);
+    ReadingProcess reader = new ReadingProcess(consul, ConsulConfig.of("consul"));
+    reader.driver.dns.put("consul", List.of(before.address()));
+    reader.current("web");
+    reader.pass(5);
+
+    reader.driver.dns.put("consul", List.of(consul.servers().get(1).address()));
+
+    reader.within(90, () -> before.openRequests() == 0);
+  }
+
+  @Test
+  void instance_is_discoverable_if_sessions_cannot_be_read() {
+    putOfMember(consul, "a", "web");
+    ReadingProcess reader = new ReadingProcess(consul);
+    reader.driver.refusal =
+        request ->
+            Optional.of(VirtualDriver.error(403, "forbidden by a proxy"))
+                .filter(error -> request.target().contains("/session/"));
+
+    assertThat(offers(reader.current("web"))).isTrue();
+  }
+
+  @Test
+  void application_leaves_the_sessions_to_its_agent() {
+    putOfMember(consul, "a", "web");
+    VirtualDriver driver = new VirtualDriver(consul, 1);
+    ServerGroup agents = new ServerGroup(ServerKind.AGENT, driver.servers().config(), driver);
+    ConsulSource source = new ConsulSource(agents, /* followAll= */ false);
+
+    source.request("web");
+    consul.time().runFor(Duration.ofSeconds(5));
+
+    assertThat(offers(source.snapshot().service("web"))).isTrue();
+    assertThat(driver.requests).noneMatch(request -> request.contains("/session/"));
+  }
+
+  @Test
+  void idle_cost_does_not_grow_with_the_number_of_nodes() {
+    for (int i = 0; i < 30; i++) {
+      putOfMember(consul, "m" + i, "web");
+      openSession("m" + i, 3_600);
+    }
+    ReadingProcess reader = new ReadingProcess(consul);
+    reader.current("web");
+    reader.pass(240);
+
+    assertThat(reader.requests("/session/")).hasSize(2);
+  }
+}

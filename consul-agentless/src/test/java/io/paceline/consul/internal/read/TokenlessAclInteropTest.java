@@ -1,0 +1,58 @@
+package io.paceline.consul.internal.read;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.paceline.catalog.internal.front.CatalogFront;
+import io.paceline.consul.internal.client.LoadedConfig;
+import io.paceline.consul.internal.client.ServerGroup;
+import io.paceline.testing.ConsulOverHttp;
+import io.paceline.testing.ConsulProcess;
+import io.paceline.testing.Promise;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+/** Tests a tokenless client against a real server whose ACLs hide the "db" service. */
+@ConsulOverHttp
+final class TokenlessAclInteropTest {
+  private static final String ACLS =
+      """
+      -hcl=acl{enabled=true default_policy="deny" tokens{initial_management="boss" default="boss"}}\
+      """;
+  private static final String POLICY =
+      """
+      {"Name": "no-db", "Rules": "node_prefix \\"\\" {policy=\\"read\\"} \
+      service_prefix \\"\\" {policy=\\"read\\"} service \\"db\\" {policy=\\"deny\\"}"}\
+      """;
+  private static final String ANONYMOUS = "/v1/acl/token/00000000-0000-0000-0000-000000000002";
+
+  @Test
+  @Promise("C2")
+  void hidden_service_is_unknown_rather_than_missing() throws Exception {
+    try (ConsulProcess consul = ConsulProcess.startDev(ACLS);
+        ServerGroup servers = ServerGroup.of(LoadedConfig.of(consul.http()))) {
+      consul.put(
+          "/v1/catalog/register",
+          "{\"Node\":\"ext\",\"Address\":\"10.9.9.9\",\"Service\":{\"Service\":\"db\"}}");
+
+      consul.put("/v1/acl/policy", POLICY);
+      consul.put(ANONYMOUS, "{\"Policies\":[{\"Name\":\"no-db\"}]}");
+      consul.put("/v1/agent/token/default", "{\"Token\":\"\"}");
+      assertThat(consul.get("/v1/catalog/services")).contains("consul").doesNotContain("db");
+
+      assertHiddenServiceIsUnknown(servers);
+    }
+  }
+
+  private static void assertHiddenServiceIsUnknown(ServerGroup servers) {
+    try (var catalog = CatalogFront.open(new ConsulSource(servers, /* followAll= */ false))) {
+      await()
+          .atMost(Duration.ofSeconds(60))
+          .untilAsserted(
+              () -> {
+                assertThat(catalog.lookup("db").freshness()).isEqualTo(BlockingQuery.DENIED);
+                assertThat(catalog.lookup("other").isAbsent()).isTrue();
+              });
+    }
+  }
+}

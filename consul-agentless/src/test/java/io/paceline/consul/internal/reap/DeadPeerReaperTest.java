@@ -1,0 +1,485 @@
+package io.paceline.consul.internal.reap;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.common.internal.hash.RendezvousRank;
+import io.paceline.consul.FakeMember;
+import io.paceline.consul.internal.client.ConsulRequest;
+import io.paceline.consul.internal.client.ConsulResponse;
+import io.paceline.consul.internal.cluster.ClusterMember;
+import io.paceline.consul.internal.cluster.ClusterMember.Status;
+import io.paceline.consul.internal.mapping.NodeIdentity;
+import io.paceline.consul.internal.register.NodeDescription;
+import io.paceline.consul.internal.register.RegistrationEngine;
+import io.paceline.consul.model.ConsulModel;
+import io.paceline.consul.model.ModelServer;
+import io.paceline.consul.model.VirtualDriver;
+import io.paceline.testing.Promise;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Runs ten members and their reapers against the Consul model in virtual time. The modeled servers
+ * predate 1.21, so checks don't change when a session ends.
+ */
+final class DeadPeerReaperTest {
+  private static final int MEMBERS = 10;
+
+  private final ConsulModel consul = new ConsulModel(ConsulModel.newClock(), 3, 1);
+  private final Map<String, VirtualDriver> drivers = new LinkedHashMap<>();
+  private final Map<String, DeadPeerReaper> reapers = new LinkedHashMap<>();
+  private final List<ClusterMember> members = new ArrayList<>();
+  private boolean gossipIsCurrent = true;
+
+  /** Registers the members in order, so m0 has the oldest session. */
+  DeadPeerReaperTest() {
+    for (int i = 0; i < MEMBERS; i++) {
+      members.add(member("m" + i, Status.ALIVE));
+      register("m" + i);
+      run(Duration.ofMillis(100));
+    }
+    drivers.keySet().forEach(name -> reapers.put(name, reaper(name)));
+    run(Duration.ofSeconds(1));
+  }
+
+  private static NodeDescription config(String name) {
+    return NodeDescription.builder(name, "10.0.0.1").expectedProcesses(1).build();
+  }
+
+  /** Starts a process. Any earlier process with this name is killed. */
+  private VirtualDriver start(String name) {
+    VirtualDriver driver = new VirtualDriver(consul, name.hashCode() + consul.time().now());
+    Optional.ofNullable(drivers.put(name, driver)).ifPresent(VirtualDriver::close);
+    return driver;
+  }
+
+  private void register(String name) {
+    ServiceInstance web = ServiceInstance.builder("web").port(0).id("a").node("n").build();
+    new RegistrationEngine(start(name).servers(), config(name), () -> {})
+        .want(Map.of("a", web), Map.of());
+  }
+
+  private VirtualDriver driver(String name) {
+    return requireNonNull(drivers.get(name));
+  }
+
+  private DeadPeerReaper reaper(String name) {
+    DeadPeerReaper reaper = new DeadPeerReaper(driver(name).servers(), config(name));
+    reaper.useGossip("dc1", members, () -> gossipIsCurrent);
+    return reaper;
+  }
+
+  /** Replaces all reapers with new ones that start from the current member list. */
+  private void restartReapers() {
+    reapers.values().forEach(DeadPeerReaper::close);
+    reapers.replaceAll((name, old) -> reaper(name));
+    run(Duration.ofMillis(1));
+  }
+
+  private void turnGossipOff() {
+    members.clear();
+    restartReapers();
+    run(Duration.ofSeconds(35));
+  }
+
+  private void freeze(String... names) {
+    List.of(names).forEach(name -> driver(name).setPaused(true));
+  }
+
+  private void refuse(Function<ConsulRequest, Optional<ConsulResponse>> refusal) {
+    drivers.values().forEach(driver -> driver.refusal = refusal);
+  }
+
+  private List<String> requests() {
+    return drivers.values().stream().flatMap(driver -> driver.requests.stream()).toList();
+  }
+
+  private void forgetRequests() {
+    drivers.values().forEach(driver -> driver.requests.clear());
+  }
+
+  private static ClusterMember member(String name, Status status) {
+    return new FakeMember(name, Map.of(ClusterMember.ACCESS_TAG, "dc1"), status);
+  }
+
+  private void run(Duration time) {
+    consul.time().runFor(time);
+  }
+
+  private void emit(ClusterMember event) {
+    reapers.forEach(
+        (name, reaper) -> {
+          if (!name.equals(event.name())) {
+            reaper.onEvent(event);
+          }
+        });
+  }
+
+  private void declareDead(String name) {
+    emit(member(name, Status.FAILED));
+  }
+
+  private void declareAlive(String name) {
+    emit(member(name, Status.ALIVE));
+  }
+
+  private void kill(String name) {
+    freeze(name);
+    declareDead(name);
+  }
+
+  private String liveness(String name) {
+    return consul.status("paceline-" + name, NodeIdentity.livenessId(name));
+  }
+
+  private long transactions() {
+    return requests().stream().filter(request -> request.startsWith("PUT /v1/txn")).count();
+  }
+
+  private int marked() {
+    return reapers.values().stream().mapToInt(reaper -> reaper.counts().markedCritical()).sum();
+  }
+
+  @Test
+  void mark_that_a_restored_backup_has_undone_is_written_again_when_the_session_ends() {
+    ConsulModel.Backup backup = consul.backup();
+    freeze("m9");
+    members.set(9, member("m9", Status.FAILED));
+    restartReapers();
+    run(Duration.ofMinutes(2));
+    assertThat(consul.status("paceline-m9", "m9:liveness")).isEqualTo("critical");
+
+    consul.restore(backup);
+    run(Duration.ofSeconds(55));
+
+    assertThat(consul.status("paceline-m9", "m9:liveness")).isEqualTo("critical");
+  }
+
+  @Test
+  void member_that_was_isolated_marks_no_peer_before_it_has_caught_up() {
+    gossipIsCurrent = false;
+    declareDead("m3");
+    kill("m4");
+    run(Duration.ofSeconds(20));
+    assertThat(marked()).isZero();
+
+    declareAlive("m3");
+    gossipIsCurrent = true;
+    run(Duration.ofSeconds(20));
+    assertThat(marked()).isEqualTo(1);
+    assertThat(liveness("m4")).isEqualTo("critical");
+  }
+
+  @Test
+  void session_decides_for_as_long_as_gossip_is_not_current() {
+    gossipIsCurrent = false;
+    declareDead("m3");
+    kill("m4");
+    run(Duration.ofSeconds(90));
+    assertThat(liveness("m4")).isEqualTo("critical");
+    assertThat(marked()).isEqualTo(1);
+  }
+
+  @Test
+  @Promise("A8")
+  void dead_peer_turns_critical_within_3_s_by_one_survivor_and_one_write() {
+    assertThat(liveness("m3")).isEqualTo("passing");
+    kill("m3");
+    run(Duration.ofSeconds(3));
+    assertThat(liveness("m3")).isEqualTo("critical");
+    run(Duration.ofSeconds(60));
+    assertThat(marked()).isEqualTo(1);
+    assertThat(transactions()).isEqualTo(1);
+    assertThat(liveness("m4")).isEqualTo("passing");
+  }
+
+  @Test
+  void next_survivor_acts_when_the_first_is_dead_too() {
+    // Gossip has not detected these two failures yet.
+    freeze("m1", "m2");
+    kill("m3");
+    run(Duration.ofSeconds(12));
+    assertThat(liveness("m3")).isEqualTo("critical");
+    assertThat(marked()).isEqualTo(1);
+  }
+
+  @Test
+  @Promise("A8")
+  void member_that_registered_again_meanwhile_is_left_alone() {
+    declareDead("m3");
+    // Let the reapers read the old node.
+    run(Duration.ofMillis(200));
+    register("m3");
+    run(Duration.ofMillis(200));
+    freeze("m3");
+    run(Duration.ofSeconds(20));
+    assertThat(marked()).isZero();
+    assertThat(liveness("m3")).isEqualTo("passing");
+  }
+
+  @Test
+  void member_that_comes_back_in_time_is_not_turned_critical() {
+    declareDead("m3");
+    run(Duration.ofMillis(600));
+    declareAlive("m3");
+    run(Duration.ofSeconds(30));
+    assertThat(marked()).isZero();
+  }
+
+  @Test
+  void member_that_is_partitioned_from_its_peers_refutes_once_and_stays_passing() {
+    declareDead("m3");
+    run(Duration.ofMinutes(20));
+    assertThat(liveness("m3")).isEqualTo("passing");
+    assertThat(transactions()).isEqualTo(1);
+  }
+
+  @Test
+  void every_crash_is_marked_however_often_the_member_returned() {
+    members.removeIf(member -> !List.of("m0", "m3").contains(member.name()));
+    reapers.values().forEach(DeadPeerReaper::close);
+    reapers.keySet().retainAll(List.of("m0"));
+    restartReapers();
+    for (int crash = 1; crash <= 4; crash++) {
+      kill("m3");
+      run(Duration.ofSeconds(3));
+      assertThat(liveness("m3")).as("crash %d", crash).isEqualTo("critical");
+      driver("m3").setPaused(false);
+      declareAlive("m3");
+      run(Duration.ofSeconds(20));
+      assertThat(liveness("m3")).isEqualTo("passing");
+    }
+  }
+
+  @Test
+  void node_of_a_member_that_left_while_consul_was_down_is_removed() {
+    consul.servers().forEach(ModelServer::kill);
+    freeze("m3");
+    emit(member("m3", Status.LEFT));
+    run(Duration.ofSeconds(20));
+    consul.servers().forEach(ModelServer::start);
+    run(ConsulModel.ELECTION_TIME);
+    run(Duration.ofSeconds(20));
+    assertThat(consul.hasNode("paceline-m3")).isFalse();
+  }
+
+  @Test
+  void node_that_a_new_process_has_created_after_a_leave_is_left_alone() {
+    emit(member("m3", Status.LEFT));
+    // Let the reapers read the old node.
+    run(Duration.ofMillis(200));
+    consul.put("catalog/deregister", "{\"Node\":\"paceline-m3\"}");
+    register("m3");
+    // The new process has the same incarnation number and has not joined the cluster yet.
+    run(Duration.ofMinutes(1));
+    assertThat(transactions()).isZero();
+    assertThat(liveness("m3")).isEqualTo("passing");
+  }
+
+  @Test
+  @Promise("A8")
+  void node_of_a_member_that_no_reaper_ever_knew_is_marked_and_removed() {
+    freeze("m3");
+    restartReapersWithout("m3");
+    run(Duration.ofSeconds(100));
+    assertThat(liveness("m3")).isEqualTo("critical");
+    run(Duration.ofMinutes(13));
+    assertThat(consul.hasNode("paceline-m3")).isFalse();
+  }
+
+  @Test
+  void process_outside_the_cluster_is_not_touched_while_it_holds_its_session() {
+    restartReapersWithout("m3");
+    run(Duration.ofMinutes(5));
+    assertThat(transactions()).isZero();
+  }
+
+  @Test
+  void session_that_acls_hide_does_not_count_as_ended() {
+    restartReapersWithout("m3");
+    ConsulResponse.Headers filtered =
+        ConsulResponse.Headers.parse(Map.of("X-Consul-Results-Filtered-By-ACLs", "true")::get);
+    refuse(
+        request ->
+            Optional.of(new ConsulResponse(200, "[]", filtered))
+                .filter(
+                    hidden ->
+                        request.target().startsWith("/v1/session/")
+                            && request.method() == ConsulRequest.Method.GET));
+    run(Duration.ofMinutes(5));
+    assertThat(transactions()).isZero();
+  }
+
+  private void restartReapersWithout(String name) {
+    members.removeIf(member -> member.name().equals(name));
+    requireNonNull(reapers.remove(name)).close();
+    restartReapers();
+  }
+
+  @Test
+  void denied_repair_is_made_once_the_token_permits_it() {
+    refuse(
+        request ->
+            Optional.of(VirtualDriver.error(409, "Permission denied"))
+                .filter(denied -> request.target().equals("/v1/txn")));
+    kill("m3");
+    run(Duration.ofMinutes(2));
+    assertThat(liveness("m3")).isEqualTo("passing");
+    refuse(request -> Optional.empty());
+    run(Duration.ofSeconds(31));
+    assertThat(liveness("m3")).isEqualTo("critical");
+  }
+
+  @Test
+  void member_that_loses_all_its_peers_marks_none_that_still_run() {
+    members.stream()
+        .skip(1)
+        .map(peer -> member(peer.name(), Status.FAILED))
+        .forEach(peer -> requireNonNull(reapers.get("m0")).onEvent(peer));
+    run(Duration.ofMinutes(5));
+    assertThat(transactions()).isZero();
+  }
+
+  @Test
+  @Promise("A8")
+  void whole_cluster_lists_the_nodes_less_than_twice_in_30_s() {
+    run(Duration.ofMinutes(10));
+    assertThat(requests())
+        .filteredOn(request -> request.startsWith("GET /v1/catalog/nodes"))
+        .hasSizeBetween(20, 34);
+  }
+
+  @Test
+  @Promise("A8")
+  void mass_death_is_left_to_the_sessions() {
+    for (int i = 0; i < 5; i++) {
+      kill("m" + i);
+    }
+    run(Duration.ofSeconds(45));
+    assertThat(marked()).isZero();
+    run(Duration.ofSeconds(60));
+    assertThat(liveness("m0")).as("its session has ended").isEqualTo("critical");
+  }
+
+  @Test
+  void members_that_died_before_do_not_count_as_a_mass_that_dies_now() {
+    // As with containers, each dead member is replaced under a new name and is never reaped.
+    for (int i = 0; i < 8; i++) {
+      declareDead("gone-" + i);
+      run(Duration.ofSeconds(61));
+    }
+    kill("m3");
+    kill("m4");
+    run(Duration.ofSeconds(20));
+    assertThat(liveness("m3")).isEqualTo("critical");
+    assertThat(liveness("m4")).isEqualTo("critical");
+  }
+
+  @Test
+  void dead_member_is_removed_after_a_while_by_one_survivor() {
+    kill("m3");
+    run(Duration.ofMinutes(7));
+    assertThat(consul.hasNode("paceline-m3")).isTrue();
+    run(Duration.ofMinutes(12));
+    assertThat(consul.hasNode("paceline-m3")).isFalse();
+    assertThat(reapers.values().stream().mapToInt(reaper -> reaper.counts().removed()).sum())
+        .isEqualTo(1);
+    assertThat(consul.hasNode("paceline-m4")).isTrue();
+  }
+
+  @Test
+  void node_of_another_cluster_is_left_alone() {
+    consul.put(
+        "catalog/register",
+        "{\"Node\":\"paceline-m3\",\"Address\":\"10.0.0.1\",\"SkipNodeUpdate\":false,"
+            + "\"NodeMeta\":{\"member\":\"m3\",\"gossip\":\"other\",\"incarnation\":\"1\"}}");
+    kill("m3");
+    run(Duration.ofSeconds(30));
+    assertThat(transactions()).isZero();
+  }
+
+  @Test
+  void node_of_a_member_that_restarts_without_consul_is_removed() {
+    freeze("m3");
+    emit(new FakeMember("m3", Map.of(), Status.ALIVE));
+    run(Duration.ofSeconds(3));
+    assertThat(consul.hasNode("paceline-m3")).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"m0", "m5", "m9", "m0 m1 m9", "m0 m1 m2 m3 m4 m5 m6 m7 m9"})
+  void without_gossip_killed_processes_are_critical_within_a_minute_and_later_removed(String dead) {
+    turnGossipOff();
+    List<String> killed = List.of(dead.split(" "));
+    freeze(killed.toArray(String[]::new));
+    run(Duration.ofSeconds(60));
+    assertThat(killed).allMatch(name -> liveness(name).equals("critical"));
+    assertThat(liveness("m8")).isEqualTo("passing");
+    run(Duration.ofMinutes(14));
+    assertThat(killed).noneMatch(name -> consul.hasNode("paceline-" + name));
+  }
+
+  @Test
+  void process_that_only_reads_marks_the_last_killed_one() {
+    turnGossipOff();
+    start("reader");
+    reapers.put("reader", reaper("reader"));
+    run(Duration.ofSeconds(35));
+    for (int i = 0; i < MEMBERS; i++) {
+      freeze("m" + i);
+    }
+    run(Duration.ofSeconds(65));
+    assertThat(marked()).isEqualTo(MEMBERS);
+  }
+
+  @Test
+  void without_gossip_idle_processes_send_no_consistent_read_and_few_lists() {
+    turnGossipOff();
+    forgetRequests();
+    run(Duration.ofMinutes(10));
+    assertThat(requests()).noneMatch(request -> request.contains("consistent"));
+    assertThat(requests())
+        .filteredOn(request -> request.startsWith("GET /v1/catalog/nodes"))
+        .hasSizeBetween(20, 34);
+  }
+
+  @Test
+  void token_that_may_not_read_the_sessions_of_peers_costs_a_read_every_five_minutes() {
+    ConsulResponse.Headers filtered =
+        ConsulResponse.Headers.parse(Map.of("X-Consul-Results-Filtered-By-ACLs", "true")::get);
+    driver("m0").refusal =
+        request ->
+            Optional.of(new ConsulResponse(200, "[]", filtered))
+                .filter(hidden -> request.toString().startsWith("GET /v1/session/"));
+    turnGossipOff();
+    forgetRequests();
+    run(Duration.ofMinutes(10));
+    assertThat(driver("m0").requests)
+        .filteredOn(request -> request.contains("consistent"))
+        .hasSizeLessThanOrEqualTo(2);
+    assertThat(transactions()).isZero();
+  }
+
+  @Test
+  void ranks_are_the_same_for_all_and_spread_over_the_subjects() {
+    List<String> names = new ArrayList<>(drivers.keySet());
+    Map<String, Integer> first = new LinkedHashMap<>();
+    for (int i = 0; i < 1000; i++) {
+      String subject = "s" + i;
+      List<Integer> ranks = names.stream().map(n -> RendezvousRank.of(n, subject, names)).toList();
+      assertThat(ranks).containsExactlyInAnyOrder(0, 1, 2, 3, 4, 5, 6, 7, 8, 9);
+      first.merge(names.get(ranks.indexOf(0)), 1, Integer::sum);
+    }
+    assertThat(first.values()).allMatch(count -> count > 50 && count < 150);
+  }
+}

@@ -1,0 +1,30 @@
+package io.paceline.consul.internal.reap;
+
+import io.paceline.consul.ConsulException;
+import io.paceline.consul.internal.client.ServerGroup;
+import io.paceline.consul.internal.reap.PeerNodes.PeerRecord;
+import io.paceline.consul.internal.register.NodeDescription;
+
+/**
+ * Performs a reaper's writes based on an earlier read of a peer's node. Used in tests against a
+ * real server.
+ */
+public final class FencedWrites {
+  private final ServerGroup servers;
+  private final PeerNodes peers;
+  private final PeerRecord record;
+
+  public FencedWrites(ServerGroup servers, String member) throws ConsulException {
+    this.servers = servers;
+    this.peers = new PeerNodes(servers, NodeDescription.of("reaper", "10.0.0.1"));
+    this.record = servers.await(() -> peers.read(member)).orElseThrow();
+  }
+
+  public void turnCritical() throws ConsulException {
+    servers.await(() -> peers.turnCritical(record, "declared dead"));
+  }
+
+  public void remove() throws ConsulException {
+    servers.await(() -> peers.remove(record));
+  }
+}

@@ -1,0 +1,64 @@
+package io.paceline.consul.internal.register;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.consul.internal.client.ConsulRequest.Method;
+import io.paceline.consul.model.ConsulModel;
+import io.paceline.consul.model.VirtualDriver;
+import io.paceline.consul.model.VirtualDriver.Link;
+import io.paceline.testing.Extended;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** Tests the server load when many processes register at once. Runs in virtual time. */
+@Extended
+final class MassRegistrationTest {
+  private final ConsulModel consul = new ConsulModel(ConsulModel.newClock(), 1, 1);
+  private final Map<Long, Integer> writesBySecond = new HashMap<>();
+
+  @Test
+  void thousand_processes_come_back_at_no_more_than_200_writes_a_second_even_if_all_is_lost() {
+    consul.enableSessionChecks();
+    List<VirtualDriver> drivers = new ArrayList<>();
+    List<RegistrationEngine> processes = new ArrayList<>();
+    for (int i = 0; i < 1000; i++) {
+      NodeDescription config =
+          NodeDescription.builder("p" + i, "10.0.0.1").expectedProcesses(1000).build();
+      VirtualDriver driver = new VirtualDriver(consul, i);
+      RegistrationEngine process = new RegistrationEngine(driver.servers(), config, () -> {});
+      process.want(
+          Map.of("a", ServiceInstance.builder("web").port(0).id("a").node("n").build()), Map.of());
+      drivers.add(driver);
+      processes.add(process);
+    }
+    consul.time().runFor(Duration.ofSeconds(20));
+    assertThat(processes).allMatch(RegistrationEngine::hasNode);
+
+    drivers.forEach(driver -> driver.setLink(Link.REFUSED));
+    consul.loseEverything();
+    consul.time().runFor(Duration.ofMinutes(5));
+    drivers.forEach(this::reconnect);
+    consul.time().runFor(Duration.ofSeconds(90));
+    assertThat(processes).allMatch(RegistrationEngine::hasNode);
+    assertThat(consul.sessions()).isEqualTo(1000);
+    assertThat(Collections.max(writesBySecond.values())).isLessThanOrEqualTo(200);
+  }
+
+  private void reconnect(VirtualDriver driver) {
+    driver.setLink(Link.UP);
+    driver.refusal =
+        request -> {
+          if (request.method() == Method.PUT && !request.segments().contains("renew")) {
+            writesBySecond.merge(consul.time().now() / 1_000_000_000L, 1, Integer::sum);
+          }
+          return Optional.empty();
+        };
+  }
+}

@@ -1,0 +1,809 @@
+package io.paceline.consul.internal.register;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.internal.snapshot.NodeChecks;
+import io.paceline.catalog.internal.snapshot.NodeRecord;
+import io.paceline.consul.internal.client.ConsulRequest;
+import io.paceline.consul.internal.client.ConsulResponse;
+import io.paceline.consul.internal.client.ConsulToken;
+import io.paceline.consul.model.ConsulModel;
+import io.paceline.consul.model.ModelServer;
+import io.paceline.consul.model.VirtualDriver;
+import io.paceline.consul.model.VirtualDriver.Link;
+import io.paceline.testing.Promise;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests registration against the Consul model in virtual time. */
+final class RegistrationEngineTest {
+  private static final NodeDescription CONFIG =
+      NodeDescription.builder("web-1", "10.0.0.1").expectedProcesses(1).build();
+  private static final String NODE = "paceline-web-1";
+  private static final String LIVENESS = "web-1:liveness";
+
+  private final ConsulModel consul = new ConsulModel(ConsulModel.newClock(), 3, 1);
+  private final Map<String, ConsulToken> tokens = new HashMap<>();
+  private final Map<String, ServiceInstance> wanted = new LinkedHashMap<>();
+  private VirtualDriver driver = new VirtualDriver(consul, 0);
+  private RegistrationEngine engine = start(CONFIG);
+
+  /** Kills the current process and starts a new one. */
+  private RegistrationEngine start(NodeDescription config) {
+    driver.close();
+    driver = new VirtualDriver(consul, driver.random().nextLong());
+    return new RegistrationEngine(driver.servers(), config, () -> {});
+  }
+
+  /** Simulates Consul 1.21 or later, unless the test is tagged {@code older-server}. */
+  @BeforeEach
+  void chooseVersion(TestInfo test) {
+    if (!test.getTags().contains("older-server")) {
+      consul.enableSessionChecks();
+    }
+  }
+
+  private static ServiceInstance service(String id) {
+    return ServiceInstance.builder("web").id(id).node(NODE).port(80).build();
+  }
+
+  private void want(ServiceInstance... instances) {
+    wanted.clear();
+    for (ServiceInstance instance : instances) {
+      wanted.put(instance.id(), instance);
+    }
+    engine.want(wanted, tokens);
+  }
+
+  private void useToken(String id, String secret) {
+    tokens.put(id, ConsulToken.of(secret));
+    engine.want(wanted, tokens);
+  }
+
+  private void run(Duration time) {
+    consul.time().runFor(time);
+  }
+
+  /** Returns "left", or the reason why leaving did not finish within its 5 s timeout. */
+  private String leave() {
+    AtomicReference<String> outcome = new AtomicReference<>("no result");
+    engine.leave().onResult(done -> outcome.set("left"), e -> outcome.set(e.toString()));
+    run(Duration.ofSeconds(5));
+    return String.valueOf(outcome.get());
+  }
+
+  private void pauseFor(Duration time) {
+    driver.setPaused(true);
+    run(time);
+  }
+
+  private long count(String request) {
+    return driver.requests.stream().filter(r -> r.startsWith(request)).count();
+  }
+
+  @Test
+  @Promise("A6")
+  void one_service_is_registered_with_one_put_and_a_session_turns_it_passing() {
+    want(service("a"));
+    run(Duration.ofSeconds(2));
+    assertThat(consul.services(NODE)).containsExactly("a");
+    assertThat(consul.status(NODE, LIVENESS)).isEqualTo("passing");
+    assertThat(count("PUT /v1/catalog/register")).isEqualTo(1);
+    assertThat(consul.raftEntries()).as("the registration and the session").isEqualTo(2);
+    assertThat(engine.has(service("a"))).isTrue();
+  }
+
+  @Test
+  @Promise("A7")
+  void write_that_a_frozen_server_executes_late_is_undone_soon() {
+    want(service("a"));
+    run(Duration.ofMinutes(1));
+    ModelServer used =
+        consul.servers().stream().filter(one -> one.openRequests() > 0).findFirst().orElseThrow();
+    used.setFrozen(true);
+    want(service("a"), service("b"));
+    run(Duration.ofSeconds(20));
+    want(service("a"));
+    run(Duration.ofMinutes(1));
+
+    used.setFrozen(false);
+    assertThat(consul.services(NODE)).containsExactly("a", "b");
+    run(Duration.ofSeconds(13));
+    assertThat(consul.services(NODE)).containsExactly("a");
+  }
+
+  @Test
+  void idle_node_is_read_about_once_a_minute() {
+    want(service("a"));
+    run(Duration.ofMinutes(1));
+    driver.requests.clear();
+
+    run(Duration.ofMinutes(30));
+
+    assertThat(count("GET")).isLessThan(40);
+  }
+
+  @Test
+  void new_address_is_written_and_the_node_keeps_its_session_and_services() {
+    want(service("a"));
+    run(Duration.ofSeconds(2));
+
+    engine.wantAddress("10.9.9.9");
+    run(Duration.ofSeconds(1));
+    assertThat(consul.address(NODE)).isEqualTo("10.9.9.9");
+    assertThat(consul.status(NODE, LIVENESS)).isEqualTo("passing");
+    assertThat(consul.services(NODE)).containsExactly("a");
+
+    run(Duration.ofMinutes(2));
+    assertThat(consul.raftEntries()).as("two registrations and one session").isEqualTo(3);
+  }
+
+  @Test
+  void each_service_takes_one_put() {
+    ServiceInstance[] many = new ServiceInstance[60];
+    for (int i = 0; i < many.length; i++) {
+      many[i] = service("s" + i);
+    }
+    want(many);
+    run(Duration.ofSeconds(2));
+    assertThat(consul.services(NODE)).hasSize(60);
+    assertThat(consul.raftEntries()).as("with the session").isEqualTo(61);
+  }
+
+  @Test
+  @Promise("A7")
+  void idle_registration_writes_nothing_and_keeps_its_session() {
+    want(service("a"));
+    run(Duration.ofSeconds(2));
+    int before = consul.raftEntries();
+    run(Duration.ofMinutes(30));
+    assertThat(consul.raftEntries()).isEqualTo(before);
+    assertThat(count("PUT /v1/session/renew")).isBetween(150L, 210L);
+    assertThat(consul.status(NODE, LIVENESS)).isEqualTo("passing");
+  }
+
+  @Test
+  void same_service_again_is_not_written_again() {
+    want(service("a"));
+    run(Duration.ofSeconds(2));
+    int before = consul.raftEntries();
+    want(service("a"));
+    run(Duration.ofSeconds(2));
+    assertThat(consul.raftEntries()).isEqualTo(before);
+  }
+
+  @Test
+  void change_leaves_the_node_as_it_is_and_costs_one_entry() {
+    want(service("a"));
+    run(Duration.ofSeconds(2));
+    int before = consul.raftEntries();
+    want(service("a").toBuilder().port(81).build());
+    run(Duration.ofSeconds(2));
+    assertThat(consul.raftEntries()).isEqualTo(before + 1);
+    assertThat(engine.incarnation()).isEqualTo(1);
+  }
+
+  @Test
+  void service_that_is_no_longer_wanted_is_deregistered() {
+    want(service("a"), service("b"));
+    run(Duration.ofSeconds(2));
+    want(service("b"));
+    run(Duration.ofSeconds(2));
+    assertThat(consul.services(NODE)).containsExactly("b");
+  }
+
+  private static ServiceInstance checked(String id, String checkId, HealthStatus status) {
+    return service(id).toBuilder().putCheck(CheckReport.builder(checkId, status).build()).build();
+  }
+
+  @Test
+  void check_is_written_once_with_its_id_and_output() {
+    CheckReport check =
+        CheckReport.builder("c", HealthStatus.WARNING).output("90 s behind").build();
+    want(service("a").toBuilder().putCheck(check).build());
+    run(Duration.ofMinutes(2));
+    assertThat(consul.status(NODE, "c")).isEqualTo("warning");
+    assertThat(consul.field(NODE, "c", "Output")).isEqualTo("90 s behind");
+    assertThat(consul.raftEntries()).isEqualTo(2);
+  }
+
+  @Test
+  void checks_of_two_instances_with_one_id_stay_apart() {
+    want(checked("a", "ttl", HealthStatus.PASSING));
+    run(Duration.ofSeconds(1));
+    want(checked("a", "ttl", HealthStatus.PASSING), checked("b", "ttl", HealthStatus.CRITICAL));
+    run(Duration.ofSeconds(1));
+    assertThat(consul.status(NODE, "a:ttl")).isEqualTo("passing");
+    assertThat(consul.status(NODE, "b:ttl")).isEqualTo("critical");
+    assertThat(consul.status(NODE, "ttl")).isEqualTo("none");
+  }
+
+  @Test
+  void checks_whose_ids_differ_only_in_case_stay_apart() {
+    CheckReport passing = CheckReport.builder("ttl", HealthStatus.PASSING).build();
+    want(checked("a", "TTL", HealthStatus.CRITICAL).toBuilder().putCheck(passing).build());
+    run(Duration.ofSeconds(1));
+    assertThat(consul.status(NODE, "a:TTL")).isEqualTo("critical");
+    assertThat(consul.status(NODE, "a:ttl:2")).isEqualTo("passing");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"WEB-1:liveness", "serfHealth"})
+  void check_does_not_take_the_id_of_a_liveness_check(String id) {
+    want(checked("a", id, HealthStatus.WARNING));
+    run(Duration.ofSeconds(1));
+    assertThat(consul.status(NODE, "a:" + id)).isEqualTo("warning");
+  }
+
+  private static ServiceInstance inNodeMaintenance(String id) {
+    CheckReport check = CheckReport.builder("_node_maintenance", HealthStatus.CRITICAL).build();
+    return service(id).toBuilder().putCheck(NodeChecks.mark(check)).build();
+  }
+
+  @Test
+  void check_of_the_node_is_written_once_and_removed_when_it_ends() {
+    want(inNodeMaintenance("a"), inNodeMaintenance("b"));
+    run(Duration.ofSeconds(1));
+    assertThat(consul.status(NODE, "_node_maintenance")).isEqualTo("critical");
+    assertThat(consul.field(NODE, "_node_maintenance", "ServiceID")).isEmpty();
+    want(service("a"), service("b"));
+    run(Duration.ofSeconds(1));
+    assertThat(consul.status(NODE, "_node_maintenance")).isEqualTo("none");
+  }
+
+  @Test
+  void overridable_tags_stay_as_the_catalog_has_them_until_their_owner_changes_them() {
+    ServiceInstance standby =
+        service("a").toBuilder().tags("standby").enableTagOverride(true).build();
+    want(standby);
+    run(Duration.ofSeconds(1));
+    consul.put(
+        "catalog/register",
+        """
+        {"Node":"paceline-web-1","SkipNodeUpdate":true,"Service":
+         {"ID":"a","Service":"web","Port":80,"Tags":["primary"],"EnableTagOverride":true}}\
+        """);
+    int before = consul.raftEntries();
+    run(Duration.ofMinutes(2));
+    assertThat(consul.raftEntries()).isEqualTo(before);
+
+    want(standby.toBuilder().port(81).build());
+    run(Duration.ofSeconds(1));
+    assertThat(consul.tags(NODE, "a")).contains("primary");
+    want(standby.toBuilder().tags("retired").build());
+    run(Duration.ofSeconds(1));
+    assertThat(consul.tags(NODE, "a")).contains("retired");
+  }
+
+  private void refuse(String text, int status, String reason) {
+    driver.refusal =
+        request ->
+            Optional.of(VirtualDriver.error(status, reason))
+                .filter(refused -> (request.target() + request.body()).contains(text));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"403,Permission denied", "400,Invalid", "500,failed inserting service"})
+  @Promise("A7")
+  void refused_service_delays_neither_the_others_nor_the_liveness(int status, String reason) {
+    refuse("\"bad\"", status, reason);
+    want(service("bad"), checked("a", "c", HealthStatus.PASSING), service("b"));
+    run(Duration.ofSeconds(1));
+    assertThat(consul.services(NODE)).containsExactly("a", "b");
+    assertThat(consul.status(NODE, LIVENESS)).isEqualTo("passing");
+    assertThat(engine.problem().orElse("")).contains("service bad", reason);
+
+    run(Duration.ofMinutes(5));
+    want(service("bad"), checked("a", "c", HealthStatus.CRITICAL));
+    run(Duration.ofMillis(50));
+    assertThat(consul.status(NODE, "c")).isEqualTo("critical");
+    assertThat(consul.services(NODE)).containsExactly("a");
+
+    driver.refusal = request -> Optional.empty();
+    run(Duration.ofSeconds(31));
+    assertThat(consul.services(NODE)).containsExactly("a", "bad");
+    assertThat(engine.problem()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"catalog/deregister", "session/create"})
+  void denied_removal_or_session_delays_no_service(String denied) {
+    refuse(denied, 403, "Permission denied");
+    want(service("a"));
+    run(Duration.ofSeconds(1));
+    want();
+    run(Duration.ofMinutes(2));
+    want(service("b"));
+    run(Duration.ofMillis(50));
+    assertThat(consul.services(NODE)).contains("b");
+    assertThat(engine.problem().orElse("")).contains("Permission denied");
+  }
+
+  @Test
+  @Promise("C4")
+  void own_token_writes_and_removes_only_its_service_and_the_hosts_token_is_the_fallback() {
+    List<String> sent = new ArrayList<>();
+    driver.refusal =
+        request -> {
+          String token = request.token().secret();
+          if (!token.isEmpty() || request.body().contains("\"job\"")) {
+            sent.add(request.target() + " " + token);
+          }
+          return Optional.of(VirtualDriver.error(403, "ACL not found"))
+              .filter(deleted -> !token.isEmpty() && request.target().endsWith("deregister"));
+        };
+    tokens.put("job", ConsulToken.of("own"));
+    want(service("job"), service("a"), service("b"));
+    run(Duration.ofSeconds(1));
+    assertThat(consul.services(NODE)).containsExactly("a", "b", "job");
+    want(service("a"), service("b"));
+    run(Duration.ofSeconds(1));
+    assertThat(consul.services(NODE)).containsExactly("a", "b");
+    assertThat(sent)
+        .containsExactly(
+            "/v1/catalog/register own", "/v1/catalog/deregister own", "/v1/catalog/deregister ");
+  }
+
+  @Test
+  void failed_service_does_not_stay_passing_when_its_token_is_deleted() {
+    want(checked("job", "ttl", HealthStatus.PASSING), service("a"));
+    useToken("job", "own");
+    run(Duration.ofSeconds(1));
+    driver.refusal =
+        request ->
+            Optional.of(VirtualDriver.error(403, "ACL not found"))
+                .filter(deleted -> request.token().secret().equals("own"));
+
+    want(checked("job", "ttl", HealthStatus.WARNING), service("a"));
+    run(Duration.ofSeconds(5));
+    assertThat(consul.services(NODE)).as("it still works").containsExactly("a", "job");
+
+    want(checked("job", "ttl", HealthStatus.CRITICAL), service("a"));
+    run(Duration.ofSeconds(1));
+    assertThat(consul.services(NODE)).containsExactly("a");
+    int before = consul.raftEntries();
+    run(Duration.ofMinutes(5));
+    assertThat(consul.raftEntries()).as("it is removed once").isEqualTo(before);
+
+    useToken("job", "new");
+    run(Duration.ofSeconds(1));
+    assertThat(consul.status(NODE, "ttl")).isEqualTo("critical");
+  }
+
+  @Test
+  void renamed_service_is_deregistered_first_so_that_watches_of_the_old_name_return() {
+    want(service("a"));
+    run(Duration.ofSeconds(1));
+    driver.requests.clear();
+    want(ServiceInstance.builder("api").id("a").node(NODE).port(80).build());
+    run(Duration.ofSeconds(1));
+    assertThat(driver.requests)
+        .filteredOn(request -> request.startsWith("PUT"))
+        .containsExactly("PUT /v1/catalog/deregister", "PUT /v1/catalog/register");
+    assertThat(consul.services(NODE)).containsExactly("a");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"403,ACL not found", "500,No cluster leader", "0,"})
+  void backoff_ends_when_another_request_of_the_process_succeeds(int status, String reason) {
+    want(service("a"));
+    run(Duration.ofSeconds(1));
+    driver.setLink(status == 0 ? Link.REFUSED : Link.UP);
+    driver.refusal = request -> Optional.of(VirtualDriver.error(status, String.valueOf(reason)));
+    want(service("b"));
+    run(Duration.ofSeconds(40));
+
+    driver.setLink(Link.UP);
+    driver.refusal = request -> Optional.empty();
+    driver.servers().send(ConsulRequest.get(Duration.ofSeconds(1), "health", "node", "_probe"));
+    run(Duration.ofMillis(50));
+    assertThat(consul.services(NODE)).containsExactly("b");
+  }
+
+  @Test
+  void member_of_the_same_name_in_another_cluster_leaves_the_node_alone() {
+    want(service("a"));
+    run(Duration.ofSeconds(1));
+    int before = consul.raftEntries();
+    NodeDescription green = CONFIG.toBuilder().cluster("green").build();
+    engine = start(green);
+    want(service("b"));
+    run(Duration.ofSeconds(45));
+    assertThat(consul.raftEntries()).isEqualTo(before);
+    assertThat(engine.problem().orElse("")).contains("belongs to another process");
+  }
+
+  @Test
+  void node_that_was_lost_is_written_again_within_40_s() {
+    want(service("a"));
+    run(Duration.ofSeconds(2));
+    consul.put("catalog/deregister", "{\"Node\":\"" + NODE + "\"}");
+    run(Duration.ofSeconds(40));
+    assertThat(consul.services(NODE)).containsExactly("a");
+    assertThat(consul.status(NODE, LIVENESS)).isEqualTo("passing");
+  }
+
+  @Test
+  void node_that_an_update_has_created_again_is_still_recognized() {
+    want(service("a"));
+    run(Duration.ofSeconds(2));
+    consul.put("catalog/deregister", "{\"Node\":\"" + NODE + "\"}");
+    want(service("a"), service("b"));
+    run(Duration.ofSeconds(40));
+    assertThat(consul.services(NODE)).containsExactly("a", "b");
+    assertThat(consul.status(NODE, LIVENESS)).isEqualTo("passing");
+  }
+
+  @Test
+  @Promise("A7")
+  void externally_removed_or_changed_service_is_repaired() {
+    want(service("a"), service("b"));
+    run(Duration.ofSeconds(2));
+    consul.put("catalog/deregister", "{\"Node\":\"" + NODE + "\",\"ServiceID\":\"a\"}");
+    consul.put(
+        "catalog/register",
+        "{\"Node\":\""
+            + NODE
+            + "\",\"SkipNodeUpdate\":true,"
+            + "\"Service\":{\"ID\":\"b\",\"Service\":\"web\",\"Port\":6}}");
+    run(Duration.ofSeconds(80));
+    assertThat(consul.services(NODE)).containsExactly("a", "b");
+    int before = consul.raftEntries();
+    run(Duration.ofMinutes(5));
+    assertThat(consul.raftEntries()).as("repaired once").isEqualTo(before);
+    assertThat(engine.incarnation()).as("no reason to claim the node again").isEqualTo(1);
+  }
+
+  @Test
+  void what_others_put_on_the_node_is_removed() {
+    want(service("a"));
+    run(Duration.ofSeconds(2));
+    consul.put(
+        "catalog/register",
+        "{\"Node\":\""
+            + NODE
+            + "\",\"SkipNodeUpdate\":true,"
+            + "\"Service\":{\"ID\":\"x\",\"Service\":\"x\"},"
+            + "\"Checks\":[{\"CheckID\":\"y\",\"Status\":\"passing\"}]}");
+    run(Duration.ofSeconds(40));
+    assertThat(consul.services(NODE)).containsExactly("a");
+    assertThat(consul.status(NODE, "y")).isEqualTo("none");
+  }
+
+  @Test
+  void member_that_was_declared_dead_refutes_under_a_higher_incarnation() {
+    want(service("a"));
+    run(Duration.ofSeconds(2));
+    consul.put(
+        "catalog/register",
+        "{\"Node\":\""
+            + NODE
+            + "\",\"SkipNodeUpdate\":true,\"Checks\":[{\"CheckID\":\""
+            + LIVENESS
+            + "\",\"Status\":\"critical\"}]}");
+    assertThat(consul.status(NODE, LIVENESS)).isEqualTo("critical");
+    run(Duration.ofSeconds(12));
+    assertThat(consul.status(NODE, LIVENESS)).isEqualTo("passing");
+    assertThat(consul.meta(NODE)).containsEntry("incarnation", "2");
+  }
+
+  @Test
+  void unresponsive_process_turns_critical_by_its_session() {
+    want(service("a"));
+    run(Duration.ofSeconds(2));
+    pauseFor(Duration.ofSeconds(50));
+    assertThat(consul.status(NODE, LIVENESS)).isEqualTo("critical");
+  }
+
+  @Test
+  void restart_claims_the_node_and_its_session_again() {
+    want(service("a"));
+    run(Duration.ofSeconds(2));
+    engine = start(CONFIG);
+    want(service("a"));
+    run(Duration.ofSeconds(15));
+    assertThat(consul.sessions()).isEqualTo(1);
+    assertThat(consul.meta(NODE)).containsEntry("incarnation", "2");
+    run(Duration.ofMinutes(5));
+    assertThat(consul.status(NODE, LIVENESS)).as("no old session expires").isEqualTo("passing");
+  }
+
+  @Test
+  void service_that_ended_while_the_node_was_dead_does_not_return_with_it() {
+    want(service("a"), service("b"));
+    run(Duration.ofSeconds(2));
+    pauseFor(Duration.ofMinutes(5));
+    want(service("a"));
+    driver.setPaused(false);
+    run(Duration.ofSeconds(1));
+    assertThat(consul.status(NODE, LIVENESS)).isEqualTo("passing");
+    assertThat(consul.services(NODE)).containsExactly("a");
+  }
+
+  @Test
+  void a_late_claim_does_not_extend_the_time_to_register_again() {
+    want(service("a"), service("b"));
+    run(Duration.ofSeconds(2));
+    engine = start(CONFIG);
+    want(service("a"));
+    run(Duration.ofNanos(1));
+    pauseFor(Duration.ofSeconds(11));
+    driver.setPaused(false);
+    run(Duration.ofSeconds(3));
+    assertThat(consul.services(NODE)).containsExactly("a");
+  }
+
+  @Test
+  void service_of_an_earlier_run_has_10_s_to_register_again() {
+    want(service("a"), service("b"));
+    run(Duration.ofSeconds(2));
+    engine = start(CONFIG);
+    want(service("a"));
+    run(Duration.ofSeconds(9));
+    assertThat(consul.services(NODE)).containsExactly("a", "b");
+    run(Duration.ofSeconds(2));
+    assertThat(consul.services(NODE)).containsExactly("a");
+  }
+
+  @Test
+  void service_that_is_registered_again_during_a_slow_claim_is_not_removed() {
+    want(service("a"));
+    run(Duration.ofSeconds(2));
+    engine = start(CONFIG);
+    engine.wantNode();
+    driver.latency = Duration.ofSeconds(3);
+    assertKeptIfRegisteredDuring("GET /v1/catalog/node/" + NODE + "?consistent");
+  }
+
+  @Test
+  void service_that_is_registered_again_during_a_comparison_is_not_removed() {
+    want(service("a"));
+    run(Duration.ofSeconds(2));
+    engine = start(CONFIG);
+    run(Duration.ofSeconds(5));
+    assertKeptIfRegisteredDuring("GET /v1/catalog/node/" + NODE + "?consistent");
+  }
+
+  private void assertKeptIfRegisteredDuring(String request) {
+    driver.requests.clear();
+    consul.time().runUntil(() -> count(request) > 0, Duration.ofSeconds(15));
+    want(service("a"));
+    run(Duration.ofMinutes(2));
+    assertThat(engine.has(service("a"))).isTrue();
+    assertThat(count("PUT /v1/catalog/deregister")).isZero();
+  }
+
+  @Test
+  void node_of_another_process_is_not_changed() {
+    consul.put(
+        "catalog/register",
+        "{\"Node\":\""
+            + NODE
+            + "\",\"Address\":\"10.9.9.9\",\"NodeMeta\":{},"
+            + "\"SkipNodeUpdate\":false}");
+    int before = consul.raftEntries();
+    want(service("a"));
+    run(Duration.ofMinutes(2));
+    assertThat(leave()).contains("belongs to another process");
+    assertThat(consul.raftEntries()).isEqualTo(before);
+    assertThat(engine.problem().orElse("")).contains("belongs to another process");
+  }
+
+  @Test
+  @Tag("older-server")
+  void older_server_gets_a_session_and_a_self_reported_liveness_check() {
+    want(service("a"));
+    run(Duration.ofMinutes(5));
+    assertThat(consul.status(NODE, LIVENESS)).isEqualTo("passing");
+    assertThat(consul.sessions()).isEqualTo(1);
+    long refused = count("PUT /v1/catalog/register");
+    assertThat(refused).as("the field is dropped once").isLessThanOrEqualTo(3);
+  }
+
+  @Test
+  void nothing_is_lost_while_all_servers_are_down_for_10_minutes() {
+    want(service("a"));
+    run(Duration.ofSeconds(2));
+    consul.servers().forEach(ModelServer::kill);
+    run(Duration.ofMinutes(4));
+    want(service("a"), service("b"));
+    run(Duration.ofMinutes(6));
+    consul.servers().forEach(ModelServer::start);
+    int before = consul.raftEntries();
+    run(Duration.ofSeconds(95));
+    assertThat(consul.services(NODE)).containsExactly("a", "b");
+    assertThat(consul.status(NODE, LIVENESS)).isEqualTo("passing");
+    assertThat(consul.raftEntries()).as("only the new service is written").isEqualTo(before + 1);
+  }
+
+  @Test
+  void no_registration_is_lost_whatever_the_servers_answer_for_five_minutes() {
+    ConsulResponse.Headers none = ConsulResponse.Headers.NONE;
+    List<ConsulResponse> faults =
+        List.of(
+            new ConsulResponse(500, "No cluster leader", none),
+            new ConsulResponse(503, "rate limit exceeded", none),
+            new ConsulResponse(429, "too many connections", none),
+            new ConsulResponse(403, "Permission denied", none),
+            new ConsulResponse(404, "", none),
+            new ConsulResponse(307, "", none),
+            new ConsulResponse(200, "<html>welcome</html>", none),
+            new ConsulResponse(200, "null", none),
+            new ConsulResponse(200, "", none));
+    List<ServiceInstance> services = new ArrayList<>();
+    for (ConsulResponse fault : faults) {
+      services.add(service("s" + services.size()));
+      want(services.toArray(ServiceInstance[]::new));
+      driver.answer = response -> fault;
+      int before = driver.requests.size();
+      run(Duration.ofMinutes(5));
+      assertThat(driver.requests.size() - before).as("%s", fault).isLessThan(2 * 300);
+      driver.answer = response -> response;
+      run(Duration.ofMinutes(2));
+      assertThat(consul.services(NODE)).as("%s", fault).hasSize(services.size());
+      assertThat(consul.status(NODE, LIVENESS)).as("%s", fault).isEqualTo("passing");
+      assertThat(engine.problem()).as("%s", fault).isEmpty();
+    }
+  }
+
+  @Test
+  void node_without_services_has_its_checks() {
+    CheckReport disk = CheckReport.builder("disk", HealthStatus.CRITICAL).build();
+    want(NodeRecord.ofMember(List.of(disk)).orElseThrow());
+    run(Duration.ofSeconds(2));
+    assertThat(consul.status(NODE, "disk")).isEqualTo("critical");
+    assertThat(consul.services(NODE)).isEmpty();
+    assertThat(engine.isComplete()).isTrue();
+
+    want();
+    run(Duration.ofSeconds(2));
+    assertThat(consul.status(NODE, "disk")).isEqualTo("none");
+  }
+
+  @Test
+  void a_restart_never_turns_the_liveness_critical() {
+    engine.wantNode();
+    run(Duration.ofSeconds(2));
+    engine = start(CONFIG);
+    engine.wantNode();
+    driver.answer =
+        response -> {
+          assertThat(consul.status(NODE, LIVENESS)).isEqualTo("passing");
+          return response;
+        };
+    run(Duration.ofSeconds(2));
+    assertThat(engine.hasNode()).isTrue();
+  }
+
+  @Test
+  void process_without_services_writes_nothing_and_falls_silent() {
+    want();
+    run(Duration.ofMinutes(10));
+    assertThat(engine.isComplete()).isTrue();
+    assertThat(leave()).isEqualTo("left");
+    assertThat(driver.requests).containsExactly("GET /v1/catalog/node/" + NODE + "?consistent");
+  }
+
+  @Test
+  void restart_with_a_refused_token_removes_the_earlier_services_once_it_is_accepted() {
+    want(service("a"));
+    run(Duration.ofSeconds(2));
+    engine = start(CONFIG);
+    driver.refusal = request -> Optional.of(VirtualDriver.error(403, "ACL not found"));
+    run(Duration.ofMinutes(1));
+    assertThat(engine.problem()).get().asString().contains("ACL not found");
+
+    driver.refusal = request -> Optional.empty();
+    run(Duration.ofSeconds(40));
+    assertThat(consul.services(NODE)).isEmpty();
+  }
+
+  @Test
+  void restart_without_services_removes_those_of_the_earlier_run() {
+    want(service("a"));
+    run(Duration.ofSeconds(2));
+    engine = start(CONFIG);
+    run(Duration.ofSeconds(12));
+    assertThat(consul.services(NODE)).isEmpty();
+    assertThat(engine.isComplete()).isTrue();
+  }
+
+  @Test
+  @Tag("older-server")
+  @Promise("A6")
+  void on_an_older_server_the_node_never_passes_without_its_session() {
+    driver.answer =
+        response -> {
+          assertThat(consul.status(NODE, LIVENESS).equals("passing") && consul.sessions() == 0)
+              .isFalse();
+          return response;
+        };
+    want(service("a"));
+    run(Duration.ofSeconds(2));
+    assertThat(consul.status(NODE, LIVENESS)).isEqualTo("passing");
+
+    engine = start(CONFIG);
+    want(service("a"));
+    run(Duration.ofSeconds(2));
+    assertThat(consul.field(NODE, LIVENESS, "Type")).as("so readers check the session").isEmpty();
+  }
+
+  @Test
+  @Tag("older-server")
+  void on_an_older_server_a_killed_runs_services_do_not_return_with_the_next_session() {
+    want(service("a"), service("b"));
+    run(Duration.ofSeconds(2));
+    pauseFor(Duration.ofMinutes(1));
+    engine = start(CONFIG);
+    want(service("a"));
+    consul.time().runUntil(() -> consul.sessions() == 1, Duration.ofSeconds(2));
+    assertThat(consul.services(NODE)).containsExactly("a");
+  }
+
+  @Test
+  @Tag("older-server")
+  void
+      on_an_older_server_a_session_that_ended_during_a_partition_is_replaced_when_the_partition_ends() {
+    want(service("a"));
+    run(Duration.ofSeconds(2));
+    driver.setLink(Link.REFUSED);
+    run(Duration.ofMinutes(3));
+    assertThat(consul.sessions()).isZero();
+
+    driver.setLink(Link.UP);
+    driver.servers().send(ConsulRequest.get(Duration.ofSeconds(1), "health", "node", "_probe"));
+    run(Duration.ofMillis(200));
+    assertThat(consul.sessions()).isEqualTo(1);
+  }
+
+  @Test
+  void idle_registration_sends_at_most_12_requests_a_minute_and_no_consistent_read() {
+    want(service("a"));
+    run(Duration.ofSeconds(5));
+    driver.requests.clear();
+    run(Duration.ofMinutes(10));
+    assertThat(driver.requests)
+        .hasSizeLessThanOrEqualTo(120)
+        .noneMatch(request -> request.contains("consistent"));
+  }
+
+  @Test
+  void node_is_out_of_the_catalog_when_leaving_ends_although_two_of_three_servers_hang() {
+    want(service("a"));
+    run(Duration.ofSeconds(2));
+    ModelServer leader = consul.leader().orElseThrow();
+    consul.servers().forEach(server -> driver.silentServers.add(server.address()));
+    driver.silentServers.remove(leader.address());
+    assertThat(leave()).isEqualTo("left");
+    assertThat(consul.hasNode(NODE)).isFalse();
+  }
+
+  @Test
+  void request_that_hangs_does_not_keep_the_process_from_leaving() {
+    want(service("a"));
+    run(Duration.ofSeconds(2));
+    driver.setLink(Link.SILENT);
+    want(service("a"), service("b"));
+    run(Duration.ofMillis(100));
+    driver.setLink(Link.UP);
+    assertThat(leave()).isEqualTo("left");
+    assertThat(consul.hasNode(NODE)).isFalse();
+    assertThat(driver.openRequests() + driver.openTimers()).isZero();
+  }
+}

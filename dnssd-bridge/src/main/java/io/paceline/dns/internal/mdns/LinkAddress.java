@@ -1,0 +1,23 @@
+package io.paceline.dns.internal.mdns;
+
+import io.paceline.catalog.Bytes;
+import io.paceline.dns.internal.records.IpAddress;
+import java.net.InetAddress;
+import java.util.Arrays;
+
+/** An interface address and its subnet prefix length. */
+record LinkAddress(InetAddress address, int prefixBits) {
+  IpAddress ip() {
+    return new IpAddress(Bytes.wrap(address.getAddress()));
+  }
+
+  boolean subnetContains(byte[] other) {
+    byte[] own = address.getAddress();
+    if (own.length != other.length) {
+      return false;
+    }
+    int at = Arrays.mismatch(own, other);
+    return at < 0
+        || 8 * at + Integer.numberOfLeadingZeros((own[at] ^ other[at]) << 24) >= prefixBits;
+  }
+}

@@ -1,0 +1,292 @@
+package io.paceline.dns.internal.mdns;
+
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.Subscription;
+import io.paceline.catalog.internal.front.CatalogFront;
+import io.paceline.catalog.internal.registry.ManagedRegistry;
+import io.paceline.catalog.internal.registry.OriginRegistry;
+import io.paceline.catalog.internal.snapshot.Origin;
+import io.paceline.common.internal.concurrent.OwnedThreads;
+import io.paceline.common.internal.ratelimit.TokenBucket;
+import io.paceline.common.internal.validation.RequiredLibraries;
+import io.paceline.dns.MdnsConfig;
+import io.paceline.dns.internal.mdns.Publications.LocalNode;
+import io.paceline.dns.internal.records.IpAddress;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.nio.channels.Selector;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.xbill.DNS.Name;
+
+/**
+ * Runs the mDNS thread, which owns the sockets of all links. It passes catalog changes to the
+ * responders, and browse results from the first link to the importer. Thread-safe.
+ */
+public final class MdnsDriver implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(MdnsDriver.class);
+
+  /** The interface polling interval. Java has no notifications for interface changes. */
+  private static final long POLL_MILLIS = 2_000;
+
+  /** The minimum time between publish passes, so that bursts of catalog changes are batched. */
+  private static final long PUBLISH_INTERVAL_MILLIS = 50;
+
+  /**
+   * The scan interval. Record expiry, queries and import updates are delayed by at most this long.
+   */
+  private static final long SCAN_MILLIS = 1_000;
+
+  /** The delay before a scan, so that a burst of responses causes only one full cache scan. */
+  private static final long SCAN_DELAY_MILLIS = 200;
+
+  private static final long CLOSE_MILLIS_MAX = 15_000;
+
+  private final MdnsConfig config;
+  private final String node;
+  private final Name host;
+  private final CatalogFront catalog;
+  private final long startNanos = System.nanoTime();
+  private final Selector selector;
+  private final List<MdnsLink> links = new ArrayList<>();
+  private final Browser browser;
+  private final Importer importer;
+  private final Subscription watch;
+  private final OwnedThreads thread = new OwnedThreads("paceline-mdns");
+
+  private volatile boolean changed;
+  private volatile boolean closed;
+  private volatile Map<String, String> rejected = Map.of();
+  private volatile long overflows;
+
+  // Confined to the mDNS thread.
+  private final TokenBucket failureLogs = TokenBucket.onePer(Duration.ofMinutes(1));
+  private long nextPoll;
+  private long nextPublish;
+  private long nextScan;
+  private final TokenBucket overflowLogs = TokenBucket.onePer(Duration.ofMinutes(1));
+
+  /**
+   * Starts the mDNS thread.
+   *
+   * @param catalog a catalog that includes instances from both the local registry and other members
+   * @param incomplete receives the browsed services that are not fully imported
+   */
+  public static MdnsDriver start(
+      MdnsConfig config,
+      String node,
+      CatalogFront catalog,
+      ManagedRegistry registry,
+      Consumer<Set<String>> incomplete) {
+    RequiredLibraries.of("multicast DNS")
+        .require("dnsjava", "dnsjava", "org.xbill.DNS.Name")
+        .require("org.jmdns", "jmdns", "javax.jmdns.JmDNS");
+    if (config.browse().isEmpty()) {
+      deregisterImports(registry);
+    }
+    return new MdnsDriver(config, node, catalog, registry, incomplete);
+  }
+
+  /** Deregisters instances imported by a previous run. */
+  public static void deregisterImports(ManagedRegistry registry) {
+    var unused = new OriginRegistry(registry, Origin.Kind.MDNS).deregisterRestored();
+  }
+
+  private MdnsDriver(
+      MdnsConfig config,
+      String node,
+      CatalogFront catalog,
+      ManagedRegistry registry,
+      Consumer<Set<String>> incomplete) {
+    this.config = config;
+    this.node = node;
+    this.host = Publications.hostName(node);
+    this.catalog = catalog;
+    try {
+      selector = Selector.open();
+    } catch (IOException e) {
+      throw new UncheckedIOException("could not start the mDNS responder", e);
+    }
+    for (InetAddress address : config.links()) {
+      MdnsLink.PacketListener browsing =
+          links.isEmpty() ? this::onPacket : (from, message, packet) -> {};
+      links.add(new MdnsLink(address, selector, this::now, browsing));
+    }
+    browser = new Browser(config.browse(), links.get(0).outbox(), System::currentTimeMillis);
+    importer = new Importer(config.browsedServices(), node, catalog, registry, incomplete);
+    nextScan = config.browse().isEmpty() ? MdnsResponder.NEVER : 0;
+    watch =
+        config.publish().stream()
+            .map(service -> this.catalog.watch(service, event -> onChange()))
+            .reduce(() -> {}, Subscription::and);
+    thread.newThread(this::run).start();
+  }
+
+  /** Returns this host's mDNS name, taken from the first link where probing has succeeded. */
+  public Optional<String> hostName() {
+    return links.stream()
+        .flatMap(link -> Stream.ofNullable(link.established().get(host)))
+        .map(Name::toString)
+        .findFirst();
+  }
+
+  /** Returns the instance names on all links. */
+  public List<String> published() {
+    return links.stream()
+        .flatMap(link -> link.established().values().stream())
+        .distinct()
+        .filter(name -> !Publication.isHost(name))
+        .map(Publication::firstLabel)
+        .toList();
+  }
+
+  /** Returns the IDs of the instances that cannot be published. */
+  public List<String> rejected() {
+    return List.copyOf(rejected.keySet());
+  }
+
+  /** Returns how many instances could not be imported. */
+  public long dropped() {
+    return importer.dropped();
+  }
+
+  /** Returns how many records the browser dropped because its cache was full. */
+  public long overflows() {
+    return overflows;
+  }
+
+  private void onPacket(PacketSource from, MdnsMessage message, byte[] packet) {
+    if (browser.onMessage(now(), from, message, packet)) {
+      nextScan = Math.min(nextScan, now() + SCAN_DELAY_MILLIS);
+    }
+  }
+
+  private void onChange() {
+    changed = true;
+    selector.wakeup();
+  }
+
+  private long now() {
+    return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+  }
+
+  private void run() {
+    try (selector) {
+      long deadline = 0;
+      while (!closed) {
+        try {
+          // Process packets before timers, so that we don't miss a conflict that arrived while this
+          // process was paused.
+          selector.select(
+              key -> ((Runnable) key.attachment()).run(), Math.max(1, deadline - now()));
+          deadline = runTimers();
+        } catch (RuntimeException | Error e) {
+          deadline = now() + POLL_MILLIS;
+          if (failureLogs.tryTake(System.nanoTime())) {
+            log.error("mDNS failed; continuing", e);
+          }
+        }
+      }
+    } catch (IOException e) {
+      log.error("could not wait for mDNS packets; publishing and browsing have stopped", e);
+    } finally {
+      links.forEach(MdnsLink::close);
+      if (!config.browse().isEmpty()) {
+        importer.close();
+      }
+    }
+  }
+
+  /** Runs any timers that are due and returns the next deadline. */
+  private long runTimers() {
+    boolean newAddresses = false;
+    if (now() >= nextPoll) {
+      nextPoll = now() + POLL_MILLIS;
+      Set<String> used = new HashSet<>();
+      for (MdnsLink link : links) {
+        newAddresses |= link.poll(used);
+      }
+    }
+    if (newAddresses || (changed && now() >= nextPublish)) {
+      changed = false;
+      publish();
+      nextPublish = now() + PUBLISH_INTERVAL_MILLIS;
+    }
+    if (now() >= nextScan) {
+      scan();
+    }
+    long deadline = Math.min(nextScan, changed ? Math.min(nextPoll, nextPublish) : nextPoll);
+    for (MdnsLink link : links) {
+      deadline = Math.min(deadline, link.runTimers());
+    }
+    return deadline;
+  }
+
+  /**
+   * Scans for instances to import. Failures are caught here so that they do not delay the
+   * responders.
+   */
+  private void scan() {
+    try {
+      hostName().ifPresent(importer::onOwnHost);
+      importer.reconcile(now(), browser.scan(now(), links.get(0).addresses()));
+    } catch (RuntimeException e) {
+      if (failureLogs.tryTake(System.nanoTime())) {
+        log.error("could not browse by mDNS; retrying", e);
+      }
+    }
+    nextScan = now() + SCAN_MILLIS;
+    if (browser.overflows() > overflows && overflowLogs.tryTake(System.nanoTime())) {
+      log.error("the mDNS record cache is full; dropped {} records", browser.overflows());
+    }
+    overflows = browser.overflows();
+  }
+
+  private void publish() {
+    CatalogSnapshot snapshot = catalog.snapshot();
+    List<IpAddress> onLinks =
+        links.stream().flatMap(link -> link.addresses().stream()).map(LinkAddress::ip).toList();
+    var local = new LocalNode(node, host, onLinks);
+    Set<Bytes> hostAddresses = onLinks.stream().map(IpAddress::bytes).collect(Collectors.toSet());
+    Map<String, String> reasons = new LinkedHashMap<>();
+    for (MdnsLink link : links) {
+      if (!link.addresses().isEmpty()) {
+        Publications wanted =
+            new Publications(
+                config, local, link.addresses(), name -> snapshot.service(name).entries());
+        link.publish(wanted.all(), hostAddresses);
+        reasons.putAll(wanted.rejected());
+      }
+    }
+    reasons.forEach(
+        (id, reason) -> {
+          if (!reason.equals(rejected.get(id))) {
+            log.warn("could not publish instance {} by mDNS: {}", id, reason);
+          }
+        });
+    rejected = reasons;
+  }
+
+  /** Sends goodbye packets and blocks until done. Idempotent. */
+  @Override
+  public void close() {
+    watch.close();
+    closed = true;
+    selector.wakeup();
+    thread.join(Duration.ofMillis(CLOSE_MILLIS_MAX));
+  }
+}

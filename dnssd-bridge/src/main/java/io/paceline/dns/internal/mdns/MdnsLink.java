@@ -1,0 +1,146 @@
+package io.paceline.dns.internal.mdns;
+
+import io.paceline.catalog.Bytes;
+import io.paceline.common.internal.ratelimit.TokenBucket;
+import io.paceline.common.internal.validation.DisplayText;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
+import java.nio.channels.Selector;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.xbill.DNS.Name;
+import org.xbill.DNS.WireParseException;
+
+/**
+ * Attaches a responder to the network interface with the configured address. It keeps using that
+ * interface even if the address changes. Confined to a single thread, but any thread may read the
+ * established names.
+ */
+final class MdnsLink implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(MdnsLink.class);
+
+  /** Receives every well-formed packet that is passed to the responder. */
+  interface PacketListener {
+    void onPacket(PacketSource from, MdnsMessage message, byte[] packet);
+  }
+
+  private final InetAddress configured;
+  private final PacketListener listener;
+  private final LongSupplier clock;
+  private final LinkSockets sockets;
+  private final MdnsResponder responder;
+  private final TokenBucket malformedLogs = TokenBucket.onePer(Duration.ofMinutes(1));
+  private long malformed;
+  private @Nullable String deviceName;
+  private String lastError = "";
+  private volatile Map<Name, Name> established = Map.of();
+
+  MdnsLink(InetAddress configured, Selector selector, LongSupplier clock, PacketListener listener) {
+    this.listener = listener;
+    this.configured = configured;
+    this.clock = clock;
+    sockets = new LinkSockets(selector, this::onPacket);
+    responder = new MdnsResponder(sockets, new SplittableRandom());
+  }
+
+  /** Returns the interface's addresses, or an empty list while it is unusable. */
+  List<LinkAddress> addresses() {
+    return sockets.addresses();
+  }
+
+  MdnsOutbox outbox() {
+    return sockets;
+  }
+
+  /** See {@link MdnsResponder#established}. */
+  Map<Name, Name> established() {
+    return established;
+  }
+
+  /**
+   * Polls the interface and returns whether it has new addresses.
+   *
+   * @param used the names of the interfaces already in use; this method adds this link's interface
+   */
+  boolean poll(Set<String> used) {
+    try {
+      NetworkInterface device = device();
+      if (!used.add(device.getName())) {
+        sockets.close();
+      } else if (sockets.follow(device)) {
+        log.info("using mDNS on interface {}", device.getName());
+        lastError = "";
+        responder.onLinkChange(clock.getAsLong());
+        return true;
+      }
+    } catch (IOException e) {
+      sockets.close();
+      if (!e.toString().equals(lastError)) {
+        lastError = e.toString();
+        String address = DisplayText.of(configured);
+        log.warn("could not use mDNS on {}; retrying: {}", address, e.getMessage());
+      }
+    }
+    return false;
+  }
+
+  private NetworkInterface device() throws SocketException {
+    NetworkInterface device = NetworkInterface.getByInetAddress(configured);
+    if (device == null && deviceName != null) {
+      device = NetworkInterface.getByName(deviceName);
+    }
+    if (device == null || !device.isUp()) {
+      throw new SocketException("no running interface has this address");
+    }
+    deviceName = device.getName();
+    return device;
+  }
+
+  void publish(List<Publication> publications, Set<Bytes> hostAddresses) {
+    responder.publish(clock.getAsLong(), publications, hostAddresses);
+  }
+
+  /** Runs any timers that are due and returns the next deadline. */
+  long runTimers() {
+    long now = clock.getAsLong();
+    if (responder.nextDeadline() <= now) {
+      responder.onDeadline(now);
+    }
+    established = addresses().isEmpty() ? Map.of() : responder.established();
+    return responder.nextDeadline();
+  }
+
+  private void onPacket(PacketSource from, byte[] packet) {
+    long now = clock.getAsLong();
+    try {
+      MdnsMessage message = MdnsMessage.parse(packet);
+      responder.onMessage(now, from, message);
+      listener.onPacket(from, message, packet);
+    } catch (WireParseException e) {
+      malformed++;
+      if (malformedLogs.tryTake(System.nanoTime())) {
+        log.warn(
+            "dropped a malformed mDNS packet from {} ({} in total)",
+            DisplayText.of(from.address()),
+            malformed);
+      }
+    }
+  }
+
+  /** Sends goodbye packets and closes the sockets. */
+  @Override
+  public void close() {
+    publish(List.of(), Set.of());
+    established = Map.of();
+    sockets.close();
+  }
+}

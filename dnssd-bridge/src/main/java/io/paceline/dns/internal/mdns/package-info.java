@@ -1,0 +1,8 @@
+/**
+ * Multicast DNS (RFC 6762). {@code MdnsDriver} runs a responder on each link; {@code Importer}
+ * registers what JmDNS finds there.
+ */
+@NullMarked
+package io.paceline.dns.internal.mdns;
+
+import org.jspecify.annotations.NullMarked;

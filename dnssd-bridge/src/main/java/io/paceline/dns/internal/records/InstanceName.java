@@ -1,0 +1,139 @@
+package io.paceline.dns.internal.records;
+
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.internal.snapshot.Origin;
+import io.paceline.common.internal.validation.Names;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.text.Normalizer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+
+/**
+ * The Instance portion of a service instance name (RFC 6763 section 4.1.1), a single label that may
+ * contain any text except control characters. It is taken from the {@value #META} meta key or the
+ * {@value #ATTRIBUTE} attribute if that value is valid and unique within the service type.
+ * Otherwise it is {@code id@node}, with dots replaced by hyphens. If that causes a collision, the
+ * dots are kept; if the names still collide, a digest is appended.
+ */
+public final class InstanceName {
+  /** The attribute that sets a custom instance name. */
+  public static final String ATTRIBUTE = "dnssd.name";
+
+  /**
+   * The meta key for a custom name. It takes precedence over the attribute, and is not included in
+   * the TXT record.
+   */
+  public static final String META = "dnssd-name";
+
+  private static final int DIGEST_BYTES = 6;
+
+  private InstanceName() {}
+
+  /** Returns a unique DNS name for each of a service's instances, in the same order. */
+  public static List<String> of(List<ServiceEntry> entries) {
+    List<String> names =
+        new ArrayList<>(entries.stream().map(entry -> shortened(requested(entry))).toList());
+    // Rename imports first, so that an mDNS host cannot force a registered instance to be renamed.
+    if (replaceDuplicates(
+            entries,
+            names,
+            e -> Origin.Kind.MDNS.marks(e.instance()) ? defaultName(e) : requested(e))
+        && replaceDuplicates(entries, names, InstanceName::defaultName)
+        && replaceDuplicates(entries, names, InstanceName::exactName)) {
+      List<String> before;
+      // Repeat until nothing changes, because a fallback name may collide with another instance's
+      // requested name.
+      do {
+        before = List.copyOf(names);
+        replaceDuplicates(entries, names, InstanceName::uniqueName);
+      } while (!names.equals(before));
+    }
+    return names;
+  }
+
+  /** Replaces duplicate names with their fallbacks. Returns true if any duplicates were found. */
+  private static boolean replaceDuplicates(
+      List<ServiceEntry> entries, List<String> names, Function<ServiceEntry, String> fallback) {
+    Map<String, Integer> uses = new HashMap<>();
+    for (int i = 0; i < names.size(); i++) {
+      uses.merge(key(entries.get(i), names.get(i)), 1, Integer::sum);
+    }
+    for (int i = 0; i < names.size(); i++) {
+      if (uses.getOrDefault(key(entries.get(i), names.get(i)), 0) > 1) {
+        names.set(i, shortened(fallback.apply(entries.get(i))));
+      }
+    }
+    return uses.size() < names.size();
+  }
+
+  /**
+   * Returns the key for detecting duplicates. Names are normalized to NFC because mDNS sends them
+   * in that form (RFC 6762 section 16).
+   */
+  private static String key(ServiceEntry entry, String name) {
+    String sent = Normalizer.normalize(name, Normalizer.Form.NFC);
+    return Names.lowerCase(sent) + "." + entry.instance().transport().label();
+  }
+
+  /** Returns the instance's preferred name, before truncation and deduplication. */
+  public static String requested(ServiceEntry entry) {
+    ServiceInstance instance = entry.instance();
+    String name =
+        instance.meta().getOrDefault(META, instance.attributes().text(ATTRIBUTE).orElse(""));
+    return isLegal(name) ? name : defaultName(entry);
+  }
+
+  /** Returns whether a string is a valid instance name. */
+  public static boolean isLegal(String name) {
+    return !name.isEmpty() && name.codePoints().noneMatch(Character::isISOControl);
+  }
+
+  /**
+   * Returns {@code id@node} without dots. Simple clients, such as npm's bonjour-service, treat a
+   * dot as the end of the label.
+   */
+  private static String defaultName(ServiceEntry entry) {
+    return exactName(entry).replace('.', '-');
+  }
+
+  private static String exactName(ServiceEntry entry) {
+    ServiceInstance instance = entry.instance();
+    return instance.id() + "@" + entry.node().name();
+  }
+
+  /** Appends a digest, to disambiguate IDs that differ only in case or contain an {@code @}. */
+  private static String uniqueName(ServiceEntry entry) {
+    String identity = entry.instance().id() + '\0' + entry.node().name();
+    return defaultName(entry) + "~" + digest(identity.getBytes(StandardCharsets.UTF_8));
+  }
+
+  /** Truncates a long name at a code point boundary and appends a digest to keep it unique. */
+  private static String shortened(String name) {
+    byte[] utf8 = name.getBytes(StandardCharsets.UTF_8);
+    if (utf8.length <= Labels.BYTES_MAX) {
+      return name;
+    }
+    int end = Labels.BYTES_MAX - 1 - 2 * DIGEST_BYTES;
+    while ((utf8[end] & 0xc0) == 0x80) {
+      end--;
+    }
+    return new String(utf8, 0, end, StandardCharsets.UTF_8) + "~" + digest(utf8);
+  }
+
+  private static String digest(byte[] utf8) {
+    try {
+      byte[] whole = MessageDigest.getInstance("SHA-256").digest(utf8);
+      return HexFormat.of().formatHex(Arrays.copyOf(whole, DIGEST_BYTES));
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every Java platform has SHA-256", e);
+    }
+  }
+}

@@ -1,0 +1,153 @@
+package io.paceline.dns.internal.server;
+
+import static java.lang.System.currentTimeMillis;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.EventLoop;
+import io.paceline.common.internal.concurrent.LoggedTask;
+import io.paceline.dns.DnsConfig;
+import io.paceline.dns.internal.query.QueryOutcome;
+import io.paceline.dns.internal.query.QueryOutcome.Answered;
+import io.paceline.dns.internal.query.QueryOutcome.AwaitsHosts;
+import io.paceline.dns.internal.query.QueryOutcome.AwaitsLoad;
+import io.paceline.dns.internal.query.QueryOutcome.Deferred;
+import io.paceline.dns.internal.query.QueryOutcome.Forwarded;
+import io.paceline.dns.internal.query.QueryProcessor;
+import io.paceline.dns.internal.resolve.HostRecords;
+import io.paceline.dns.internal.resolve.HostResolver;
+import io.paceline.dns.internal.resolve.Recursor;
+import io.paceline.dns.internal.wire.DnsQuery;
+import io.paceline.dns.internal.wire.EdnsWriter;
+import io.paceline.dns.internal.wire.WireBuffer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An event loop and its resources. Its sockets pass each message to {@link #respond}, and each
+ * deferred query to {@link #complete}.
+ */
+final class ServerLoop {
+  private final EventLoop executor;
+  private final QueryProcessor processor;
+  private final Recursor recursor;
+  private final HostResolver hosts;
+  private final @Nullable DatagramBatch batch;
+
+  /** The reusable object that the next message is read into. */
+  private DnsQuery next = new DnsQuery();
+
+  ServerLoop(
+      DnsConfig config,
+      DnsLimits limits,
+      ThreadFactory threads,
+      NettyTransport transport,
+      QueryProcessor processor) {
+    this.executor = transport.loop().apply(threads);
+    this.processor = processor;
+    this.recursor =
+        new Recursor(
+            config.recursors(),
+            limits.recursorTimeout(),
+            executor,
+            transport.datagram(),
+            transport.client());
+    this.hosts = new HostResolver(processor.hosts(), recursor, executor);
+    this.batch =
+        transport.isBatched()
+            ? new DatagramBatch(EdnsWriter.UDP_PAYLOAD_MAX, processor::onSendFailed)
+            : null;
+  }
+
+  EventLoop executor() {
+    return executor;
+  }
+
+  /** Handles a UDP socket error, which is either a failed send or a bug in the handler. */
+  void onUdpError(Throwable cause) {
+    if (cause instanceof IOException) {
+      processor.onSendFailed();
+    } else {
+      processor.onInternalError(cause);
+    }
+  }
+
+  /** Returns the batch that the UDP sockets receive into, or null if Netty reads them. */
+  @Nullable DatagramBatch batch() {
+    return batch;
+  }
+
+  /**
+   * Handles a message, starting at the buffer's reader index. Does not modify or release the
+   * buffer.
+   */
+  QueryOutcome respond(ByteBuf message, InetAddress client, boolean overTcp) {
+    next.read(message, client, overTcp);
+    return processor.respond(next, currentTimeMillis());
+  }
+
+  /** Handles a datagram from a batch. */
+  QueryOutcome respond(
+      ByteBuffer memory, int at, int length, InetAddress client, long nowEpochMillis) {
+    next.read(memory, at, length, client);
+    return processor.respond(next, nowEpochMillis);
+  }
+
+  /**
+   * Completes a deferred query, which must be the most recently received message.
+   *
+   * @param reply takes ownership of the response
+   */
+  void complete(Deferred deferred, ByteBufAllocator allocator, Consumer<ByteBuf> reply) {
+    next = new DnsQuery(); // the deferred outcome now owns the previous query object
+    complete(
+        deferred, HostRecords.ALIASES_MAX, response -> reply.accept(response.toByteBuf(allocator)));
+  }
+
+  /**
+   * Drives an outcome to completion. This can take several rounds, because one host name may be an
+   * alias for another.
+   */
+  private void complete(QueryOutcome outcome, int rounds, Consumer<WireBuffer> reply) {
+    if (outcome instanceof Answered answered) {
+      reply.accept(answered.response());
+    } else if (outcome instanceof AwaitsLoad waiting) {
+      waiting.loaded().thenRunAsync(LoggedTask.of(() -> resume(waiting, rounds, reply)), executor);
+    } else if (outcome instanceof AwaitsHosts waiting) {
+      hosts.resolve(waiting.missing(), () -> resume(waiting, rounds, reply));
+    } else if (outcome instanceof Forwarded forwarded) {
+      forward(forwarded, reply);
+    }
+  }
+
+  private void resume(Deferred deferred, int rounds, Consumer<WireBuffer> reply) {
+    complete(processor.resume(deferred, rounds > 1, currentTimeMillis()), rounds - 1, reply);
+  }
+
+  private void forward(Forwarded forwarded, Consumer<WireBuffer> reply) {
+    recursor.forward(
+        processor.upstreamQuery(forwarded),
+        forwarded.query().overTcp,
+        found -> reply.accept(processor.relay(forwarded, found, currentTimeMillis()).response()));
+  }
+
+  /**
+   * Starts shutting down the loop and its sockets. Queued tasks run first, because they may
+   * register sockets and the loop rejects registrations once shutdown begins. Idempotent.
+   */
+  void shutdown(Duration timeout) {
+    try {
+      executor.execute(
+          () -> executor.shutdownGracefully(0, timeout.toMillis(), TimeUnit.MILLISECONDS));
+    } catch (RejectedExecutionException ended) {
+      // The loop has already been shut down.
+    }
+  }
+}

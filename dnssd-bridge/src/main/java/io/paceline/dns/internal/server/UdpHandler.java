@@ -1,0 +1,69 @@
+package io.paceline.dns.internal.server;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.socket.DatagramPacket;
+import io.paceline.dns.internal.query.QueryOutcome;
+import io.paceline.dns.internal.query.QueryOutcome.Answered;
+import io.paceline.dns.internal.query.QueryOutcome.Deferred;
+import java.net.InetSocketAddress;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Answers datagrams read by Netty, flushing once per batch. Confined to one event loop. */
+class UdpHandler extends ChannelInboundHandlerAdapter {
+  private static final Logger log = LoggerFactory.getLogger(UdpHandler.class);
+
+  /** The maximum size of an incoming datagram, large enough for any query. */
+  static final int QUERY_BYTES_MAX = 1_500;
+
+  /** The maximum number of datagrams to read per system call. */
+  static final int BATCH = 32;
+
+  final ServerLoop loop;
+
+  UdpHandler(ServerLoop loop) {
+    this.loop = loop;
+  }
+
+  @Override
+  public void channelRead(ChannelHandlerContext ctx, Object message) {
+    DatagramPacket packet = (DatagramPacket) message;
+    try {
+      respond(ctx, packet.content(), packet.sender());
+    } finally {
+      packet.release();
+    }
+  }
+
+  private void respond(ChannelHandlerContext ctx, ByteBuf query, InetSocketAddress sender) {
+    if (sender.getPort() == 0) {
+      // Drop the query. No real client can use port 0, so the source must be spoofed.
+      return;
+    }
+    QueryOutcome outcome = loop.respond(query, sender.getAddress(), false);
+    if (outcome instanceof Answered answered) {
+      ctx.write(
+          new DatagramPacket(answered.response().toByteBuf(ctx.alloc()), sender),
+          ctx.voidPromise());
+    } else if (outcome instanceof Deferred deferred) {
+      loop.complete(deferred, ctx.alloc(), response -> send(ctx, response, sender));
+    }
+  }
+
+  static void send(ChannelHandlerContext ctx, ByteBuf response, InetSocketAddress to) {
+    ctx.writeAndFlush(new DatagramPacket(response, to), ctx.voidPromise());
+  }
+
+  @Override
+  public void channelReadComplete(ChannelHandlerContext ctx) {
+    ctx.flush();
+  }
+
+  @Override
+  public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+    log.debug("UDP socket: {}", cause.toString());
+    loop.onUdpError(cause);
+  }
+}

@@ -1,0 +1,289 @@
+package io.paceline.dns.internal.zone;
+
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.Transport;
+import io.paceline.catalog.internal.eligibility.SelectionPolicy;
+import io.paceline.common.internal.validation.Names;
+import io.paceline.dns.DnsConfig;
+import io.paceline.dns.internal.records.CacheDependency;
+import io.paceline.dns.internal.records.InstanceName;
+import io.paceline.dns.internal.records.Labels;
+import io.paceline.dns.internal.records.ServiceType;
+import io.paceline.dns.internal.records.SrvRecords;
+import io.paceline.dns.internal.records.TxtRecords;
+import io.paceline.dns.internal.zone.Zone.Lookup;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.xbill.DNS.DClass;
+import org.xbill.DNS.Name;
+import org.xbill.DNS.PTRRecord;
+import org.xbill.DNS.Record;
+import org.xbill.DNS.Type;
+
+/**
+ * Resolves DNS-SD names (RFC 6763) under a domain: service types, instances, subtypes and domain
+ * enumeration. Immutable.
+ */
+final class BrowsingNames {
+  private static final String DNS_SD = "_dns-sd";
+  private static final String SUBTYPE = "_sub";
+
+  private final HostNames hosts;
+  private final DnsConfig config;
+  private final SelectionPolicy policy;
+
+  BrowsingNames(HostNames hosts, DnsConfig config, SelectionPolicy policy) {
+    this.hosts = hosts;
+    this.config = config;
+    this.policy = policy;
+  }
+
+  /**
+   * The domain being browsed. Implementations must tell the lookup how fresh the data they read is.
+   */
+  interface Domain {
+    /** Returns the domain name, preserving the case used in the query. */
+    Name name();
+
+    Candidates instances(String service);
+
+    Stream<ServiceEntry> allInstances();
+  }
+
+  /** Returns whether the last label is {@code _tcp} or {@code _udp}, as in all DNS-SD names. */
+  static boolean endsInTransport(List<String> labels) {
+    String last = labels.get(labels.size() - 1);
+    return Names.equal(last, "_tcp") || Names.equal(last, "_udp");
+  }
+
+  /** Returns whether the labels are a service type, such as {@code _web._tcp}. */
+  static boolean isServiceType(List<String> labels) {
+    return labels.size() == 2
+        && !isMeta(labels)
+        && ServiceType.parse(labels.get(0), labels.get(1)) != null;
+  }
+
+  private static boolean isMeta(List<String> labels) {
+    int size = labels.size();
+    return Names.equal(labels.get(size - 2), DNS_SD) && Names.equal(labels.get(size - 1), "_udp");
+  }
+
+  /**
+   * Returns the records for a name, or null if it does not exist. The name must satisfy {@link
+   * #endsInTransport}.
+   */
+  @Nullable NameRecords find(Domain domain, Lookup lookup) {
+    List<String> labels = Labels.before(lookup.name(), domain.name());
+    int size = labels.size();
+    if (size == 1) {
+      return NameRecords.NONE;
+    }
+    if (isMeta(labels)) {
+      return size > 3 ? null : meta(size == 2 ? "" : labels.get(0), domain, lookup);
+    }
+    ServiceType type = ServiceType.parse(labels.get(size - 2), labels.get(size - 1));
+    return type == null ? null : service(labels, type, domain, lookup);
+  }
+
+  /** Resolves {@code _dns-sd._udp} names, which list types (section 9) and domains (section 11). */
+  private @Nullable NameRecords meta(String label, Domain domain, Lookup lookup) {
+    return switch (Names.lowerCase(label)) {
+      case "" -> NameRecords.NONE;
+      case "_services" -> types(domain, lookup);
+      case "b", "db", "lb" ->
+          new PointerRecords(List.of(pointer(lookup.name(), 0, domain.name())), null);
+      default -> null;
+    };
+  }
+
+  private @Nullable NameRecords types(Domain domain, Lookup lookup) {
+    List<ServiceType> types =
+        domain
+            .allInstances()
+            .filter(entry -> isListed(entry, entry.instance().transport()))
+            .map(entry -> new ServiceType(entry.instance().service(), entry.instance().transport()))
+            .distinct()
+            .toList();
+    Map<Name, Record> pointers = new LinkedHashMap<>(); // DNS names are case-insensitive
+    for (ServiceType type : types) {
+      Name name = type.in(domain.name());
+      if (name != null) {
+        pointers.putIfAbsent(
+            name, pointer(lookup.name(), config.serviceTtl(type.service()).toSeconds(), name));
+      }
+    }
+    return pointers.isEmpty() && !lookup.read().freshness().isCurrent()
+        ? null
+        : new PointerRecords(List.copyOf(pointers.values()), CacheDependency.of(lookup.catalog()));
+  }
+
+  private boolean isListed(ServiceEntry entry, Transport transport) {
+    return entry.instance().transport() == transport
+        && entry.instance().health().compareTo(policy.worstHealth()) <= 0;
+  }
+
+  private @Nullable NameRecords service(
+      List<String> labels, ServiceType type, Domain domain, Lookup lookup) {
+    return switch (labels.size()) {
+      case 2 -> pointers(type, domain, lookup, entry -> true);
+      case 3 -> instance(labels.get(0), type, domain, lookup);
+      case 4 ->
+          Names.equal(labels.get(1), SUBTYPE)
+              ? pointers(type, domain, lookup, entry -> hasSubtype(entry, labels.get(0)))
+              : null;
+      default -> null;
+    };
+  }
+
+  /**
+   * Returns PTR records for the selected instances. Other instances can still be resolved by name.
+   */
+  private @Nullable NameRecords pointers(
+      ServiceType type, Domain domain, Lookup lookup, Predicate<ServiceEntry> wanted) {
+    Candidates candidates = domain.instances(type.service());
+    List<ServiceEntry> all =
+        candidates.entries().stream()
+            .filter(e -> e.instance().transport() == type.transport() && wanted.test(e))
+            .toList();
+    SelectedInstances selected = SelectedInstances.of(all, policy, candidates.context());
+    if (selected.isEmpty()) {
+      boolean above = all.stream().anyMatch(e -> isListed(e, type.transport()));
+      return lookup.withoutRecords(above);
+    }
+    Map<ServiceEntry, InstanceRecords> named = instances(type, domain, lookup);
+    List<InstanceRecords> instances = new ArrayList<>();
+    List<Record> pointers = new ArrayList<>();
+    List<Integer> weights = new ArrayList<>();
+    for (int i = 0; i < selected.entries().size(); i++) {
+      InstanceRecords instance = named.get(selected.entries().get(i));
+      if (instance != null) {
+        instances.add(instance);
+        pointers.add(pointer(lookup.name(), instance.ttl(), instance.owner()));
+        weights.add(selected.weights().get(i));
+      }
+    }
+    CacheDependency dependency = candidates.dependencyOf(selected);
+    return pointers.isEmpty()
+        ? null
+        : new PointerRecords(new RecordSet(pointers, weights, additional(instances)), dependency);
+  }
+
+  /** Returns the records of each sufficiently healthy instance, in catalog order. */
+  private Map<ServiceEntry, InstanceRecords> instances(
+      ServiceType type, Domain domain, Lookup lookup) {
+    Name parent = type.in(domain.name());
+    Candidates candidates = domain.instances(type.service());
+    List<ServiceEntry> all = candidates.entries();
+    // Generate names from all instances, healthy or not, so that a health change never renames an
+    // instance.
+    List<String> names = InstanceName.of(all);
+    long ttl = config.serviceTtl(type.service()).toSeconds();
+    Map<ServiceEntry, InstanceRecords> instances = new LinkedHashMap<>();
+    for (int i = 0; i < all.size(); i++) {
+      ServiceEntry entry = all.get(i);
+      Name name = Labels.prepend(names.get(i), parent);
+      if (name != null && isListed(entry, type.transport())) {
+        instances.put(
+            entry, new InstanceRecords(name, lookup, entry, ttl, hosts, candidates.dependency()));
+      }
+    }
+    return instances;
+  }
+
+  /** Returns each instance's SRV and TXT records, then the target addresses (section 12.1). */
+  private static List<Record> additional(List<InstanceRecords> instances) {
+    Set<Record> records = new LinkedHashSet<>();
+    instances.forEach(i -> records.addAll(i.srv()));
+    instances.forEach(i -> records.add(i.txt()));
+    instances.forEach(i -> records.addAll(i.addresses()));
+    return List.copyOf(records);
+  }
+
+  private @Nullable NameRecords instance(
+      String label, ServiceType type, Domain domain, Lookup lookup) {
+    Map<ServiceEntry, InstanceRecords> instances = instances(type, domain, lookup);
+    for (InstanceRecords instance : instances.values()) {
+      if (instance.owner().equals(lookup.name())) {
+        return instance.ownedBy(lookup.name());
+      }
+    }
+    boolean aboveSubtypes =
+        Names.equal(label, SUBTYPE)
+            && instances.keySet().stream().anyMatch(e -> !e.instance().tags().isEmpty());
+    return aboveSubtypes ? NameRecords.NONE : null;
+  }
+
+  /**
+   * Returns whether a tag matches a subtype, whose leading underscore is optional (section 7.1).
+   */
+  private static boolean hasSubtype(ServiceEntry entry, String label) {
+    String tag = label.startsWith("_") ? label.substring(1) : label;
+    return entry.instance().tags().stream()
+        .anyMatch(each -> Names.equal(each, tag) || Names.equal(each, label));
+  }
+
+  private static Record pointer(Name owner, long ttl, Name target) {
+    return new PTRRecord(owner, DClass.IN, ttl, target);
+  }
+
+  /**
+   * The SRV and TXT records for a service instance (RFC 6763 sections 5 and 6).
+   *
+   * @param owner the instance name
+   * @param lookup provides the domain for the SRV target
+   * @param entry the instance
+   * @param ttl the TTL in seconds
+   * @param hosts generates the target name
+   * @param dependency the cache dependency on the service view
+   */
+  private record InstanceRecords(
+      Name owner,
+      Lookup lookup,
+      ServiceEntry entry,
+      long ttl,
+      HostNames hosts,
+      @Nullable CacheDependency dependency)
+      implements NameRecords {
+
+    @Override
+    public RecordSet of(int type) {
+      return switch (type) {
+        case Type.SRV -> RecordSet.of(srv(), addresses());
+        case Type.TXT -> RecordSet.of(List.of(txt()));
+        default -> RecordSet.EMPTY;
+      };
+    }
+
+    @Override
+    public List<Integer> types() {
+      return List.of(Type.SRV, Type.TXT);
+    }
+
+    /** Returns a copy whose owner name preserves the case used in the query. */
+    InstanceRecords ownedBy(Name queryName) {
+      return new InstanceRecords(queryName, lookup, entry, ttl, hosts, dependency);
+    }
+
+    /** Returns the SRV record, or an empty list if the instance has no valid target name. */
+    List<Record> srv() {
+      Name target = hosts.target(entry, lookup);
+      return target == null ? List.of() : List.of(SrvRecords.of(owner, ttl, entry, target));
+    }
+
+    Record txt() {
+      return TxtRecords.of(owner, ttl, entry.instance().attributes());
+    }
+
+    List<Record> addresses() {
+      Name target = hosts.target(entry, lookup);
+      return target == null ? List.of() : hosts.addresses(target, entry);
+    }
+  }
+}

@@ -1,0 +1,96 @@
+package io.paceline.dns.internal.zone;
+
+import io.paceline.common.internal.validation.Names;
+import io.paceline.dns.DnsConfig;
+import io.paceline.dns.internal.records.Labels;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.xbill.DNS.DClass;
+import org.xbill.DNS.Name;
+import org.xbill.DNS.PTRRecord;
+import org.xbill.DNS.Record;
+
+/**
+ * A reverse zone that this server owns. Answers reverse lookups for node and service addresses.
+ * Also lists the browsing domains, for clients that discover them by network address (RFC 6763
+ * section 11). Immutable.
+ */
+final class ReverseZone implements Zone {
+  private final Name origin;
+  private final Name domain;
+  private final String datacenter;
+  private final List<Name> browsingDomains;
+
+  ReverseZone(Name origin, DnsConfig config) {
+    this.origin = origin;
+    this.domain = Labels.absolute(config.domain());
+    this.datacenter = config.dc();
+    this.browsingDomains = config.browsingDomains().stream().map(Labels::absolute).toList();
+  }
+
+  @Override
+  public Name origin() {
+    return origin;
+  }
+
+  @Override
+  public @Nullable NameRecords find(Lookup lookup) {
+    ReverseName reverse = ReverseName.parse(lookup.name());
+    if (reverse == null) {
+      return enumeration(lookup);
+    }
+    lookup.dependOnLists();
+    if (reverse.isWhole()) {
+      return pointers(lookup.name(), reverse, lookup.index());
+    }
+    boolean above = lookup.index().hasAddressBelow(reverse.hex(), reverse.digits());
+    return above ? NameRecords.NONE : null;
+  }
+
+  private @Nullable NameRecords enumeration(Lookup lookup) {
+    List<String> labels = lookup.labels();
+    int size = labels.size();
+    boolean below =
+        size >= 3 && Names.equal(labels.get(1), "_dns-sd") && Names.equal(labels.get(2), "_udp");
+    if (!below || browsingDomains.isEmpty()) {
+      return null;
+    }
+    return switch (Names.lowerCase(labels.get(0))) {
+      case "b", "lb" -> new PointerRecords(domains(lookup.name(), browsingDomains), null);
+      case "db" -> new PointerRecords(domains(lookup.name(), browsingDomains.subList(0, 1)), null);
+      default -> null;
+    };
+  }
+
+  private static List<Record> domains(Name owner, List<Name> domains) {
+    List<Record> pointers = new ArrayList<>();
+    domains.forEach(target -> pointers.add(new PTRRecord(owner, DClass.IN, 0, target)));
+    return pointers;
+  }
+
+  /**
+   * Returns PTR records for the nodes at an address, falling back to services if there are none. As
+   * in Consul, the records use the primary domain and are not cacheable.
+   */
+  private @Nullable NameRecords pointers(Name owner, ReverseName reverse, CatalogIndex index) {
+    List<Record> pointers = pointers(owner, "node", index.nodesAt(reverse.hex()));
+    if (pointers.isEmpty()) {
+      pointers = pointers(owner, "service", index.servicesAt(reverse.hex()));
+    }
+    return pointers.isEmpty() ? null : new PointerRecords(pointers, null);
+  }
+
+  private List<Record> pointers(Name owner, String kind, List<CatalogIndex.Located> located) {
+    List<Record> pointers = new ArrayList<>();
+    for (CatalogIndex.Located each : located) {
+      String dc = each.datacenter().isEmpty() ? datacenter : each.datacenter();
+      Name below = Labels.prepend(List.of(kind, dc), domain);
+      Name target = below == null ? null : Labels.prependDotted(each.name(), below);
+      if (target != null) {
+        pointers.add(new PTRRecord(owner, DClass.IN, 0, target));
+      }
+    }
+    return pointers;
+  }
+}

@@ -1,0 +1,103 @@
+package io.paceline.dns.internal.zone;
+
+import static io.paceline.dns.internal.records.SrvRecords.configuredWeight;
+
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.internal.eligibility.SelectionContext;
+import io.paceline.catalog.internal.eligibility.SelectionPolicy;
+import io.paceline.catalog.internal.eligibility.Selector;
+import io.paceline.catalog.internal.eligibility.Shares;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/**
+ * The instances selected for a response, with their SRV weights (RFC 2782). Configured weights are
+ * normally used unchanged, as in Consul. If warm-up or zone preference reduces any weight, all
+ * weights are scaled so that the largest is 65,535. Scaling is needed because a weight of 1 cannot
+ * be reduced, and because HAProxy only looks at the high byte.
+ *
+ * <p>In RFC 2782, weight 0 marks a last resort. Such instances keep that weight and are included so
+ * that clients can decide whether to use them, but they are never listed first. Immutable.
+ *
+ * <p>Instances are ordered by hash. For a large service, each client gets a contiguous range of
+ * entries, and hashing keeps them from all being in the same rack. Adding or removing an instance
+ * shifts the others by at most one position.
+ *
+ * @param entries the instances, with zero-weight ones last
+ * @param weights the weight of each entry, from 0 to 65,535
+ * @param validUntilEpochMillis when draining or warm-up will next change the selection
+ */
+record SelectedInstances(
+    List<ServiceEntry> entries, List<Integer> weights, long validUntilEpochMillis) {
+  private static final int WEIGHT_MAX = 65_535;
+
+  /** Ratios above this threshold are treated as 1, to allow for floating-point rounding. */
+  private static final double EXACT = 1 - 1e-9;
+
+  static SelectedInstances of(
+      List<ServiceEntry> all, SelectionPolicy policy, SelectionContext context) {
+    List<ServiceEntry> weightless = all.stream().filter(e -> configuredWeight(e) == 0).toList();
+    List<ServiceEntry> weighted =
+        weightless.isEmpty() ? all : all.stream().filter(e -> configuredWeight(e) > 0).toList();
+    Shares first = Selector.select(weighted, policy, context);
+    Shares last = Selector.select(weightless, policy, context);
+    List<Integer> selectedWeights = weights(first);
+    List<ServiceEntry> entries = new ArrayList<>();
+    List<Integer> weights = new ArrayList<>();
+    for (int i : order(first.entries())) {
+      entries.add(first.entries().get(i));
+      weights.add(selectedWeights.get(i));
+    }
+    for (int i : order(last.entries())) {
+      entries.add(last.entries().get(i));
+      weights.add(0);
+    }
+    long until = Math.min(first.validUntilEpochMillis(), last.validUntilEpochMillis());
+    return new SelectedInstances(entries, weights, until);
+  }
+
+  boolean isEmpty() {
+    return entries.isEmpty();
+  }
+
+  /** Returns the indexes sorted by hash. Each sort key packs the hash and index into a long. */
+  private static int[] order(List<ServiceEntry> entries) {
+    return IntStream.range(0, entries.size())
+        .mapToLong(i -> (long) hash(entries.get(i)) << Integer.SIZE | i)
+        .sorted()
+        .mapToInt(key -> (int) key)
+        .toArray();
+  }
+
+  private static int hash(ServiceEntry entry) {
+    int hash = 31 * entry.node().name().hashCode() + entry.instance().id().hashCode();
+    // Mix with the MurmurHash3 finalizer, because names often differ only in their last characters.
+    hash = (hash ^ hash >>> 16) * 0x85ebca6b;
+    hash = (hash ^ hash >>> 13) * 0xc2b2ae35;
+    return hash ^ hash >>> 16;
+  }
+
+  private static List<Integer> weights(Shares selection) {
+    // The highest traffic share per unit of weight, reached by instances whose weight is not
+    // reduced.
+    double most = 0;
+    double greatest = 0;
+    double least = Double.MAX_VALUE;
+    for (int i = 0; i < selection.size(); i++) {
+      double perWeight = selection.share(i) / configuredWeight(selection.entries().get(i));
+      most = Math.max(most, perWeight);
+      least = Math.min(least, perWeight);
+      greatest = Math.max(greatest, selection.share(i));
+    }
+    List<Integer> weights = new ArrayList<>(selection.size());
+    for (int i = 0; i < selection.size(); i++) {
+      boolean asConfigured = least > most * EXACT;
+      weights.add(
+          asConfigured
+              ? configuredWeight(selection.entries().get(i))
+              : Math.max(1, (int) Math.round(selection.share(i) / greatest * WEIGHT_MAX)));
+    }
+    return weights;
+  }
+}

@@ -1,8 +1,0 @@
-/**
- * Multicast DNS (RFC 6762). {@code MdnsDriver} runs a responder on each link; {@code Importer}
- * registers what JmDNS finds there.
- */
-@NullMarked
-package io.paceline.dns.mdns;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Building blocks for DNS responses: service names, records and response sections. */
-@NullMarked
-package io.paceline.dns.records;
-
-import org.jspecify.annotations.NullMarked;

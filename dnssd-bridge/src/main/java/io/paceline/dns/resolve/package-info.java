@@ -1,5 +1,0 @@
-/** Queries upstream resolvers for service host names and for names outside our zones. */
-@NullMarked
-package io.paceline.dns.resolve;
-
-import org.jspecify.annotations.NullMarked;

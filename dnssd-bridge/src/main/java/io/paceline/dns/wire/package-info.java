@@ -1,8 +1,0 @@
-/**
- * The unicast server's codec. Parses queries and writes responses, with support for EDNS and
- * cookies.
- */
-@NullMarked
-package io.paceline.dns.wire;
-
-import org.jspecify.annotations.NullMarked;

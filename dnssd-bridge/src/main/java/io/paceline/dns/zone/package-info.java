@@ -1,8 +1,0 @@
-/**
- * Answers DNS questions from a catalog snapshot. Supports Consul-style names, DNS service discovery
- * and reverse lookups. Start with {@link io.paceline.dns.zone.DnsResponder}.
- */
-@NullMarked
-package io.paceline.dns.zone;
-
-import org.jspecify.annotations.NullMarked;

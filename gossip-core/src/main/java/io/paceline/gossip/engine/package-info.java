@@ -1,8 +1,0 @@
-/**
- * The complete gossip engine, which combines SWIM, the Serf layer and the service catalog. It
- * performs no I/O itself, so the same engine runs on Netty and in the simulator.
- */
-@NullMarked
-package io.paceline.gossip.engine;
-
-import org.jspecify.annotations.NullMarked;

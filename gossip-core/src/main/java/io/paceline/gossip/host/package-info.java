@@ -1,5 +1,0 @@
-/** Internal utilities for the local host: IP addresses, CIDR blocks and the data directory. */
-@NullMarked
-package io.paceline.gossip.host;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,110 @@
+package io.paceline.gossip.internal.embedded;
+
+import io.paceline.catalog.Bytes;
+import io.paceline.gossip.internal.engine.LayeredEngine;
+import io.paceline.gossip.internal.replication.CatalogProtocol;
+import io.paceline.gossip.internal.wire.WireLimits;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Merges user tags with the reserved tags that the node sets at runtime, so that updating one set
+ * does not overwrite the other. All tags share a 512-byte limit. The list of incomplete services
+ * can be arbitrarily long, so it is trimmed to the remaining space and never causes another tag
+ * update to fail. Thread-safe.
+ */
+final class AnnouncedTags {
+  private static final Logger LOG = LoggerFactory.getLogger(AnnouncedTags.class);
+
+  /** The maximum overhead of the msgpack headers for one tag and the enclosing map. */
+  private static final int HEADER_BYTES = 6;
+
+  private final UnaryOperator<Map<String, String>> withFixedTags;
+  private final Function<Map<String, String>, CompletableFuture<Void>> announcer;
+  private Map<String, String> own;
+  private final Map<String, Set<String>> incompleteBySource = new TreeMap<>();
+
+  /**
+   * The reserved tags. An empty value means that the tag is absent but users still cannot set it.
+   */
+  private Map<String, String> reserved =
+      new TreeMap<>(Map.of(CatalogProtocol.INCOMPLETE_TAG, "", CatalogProtocol.RESTART_TAG, ""));
+
+  /**
+   * Creates the tag set. {@code withFixedTags} also validates each update; if it throws, the tags
+   * are left unchanged.
+   */
+  AnnouncedTags(
+      Map<String, String> own,
+      UnaryOperator<Map<String, String>> withFixedTags,
+      Function<Map<String, String>, CompletableFuture<Void>> announcer) {
+    this.own = own;
+    this.withFixedTags = withFixedTags;
+    this.announcer = announcer;
+  }
+
+  synchronized CompletableFuture<Void> setOwn(Map<String, String> tags) {
+    return announce(new LinkedHashMap<>(tags), reserved);
+  }
+
+  synchronized CompletableFuture<Void> setIncomplete(String source, Set<String> services) {
+    incompleteBySource.put(source, Set.copyOf(services));
+    return announce(own, reserved);
+  }
+
+  synchronized CompletableFuture<Void> setRestarting(Duration grace) {
+    return setReserved(CatalogProtocol.RESTART_TAG, Long.toString(grace.toSeconds()));
+  }
+
+  synchronized CompletableFuture<Void> setReserved(String tag, String value) {
+    Map<String, String> changed = new TreeMap<>(reserved);
+    changed.put(tag, value);
+    return announce(own, changed);
+  }
+
+  private CompletableFuture<Void> announce(Map<String, String> tags, Map<String, String> added) {
+    Map<String, String> all = new LinkedHashMap<>(tags);
+    added.forEach((tag, value) -> all.compute(tag, (name, old) -> value.isEmpty() ? null : value));
+    CompletableFuture<Void> announced = announcer.apply(withIncomplete(withFixedTags.apply(all)));
+    own = tags;
+    reserved = added;
+    return announced;
+  }
+
+  private Map<String, String> withIncomplete(Map<String, String> others) {
+    String tag = CatalogProtocol.INCOMPLETE_TAG;
+    int room =
+        WireLimits.META_BYTES - LayeredEngine.meta(others).size() - tag.length() - HEADER_BYTES;
+    Set<String> services = new TreeSet<>();
+    incompleteBySource.values().forEach(services::addAll);
+    Map<String, String> all = new LinkedHashMap<>(others);
+    List<String> omitted = new ArrayList<>();
+    for (String service : services) {
+      int bytes = Bytes.utf8(service + ",").size();
+      if (bytes <= room && !service.contains(",")) {
+        all.merge(tag, service, (list, name) -> list + "," + name);
+        room -= bytes;
+      } else {
+        omitted.add(service);
+      }
+    }
+    if (!omitted.isEmpty()) {
+      LOG.error(
+          "could not tell the cluster that instances of {} may be missing: the names do not fit in the"
+              + " member's tags",
+          omitted);
+    }
+    return all;
+  }
+}

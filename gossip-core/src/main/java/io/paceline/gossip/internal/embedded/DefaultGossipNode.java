@@ -1,0 +1,571 @@
+package io.paceline.gossip.internal.embedded;
+
+import static java.util.Objects.requireNonNull;
+
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.Subscription;
+import io.paceline.catalog.internal.front.CatalogFront;
+import io.paceline.catalog.internal.registry.ManagedRegistry;
+import io.paceline.catalog.internal.source.RoundTrips;
+import io.paceline.common.internal.concurrent.Interrupts;
+import io.paceline.common.internal.concurrent.ListenerExecutor;
+import io.paceline.common.internal.concurrent.OwnedThreads;
+import io.paceline.common.internal.concurrent.SharedThreads;
+import io.paceline.common.internal.validation.Arguments;
+import io.paceline.common.internal.validation.RequiredLibraries;
+import io.paceline.gossip.GossipNode;
+import io.paceline.gossip.cluster.KeyringReport;
+import io.paceline.gossip.cluster.Member;
+import io.paceline.gossip.cluster.MembershipListener;
+import io.paceline.gossip.cluster.Metric;
+import io.paceline.gossip.cluster.Query;
+import io.paceline.gossip.cluster.QueryProgress;
+import io.paceline.gossip.cluster.QueryProgress.Finished;
+import io.paceline.gossip.cluster.QueryRequest;
+import io.paceline.gossip.internal.engine.Command;
+import io.paceline.gossip.internal.engine.EngineConfig;
+import io.paceline.gossip.internal.engine.GossipEngine;
+import io.paceline.gossip.internal.engine.LayeredEngine;
+import io.paceline.gossip.internal.engine.PreviousRun;
+import io.paceline.gossip.internal.engine.RestartingPeers;
+import io.paceline.gossip.internal.message.Coordinate;
+import io.paceline.gossip.internal.message.PeerAddress;
+import io.paceline.gossip.internal.node.AddressMonitor;
+import io.paceline.gossip.internal.node.GossipSecurity;
+import io.paceline.gossip.internal.node.NodeCatalog;
+import io.paceline.gossip.internal.node.NodeEvents;
+import io.paceline.gossip.internal.node.NodeMetrics;
+import io.paceline.gossip.internal.node.NodeProblems;
+import io.paceline.gossip.internal.node.NodeQueries;
+import io.paceline.gossip.internal.serf.KeyManager;
+import io.paceline.gossip.internal.serf.KeyOperation;
+import io.paceline.gossip.internal.serf.Members;
+import io.paceline.gossip.internal.serf.RequestRules;
+import io.paceline.gossip.internal.serf.Vivaldi;
+import io.paceline.gossip.internal.storage.NodeStore;
+import io.paceline.gossip.internal.storage.StoredKeys;
+import io.paceline.gossip.internal.swim.SuspicionEvent;
+import io.paceline.gossip.internal.transport.NettyDriver;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The implementation of {@link GossipNode}, with additional operations for the agent. Thread-safe.
+ */
+public final class DefaultGossipNode implements GossipNode {
+  private static final Logger LOG = LoggerFactory.getLogger(DefaultGossipNode.class);
+
+  private final GossipConfig config;
+  private final NodeStore store;
+  private final NodeEvents events;
+  private final NettyDriver driver;
+  private final NodeCatalog catalog;
+  private final NodeQueries queries;
+  private final boolean hasKeys;
+  private final AddressMonitor addresses;
+  private final RequestRules rules;
+  private final AnnouncedTags announcedTags;
+  private final SharedThreads.Lease sharedThreads;
+
+  /** Whether gossip has started. Until then, a leave would not reach any peer. */
+  private volatile boolean gossiping;
+
+  private DefaultGossipNode(GossipConfig config, NodeStore store) throws IOException {
+    this.config = config;
+    this.store = store;
+    this.events = new NodeEvents(store, this::onNameLost);
+    Optional<StoredKeys> keys = store.keys(config.keys());
+    this.driver = NettyDriver.bind(config.driver(keys.map(StoredKeys::ring)), events);
+    this.catalog =
+        new NodeCatalog(
+            config.node(), driver, events, store, config.checkTargets(), config.serviceValidator());
+    this.announcedTags =
+        new AnnouncedTags(
+            config.tags(),
+            config::announced,
+            tags -> driver.command(new Command.SetTags(tags), () -> null));
+    this.rules = new RequestRules(config.node());
+    this.queries = new NodeQueries(driver, events, rules);
+    this.hasKeys = keys.isPresent();
+    this.addresses =
+        new AddressMonitor(
+            config.node(),
+            config.advertise(),
+            config.network(),
+            config.allowList(),
+            driver,
+            events);
+
+    try {
+      PeerAddress address = addresses.choose();
+      config.requireAllowed("address", address.ip());
+      config.security().warnIfOpen(driver.address(), keys.isPresent());
+      startEngine(keys, address);
+      addresses.start();
+    } catch (IOException | RuntimeException e) {
+      catalog.close();
+      driver.close();
+      throw e;
+    }
+    this.sharedThreads = SharedThreads.lease();
+  }
+
+  private void startEngine(Optional<StoredKeys> stored, PeerAddress address) throws IOException {
+    EngineConfig engineConfig =
+        config
+            .engine(address, stored.isPresent())
+            .lastEpoch(store.lastEpoch())
+            .startTime(Instant.now())
+            .build();
+    PreviousRun previous = previousRun();
+    @Nullable KeyManager keys = stored.orElse(null);
+    RandomGenerator random = new SplittableRandom(new SecureRandom().nextLong());
+    driver.start(
+        (out, sizer) -> new LayeredEngine(engineConfig, sizer, random, keys, out, driver.heap()));
+    driver.commands(List.of(new Command.ExpectCluster(config.hasSeeds(), previous))).join();
+    // Restore saved registrations before accepting any other request.
+    catalog.restore(store.lastRegistrations()).join();
+  }
+
+  /**
+   * Returns the state saved by the previous run. It is ignored if the node left and was restarted
+   * without seeds, because such a node should start a new cluster.
+   */
+  private PreviousRun previousRun() throws IOException {
+    PreviousRun stored = store.previousRun();
+    return stored.kind() == PreviousRun.Kind.LEFT && !config.hasSeeds()
+        ? PreviousRun.UNKNOWN
+        : stored;
+  }
+
+  /** Starts a node. See {@link GossipNode.Builder#start}. */
+  public static DefaultGossipNode start(GossipConfig config) throws IOException {
+    DefaultGossipNode node = bind(config);
+    node.startGossip();
+    return node;
+  }
+
+  /**
+   * Binds the ports like {@link #start}, with the same failure modes, but keeps the node invisible
+   * to peers until {@link #startGossip} is called. This lets a process make sure that its other
+   * servers start before it joins the cluster.
+   */
+  public static DefaultGossipNode bind(GossipConfig config) throws IOException {
+
+    RequiredLibraries.of("gossip")
+        .requireNetty()
+        .requireEpoll()
+        .require("com.google.re2j", "re2j", "com.google.re2j.Pattern");
+    config.requireReachableSeeds();
+    NodeStore store = NodeStore.open(config.node(), config.dataDir(), config.agent());
+    try {
+      return OwnedThreads.startAside(() -> new DefaultGossipNode(config, store));
+    } catch (IOException | RuntimeException e) {
+      store.close();
+      throw e;
+    }
+  }
+
+  /**
+   * Starts responding to peers and joins the cluster in the background. Call this method once,
+   * after {@link #bind}.
+   */
+  public void startGossip() {
+    gossiping = true;
+    store.onGossipStarted();
+    driver.receive();
+    if (config.hasSeeds()) {
+      join(
+          new Command.Join(config.withPort(config.join()), config.providers().kinds()),
+          new CompletableFuture<>());
+    }
+    driver.command(new Command.Rejoin(), () -> null);
+  }
+
+  @Override
+  public String name() {
+    return config.node();
+  }
+
+  @Override
+  public InetSocketAddress address() {
+    return localMember().address();
+  }
+
+  @Override
+  public CompletableFuture<Integer> join(List<String> seeds) {
+    CompletableFuture<Integer> result = new CompletableFuture<>();
+    return join(new Command.Join(config.withPort(seeds)), result).thenCompose(begun -> result);
+  }
+
+  private CompletableFuture<Void> join(Command.Join join, CompletableFuture<Integer> result) {
+    return driver.command(
+        join,
+        () -> {
+          events.seeds().add(join.seeds());
+          events.joins().add(result, List.copyOf(join.seeds().keySet()));
+          return null;
+        });
+  }
+
+  @Override
+  public Optional<InetSocketAddress> nameConflictWinner() {
+    return events.nameConflictWinner();
+  }
+
+  @Override
+  public List<Member> members() {
+    return events.state().members();
+  }
+
+  @Override
+  public Member localMember() {
+    return events.state().localMember();
+  }
+
+  @Override
+  public Optional<Member> member(String name) {
+    requireNonNull(name, "name");
+    return Members.find(members(), name);
+  }
+
+  @Override
+  public CatalogFront catalog() {
+    return catalog.front();
+  }
+
+  @Override
+  public ManagedRegistry registry() {
+    return catalog.registry();
+  }
+
+  /** Returns the driver. Used by the test kit to access the node's sockets and threads. */
+  @SuppressWarnings("exports")
+  public NettyDriver driver() {
+    return driver;
+  }
+
+  /**
+   * Returns estimated round-trip times from the given member. They are measured if it is this node,
+   * and based on network coordinates otherwise. Estimates are refreshed about once a second while
+   * in use.
+   *
+   * @param member the member's exact name
+   */
+  public RoundTrips roundTrips(String member) {
+    return catalog.roundTrips(member);
+  }
+
+  @Override
+  public Subscription listen(MembershipListener listener) {
+    return listen(listener, SharedThreads.EXECUTOR);
+  }
+
+  @Override
+  public Subscription listen(MembershipListener listener, Executor executor) {
+    return events.listen(listener, executor, driver);
+  }
+
+  @Override
+  public CompletableFuture<Void> setTags(Map<String, String> tags) {
+    return announcedTags.setOwn(tags);
+  }
+
+  /**
+   * Declares that this member may have more instances of the given services than it has registered.
+   * Use this when importing instances from a source that has not responded yet, such as multicast
+   * DNS. All members then report these services as unknown rather than absent, until a later call
+   * for the same source omits them. Names that contain a comma or do not fit in the member's tags
+   * are logged and skipped.
+   *
+   * @param source an arbitrary name that identifies the source
+   */
+  public CompletableFuture<Void> setIncompleteServices(String source, Set<String> services) {
+    return announcedTags.setIncomplete(source, services);
+  }
+
+  /** Sets one of Paceline's reserved tags, which {@link #setTags} does not replace. */
+  public CompletableFuture<Void> setReservedTag(String name, String value) {
+    return announcedTags.setReserved(name, value);
+  }
+
+  @Override
+  public CompletableFuture<Void> fireEvent(String name, byte[] payload, boolean coalesce) {
+    Bytes copy = Bytes.copyOf(payload);
+    rules.requireEvent(name, copy);
+    return driver.command(new Command.FireEvent(name, copy, coalesce), () -> null);
+  }
+
+  @Override
+  public CompletableFuture<Finished> query(QueryRequest request) {
+    return queries.send(request);
+  }
+
+  @Override
+  public CompletableFuture<Finished> query(
+      QueryRequest request, Consumer<? super QueryProgress> listener) {
+    return query(request, listener, SharedThreads.EXECUTOR);
+  }
+
+  @Override
+  public CompletableFuture<Finished> query(
+      QueryRequest request, Consumer<? super QueryProgress> listener, Executor executor) {
+    return queries.send(request, listener, executor);
+  }
+
+  @Override
+  public Subscription handleQuery(String name, Consumer<? super Query> handler) {
+    return queries.handle(name, handler);
+  }
+
+  @Override
+  public Subscription handleQuery(String name, Consumer<? super Query> handler, Executor executor) {
+    return queries.handle(name, handler, executor);
+  }
+
+  @Override
+  public CompletableFuture<KeyringReport> listKeys() {
+    return operateKeys(KeyOperation.LIST, Bytes.EMPTY);
+  }
+
+  @Override
+  public CompletableFuture<KeyringReport> installKey(byte[] key) {
+    return changeKeys(KeyOperation.INSTALL, key);
+  }
+
+  @Override
+  public CompletableFuture<KeyringReport> useKey(byte[] key) {
+    return changeKeys(KeyOperation.USE, key);
+  }
+
+  @Override
+  public CompletableFuture<KeyringReport> removeKey(byte[] key) {
+    return changeKeys(KeyOperation.REMOVE, key);
+  }
+
+  private CompletableFuture<KeyringReport> changeKeys(KeyOperation operation, byte[] key) {
+    Bytes copy = Bytes.copyOf(key);
+    GossipSecurity.requireKey(copy);
+    return operateKeys(operation, copy);
+  }
+
+  private CompletableFuture<KeyringReport> operateKeys(KeyOperation operation, Bytes key) {
+    return hasKeys
+        ? queries.operateKeys(operation, key)
+        : CompletableFuture.failedFuture(
+            new IllegalStateException(
+                "this node does not encrypt gossip, so it has no keys to list or change"));
+  }
+
+  @Override
+  public CompletableFuture<Void> forceLeave(String name, boolean prune) {
+    return driver.command(new Command.ForceLeave(requireNonNull(name), prune), () -> null);
+  }
+
+  @Override
+  public CompletableFuture<Void> bootstrap() {
+    return driver.command(new Command.Bootstrap(), () -> null);
+  }
+
+  @Override
+  public CompletableFuture<Optional<Duration>> rtt(String a, String b) {
+    requireNonNull(a, "a");
+    requireNonNull(b, "b");
+    return driver.read(engine -> Vivaldi.rtt(engine.coordinates(), a, b));
+  }
+
+  /**
+   * Returns the coordinates of this node and of all peers that have acked one of its pings, keyed
+   * by member name.
+   */
+  public CompletableFuture<Map<String, Coordinate>> coordinates() {
+    return driver.read(GossipEngine::coordinates);
+  }
+
+  /**
+   * Watches the set of members that have {@link #coordinates}. The listener receives their names
+   * initially and whenever the set changes. It is never called concurrently.
+   */
+  public Subscription watchCoordinates(Consumer<? super Set<String>> listener, Executor executor) {
+    requireNonNull(listener, "listener");
+    return events.coordinates().watch(listener, new ListenerExecutor(executor));
+  }
+
+  @Override
+  public CompletableFuture<List<Metric>> metrics() {
+    return driver.read(engine -> NodeMetrics.of(engine.metrics(), driver, members(), catalog));
+  }
+
+  /**
+   * Returns the problems that currently keep this node from reaching its peers, namely a firewall
+   * blocking UDP or TCP, and seed errors if the catalog is not current. Also reports any memory
+   * limits that are nearly reached. The messages are meant for operators, and their wording may
+   * change.
+   */
+  public CompletableFuture<List<String>> problems() {
+    return driver.read(engine -> NodeProblems.of(engine, events.seeds(), driver.heap()));
+  }
+
+  /**
+   * Returns operator warnings about gossip rejected in the last two minutes because of a key or
+   * label mismatch. Unlike {@link #problems}, these do not necessarily indicate a fault in this
+   * node, since any host can trigger them. Their wording may change.
+   */
+  public List<String> warnings() {
+    return NodeProblems.warnings(driver);
+  }
+
+  /**
+   * Returns a member's suspicion events, oldest first: suspicions with their source and
+   * incarnation, missing acks, confirmations and refutations. Up to 32 events are kept for each of
+   * the 256 most recently suspected members, even after they are removed. For the local member, the
+   * history shows the suspicions that it refuted.
+   */
+  public CompletableFuture<List<SuspicionEvent>> suspicionHistory(String name) {
+    requireNonNull(name, "name");
+    return driver
+        .read(engine -> engine.suspicionHistory(name))
+        .thenApply(
+            history -> {
+              Instant now = Instant.now();
+              long nowNanos = System.nanoTime();
+              return history.stream().map(entry -> entry.toEvent(now, nowNanos)).toList();
+            });
+  }
+
+  @Override
+  public CompletableFuture<Void> leave() {
+    return registry()
+        .drainAll()
+        .thenCompose(drained -> driver.command(new Command.Leave(), events::left))
+        .thenCompose(left -> left);
+  }
+
+  /**
+   * Withholds the acknowledgment of a peer's changes while the condition is false for that peer's
+   * name. Use this if lookups are answered from another catalog, which receives the changes later.
+   * The condition is tested on the event loop for each request of the peer, and must not block.
+   */
+  public void acknowledgeOnlyIf(Predicate<String> condition) {
+    catalog.acknowledgeOnlyIf(condition);
+  }
+
+  /**
+   * Announces that this member is about to {@link #abort} and restart under the same name. Peers
+   * stop probing it until it returns or the grace period expires, so its services stay in the
+   * catalog. Serf and Consul members ignore the announcement. The future completes after three
+   * gossip intervals, by which time the broadcast has been sent.
+   *
+   * <p>This method is only useful on an {@linkplain GossipConfig#agent agent}. On other nodes,
+   * services die with the process, so peers treat the shutdown as a crash regardless of the
+   * announcement.
+   *
+   * @param grace the grace period, from one second to one minute
+   * @throws IllegalArgumentException if the grace period is out of range
+   */
+  public CompletableFuture<Void> announceRestart(Duration grace) {
+    Arguments.require(
+        grace.toSeconds() >= 1 && grace.compareTo(RestartingPeers.GRACE_MAX) <= 0,
+        "restart grace",
+        grace,
+        "be from 1s to 1m");
+    Duration delay = config.swim().gossip().interval().multipliedBy(3);
+    return announcedTags
+        .setRestarting(grace)
+        .thenCompose(
+            set -> SharedThreads.completeAfter(delay, new CompletableFuture<Void>(), null));
+  }
+
+  @Override
+  public void close() {
+    offLoop(
+        () -> {
+          if (gossiping && !config.leaveTimeout().isZero()) {
+            leaveAndWait();
+          }
+          abort();
+        });
+  }
+
+  @Override
+  public void abort() {
+    offLoop(
+        () -> {
+          addresses.close();
+          catalog.close();
+          driver.command(new Command.Stop(), () -> null);
+          driver.close();
+          events.close();
+          store.close();
+          sharedThreads.close();
+        });
+  }
+
+  @Override
+  public String toString() {
+    return "GossipNode[" + name() + "]";
+  }
+
+  private void onNameLost(PeerAddress winner) {
+    String reason = "the name \"" + config.node() + "\" belongs to the process at " + winner;
+    LOG.error("{}: closing this node", reason);
+    driver.stop(reason + "; this node is closed");
+    abort();
+  }
+
+  private void leaveAndWait() {
+    try {
+      drainAndWait();
+      driver.command(new Command.Leave(), () -> null);
+      if (!events.awaitLeftOrClosed(config.leaveTimeout())) {
+        LOG.warn(
+            "{} did not finish its leave within {} ms; stopping, so peers may declare it dead",
+            config.node(),
+            config.leaveTimeout().toMillis());
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void drainAndWait() throws InterruptedException {
+    try {
+      registry()
+          .drainAll()
+          .get(TimeUnit.NANOSECONDS.convert(config.leaveTimeout()), TimeUnit.NANOSECONDS);
+    } catch (ExecutionException | TimeoutException e) {
+      LOG.debug("{} is leaving before its drain is acknowledged", config.node(), e);
+    }
+  }
+
+  /**
+   * Runs a blocking task, moving it to a new thread if called from the event loop. The event loop
+   * cannot wait for its own broadcasts or termination.
+   */
+  private void offLoop(Runnable task) {
+    if (driver.isLoopThread()) {
+      OwnedThreads.daemon("paceline-" + config.node() + "-closer", task).start();
+    } else {
+      Interrupts.setAside(task);
+    }
+  }
+}

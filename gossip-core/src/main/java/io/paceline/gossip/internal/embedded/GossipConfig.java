@@ -1,0 +1,605 @@
+package io.paceline.gossip.internal.embedded;
+
+import com.google.auto.value.AutoValue;
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.HostAndPort;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.common.internal.collect.OrderedMap;
+import io.paceline.common.internal.concurrent.Unloading;
+import io.paceline.common.internal.validation.Arguments;
+import io.paceline.common.internal.validation.DisplayText;
+import io.paceline.common.internal.validation.Names;
+import io.paceline.gossip.GossipNode;
+import io.paceline.gossip.cluster.Encryption;
+import io.paceline.gossip.cluster.GossipProfile;
+import io.paceline.gossip.cluster.SeedProvider;
+import io.paceline.gossip.internal.engine.EngineConfig;
+import io.paceline.gossip.internal.engine.LayeredEngine;
+import io.paceline.gossip.internal.engine.RestartingPeers;
+import io.paceline.gossip.internal.host.Cidr;
+import io.paceline.gossip.internal.message.PeerAddress;
+import io.paceline.gossip.internal.node.GossipSecurity;
+import io.paceline.gossip.internal.replication.CatalogProtocol;
+import io.paceline.gossip.internal.serf.SerfConfig;
+import io.paceline.gossip.internal.swim.SwimConfig;
+import io.paceline.gossip.internal.transport.NettyDriver;
+import io.paceline.gossip.internal.transport.SeedProviders;
+import io.paceline.gossip.internal.wire.Keyring;
+import io.paceline.gossip.internal.wire.KeyringFile;
+import io.paceline.gossip.internal.wire.WireLimits;
+import io.paceline.gossip.internal.wire.WireOptions;
+import java.io.IOException;
+import java.lang.module.ModuleDescriptor;
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/**
+ * Configuration for a {@link DefaultGossipNode}. Includes the {@link GossipNode.Builder} settings
+ * plus internal settings used by other Paceline modules. Immutable.
+ */
+@AutoValue
+public abstract class GossipConfig {
+  /** The default gossip port, as in memberlist and Serf. */
+  public static final int DEFAULT_PORT = PeerAddress.DEFAULT_PORT;
+
+  static {
+    Unloading.initializeNetty();
+  }
+
+  GossipConfig() {}
+
+  /**
+   * Returns a builder with the defaults: a one-member cluster on loopback, with the {@code lan}
+   * profile.
+   */
+  public static Builder lan(String name) {
+    return new AutoValue_GossipConfig.Builder()
+        .node(name)
+        .bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), DEFAULT_PORT))
+        .join(List.of())
+        .seedProviders(List.of())
+        .tags(Map.of())
+        .profile(GossipProfile.LAN)
+        .leaveTimeout(Duration.ofSeconds(5))
+        .keys(List.of())
+        .encryption(Encryption.REQUIRE)
+        .allowUnencrypted(false)
+        .allow(List.of())
+        .compression(true)
+        .agent(false)
+        .checkTargets(address -> true)
+        .serviceValidator(instance -> {});
+  }
+
+  /** Returns a builder with timings tuned for development and testing on a single host. */
+  public static Builder local(String name) {
+    return lan(name).profile(GossipProfile.LOCAL);
+  }
+
+  /** Returns a builder that is initialized with these settings. */
+  public abstract Builder toBuilder();
+
+  /**
+   * Returns the node's name. It must be unique in the cluster; a duplicate causes a name conflict.
+   */
+  public abstract String node();
+
+  /** Returns the UDP and TCP address to listen on; port 0 selects a free port. */
+  public abstract InetSocketAddress bind();
+
+  /**
+   * Returns the address to advertise to peers. If it is absent, the node advertises the bound
+   * address, or a private address of the host if it is bound to a wildcard.
+   */
+  public abstract Optional<InetSocketAddress> advertise();
+
+  /** Returns the interface or CIDR block that the node monitors for address changes. */
+  public abstract Optional<String> network();
+
+  /** Returns the seed members. Their host names are periodically re-resolved. */
+  public abstract List<String> join();
+
+  /** Returns the seed providers, which are polled for as long as the node runs. */
+  public abstract List<SeedProvider> seedProviders();
+
+  /** Returns the node's initial tags, which take at most 512 bytes when encoded. */
+  public abstract Map<String, String> tags();
+
+  /** Returns the timings and limits for failure detection and gossip. */
+  public abstract SwimConfig swim();
+
+  /**
+   * Returns how often the cluster tries to reconnect to a failed member (Serf: ReconnectInterval).
+   * Default: 30 s.
+   */
+  abstract Optional<Duration> reconnectInterval();
+
+  /**
+   * Returns how long to remember a member that has failed or left (Serf: ReconnectTimeout,
+   * TombstoneTimeout). Default: 24 hours.
+   */
+  public abstract Optional<Duration> reconnectTimeout();
+
+  /**
+   * Returns the timeout that {@link GossipNode#close} applies separately to draining and to
+   * leaving.
+   */
+  public abstract Duration leaveTimeout();
+
+  /** Returns how strictly encryption is enforced when keys are configured. */
+  public abstract Encryption encryption();
+
+  /** Returns whether unencrypted gossip is allowed on a non-loopback address. */
+  public abstract boolean allowUnencrypted();
+
+  /** Returns the CIDR blocks that peers must be in. An empty list allows all addresses. */
+  public abstract List<String> allow();
+
+  /** Returns the label that separates this cluster from others on the network. */
+  public abstract Optional<String> cluster();
+
+  /** Returns whether outgoing messages are compressed. Peers accept both forms. */
+  public abstract boolean compression();
+
+  /** Returns whether the node's services run in other processes. See {@link Builder#agent}. */
+  public abstract boolean agent();
+
+  /**
+   * Returns the directory for state that survives a restart. If it is absent, nothing is stored.
+   */
+  public abstract Optional<Path> dataDir();
+
+  abstract List<Bytes> keys();
+
+  abstract Predicate<? super InetAddress> checkTargets();
+
+  /** See {@link Builder#serviceValidator}. */
+  public abstract Consumer<ServiceInstance> serviceValidator();
+
+  /** Returns the settings as text. The keys are omitted, because they are secrets. */
+  @Override
+  public final String toString() {
+    return "GossipConfig[node=%s, bind=%s, join=%s]"
+        .formatted(node(), DisplayText.of(bind()), join());
+  }
+
+  // ---- per-layer settings ----
+
+  final GossipSecurity security() {
+    return new GossipSecurity(keys(), encryption(), allowUnencrypted());
+  }
+
+  final Predicate<InetAddress> allowList() {
+    List<Cidr> blocks = allow().stream().map(Cidr::parse).toList();
+    return ip -> blocks.isEmpty() || blocks.stream().anyMatch(block -> block.contains(ip));
+  }
+
+  final SerfConfig serf() {
+    SerfConfig preset = SerfConfig.DEFAULT;
+    return new SerfConfig(
+        preset.leavePropagateDelay(),
+        reconnectInterval().orElse(preset.reconnectInterval()),
+        reconnectTimeout().orElse(preset.reconnectTimeout()),
+        reconnectTimeout().orElse(preset.tombstoneTimeout()));
+  }
+
+  final EngineConfig.Builder engine(PeerAddress address, boolean hasKeys) {
+    return EngineConfig.builder(node(), address, announced(tags()), swim())
+        .serf(serf())
+        .allowList(allowList())
+        .authenticated(hasKeys && encryption() == Encryption.REQUIRE);
+  }
+
+  final NettyDriver.Settings driver(Optional<Keyring> keyring) {
+    WireOptions wire =
+        new WireOptions(
+            cluster().orElse(""),
+            keyring.orElse(null),
+            compression(),
+            encryption() == Encryption.REQUIRE,
+            encryption() != Encryption.ACCEPT);
+    return new NettyDriver.Settings(
+        node(), bind(), wire, swim().pushPull().streamTimeout(), allowList(), providers());
+  }
+
+  /**
+   * Returns the full set of tags to announce, including those that the node adds to its own.
+   *
+   * @throws IllegalArgumentException if the tags are too large
+   */
+  final Map<String, String> announced(Map<String, String> own) {
+    Map<String, String> all = new LinkedHashMap<>(own);
+    all.remove(CatalogProtocol.AGENT_TAG);
+    if (agent()) {
+      all.put(CatalogProtocol.AGENT_TAG, "1");
+    }
+    all.put(CatalogProtocol.RELEASE_TAG, release());
+    // Check that the restart tag would also fit, so that other tags cannot prevent a graceful
+    // restart.
+    if (agent()) {
+      Map<String, String> restarting = new LinkedHashMap<>(all);
+      restarting.put(
+          CatalogProtocol.RESTART_TAG, Long.toString(RestartingPeers.GRACE_MAX.toSeconds()));
+      requireTags(restarting);
+    }
+    return requireTags(all);
+  }
+
+  /**
+   * Returns the Paceline version. The module descriptor is checked first, because the JDK ignores
+   * the manifest version on the module path.
+   */
+  private static String release() {
+    return Optional.ofNullable(GossipConfig.class.getModule().getDescriptor())
+        .flatMap(ModuleDescriptor::rawVersion)
+        .or(() -> Optional.ofNullable(GossipConfig.class.getPackage().getImplementationVersion()))
+        .orElse("dev");
+  }
+
+  /** Adds the default port to seeds that have none. */
+  final List<String> withPort(List<String> written) {
+    return written.stream()
+        .map(seed -> HostAndPort.parse(seed, DEFAULT_PORT).toString())
+        .distinct()
+        .toList();
+  }
+
+  final SeedProviders providers() {
+    return SeedProviders.of(seedProviders(), DEFAULT_PORT);
+  }
+
+  final boolean hasSeeds() {
+    return !join().isEmpty() || !seedProviders().isEmpty();
+  }
+
+  // ---- validation ----
+
+  private void check() {
+    Names.requireMember("node name", node());
+    Arguments.resolved("bind address", bind());
+    join().forEach(seed -> HostAndPort.parse(seed, DEFAULT_PORT));
+    requireTags(tags());
+
+    cluster().ifPresent(GossipConfig::requireLabel);
+    Arguments.notNegative("leave timeout", leaveTimeout());
+    reconnectTimeout().ifPresent(time -> Arguments.positive("reconnect timeout", time));
+    advertise().ifPresent(this::requireAdvertisable);
+    requireNoZone(advertise().orElse(bind()).getAddress());
+    security().requireEncryption(bind());
+    seedProviders().forEach(this::requireSeparable);
+    // Validate the user's tags together with the ones that the node adds.
+    announced(tags());
+  }
+
+  /**
+   * Requires a key or a label if the provider may list members of other clusters. Otherwise, all
+   * unprotected clusters on a network would merge.
+   */
+  private void requireSeparable(SeedProvider provider) {
+    boolean encrypted = !keys().isEmpty() && encryption() == Encryption.REQUIRE;
+    boolean separate =
+        encrypted || cluster().isPresent() || bind().getAddress().isLoopbackAddress();
+    if (provider.listsOtherClusters() && !separate) {
+      throw new IllegalArgumentException(
+          "seed "
+              + provider.name()
+              + " also finds other clusters, so it needs a key that is"
+              + " enforced (--key-file) or a label (--cluster)");
+    }
+  }
+
+  private static void requireLabel(String label) {
+    int labelBytes = Bytes.utf8(label).size();
+    if (labelBytes > WireLimits.LABEL_BYTES) {
+      throw new IllegalArgumentException(
+          "label must have at most " + WireLimits.LABEL_BYTES + " bytes, has " + labelBytes);
+    }
+  }
+
+  private void requireAdvertisable(InetSocketAddress address) {
+    Arguments.resolved("advertised address", address);
+    requireNoZone(address.getAddress());
+    if (address.getAddress().isAnyLocalAddress()) {
+      throw new IllegalArgumentException(
+          "advertised address ("
+              + DisplayText.of(address.getAddress())
+              + ") must be one that peers can reach, not a wildcard");
+    }
+    requireAllowed("advertised address", address.getAddress());
+  }
+
+  /**
+   * Rejects link-local IPv6 addresses. They need a zone ID, which gossip messages cannot carry and
+   * which is only meaningful on one host (RFC 4007).
+   */
+  private static void requireNoZone(InetAddress advertised) {
+    if (advertised instanceof Inet6Address && advertised.isLinkLocalAddress()) {
+      throw new IllegalArgumentException(
+          "link-local address "
+              + DisplayText.of(advertised)
+              + " cannot be used by peers: bind to or advertise another address");
+    }
+  }
+
+  /**
+   * Rejects an address outside the allow-list, because peers with the same list would reject it.
+   */
+  final void requireAllowed(String what, InetAddress address) {
+    if (!allowList().test(address)) {
+      throw new IllegalArgumentException(
+          what
+              + " ("
+              + DisplayText.of(address)
+              + ") must be in the node's own allow-list "
+              + allow());
+    }
+  }
+
+  private static Map<String, String> requireTags(Map<String, String> tags) {
+    int bytes = LayeredEngine.meta(tags).size();
+    if (bytes > WireLimits.META_BYTES) {
+      throw new IllegalArgumentException(
+          "tags must have at most "
+              + WireLimits.META_BYTES
+              + " bytes encoded, have "
+              + bytes
+              + " including those added by the catalog");
+    }
+    return OrderedMap.copyOf(tags);
+  }
+
+  /**
+   * Rejects remote seeds if the node is bound to loopback, since it could not reach them. Seed
+   * names are resolved only in that case. Unresolvable names are accepted because they may resolve
+   * later.
+   */
+  final void requireReachableSeeds() {
+    InetAddress bound = bind().getAddress();
+    if (!bound.isLoopbackAddress() || advertise().isPresent()) {
+      return;
+    }
+    for (String seed : join()) {
+      if (isOnAnotherHost(HostAndPort.parse(seed, DEFAULT_PORT).host())) {
+        throw new IllegalArgumentException(
+            "seed "
+                + seed
+                + " is on another host, but the node is bound to "
+                + DisplayText.of(bound)
+                + ", which other hosts cannot reach. For an agent, use --bind 0.0.0.0 --key-file"
+                + " FILE. With Paceline.builder(), set a key and do not bind to loopback. With"
+                + " GossipNode.builder(), add .bind(\"0.0.0.0\").key(clusterKey)");
+      }
+    }
+  }
+
+  private static boolean isOnAnotherHost(String host) {
+    try {
+      for (InetAddress address : InetAddress.getAllByName(host)) {
+        if (address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null) {
+          return false;
+        }
+      }
+      return true;
+    } catch (IOException e) {
+      return false; // not resolvable yet
+    }
+  }
+
+  /**
+   * A builder for {@link GossipConfig}. Most nodes need only a bind address, seeds and a key. Not
+   * thread-safe.
+   */
+  @AutoValue.Builder
+  public abstract static class Builder {
+
+    Builder() {}
+
+    public abstract Builder node(String value);
+
+    /** Sets the address to listen on. Default: port 7946 on loopback. */
+    public abstract Builder bind(InetSocketAddress value);
+
+    /**
+     * Sets the host and port to listen on. A host name is resolved immediately. Port 0 selects a
+     * free port.
+     */
+    public Builder bind(String host, int port) {
+      return bind(new InetSocketAddress(host, port));
+    }
+
+    /** Sets the address to advertise from behind a NAT. See {@link GossipConfig#advertise()}. */
+    public abstract Builder advertise(InetSocketAddress value);
+
+    /** Sets the host and port to advertise. A host name is resolved immediately. */
+    public Builder advertise(String host, int port) {
+      return advertise(new InetSocketAddress(host, port));
+    }
+
+    /**
+     * Sets the network interface or CIDR block to monitor for address changes, such as {@code eth0}
+     * or {@code 10.0.0.0/8}. This should be the network that contains the {@code bind} address (or
+     * the {@code advertise} address, for a wildcard bind). Default: none.
+     */
+    public abstract Builder network(String value);
+
+    /**
+     * Replaces the seeds, each given as {@code HOST} or {@code HOST:PORT}. By default there are
+     * none, and the node starts a new cluster.
+     */
+    public abstract Builder join(List<String> value);
+
+    /** Replaces the seeds, each given as {@code HOST} or {@code HOST:PORT}. */
+    public Builder join(String... value) {
+      return join(List.of(value));
+    }
+
+    /** Replaces the seed providers, which supplement the {@link #join} seeds. Default: none. */
+    public abstract Builder seedProviders(List<SeedProvider> value);
+
+    public abstract Builder tags(Map<String, String> value);
+
+    /** Adds or replaces a tag. {@link #build} fails if the tags exceed 512 bytes in total. */
+    public Builder tag(String key, String value) {
+      Map<String, String> tags = new LinkedHashMap<>(tags());
+      tags.put(key, value);
+      return tags(tags);
+    }
+
+    /** Sets the timing to one of memberlist's presets. */
+    public Builder profile(GossipProfile profile) {
+      return swim(
+          switch (profile) {
+            case LAN -> SwimConfig.lan();
+            case WAN -> SwimConfig.wideArea();
+            case LOCAL -> SwimConfig.local();
+          });
+    }
+
+    /** Overrides all of the profile's timings. For tests only. */
+    public abstract Builder swim(SwimConfig value);
+
+    /** Overrides the profile's probe interval and timeout. For tests only. */
+    public Builder probe(Duration interval, Duration timeout) {
+      SwimConfig.Probe old = swim().probe();
+      return swim(
+          swim()
+              .withProbe(
+                  new SwimConfig.Probe(
+                      interval, timeout, old.indirectChecks(), old.healthMultiplierMax())));
+    }
+
+    /** Sets how often the cluster tries to reconnect to a failed member. For tests only. */
+    public abstract Builder reconnectInterval(Duration value);
+
+    public abstract Builder reconnectTimeout(Duration value);
+
+    /** Sets a single AES key of 16, 24 or 32 bytes. The array is copied. */
+    public Builder key(byte[] value) {
+      return keys(List.of(Bytes.copyOf(value)));
+    }
+
+    /**
+     * Sets the keyring, with the primary key first. All keys are used for decryption, but only the
+     * primary is used for encryption. If the node has a data directory, rotated keys persist across
+     * restarts until this setting is changed.
+     */
+    public abstract Builder keys(List<Bytes> value);
+
+    /**
+     * Parses the {@link #keys} from {@code paceline keygen} output, which is either a single Base64
+     * key or a JSON array of them (Serf's keyring format).
+     *
+     * @throws IllegalArgumentException if the text is in neither format. The message does not
+     *     include the text
+     */
+    public Builder key(String text) {
+      return keys(KeyringFile.parse(text).keys());
+    }
+
+    /**
+     * Sets how strictly encryption is enforced when keys are configured. Default: {@link
+     * Encryption#REQUIRE}. Relax this only while enabling encryption on a running cluster.
+     */
+    public abstract Builder encryption(Encryption value);
+
+    /**
+     * Accepts packets, streams and members only from these CIDR blocks, such as {@code 10.0.0.0/8}.
+     * Default: all addresses are allowed.
+     */
+    public abstract Builder allow(List<String> value);
+
+    /**
+     * Sets whether the node may use a non-loopback address even if it has no key, or if {@link
+     * #encryption} is not {@code REQUIRE}. Default: false.
+     */
+    public abstract Builder allowUnencrypted(boolean value);
+
+    /**
+     * Sets the label that separates this cluster from others on the same network. Default: none.
+     */
+    public Builder cluster(String value) {
+      return cluster(Arguments.unlessEmpty("label", value));
+    }
+
+    /** Sets whether to compress outgoing messages. Default: true, as in memberlist. */
+    public abstract Builder compression(boolean value);
+
+    /**
+     * Sets whether the node's services run in other processes and can therefore outlive this one.
+     * If true, peers keep the services until they declare the node dead, so a quick restart causes
+     * no interruption. If false, peers hide the services within milliseconds of this process dying,
+     * and the services are not saved in the data directory. Default: false.
+     */
+    public abstract Builder agent(boolean value);
+
+    /**
+     * Sets the directory for state that survives a restart. It is created if necessary. Default:
+     * none.
+     */
+    public abstract Builder dataDir(Path value);
+
+    /**
+     * Restricts the addresses that health checks may connect to. Intended for nodes that accept
+     * check definitions from clients. Host names are resolved each time a check runs. If any
+     * resulting address is not allowed, the check is marked critical without sending anything. The
+     * predicate must not block. Default: all addresses.
+     */
+    public abstract Builder checkTargets(Predicate<? super InetAddress> value);
+
+    /**
+     * Sets a validator that runs whenever a local service is registered or updated. Use it if
+     * services must also satisfy another catalog's rules. If the validator throws, the change fails
+     * with that exception. The validator must not block. Default: none.
+     */
+    public abstract Builder serviceValidator(Consumer<ServiceInstance> value);
+
+    /**
+     * Sets the timeout that {@link GossipNode#close} applies separately to draining and to leaving.
+     * Zero skips both steps. Default: 5 s.
+     */
+    public abstract Builder leaveTimeout(Duration value);
+
+    /**
+     * Builds the configuration.
+     *
+     * @throws IllegalArgumentException if a setting is invalid or contradicts another; the message
+     *     names the settings
+     */
+    public GossipConfig build() {
+      join(List.copyOf(join()));
+      seedProviders(List.copyOf(seedProviders()));
+      tags(OrderedMap.copyOf(tags()));
+      keys(List.copyOf(keys()));
+      allow(allow().stream().map(block -> Cidr.parse(block).toString()).toList());
+      GossipConfig config = autoBuild();
+      config.check();
+      return config;
+    }
+
+    abstract Builder cluster(Optional<String> value);
+
+    abstract List<String> join();
+
+    abstract List<SeedProvider> seedProviders();
+
+    abstract Map<String, String> tags();
+
+    abstract List<Bytes> keys();
+
+    abstract List<String> allow();
+
+    abstract SwimConfig swim();
+
+    abstract GossipConfig autoBuild();
+  }
+}

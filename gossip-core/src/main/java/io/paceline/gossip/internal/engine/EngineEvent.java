@@ -1,0 +1,77 @@
+package io.paceline.gossip.internal.engine;
+
+import io.paceline.catalog.Transport;
+import io.paceline.catalog.registry.Acknowledgements;
+import io.paceline.gossip.cluster.KeyringReport;
+import io.paceline.gossip.cluster.MembershipEvent;
+import io.paceline.gossip.cluster.QueryProgress;
+import io.paceline.gossip.cluster.UserEvent;
+import io.paceline.gossip.internal.message.PeerAddress;
+import io.paceline.gossip.internal.serf.ReceivedQuery;
+import java.util.Optional;
+import java.util.Set;
+
+/** An event that the engine reports to its owner. Events are reported in order. */
+public sealed interface EngineEvent {
+  /** A membership change occurred. */
+  record Membership(MembershipEvent event) implements EngineEvent {}
+
+  /** A user event was received from a peer or fired locally. */
+  record UserEventReceived(UserEvent event) implements EngineEvent {}
+
+  /**
+   * An attempt to join through one of a seed's addresses has finished.
+   *
+   * @param error the error message, or empty if the push/pull succeeded
+   * @param pending how many of the seed's other addresses are still being tried
+   */
+  record SeedTried(String seed, PeerAddress address, Optional<String> error, int pending)
+      implements EngineEvent {}
+
+  /** A seed's name did not resolve. The lookup will be retried. */
+  record SeedUnresolved(String seed) implements EngineEvent {}
+
+  /**
+   * UDP or TCP is blocked between the local member and a peer.
+   *
+   * @param peer the peer's name
+   * @param to the peer's address
+   */
+  record TransportBlocked(String peer, PeerAddress to, Transport transport)
+      implements EngineEvent {}
+
+  /** A seed resolved only to the local address, so there is no peer to join yet. */
+  record SeedIsLocal(String seed) implements EngineEvent {}
+
+  /** The leave broadcasts have finished or timed out. */
+  record LeaveFinished() implements EngineEvent {}
+
+  /** A query was received. It can be answered with {@link Command.Respond}. */
+  record QueryReceived(ReceivedQuery query) implements EngineEvent {}
+
+  /** Progress of a query that this node sent. */
+  record QueryProgressed(long token, QueryProgress progress) implements EngineEvent {}
+
+  /** The result of a {@link Command.OperateKeys}. */
+  record KeysOperated(long token, KeyringReport report) implements EngineEvent {}
+
+  /**
+   * Another process won the name conflict, so this node must shut down.
+   *
+   * @param winner the address of the other process
+   */
+  record NameLost(PeerAddress winner) implements EngineEvent {}
+
+  /** The result of a {@link Command.AwaitAcks}. */
+  record Acknowledged(long token, Acknowledgements outcome) implements EngineEvent {}
+
+  /**
+   * The engine is holding back acks to the given peers. The node must release them with {@link
+   * Command.Delivered} once its listeners have received the catalog published with this event. The
+   * event is not fired again until then.
+   */
+  record DeliveryAwaited(Set<String> owners) implements EngineEvent {}
+
+  /** The local catalog log has started a new epoch, which should be persisted. */
+  record EpochChosen(long epoch) implements EngineEvent {}
+}

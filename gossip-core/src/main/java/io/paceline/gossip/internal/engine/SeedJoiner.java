@@ -1,0 +1,349 @@
+package io.paceline.gossip.internal.engine;
+
+import io.paceline.common.internal.ratelimit.Backoff;
+import io.paceline.common.internal.validation.DisplayText;
+import io.paceline.gossip.internal.engine.SeedDialer.Finding;
+import io.paceline.gossip.internal.message.PeerAddress;
+import io.paceline.gossip.internal.serf.SerfProtocol;
+import io.paceline.gossip.internal.swim.DeadlineQueue;
+import io.paceline.gossip.internal.swim.SwimMath;
+import io.paceline.gossip.internal.swim.SwimProtocol;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Joins the cluster through seeds and keeps re-resolving them for as long as the node runs. {@link
+ * SeedDialer} dials every seed address that does not belong to this node or another alive member.
+ * This lets a node start before its seeds, its network or its DNS records are ready, and lets the
+ * two sides of a partition find each other again.
+ *
+ * <p>Until a peer is reachable through a seed, the seed is resolved and dialed every {@link
+ * #RETRY}. The first few retries are faster, because nodes that start together (after a power
+ * outage, for example) only narrowly miss their seeds. Once a seed yields a peer or resolves only
+ * to the local address, it is re-resolved every {@link #REFRESH}, or less often in large clusters.
+ * All delays are jittered so that nodes do not all dial the same seed at once.
+ *
+ * <p>Each seed has a single timer, so an idle member with a working seed rarely wakes up.
+ *
+ * <p>In a {@linkplain SeedKind#SHARED_LIST shared list}, an address that cannot be joined is
+ * assumed to belong to another cluster. It does not delay readiness and is retried with a longer
+ * backoff.
+ */
+final class SeedJoiner {
+  static final Duration RETRY = Duration.ofSeconds(5);
+  static final Duration REFRESH = Duration.ofSeconds(15);
+
+  /** The first retry delay. It doubles each time, up to {@link #RETRY}. */
+  private static final Duration FIRST_RETRY = RETRY.dividedBy(16);
+
+  /**
+   * Replaces {@link #RETRY} for a seed that {@linkplain SeedDialer#isOnThisHost is on this host}.
+   */
+  private static final Duration RETRY_ON_THIS_HOST = Duration.ofSeconds(1);
+
+  /** The timeout for resolving a seed. */
+  private static final Duration LOOKUP_MAX = Duration.ofSeconds(60);
+
+  private static final int ADDRESSES_MAX = 1024;
+  private static final int DIALS_MAX = 16;
+  private static final int FAILURES_MAX = 3;
+
+  /** The state of one configured seed. */
+  private static final class Seed {
+    final SeedKind kind;
+    final Backoff backoff = Backoff.withoutJitter(FIRST_RETRY, RETRY);
+
+    /**
+     * The refresh timer. Set only while the seed is settled (see {@code isSettled}); otherwise a
+     * retry is scheduled instead.
+     */
+    DeadlineQueue.@Nullable Timer refresh;
+
+    List<PeerAddress> addresses = List.of();
+    boolean resolving;
+
+    /** Whether the attempt started by {@link #join} is still in progress. */
+    boolean trying;
+
+    /** The error from the last attempt, if it failed. */
+    Optional<String> failure = Optional.empty();
+
+    long askedNanos;
+
+    Seed(SeedKind kind) {
+      this.kind = kind;
+    }
+  }
+
+  private final SerfProtocol serf;
+  private final SwimProtocol swim;
+  private final RandomGenerator random;
+  private final Outbox out;
+  private final SeedDialer dialer;
+  private final Map<String, Seed> seeds = new LinkedHashMap<>();
+
+  SeedJoiner(SerfProtocol serf, SwimProtocol swim, RandomGenerator random, Outbox out) {
+    this.serf = serf;
+    this.swim = swim;
+    this.random = random;
+    this.out = out;
+    this.dialer = new SeedDialer(serf, swim, this::onTried);
+  }
+
+  /** Tries the given seeds immediately, even if they are already known. */
+  void join(long nowNanos, Map<String, SeedKind> kinds) {
+    kinds.forEach(
+        (name, kind) -> {
+          Seed seed = seeds.get(name);
+          if (seed == null) {
+            seed = new Seed(kind);
+            seeds.put(name, seed);
+            scheduleRetry(nowNanos, name, seed);
+          }
+          seed.trying = true;
+          resolve(nowNanos, name, seed);
+        });
+  }
+
+  boolean hasSeeds() {
+    return !seeds.isEmpty();
+  }
+
+  /** Returns whether any attempt started by {@link #join} is still in progress. */
+  boolean isTrying() {
+    return seeds.values().stream().anyMatch(seed -> seed.trying);
+  }
+
+  /** Returns the errors for the first few seeds that could not be joined. */
+  List<String> failures() {
+    return seeds.values().stream()
+        .flatMap(seed -> seed.failure.stream())
+        .limit(FAILURES_MAX)
+        .toList();
+  }
+
+  /** Returns whether a peer is reachable through any seed. */
+  boolean leadToPeer(long nowNanos) {
+    return seeds.values().stream()
+        .flatMap(seed -> withoutLocal(seed.addresses).stream())
+        .anyMatch(address -> dialer.isPeer(nowNanos, address));
+  }
+
+  /**
+   * Returns true if there is at least one seed and every seed lists this node as the cluster's only
+   * member.
+   */
+  boolean listOnlyLocal() {
+    return !seeds.isEmpty() && seeds.values().stream().allMatch(this::listsOnlyLocal);
+  }
+
+  /** Returns whether any seed points to this node, directly or through another address. */
+  boolean includeLocal() {
+    return seeds.values().stream().anyMatch(this::listsLocal);
+  }
+
+  /** Returns the number of seed addresses that reject this node. */
+  long rejections() {
+    return seeds.values().stream()
+        .flatMap(this::findings)
+        .filter(Finding.REJECTION::equals)
+        .count();
+  }
+
+  /** Returns whether every seed address other than our own is known to have no member running. */
+  boolean areOthersVacant() {
+    return seeds.values().stream()
+        .allMatch(
+            seed ->
+                !seed.addresses.isEmpty()
+                    && findings(seed)
+                        .allMatch(found -> found == Finding.VACANCY || found == Finding.LOCAL));
+  }
+
+  private boolean listsLocal(Seed seed) {
+    return seed.addresses.contains(swim.local().address())
+        || findings(seed).anyMatch(Finding.LOCAL::equals);
+  }
+
+  private Stream<Finding> findings(Seed seed) {
+    return withoutLocal(seed.addresses).stream()
+        .filter(address -> !isForeign(seed, address))
+        .map(dialer::finding);
+  }
+
+  private boolean listsOnlyLocal(Seed seed) {
+    PeerAddress local = swim.local().address();
+    return !seed.addresses.isEmpty()
+        && seed.addresses.stream().allMatch(each -> each.equals(local) || isForeign(seed, each));
+  }
+
+  private boolean isForeign(Seed seed, PeerAddress address) {
+    return seed.kind == SeedKind.SHARED_LIST
+        && dialer.hasFailed(address)
+        && !dialer.isAliveMember(address);
+  }
+
+  private void resolve(long nowNanos, String name, Seed seed) {
+    seed.resolving = true;
+    seed.askedNanos = nowNanos;
+    out.resolve(name);
+  }
+
+  private void scheduleRetry(long nowNanos, String name, Seed seed) {
+    long half = forClusterSize(Math.min(seed.backoff.nextNanos(), retryOf(seed).toNanos())) / 2;
+    swim.timers().at(nowNanos + half + random.nextLong(half), now -> onTimer(now, name, seed));
+  }
+
+  private Duration retryOf(Seed seed) {
+    boolean awaitsProcessOnThisHost =
+        !seed.addresses.isEmpty()
+            && seed.addresses.stream().allMatch(SeedDialer::isOnThisHost)
+            && findings(seed).noneMatch(Finding.REJECTION::equals);
+    return awaitsProcessOnThisHost ? RETRY_ON_THIS_HOST : RETRY;
+  }
+
+  private void onTimer(long nowNanos, String name, Seed seed) {
+    if (swim.isLeaving()) {
+      return;
+    }
+    boolean settled = isSettled(nowNanos, seed);
+    boolean isDue = !settled || (seed.refresh != null && seed.kind != SeedKind.ADDRESS);
+    if (isDue && (!seed.resolving || nowNanos - seed.askedNanos >= LOOKUP_MAX.toNanos())) {
+      resolve(nowNanos, name, seed);
+    }
+    if (settled) {
+      long delayNanos = forClusterSize(REFRESH.toNanos() + random.nextLong(RETRY.toNanos() / 2));
+      seed.refresh = swim.timers().at(nowNanos + delayNanos, now -> onTimer(now, name, seed));
+    } else {
+      seed.refresh = null;
+      scheduleRetry(nowNanos, name, seed);
+    }
+  }
+
+  /**
+   * Returns whether a seed needs no more retries, because a peer is reachable through it or it
+   * lists only the local address.
+   */
+  private boolean isSettled(long nowNanos, Seed seed) {
+    return listsOnlyLocal(seed)
+        || withoutLocal(seed.addresses).stream()
+            .anyMatch(address -> dialer.isPeer(nowNanos, address));
+  }
+
+  /**
+   * Resumes retrying the seeds that are no longer settled, for example after a member has failed.
+   */
+  void retryUnsettled(long nowNanos) {
+    seeds.forEach(
+        (name, seed) -> {
+          DeadlineQueue.Timer refresh = seed.refresh;
+          if (refresh != null && !isSettled(nowNanos, seed)) {
+            refresh.cancel();
+            seed.refresh = null;
+            scheduleRetry(nowNanos, name, seed);
+          }
+        });
+  }
+
+  /** Scales the interval up for large clusters, where many members contact the same seeds. */
+  private long forClusterSize(long intervalNanos) {
+    return SwimMath.pushPullIntervalNanos(intervalNanos, serf.membersUp());
+  }
+
+  private List<PeerAddress> withoutLocal(List<PeerAddress> addresses) {
+    PeerAddress local = swim.local().address();
+    return addresses.stream().filter(address -> !address.equals(local)).toList();
+  }
+
+  /**
+   * Handles the result of {@link Outbox#resolve}. If resolution fails, the seed's previous
+   * addresses are not dialed, because they may have been reassigned.
+   */
+  void onResolved(long nowNanos, String name, List<PeerAddress> addresses) {
+    Seed seed = seeds.get(name);
+    if (seed == null) {
+      return;
+    }
+    seed.resolving = false;
+    if (addresses.isEmpty()) {
+      seed.trying = false;
+      seed.failure = Optional.of("could not resolve seed " + DisplayText.excerpt(name));
+      out.event(new EngineEvent.SeedUnresolved(name));
+      return;
+    }
+    List<PeerAddress> before = seed.addresses;
+    seed.addresses = addresses.stream().distinct().limit(ADDRESSES_MAX).toList();
+    if (!seed.addresses.equals(before)) {
+      dialer.retain(
+          address -> seeds.values().stream().anyMatch(s -> s.addresses.contains(address)));
+    }
+    List<PeerAddress> others = withoutLocal(seed.addresses);
+    if (others.isEmpty()) {
+      seed.failure = Optional.empty();
+      out.event(new EngineEvent.SeedIsLocal(name));
+    } else {
+      dial(nowNanos, name, seed, others);
+    }
+    retryUnsettled(nowNanos);
+    seed.trying &= others.stream().anyMatch(dialer::isAwaited);
+  }
+
+  private void dial(long nowNanos, String name, Seed seed, List<PeerAddress> others) {
+    Optional<PeerAddress> peer =
+        others.stream().filter(address -> dialer.isPeer(nowNanos, address)).findFirst();
+    peer.ifPresent(
+        address -> out.event(new EngineEvent.SeedTried(name, address, Optional.empty(), 0)));
+    // Avoid overlapping dials during the early retries, since the first dial may still get a
+    // response.
+    boolean early = !seed.backoff.hasReachedLongest();
+    for (PeerAddress address : chosen(seed, others)) {
+      boolean urgent = peer.isEmpty() && !isForeign(seed, address);
+      dialer.dial(nowNanos, address, seed.kind == SeedKind.ADDRESS, urgent, early);
+    }
+  }
+
+  /**
+   * Returns the addresses to dial. If there are too many, picks a random sample so that dead
+   * addresses cannot starve the rest.
+   */
+  private List<PeerAddress> chosen(Seed seed, List<PeerAddress> others) {
+    List<PeerAddress> missing = new ArrayList<>(others);
+    missing.removeIf(dialer::isAliveMember);
+    if (missing.size() > DIALS_MAX) {
+      for (int i = 0; i < DIALS_MAX; i++) {
+        Collections.swap(missing, i, i + random.nextInt(missing.size() - i));
+      }
+      // Move addresses that seem to belong to other clusters to the end.
+      missing.sort(Comparator.comparing(address -> isForeign(seed, address)));
+      return missing.subList(0, DIALS_MAX);
+    }
+    return missing;
+  }
+
+  private void onTried(PeerAddress address, Optional<String> error) {
+    seeds.forEach(
+        (name, seed) -> {
+          if (seed.addresses.contains(address)) {
+            int pending = (int) seed.addresses.stream().filter(dialer::isAwaited).count();
+            seed.trying &= pending > 0;
+            // Don't let other errors overwrite a rejection, because a rejection needs operator
+            // action.
+            if (dialer.finding(address) == Finding.REJECTION
+                || findings(seed).noneMatch(Finding.REJECTION::equals)) {
+              seed.failure =
+                  error.map(text -> "could not join " + address + ": " + DisplayText.excerpt(text));
+            }
+            out.event(new EngineEvent.SeedTried(name, address, error, pending));
+          }
+        });
+  }
+}

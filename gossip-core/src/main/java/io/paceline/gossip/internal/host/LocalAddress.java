@@ -1,0 +1,210 @@
+package io.paceline.gossip.internal.host;
+
+import io.netty.util.NetUtil;
+import io.paceline.catalog.HostAndPort;
+import io.paceline.common.internal.validation.DisplayText;
+import io.paceline.gossip.internal.message.PeerAddress;
+import java.io.IOException;
+import java.net.BindException;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
+import java.net.StandardProtocolFamily;
+import java.net.UnknownHostException;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds a local address by interface name, CIDR block or host name, so that many hosts can share
+ * the same configuration.
+ */
+public final class LocalAddress {
+  private static final Logger LOG = LoggerFactory.getLogger(LocalAddress.class);
+
+  private LocalAddress() {}
+
+  /**
+   * Parses a bind or advertise address in any form accepted by {@link HostAndPort#parseLocal}. The
+   * host may also be a template for {@link #find}; {@code :PORT} stands for all addresses of this
+   * host, including both IPv4 and IPv6 if the host supports them.
+   *
+   * @throws IllegalArgumentException if the text is malformed
+   * @throws BindException if this host has no such address at the moment
+   */
+  public static InetSocketAddress parse(String text, int defaultPort) throws IOException {
+    HostAndPort address = HostAndPort.parseLocal(text, defaultPort);
+    InetAddress ip = address.host().isEmpty() ? wildcard() : find(address.host());
+    return new InetSocketAddress(ip, address.port());
+  }
+
+  /**
+   * Like {@link #parse(String, int)}, but also accepts a bare port such as {@code 8601}, in which
+   * case the IP address is taken from {@code byDefault}.
+   */
+  public static InetSocketAddress parse(String text, InetSocketAddress byDefault)
+      throws IOException {
+    return isBarePort(text)
+        ? new InetSocketAddress(
+            byDefault.getAddress(), HostAndPort.parseLocal(":" + text, 0).port())
+        : parse(text, byDefault.getPort());
+  }
+
+  /** Returns 127.0.0.1 with the given port, regardless of which address family the JVM prefers. */
+  @SuppressWarnings("AddressSelection")
+  public static InetSocketAddress loopback(int port) {
+    return new InetSocketAddress("127.0.0.1", port);
+  }
+
+  private static boolean isBarePort(String text) {
+    return text.matches("\\d+");
+  }
+
+  /**
+   * Returns the wildcard address, preferring IPv6. The IPv6 wildcard also accepts IPv4, but
+   * requires a kernel with IPv6.
+   */
+  private static InetAddress wildcard() throws IOException {
+    try {
+      ServerSocketChannel.open(StandardProtocolFamily.INET6).close();
+      return InetAddress.getByName("::");
+    } catch (UnsupportedOperationException e) {
+      return InetAddress.getByName("0.0.0.0");
+    }
+  }
+
+  /**
+   * Resolves a template to an address, preferring IPv4.
+   *
+   * @param template an IP address; a block like {@code 10.0.0.0/8}, which selects this host's
+   *     address in that block; the name of a network interface, which selects that interface's
+   *     address; or a host name, resolved to an address of this host if possible
+   * @throws IllegalArgumentException if a block is malformed
+   * @throws BindException if there is no such address at the moment; the message lists the host's
+   *     addresses
+   */
+  public static InetAddress find(String template) throws IOException {
+    if (template.indexOf('/') >= 0) {
+      Cidr block = Cidr.parse(template);
+      return first(template, routable(all().stream().filter(block::contains)));
+    }
+    if (template.indexOf(':') >= 0 || NetUtil.isValidIpV4Address(template)) {
+      return first(template, resolve(template).stream());
+    }
+    NetworkInterface network = NetworkInterface.getByName(template);
+    if (network != null) {
+      return first(template, routable(addresses(network)));
+    }
+    List<InetAddress> resolved = resolve(template);
+    List<InetAddress> own = resolved.stream().filter(all()::contains).toList();
+    return first(template, (own.isEmpty() ? resolved : own).stream());
+  }
+
+  /**
+   * Resolves a template like {@link #find}, but returns empty if the host currently has no such
+   * address.
+   */
+  public static Optional<InetAddress> findPresent(String template) throws IOException {
+    try {
+      return Optional.of(find(template));
+    } catch (BindException | IllegalArgumentException e) {
+      LOG.debug("no address for {}", template, e);
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * Returns the addresses of a host, or an empty list if it cannot be resolved. An IP literal needs
+   * no DNS lookup.
+   */
+  private static List<InetAddress> resolve(String host) throws SocketException {
+    try {
+      return List.of(InetAddress.getAllByName(host));
+    } catch (UnknownHostException e) {
+      LOG.debug("{} cannot be resolved", host, e);
+      return List.of();
+    }
+  }
+
+  private static InetAddress first(String template, Stream<InetAddress> found) throws IOException {
+    return found
+        .min(Comparator.comparing(address -> !(address instanceof Inet4Address)))
+        .orElseThrow(() -> missing(template));
+  }
+
+  /** Filters out link-local addresses, which are used only if they are given explicitly. */
+  private static Stream<InetAddress> routable(Stream<InetAddress> addresses) {
+    return addresses.filter(address -> !address.isLinkLocalAddress());
+  }
+
+  private static BindException missing(String template) {
+    List<String> present = List.of();
+    try {
+      present = all().stream().map(DisplayText::of).toList();
+    } catch (SocketException e) {
+      LOG.debug("the addresses of this host cannot be listed", e);
+    }
+    return new BindException(
+        "\""
+            + template
+            + "\" is not an address, interface or name of this host at the moment; it has "
+            + present);
+  }
+
+  /**
+   * Extracts the interface name or CIDR block from an address in the format accepted by {@link
+   * #parse}. Returns empty if the address contains neither.
+   */
+  public static Optional<String> network(String text) throws IOException {
+    String host = isBarePort(text) ? "" : HostAndPort.parseLocal(text, 0).host();
+    boolean written =
+        host.indexOf('/') >= 0
+            || (host.matches("\\w[\\w.-]*") && NetworkInterface.getByName(host) != null);
+    return written ? Optional.of(host) : Optional.empty();
+  }
+
+  /**
+   * Returns this host's name, or empty if it cannot be determined. On systems other than Linux,
+   * this method may block on a DNS lookup.
+   */
+  public static Optional<String> hostName() {
+    // Prefer /proc, because InetAddress.getLocalHost() throws if the host name doesn't resolve.
+    Path linux = Path.of("/proc/sys/kernel/hostname");
+    try {
+      return Optional.of(
+          Files.isReadable(linux)
+              ? Files.readAllLines(linux).get(0)
+              : InetAddress.getLocalHost().getHostName());
+    } catch (IOException e) {
+      LOG.debug("the name of this host cannot be found", e);
+      return Optional.empty();
+    }
+  }
+
+  /** Returns the addresses of all interfaces that are up, ordered by interface index. */
+  public static List<InetAddress> all() throws SocketException {
+    return NetworkInterface.networkInterfaces()
+        .sorted(Comparator.comparingInt(NetworkInterface::getIndex))
+        .flatMap(LocalAddress::addresses)
+        .toList();
+  }
+
+  private static Stream<InetAddress> addresses(NetworkInterface network) {
+    try {
+      return network.isUp()
+          ? network.inetAddresses().map(PeerAddress::withoutZone)
+          : Stream.empty();
+    } catch (IOException e) {
+      LOG.debug("network interface {} cannot be read", network, e);
+      return Stream.empty();
+    }
+  }
+}

@@ -1,0 +1,134 @@
+package io.paceline.gossip.internal.message;
+
+import io.paceline.common.internal.validation.Arguments;
+import io.paceline.common.internal.validation.DisplayText;
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An IP address and a port. It never holds a host name, so it never causes a DNS lookup. An
+ * IPv4-mapped IPv6 address is treated as the plain IPv4 address. Immutable. This class is not a
+ * record because it caches its text form, which a cluster view needs for every member.
+ */
+public final class PeerAddress implements Comparable<PeerAddress> {
+
+  /** The default port of memberlist and Serf. */
+  public static final int DEFAULT_PORT = 7946;
+
+  private final InetAddress ip;
+  private final int port;
+
+  /** The hash code, cached because an address is looked up for every packet. */
+  private final int hash;
+
+  /** Computed lazily; racing threads compute the same value. */
+  private @Nullable String host;
+
+  /** Computed lazily, and shared by all snapshots of a member. */
+  private @Nullable InetSocketAddress socketAddress;
+
+  /**
+   * Creates an address.
+   *
+   * @param port 0 to 65535; 0 stands for "the receiver's own port" in messages
+   */
+  public PeerAddress(InetAddress ip, int port) {
+    this.ip = withoutZone(ip);
+    this.port = Arguments.uint16("port", port);
+    this.hash = 31 * ip.hashCode() + port;
+  }
+
+  /**
+   * Converts a resolved socket address.
+   *
+   * @throws IllegalArgumentException if it is not resolved
+   */
+  public static PeerAddress of(InetSocketAddress address) {
+    if (address.isUnresolved()) {
+      throw new IllegalArgumentException("not resolved: " + address.getHostString());
+    }
+    return new PeerAddress(address.getAddress(), address.getPort());
+  }
+
+  /**
+   * Removes the zone from a routable IPv6 address. The JDK attaches the interface name when it
+   * enumerates addresses, but that name is meaningless on other hosts (RFC 4007 section 6).
+   */
+  public static InetAddress withoutZone(InetAddress ip) {
+    if (!(ip instanceof Inet6Address) || ip.isLinkLocalAddress()) {
+      return ip;
+    }
+    try {
+      return InetAddress.getByAddress(ip.getAddress());
+    } catch (UnknownHostException e) {
+      throw new AssertionError("an IPv6 address has 16 bytes", e);
+    }
+  }
+
+  public InetAddress ip() {
+    return ip;
+  }
+
+  /** Returns the port, from 0 to 65535. In messages, 0 stands for the receiver's own port. */
+  public int port() {
+    return port;
+  }
+
+  /** Returns the IP address as text, without brackets. */
+  public String host() {
+    String text = host;
+    if (text == null) {
+      text = ip.getHostAddress();
+      host = text;
+    }
+    return text;
+  }
+
+  public InetSocketAddress toSocketAddress() {
+    InetSocketAddress address = socketAddress;
+    if (address == null) {
+      address = new InetSocketAddress(ip, port);
+      socketAddress = address;
+    }
+    return address;
+  }
+
+  /** Returns this address, substituting {@code defaultPort} if the port is 0. */
+  public PeerAddress withDefaultPort(int defaultPort) {
+    return port == 0 ? new PeerAddress(ip, defaultPort) : this;
+  }
+
+  /**
+   * Compares addresses in an order that is arbitrary but consistent across JVMs. Most comparisons
+   * need only the cached hash code.
+   */
+  @Override
+  public int compareTo(PeerAddress other) {
+    if (hash != other.hash) {
+      return Integer.compare(hash, other.hash);
+    }
+    // No need to compare ports: if the hashes and IP addresses are equal, so are the ports.
+    return equals(other) ? 0 : Arrays.compare(ip.getAddress(), other.ip.getAddress());
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return this == other
+        || (other instanceof PeerAddress that && port == that.port && ip.equals(that.ip));
+  }
+
+  @Override
+  public int hashCode() {
+    return hash;
+  }
+
+  /** Returns the address in a form such as {@code 10.0.0.1:7946} or {@code [2001:db8::1]:7946}. */
+  @Override
+  public String toString() {
+    return DisplayText.of(toSocketAddress());
+  }
+}

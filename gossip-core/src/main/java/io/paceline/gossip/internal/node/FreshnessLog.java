@@ -1,0 +1,30 @@
+package io.paceline.gossip.internal.node;
+
+import io.paceline.catalog.Freshness;
+import io.paceline.catalog.internal.snapshot.Cause;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Logs when the catalog becomes stale and when it recovers. Confined to the engine's thread. */
+final class FreshnessLog {
+  private static final Logger LOG = LoggerFactory.getLogger(FreshnessLog.class);
+
+  private Freshness freshness = Freshness.CURRENT;
+
+  void onPublished(Freshness next) {
+    if (next.isStale() && hasNewReason(next) && !Cause.STOPPED.explains(next)) {
+      LOG.warn("the catalog is stale: {}", next.reason());
+    } else if (next.isCurrent() && freshness.isStale()) {
+      LOG.info("the catalog is current again");
+    }
+    freshness = next;
+  }
+
+  /**
+   * Returns whether the catalog is stale for a new reason. Details after a semicolon, such as seed
+   * errors, are ignored because they change with every retry.
+   */
+  private boolean hasNewReason(Freshness next) {
+    return !freshness.isStale() || !freshness.reason().startsWith(next.reason().split(";", 2)[0]);
+  }
+}

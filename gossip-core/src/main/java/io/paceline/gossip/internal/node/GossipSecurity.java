@@ -1,0 +1,90 @@
+package io.paceline.gossip.internal.node;
+
+import io.paceline.catalog.Bytes;
+import io.paceline.common.internal.validation.DisplayText;
+import io.paceline.gossip.cluster.Encryption;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Gossip encryption settings.
+ *
+ * @param keys AES keys of 16, 24 or 32 bytes, the primary first; without keys, gossip is
+ *     unencrypted and any host that reaches the port can join
+ * @param encryption how strictly gossip is encrypted
+ * @param allowUnencrypted allows gossip on non-loopback addresses without keys, or while encryption
+ *     is not required
+ */
+public record GossipSecurity(List<Bytes> keys, Encryption encryption, boolean allowUnencrypted) {
+
+  private static final Logger LOG = LoggerFactory.getLogger(GossipSecurity.class);
+
+  public GossipSecurity {
+    keys = List.copyOf(keys);
+    keys.forEach(GossipSecurity::requireKey);
+  }
+
+  /** Throws {@link IllegalArgumentException} unless the key has a valid length for AES. */
+  public static void requireKey(Bytes key) {
+    if (key.size() != 16 && key.size() != 24 && key.size() != 32) {
+      throw new IllegalArgumentException(
+          "a gossip key must have 16, 24 or 32 bytes, has " + key.size());
+    }
+  }
+
+  /** Returns whether a host without the key can read gossip or join. */
+  private boolean isOpen(boolean hasKeys) {
+    return !hasKeys || encryption != Encryption.REQUIRE;
+  }
+
+  /**
+   * Throws if remote hosts could read gossip or join without a key, unless unencrypted gossip is
+   * explicitly allowed.
+   */
+  public void requireEncryption(InetSocketAddress bind) {
+    boolean hasKeys = !keys.isEmpty();
+    boolean open = isOpen(hasKeys) && !allowUnencrypted;
+    if (open && !bind.getAddress().isLoopbackAddress()) {
+      throw new IllegalArgumentException(
+          "gossip on "
+              + DisplayText.of(bind.getAddress())
+              + (hasKeys ? " with encryption " + encryption : " without a key")
+              + " can be read or joined by any host that reaches it:"
+              + (hasKeys
+                  ? " require encryption, or set allowUnencrypted"
+                  : " set a key, or set allowUnencrypted"));
+    }
+  }
+
+  /** Warns if hosts without a key can read gossip or join. */
+  public void warnIfOpen(InetSocketAddress bound, boolean hasKeys) {
+    if (!bound.getAddress().isLoopbackAddress()) {
+      risk(hasKeys).ifPresent(risk -> LOG.warn("GOSSIP ON {} {}", DisplayText.of(bound), risk));
+    }
+  }
+
+  /** Returns a description of the security risk, or empty if there is no risk. */
+  Optional<String> risk(boolean hasKeys) {
+    if (!isOpen(hasKeys)) {
+      return Optional.empty();
+    }
+    String risk;
+    if (!hasKeys) {
+      risk =
+          "IS NOT ENCRYPTED: any host that reaches this port can read all gossip, join,"
+              + " and impersonate members";
+    } else if (encryption == Encryption.SEND) {
+      risk =
+          "ACCEPTS UNENCRYPTED MESSAGES: any host that reaches this port can join and impersonate"
+              + " members until encryption is required";
+    } else {
+      risk =
+          "IS SENT UNENCRYPTED: any host on the network path can read it, and join until"
+              + " encryption is required";
+    }
+    return Optional.of(risk);
+  }
+}

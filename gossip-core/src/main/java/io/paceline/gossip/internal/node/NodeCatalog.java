@@ -1,0 +1,150 @@
+package io.paceline.gossip.internal.node;
+
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.internal.front.CatalogFront;
+import io.paceline.catalog.internal.registry.LocalRegistry;
+import io.paceline.catalog.internal.registry.ManagedRegistry;
+import io.paceline.catalog.internal.registry.RegistryOwner;
+import io.paceline.catalog.internal.registry.StoredService;
+import io.paceline.catalog.internal.source.RoundTrips;
+import io.paceline.gossip.internal.engine.Command;
+import io.paceline.gossip.internal.storage.NodeStore;
+import io.paceline.gossip.internal.transport.NettyDriver;
+import io.paceline.probes.internal.NettyProber;
+import java.net.InetAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/** Holds a node's view of the catalog and the registry for its own services. */
+public final class NodeCatalog implements AutoCloseable {
+  private final NettyDriver driver;
+  private final CatalogFront front;
+  private final NodeStore store;
+  private final Consumer<ServiceInstance> validator;
+  private final NettyProber prober;
+  private final LocalRegistry registry;
+  private final AckTracker acks;
+  private final EstimatedRoundTrips roundTrips;
+
+  /**
+   * Creates the catalog. {@code checkTargets} decides which addresses health checks may connect to.
+   */
+  public NodeCatalog(
+      String nodeName,
+      NettyDriver driver,
+      NodeEvents events,
+      NodeStore store,
+      Predicate<? super InetAddress> checkTargets,
+      Consumer<ServiceInstance> validator) {
+    this.driver = driver;
+    this.front = CatalogFront.open(new GossipSource(events.catalog(), driver), driver.heap());
+    this.store = store;
+    this.validator = validator;
+    this.prober = new NettyProber(nodeName, checkTargets);
+    this.registry = LocalRegistry.of(nodeName, new Owner(), prober);
+    this.acks = events.trackAcks(driver);
+    registry.addAcknowledger(acks::await);
+    this.roundTrips =
+        new EstimatedRoundTrips(
+            nodeName, () -> driver.read(EstimatedRoundTrips.Distances::of), System::nanoTime);
+    front.setCaller(nodeName, roundTrips::from);
+  }
+
+  public CatalogFront front() {
+    return front;
+  }
+
+  public RoundTrips roundTrips(String member) {
+    return roundTrips.from(member);
+  }
+
+  /** See {@code DefaultGossipNode.acknowledgeOnlyIf}. */
+  public void acknowledgeOnlyIf(Predicate<String> condition) {
+    acks.acknowledgeOnlyIf(condition);
+  }
+
+  public ManagedRegistry registry() {
+    return registry;
+  }
+
+  /**
+   * Returns the number of times a health check could not keep its connection open because the watch
+   * limit was reached.
+   */
+  long checkWatchesRefused() {
+    return prober.watchesRefused();
+  }
+
+  /**
+   * Restores the persisted services. The returned future completes once they are visible to
+   * readers.
+   */
+  public CompletableFuture<Void> restore(Map<String, StoredService> kept) {
+    return kept.isEmpty() ? CompletableFuture.completedFuture(null) : registry.restore(kept);
+  }
+
+  /**
+   * Publishes the registry's services through the engine and persists them in the data directory.
+   */
+  private final class Owner implements RegistryOwner {
+    @Override
+    public CatalogFront catalog() {
+      return front;
+    }
+
+    @Override
+    public void validate(ServiceInstance instance) {
+      validator.accept(instance);
+    }
+
+    @Override
+    public CompletableFuture<Reservation> reserve(
+        List<ServiceInstance> registered, List<String> deregistered) {
+      return driver
+          .commands(List.of(new Command.Reserve(registered, deregistered)))
+          .thenApply(ok -> new EngineReservation());
+    }
+
+    @Override
+    public CompletableFuture<Void> store(Supplier<Map<String, StoredService>> services) {
+      return store.keepRegistrations(() -> services.get().values());
+    }
+
+    @Override
+    public CompletableFuture<Void> publishStored(List<ServiceInstance> services) {
+      return driver.commands(services.stream().map(Command.Register::new).toList());
+    }
+
+    @Override
+    public IllegalStateException closed() {
+      return driver.stopped();
+    }
+  }
+
+  /**
+   * A handle to a reservation. The engine holds the encoded records until they are published or
+   * released.
+   */
+  private final class EngineReservation implements RegistryOwner.Reservation {
+    @Override
+    public CompletableFuture<Void> publish(List<ServiceInstance> latest) {
+      return driver.commands(List.of(new Command.PublishReserved(latest)));
+    }
+
+    @Override
+    public void release() {
+      driver.commands(List.of(new Command.Release()));
+    }
+  }
+
+  /** Closes the registry and waits for its threads to terminate. */
+  @Override
+  public void close() {
+    registry.close();
+    front.close();
+  }
+}

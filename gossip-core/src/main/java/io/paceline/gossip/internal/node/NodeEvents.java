@@ -1,0 +1,256 @@
+package io.paceline.gossip.internal.node;
+
+import static java.util.Objects.requireNonNull;
+
+import io.paceline.catalog.Subscription;
+import io.paceline.catalog.Transport;
+import io.paceline.catalog.internal.source.MemorySource;
+import io.paceline.common.internal.concurrent.ListenerExecutor;
+import io.paceline.common.internal.concurrent.SharedThreads;
+import io.paceline.gossip.cluster.Member;
+import io.paceline.gossip.cluster.MembershipEvent;
+import io.paceline.gossip.cluster.MembershipListener;
+import io.paceline.gossip.cluster.UserEvent;
+import io.paceline.gossip.internal.engine.EngineEvent;
+import io.paceline.gossip.internal.message.PeerAddress;
+import io.paceline.gossip.internal.storage.NodeStore;
+import io.paceline.gossip.internal.transport.EngineOwner;
+import io.paceline.gossip.internal.transport.NettyDriver;
+import io.paceline.gossip.internal.transport.NodeState;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Holds the engine's latest state and dispatches its events to listeners. Everything but {@link
+ * #state}, {@link #catalog}, {@link #coordinates} and the query handlers is confined to the
+ * engine's thread.
+ */
+public final class NodeEvents implements EngineOwner {
+  private static final Logger LOG = LoggerFactory.getLogger(NodeEvents.class);
+
+  private final MemorySource catalog = new MemorySource();
+  private final CoordinateWatches coordinates = new CoordinateWatches();
+  private final JoinTracker joins = new JoinTracker();
+  private final SeedLog seeds = new SeedLog();
+  private final FreshnessLog freshnessLog = new FreshnessLog();
+  private final QueryTracker queries = new QueryTracker();
+  private final List<ListenerFeed> feeds = new ArrayList<>();
+
+  /**
+   * User events buffered for listeners whose registration is still queued. Events can arrive first
+   * because the engine thread reads its socket before running queued tasks.
+   */
+  private final Map<ListenerFeed, List<UserEvent>> earlyEvents = new ConcurrentHashMap<>();
+
+  private final CompletableFuture<Void> left = new CompletableFuture<>();
+
+  private final CountDownLatch leftOrClosed = new CountDownLatch(1);
+  private final NodeStore store;
+  private final Consumer<PeerAddress> onNameLost;
+
+  private volatile @Nullable NodeState state;
+  private volatile @Nullable AckTracker acks;
+  private volatile @Nullable InetSocketAddress nameConflictWinner;
+
+  /**
+   * Creates the dispatcher. If this node loses a name conflict, {@code onNameLost} is called on the
+   * engine thread with the winner's address.
+   */
+  public NodeEvents(NodeStore store, Consumer<PeerAddress> onNameLost) {
+    this.store = store;
+    this.onNameLost = onNameLost;
+  }
+
+  /** Starts tracking acks. Must be called once, before the engine starts. */
+  AckTracker trackAcks(NettyDriver driver) {
+    AckTracker tracker = new AckTracker(driver, catalog);
+    acks = tracker;
+    return tracker;
+  }
+
+  @Override
+  public void onState(NodeState newState) {
+    NodeState last = state;
+    state = newState;
+    if (catalog.snapshot() != newState.catalog()) {
+      catalog.publish(newState.catalog());
+      freshnessLog.onPublished(newState.catalog().freshness());
+    }
+    boolean current = newState.catalog().freshness().isCurrent();
+    if (last == null
+        || last.members() != newState.members()
+        || last.catalog().freshness().isCurrent() != current) {
+      store.keepPeers(newState.members(), current);
+    }
+    coordinates.publish(newState.membersWithCoordinate());
+  }
+
+  @Override
+  public void onEvent(EngineEvent event) {
+    if (event instanceof EngineEvent.Membership membership) {
+      feeds.forEach(feed -> feed.offer(membership.event()));
+    } else if (event instanceof EngineEvent.UserEventReceived received) {
+      feeds.forEach(feed -> feed.offer(received.event()));
+      earlyEvents.values().forEach(early -> early.add(received.event()));
+    } else if (event instanceof EngineEvent.QueryReceived received) {
+      queries.onQuery(received.query());
+    } else if (event instanceof EngineEvent.QueryProgressed progressed) {
+      queries.onProgress(progressed.token(), progressed.progress());
+    } else if (event instanceof EngineEvent.KeysOperated operated) {
+      queries.onKeysOperated(operated.token(), operated.report());
+    } else if (event instanceof EngineEvent.Acknowledged acknowledged) {
+      requireNonNull(acks).onAcknowledged(acknowledged.token(), acknowledged.outcome());
+    } else if (event instanceof EngineEvent.DeliveryAwaited awaited) {
+      requireNonNull(acks).onDeliveryAwaited(awaited.owners());
+    } else {
+      onLifecycleEvent(event);
+    }
+  }
+
+  private void onLifecycleEvent(EngineEvent event) {
+    if (event instanceof EngineEvent.SeedTried tried) {
+      joins.onTried(tried);
+      seeds.onTried(tried);
+    } else if (event instanceof EngineEvent.SeedUnresolved unresolved) {
+      joins.onUnresolved(unresolved.seed());
+      seeds.onUnresolved(unresolved.seed());
+    } else if (event instanceof EngineEvent.SeedIsLocal local) {
+      joins.onLocal(local.seed());
+      seeds.onLocal(local.seed());
+    } else if (event instanceof EngineEvent.LeaveFinished) {
+      store.onLeft();
+      leftOrClosed.countDown();
+      SharedThreads.complete(left, null);
+    } else if (event instanceof EngineEvent.NameLost lost) {
+      nameConflictWinner = lost.winner().toSocketAddress();
+      feeds.forEach(feed -> feed.offerNameLost(lost.winner().toSocketAddress()));
+      onNameLost.accept(lost.winner());
+    } else if (event instanceof EngineEvent.EpochChosen chosen) {
+      store.keepEpoch(chosen.epoch());
+    } else if (event instanceof EngineEvent.TransportBlocked blocked) {
+      warn(blocked);
+    }
+  }
+
+  private static void warn(EngineEvent.TransportBlocked blocked) {
+    boolean udp = blocked.transport() == Transport.UDP;
+    LOG.warn(
+        "{} between this node and member {} does not get through to {}; {}:"
+            + " check the firewalls for port {}/{}",
+        blocked.transport(),
+        blocked.peer(),
+        blocked.to(),
+        udp ? "using TCP instead" : "joins and large catalog changes need TCP and will wait",
+        blocked.to().port(),
+        blocked.transport().label());
+  }
+
+  /** Returns the latest state. Any thread may call this once the driver has started. */
+  public NodeState state() {
+    NodeState current = state;
+    if (current == null) {
+      throw new IllegalStateException("the node has not started");
+    }
+    return current;
+  }
+
+  MemorySource catalog() {
+    return catalog;
+  }
+
+  public CoordinateWatches coordinates() {
+    return coordinates;
+  }
+
+  public JoinTracker joins() {
+    return joins;
+  }
+
+  public SeedLog seeds() {
+    return seeds;
+  }
+
+  QueryTracker queries() {
+    return queries;
+  }
+
+  /** Returns a future that completes when the leave has been broadcast. */
+  public CompletableFuture<Void> left() {
+    return left;
+  }
+
+  /** Waits until the leave has been broadcast or the node is closed. Returns false on timeout. */
+  public boolean awaitLeftOrClosed(Duration timeout) throws InterruptedException {
+    return leftOrClosed.await(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
+  }
+
+  /** Adds a listener. Thread-safe. */
+  public Subscription listen(MembershipListener listener, Executor executor, NettyDriver driver) {
+    ListenerFeed feed =
+        new ListenerFeed(
+            requireNonNull(listener, "listener"),
+            new ListenerExecutor(executor),
+            closed -> driver.execute(() -> feeds.remove(closed)));
+    earlyEvents.put(feed, new ArrayList<>());
+    driver
+        .execute(() -> add(feed))
+        .exceptionally(
+            stopped -> {
+              earlyEvents.remove(feed);
+              offerNameLost(feed);
+              return null;
+            });
+    return feed;
+  }
+
+  /**
+   * Replays a join event for each alive or leaving member, then subscribes the feed. No subsequent
+   * event is missed or delivered twice.
+   */
+  private void add(ListenerFeed feed) {
+    for (Member member : state().members()) {
+      if (member.status().isUp()) {
+        feed.offer(MembershipEvent.Joined.of(member));
+      }
+    }
+    requireNonNull(earlyEvents.remove(feed)).forEach(feed::offer);
+    feeds.add(feed);
+    offerNameLost(feed);
+  }
+
+  /** Reports a lost name conflict to a listener that was added after the conflict. Thread-safe. */
+  private void offerNameLost(ListenerFeed feed) {
+    nameConflictWinner().ifPresent(feed::offerNameLost);
+  }
+
+  /** Returns the winner's address if this node has lost a name conflict. Thread-safe. */
+  public Optional<InetSocketAddress> nameConflictWinner() {
+    return Optional.ofNullable(nameConflictWinner);
+  }
+
+  public void close() {
+    Optional.ofNullable(acks).ifPresent(AckTracker::close);
+    synchronized (this) { // close() may be called concurrently
+      joins.close();
+      queries.close();
+    }
+    // Don't fail the future if the leave has finished: it is being completed asynchronously.
+    if (leftOrClosed.getCount() > 0) {
+      leftOrClosed.countDown();
+      left.completeExceptionally(new IllegalStateException("the node is closed"));
+    }
+  }
+}

@@ -1,0 +1,92 @@
+package io.paceline.gossip.internal.node;
+
+import io.paceline.catalog.Transport;
+import io.paceline.common.internal.memory.HeapBudget;
+import io.paceline.common.internal.memory.HeapShare;
+import io.paceline.common.internal.memory.HeapUsage;
+import io.paceline.common.internal.validation.DisplayText;
+import io.paceline.gossip.internal.engine.GossipEngine;
+import io.paceline.gossip.internal.transport.NettyDriver;
+import io.paceline.gossip.internal.wire.WireFormatException.Reason;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** Describes a node's connectivity problems and any limits that it is close to reaching. */
+public final class NodeProblems {
+  /**
+   * The maximum number of examples to report. A firewall or a wrong key usually affects all peers,
+   * so a few are enough.
+   */
+  private static final int EXAMPLES_MAX = 3;
+
+  /** The threshold of the PacelineLimitAlmostReached alert. */
+  private static final int ALMOST_FULL_PERCENT = 70;
+
+  private static final List<Map.Entry<Reason, String>> MISMATCHES =
+      List.of(
+          Map.entry(Reason.UNDECRYPTABLE, "it has another gossip key, or none"),
+          Map.entry(Reason.NOT_ENCRYPTED, "it does not encrypt its gossip"),
+          Map.entry(Reason.UNEXPECTED_ENCRYPTION, "it has a gossip key, and this member has none"),
+          Map.entry(Reason.BAD_LABEL, "it has another cluster name"));
+
+  private NodeProblems() {}
+
+  /**
+   * Returns one message for each problem. Seed errors are reported only while the catalog is not
+   * current. Call this method on the engine's thread.
+   */
+  public static List<String> of(GossipEngine engine, SeedLog seeds, HeapBudget heap) {
+    List<String> problems = new ArrayList<>();
+    if (!engine.catalog().freshness().isCurrent()) {
+      seeds.failures().stream().limit(EXAMPLES_MAX).forEach(problems::add);
+    }
+    for (Transport transport : Transport.values()) {
+      List<String> peers = engine.blockedPeers(transport);
+      if (!peers.isEmpty()) {
+        problems.add(
+            "%s does not get through between this member and %s; check the firewalls for the gossip port"
+                .formatted(transport, examples(peers)));
+      }
+    }
+    for (HeapUsage usage : heap.usage()) {
+      if (usage.utilizationPercent() > ALMOST_FULL_PERCENT) {
+        problems.add(
+            "%s are at %s %% of their limit (heap share %s)"
+                .formatted(contents(usage.share()), usage.utilizationPercent(), usage.share()));
+      }
+    }
+    return List.copyOf(problems);
+  }
+
+  /**
+   * Returns a warning for each kind of configuration mismatch that recently caused this node to
+   * reject gossip.
+   */
+  public static List<String> warnings(NettyDriver driver) {
+    List<String> warnings = new ArrayList<>();
+    for (Map.Entry<Reason, String> mismatch : MISMATCHES) {
+      driver
+          .rejectedSender(mismatch.getKey())
+          .map(sender -> "recently rejected gossip from " + sender + ": " + mismatch.getValue())
+          .ifPresent(warnings::add);
+    }
+    return List.copyOf(warnings);
+  }
+
+  private static String contents(HeapShare share) {
+    return switch (share) {
+      case REPLICAS -> "the services of other members";
+      case REGISTRATIONS -> "the services of this member";
+      case MEMBERS -> "the members";
+      case HTTP_CONNECTIONS, DNS_CONNECTIONS -> "the connections of clients";
+      default -> "the buffered messages";
+    };
+  }
+
+  private static String examples(List<String> names) {
+    List<String> first = names.stream().limit(EXAMPLES_MAX).map(DisplayText::excerpt).toList();
+    int more = names.size() - first.size();
+    return String.join(", ", first) + (more == 0 ? "" : " and " + more + " more");
+  }
+}

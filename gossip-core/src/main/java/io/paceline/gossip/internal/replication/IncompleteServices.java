@@ -1,0 +1,145 @@
+package io.paceline.gossip.internal.replication;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
+
+import io.paceline.catalog.Freshness;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.internal.snapshot.Cause;
+import io.paceline.catalog.internal.snapshot.NodeRecord;
+import io.paceline.catalog.internal.snapshot.SnapshotBuilder;
+import io.paceline.common.internal.validation.Names;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * Tracks services that may be missing instances from a particular member. A service's freshness is
+ * unknown while a member reports that its imports are incomplete (rule F5). The service is stale
+ * while the member has crashed but is not yet declared dead (rule S1), while its log is still
+ * hidden after it comes back up ({@link ReturnedOwners}), or while its changes are being rejected
+ * ({@link RefusedLogs}). The number of services tracked per member is bounded by the tag and log
+ * size limits.
+ */
+final class IncompleteServices {
+  /** The reasons why a service may be incomplete, most severe first. */
+  private enum Kind {
+    ANNOUNCED,
+    UNCONFIRMED,
+    CRASHED,
+    REFUSED
+  }
+
+  private record Key(Kind kind, String member) {
+    static final Comparator<Key> ORDER = Comparator.comparing(Key::kind).thenComparing(Key::member);
+  }
+
+  private final SnapshotBuilder builder;
+  private final Map<Key, Set<String>> byCause = new TreeMap<>(Key.ORDER);
+  private final Map<String, NavigableMap<Key, Freshness>> byService = new TreeMap<>();
+
+  private Freshness catalog = Freshness.CURRENT;
+
+  IncompleteServices(SnapshotBuilder builder) {
+    this.builder = builder;
+  }
+
+  /**
+   * Updates the set of services that a member's tags report as incomplete. Pass an empty map for a
+   * hidden member.
+   */
+  void onTags(String member, Map<String, String> tags) {
+    Key cause = new Key(Kind.ANNOUNCED, member);
+    remove(cause);
+    String tag = tags.get(CatalogProtocol.INCOMPLETE_TAG);
+    if (tag != null) {
+      add(
+          cause,
+          Stream.of(tag.split(",")).filter(Names::isValid),
+          Cause.INCOMPLETE.unknown(
+              member + " cannot read the source of some instances (pods or mDNS)"));
+    }
+  }
+
+  void onUnconfirmed(long nowNanos, String member, List<ServiceInstance> hidden) {
+    add(
+        new Key(Kind.UNCONFIRMED, member),
+        hidden.stream()
+            .filter(record -> !NodeRecord.isOfMember(record))
+            .map(ServiceInstance::service),
+        Cause.INCOMPLETE.partial(
+            nowNanos, "loading the services of " + member + ", which has returned"));
+  }
+
+  void endUnconfirmed(String member) {
+    remove(new Key(Kind.UNCONFIRMED, member));
+  }
+
+  /**
+   * Marks a service as stale after its instance on a crashed member is hidden, since the member may
+   * still refute the crash report.
+   */
+  void onCrash(long sinceNanos, String member, String service) {
+    add(
+        new Key(Kind.CRASHED, member),
+        Stream.of(service),
+        Cause.UNAVAILABLE.partial(sinceNanos, member.concat(" seems to have crashed")));
+  }
+
+  void endCrash(String member) {
+    remove(new Key(Kind.CRASHED, member));
+  }
+
+  /** Replaces the set of services that are affected by a member's rejected changes. */
+  void onRefused(String member, Collection<String> services, Freshness freshness) {
+    Key cause = new Key(Kind.REFUSED, member);
+    remove(cause);
+    if (!services.isEmpty()) {
+      add(cause, services.stream(), freshness);
+    }
+  }
+
+  /**
+   * Updates the tracked services when the catalog's overall freshness changes. A service is never
+   * fresher than the catalog as a whole.
+   */
+  void onCatalog(Freshness value) {
+    if (!value.equals(catalog)) {
+      catalog = value;
+      byService.forEach(this::show);
+    }
+  }
+
+  private void add(Key cause, Stream<String> names, Freshness freshness) {
+    List<String> services = names.map(Names::lowerCase).distinct().toList();
+    byCause.computeIfAbsent(cause, first -> new TreeSet<>()).addAll(services);
+    for (String service : services) {
+      var causes = byService.computeIfAbsent(service, name -> new TreeMap<>(Key.ORDER));
+      causes.put(cause, freshness);
+      show(service, causes);
+    }
+  }
+
+  private void remove(Key cause) {
+    for (String service : requireNonNullElse(byCause.remove(cause), Set.<String>of())) {
+      NavigableMap<Key, Freshness> causes = requireNonNull(byService.get(service));
+      causes.remove(cause);
+      if (causes.isEmpty()) {
+        byService.remove(service);
+        builder.resetFreshness(service);
+      } else {
+        show(service, causes);
+      }
+    }
+  }
+
+  private void show(String service, NavigableMap<Key, Freshness> causes) {
+    builder.freshness(service, causes.firstEntry().getValue().and(catalog));
+  }
+}

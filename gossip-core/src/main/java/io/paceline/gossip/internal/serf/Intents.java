@@ -1,0 +1,298 @@
+package io.paceline.gossip.internal.serf;
+
+import io.paceline.catalog.Bytes;
+import io.paceline.common.internal.validation.Names;
+import io.paceline.gossip.cluster.MemberStatus;
+import io.paceline.gossip.internal.message.SerfMessage.JoinIntent;
+import io.paceline.gossip.internal.message.SerfMessage.LeaveIntent;
+import io.paceline.gossip.internal.message.SerfMessage.SerfState;
+import io.paceline.gossip.internal.swim.BroadcastQueue.Broadcast;
+import io.paceline.gossip.internal.swim.Counters;
+import io.paceline.gossip.internal.wire.SerfCodec;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Handles Serf's join and leave intents, which are ordered by the member Lamport clock. If two
+ * intents refer to the same member, the later one wins, regardless of arrival order. {@link
+ * MemberStates} applies the winning intent.
+ */
+final class Intents {
+  /**
+   * How long a peer may remain in the leaving status. The SWIM leave message normally follows the
+   * intent within Serf's 5 s broadcast timeout.
+   */
+  private static final long LEAVING_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
+
+  private final String localName;
+  private final MemberDirectory directory;
+  private final MemberStates states;
+  private final RecentIntents recent;
+  private final SerfBroadcasts broadcasts;
+  private final Counters<SerfDrop> drops;
+  private final LamportClock clock;
+
+  /**
+   * The time at which each peer entered the leaving status, oldest first. A peer's status may have
+   * changed since.
+   */
+  private final Map<String, Long> leavingSince = new LinkedHashMap<>();
+
+  private boolean leaving;
+  private Bytes leaveBroadcast = Bytes.EMPTY;
+
+  Intents(
+      String localName,
+      MemberDirectory directory,
+      MemberStates states,
+      RecentIntents recent,
+      SerfBroadcasts broadcasts,
+      Counters<SerfDrop> drops,
+      LamportLimit limit) {
+    this.localName = localName;
+    this.directory = directory;
+    this.states = states;
+    this.recent = recent;
+    this.broadcasts = broadcasts;
+    this.drops = drops;
+    this.clock = new LamportClock(limit);
+  }
+
+  // ---- intents from peers ----
+
+  /** Applies a gossiped leave intent and rebroadcasts it if it is new. */
+  void onLeave(long nowNanos, LeaveIntent intent, Bytes body) {
+    if (handleLeaveIntent(nowNanos, intent)) {
+      rebroadcast(intent.node(), body);
+    }
+  }
+
+  /** Applies a gossiped join intent and rebroadcasts it if it is new. */
+  void onJoin(long nowNanos, JoinIntent intent, Bytes body) {
+    if (handleJoinIntent(nowNanos, intent)) {
+      rebroadcast(intent.node(), body);
+    }
+  }
+
+  /**
+   * Merges a peer's member statuses by applying the equivalent intents, without rebroadcasting
+   * them.
+   *
+   * <p>If the peer lists a member as left but this node lists it as failed, the member is marked as
+   * left; the Lamport time is incremented so that the intent takes effect. If this node sees the
+   * member as alive, now or later, it assumes that the member has rejoined. This differs from Serf
+   * agents, which mark the member as leaving.
+   */
+  void merge(long nowNanos, SerfState state) {
+    clock.witness(nowNanos, state.lTime() - 1);
+    Set<String> left = new LinkedHashSet<>(state.leftMembers());
+    for (String name : left) {
+      mergeLeft(nowNanos, name, state.statusLTimes().getOrDefault(name, 0L));
+    }
+    state
+        .statusLTimes()
+        .forEach(
+            (name, lTime) -> {
+              if (!left.contains(name)) {
+                mergeStatus(nowNanos, name, lTime);
+              }
+            });
+  }
+
+  private void mergeLeft(long nowNanos, String name, long lTime) {
+    MemberEntry entry = directory.get(name);
+    LeaveIntent intent = new LeaveIntent(lTime + 1, name, false);
+    if (name.equals(localName) || (entry != null && entry.status() == MemberStatus.FAILED)) {
+      handleLeaveIntent(nowNanos, intent);
+    } else {
+      // Serf agents apply this intent in every push/pull, so a later prune must be newer than it.
+      witness(nowNanos, intent.lTime());
+    }
+  }
+
+  /**
+   * Merges the status time for a member that the peer does not list as left. If the peer has a
+   * newer time for the local member, it may still be waiting on a leave from before a restart. In
+   * that case, a join intent is broadcast to override the leave.
+   */
+  private void mergeStatus(long nowNanos, String name, long lTime) {
+    MemberEntry entry = directory.get(name);
+    if (entry != null && lTime == entry.statusLTime()) {
+      // Don't treat an equal time as a join, because push/pull state doesn't distinguish leaving
+      // members from alive ones.
+      return;
+    }
+    boolean changed = handleJoinIntent(nowNanos, new JoinIntent(lTime, name));
+    if (changed && name.equals(localName) && !leaving) {
+      announceJoin(nowNanos);
+    }
+  }
+
+  private boolean handleLeaveIntent(long nowNanos, LeaveIntent intent) {
+    if (!witness(nowNanos, intent.lTime())) {
+      return false;
+    }
+    MemberEntry entry = directory.get(intent.node());
+    if (entry == null) {
+      return recent.offer(nowNanos, intent.node(), true, intent.lTime());
+    }
+    if (!overrides(intent, entry)) {
+      return false;
+    }
+    if (intent.node().equals(localName) && !leaving) {
+      // Refute the leave intent, which is left over from an earlier run of this node.
+      announceJoin(nowNanos);
+      return false;
+    }
+    states.onLeaveIntent(entry, intent.lTime(), intent.prune());
+    if (directory.get(intent.node()) == null) {
+      rememberPruned(nowNanos, intent);
+    }
+    watchIfLeaving(nowNanos, intent.node());
+    return true;
+  }
+
+  /** Starts the leave timeout if the peer is leaving. See {@link #expireLeaving}. */
+  void watchIfLeaving(long nowNanos, String name) {
+    MemberEntry entry = directory.get(name);
+    if (entry != null && entry.status() == MemberStatus.LEAVING && !name.equals(localName)) {
+      leavingSince.remove(name);
+      leavingSince.put(name, nowNanos);
+    }
+  }
+
+  /**
+   * Marks leaving members as alive again if they never actually left. A member cannot refute a
+   * forged leave intent that it never receives, and push/pulls can't fix this because they don't
+   * carry the status. Suspect members are skipped, since they may have crashed while leaving.
+   */
+  void expireLeaving(long nowNanos) {
+    for (String name : List.copyOf(leavingSince.keySet())) {
+      MemberEntry entry = directory.get(name);
+      if (entry == null || entry.status() != MemberStatus.LEAVING) {
+        leavingSince.remove(name);
+      } else if (nowNanos - leavingSince.getOrDefault(name, nowNanos) >= LEAVING_NANOS_MAX
+          && !entry.view().suspect()) {
+        states.onJoinIntent(entry, entry.statusLTime());
+      }
+    }
+  }
+
+  /**
+   * Records the Lamport time at which a member was pruned. Without this, an older intent still in
+   * transit would look like news about an unknown member and would replace the prune in the
+   * broadcast queue.
+   */
+  private void rememberPruned(long nowNanos, LeaveIntent intent) {
+    recent.offer(nowNanos, intent.node(), false, intent.lTime());
+  }
+
+  private boolean handleJoinIntent(long nowNanos, JoinIntent intent) {
+    if (!witness(nowNanos, intent.lTime())) {
+      return false;
+    }
+    MemberEntry entry = directory.get(intent.node());
+    if (entry == null) {
+      return recent.offer(nowNanos, intent.node(), false, intent.lTime());
+    }
+    if (!overrides(intent, entry)) {
+      return false;
+    }
+    states.onJoinIntent(entry, intent.lTime());
+    return true;
+  }
+
+  /**
+   * Returns whether a leave intent overrides the member's status. A failed or left member can be
+   * pruned at any Lamport time, because push/pulls may have raised its status time without the
+   * sender's knowledge. The order of intents only has to protect a member that is running.
+   */
+  private static boolean overrides(LeaveIntent intent, MemberEntry entry) {
+    return intent.lTime() > entry.statusLTime() || (intent.prune() && entry.isFailedOrLeft());
+  }
+
+  /**
+   * Returns whether a join intent overrides the member's status. A join wins over a leave with the
+   * same Lamport time, because it must have been sent after a restart; see {@link
+   * RecentIntents#offer}.
+   */
+  private static boolean overrides(JoinIntent intent, MemberEntry entry) {
+    return intent.lTime() > entry.statusLTime()
+        || (intent.lTime() == entry.statusLTime() && entry.status() == MemberStatus.LEAVING);
+  }
+
+  private boolean witness(long nowNanos, long lTime) {
+    boolean plausible = clock.witness(nowNanos, lTime);
+    if (!plausible) {
+      drops.increment(SerfDrop.IMPLAUSIBLE_TIME);
+    }
+    return plausible;
+  }
+
+  private void rebroadcast(String node, Bytes body) {
+    if (broadcasts.fits(body)) {
+      broadcasts.intent(node, body);
+    } else {
+      drops.increment(SerfDrop.OVERSIZED);
+    }
+  }
+
+  // ---- local intents ----
+
+  /** Broadcasts a join intent. */
+  void announceJoin(long nowNanos) {
+    JoinIntent intent = new JoinIntent(clock.tick(), localName);
+    handleJoinIntent(nowNanos, intent);
+    broadcasts.intent(localName, SerfCodec.encode(intent));
+  }
+
+  /** Broadcasts a leave intent and stops refuting leave intents about the local member. */
+  Broadcast announceLeave(long nowNanos) {
+    leaving = true;
+    LeaveIntent intent = new LeaveIntent(clock.tick(), localName, false);
+    handleLeaveIntent(nowNanos, intent);
+    leaveBroadcast = SerfCodec.encode(intent);
+    return broadcasts.intent(localName, leaveBroadcast);
+  }
+
+  /** Broadcasts the leave intent again, for peers that missed it. */
+  void rebroadcastLeave() {
+    if (!leaveBroadcast.isEmpty()) {
+      broadcasts.intent(localName, leaveBroadcast);
+    }
+  }
+
+  /**
+   * Broadcasts a leave intent on behalf of another member (Serf: force-leave). A prune is broadcast
+   * even if this node doesn't know the member, because that is the only way to reach peers that
+   * missed an earlier prune.
+   *
+   * @throws IllegalArgumentException if the member is unknown, unless this is a prune of a valid
+   *     name. The call then has no effect
+   */
+  void forceLeave(long nowNanos, String name, boolean prune) {
+    MemberEntry entry = directory.get(name);
+    if (entry == null && !(prune && Names.isValidMember(name))) {
+      throw new IllegalArgumentException("unknown member \"" + name + "\"");
+    }
+    if (name.equals(localName)) {
+      // Ignore the request, because this node would immediately refute the intent.
+      return;
+    }
+    LeaveIntent intent = new LeaveIntent(clock.tick(), name, prune);
+    if (entry == null) {
+      rememberPruned(nowNanos, intent);
+    } else {
+      handleLeaveIntent(nowNanos, intent);
+    }
+    broadcasts.intent(name, SerfCodec.encode(intent));
+  }
+
+  long lTime() {
+    return clock.time();
+  }
+}

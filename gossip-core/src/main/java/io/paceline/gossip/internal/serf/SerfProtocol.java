@@ -1,0 +1,497 @@
+package io.paceline.gossip.internal.serf;
+
+import io.paceline.catalog.Bytes;
+import io.paceline.common.internal.memory.HeapAccount;
+import io.paceline.gossip.cluster.KeyringReport;
+import io.paceline.gossip.cluster.Member;
+import io.paceline.gossip.cluster.MemberStatus;
+import io.paceline.gossip.cluster.QueryRequest;
+import io.paceline.gossip.internal.message.Coordinate;
+import io.paceline.gossip.internal.message.PeerAddress;
+import io.paceline.gossip.internal.message.SerfMessage;
+import io.paceline.gossip.internal.message.SerfMessage.JoinIntent;
+import io.paceline.gossip.internal.message.SerfMessage.LeaveIntent;
+import io.paceline.gossip.internal.message.SerfMessage.QueryMessage;
+import io.paceline.gossip.internal.message.SerfMessage.QueryResponse;
+import io.paceline.gossip.internal.message.SerfMessage.Relay;
+import io.paceline.gossip.internal.message.SerfMessage.SerfState;
+import io.paceline.gossip.internal.message.SerfMessage.UserEventMessage;
+import io.paceline.gossip.internal.swim.Counters;
+import io.paceline.gossip.internal.swim.MessageSizer;
+import io.paceline.gossip.internal.swim.PacketBuilder;
+import io.paceline.gossip.internal.swim.SwimConfig;
+import io.paceline.gossip.internal.swim.SwimMath;
+import io.paceline.gossip.internal.swim.SwimMember;
+import io.paceline.gossip.internal.swim.SwimView;
+import io.paceline.gossip.internal.swim.SwimView.PushPullOutcome;
+import io.paceline.gossip.internal.wire.SerfCodec;
+import io.paceline.gossip.internal.wire.WireFormatException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Implements the Serf layer on top of SWIM. It has no clock, sockets, threads or random source of
+ * its own, and uses the SWIM layer's timers. Confined to one thread.
+ *
+ * <p>The main components:
+ *
+ * <ul>
+ *   <li>{@link MemberStates} tracks member status (alive, leaving, left or failed), and {@link
+ *       Intents} handles join and leave intents.
+ *   <li>{@link UserEvents} and {@link EventBuffer} deliver and deduplicate user events.
+ *   <li>{@link Queries} handles queries and responses.
+ *   <li>{@link Vivaldi} computes network coordinates.
+ *   <li>{@link Reconnects} and {@link LeaveSequence} run timer-driven tasks.
+ * </ul>
+ */
+public final class SerfProtocol {
+  private static final Duration REAP_INTERVAL = Duration.ofSeconds(15);
+
+  /** How long intents about unknown members are kept. */
+  private static final Duration INTENT_TIMEOUT = Duration.ofMinutes(5);
+
+  private final String localName;
+  private final SwimView swim;
+  private final SerfConfig config;
+  private final int retransmitMultiplier;
+  private final SerfEvents events;
+
+  private final MemberDirectory directory;
+  private final ListedMembers listedMembers;
+  private final KnownTags tags = new KnownTags();
+  private final Counters<SerfDrop> drops = new Counters<>(SerfDrop.class);
+  private final LamportLimit limit = new LamportLimit();
+  private final RecentIntents recent;
+  private final SerfBroadcasts broadcasts;
+  private final MemberStates states;
+  private final Intents intents;
+  private final UserEvents userEvents;
+  private final Queries queries;
+
+  private final NetworkCoordinates coordinates;
+  private final Reconnects reconnects;
+
+  private final LeaveSequence leaving;
+  private final ClockSync clockSync;
+
+  /** The seeds that this node is currently joining through. */
+  private final Set<PeerAddress> joining = new LinkedHashSet<>();
+
+  /**
+   * The cache key for the encoded state. A list is used instead of a record because linking a
+   * record's equals() on first use would delay the first exchange with a seed by 40 ms.
+   */
+  private List<Object> stateKey = List.of();
+
+  private Bytes encodedState = Bytes.EMPTY;
+
+  /**
+   * Creates the Serf layer.
+   *
+   * @param swim the SWIM layer, not yet started; its delegate must forward events to this layer
+   * @param keys the keyring, or null if gossip is not encrypted
+   */
+  public SerfProtocol(
+      String localName,
+      SwimView swim,
+      SwimConfig swimConfig,
+      SerfConfig config,
+      MessageSizer sizer,
+      RandomGenerator random,
+      @Nullable KeyManager keys,
+      SerfEvents events,
+      HeapAccount heap) {
+    this.localName = localName;
+    this.swim = swim;
+    this.config = config;
+    this.retransmitMultiplier = swimConfig.gossip().retransmitMultiplier();
+    this.events = events;
+    directory = new MemberDirectory(heap);
+    listedMembers = new ListedMembers(directory);
+    heap.utilization(() -> directory.utilization(swimConfig.membersMax()));
+    recent = new RecentIntents(swimConfig.membersMax());
+    broadcasts = new SerfBroadcasts(sizer);
+    coordinates = new NetworkCoordinates(localName, random, drops);
+    states =
+        new MemberStates(
+            directory, tags, swimConfig.membersMax(), events::membership, coordinates::forget);
+    intents = new Intents(localName, directory, states, recent, broadcasts, drops, limit);
+
+    userEvents = new UserEvents(broadcasts, swim.timers(), drops, limit, events::userEvent);
+    queries =
+        new Queries(
+            swim,
+            swimConfig.gossip().interval(),
+            directory,
+            broadcasts,
+            random,
+            drops,
+            limit,
+            keys,
+            events::query);
+    clockSync = new ClockSync(swim, directory, random, userEvents::lTime, queries::lTime);
+
+    reconnects = new Reconnects(directory, swim, random, config.reconnectInterval());
+
+    leaving =
+        new LeaveSequence(
+            config.leavePropagateDelay(),
+            swim,
+            intents,
+            () -> directory.anyLiveExcept(localName),
+            events::leaveFinished);
+  }
+
+  // ---- commands ----
+
+  /**
+   * Starts this layer. May be called before or after the SWIM layer is started.
+   *
+   * @param wallClock the current time, used by {@link LamportLimit}
+   */
+  public void start(long nowNanos, Instant wallClock) {
+    limit.start(nowNanos, wallClock);
+    queries.start(nowNanos);
+    swim.timers().at(nowNanos + REAP_INTERVAL.toNanos(), this::reap);
+    reconnects.start(nowNanos);
+  }
+
+  /**
+   * Joins the cluster through a seed. Unlike a reconnect, a join does not replay earlier user
+   * events.
+   */
+  public void join(long nowNanos, PeerAddress seed, PushPullOutcome outcome) {
+    joining.add(seed);
+    swim.pushPull(
+        nowNanos,
+        seed,
+        true,
+        (now, failure) -> {
+          joining.remove(seed);
+          if (failure.isEmpty() && !leaving.isBegun()) {
+            intents.announceJoin(now);
+          }
+          outcome.accept(now, failure);
+        });
+  }
+
+  /**
+   * Sends an event to all members, including this one.
+   *
+   * @throws IllegalArgumentException if the event is too large, in which case the call has no
+   *     effect
+   */
+  public void fireEvent(long nowNanos, String name, Bytes payload, boolean coalesce) {
+    userEvents.fire(nowNanos, name, payload, coalesce);
+  }
+
+  /**
+   * Sends a query to the cluster, including this member. Results are reported to {@link
+   * SerfEvents#queryProgress}.
+   *
+   * @param token a caller-chosen identifier for this query
+   * @throws IllegalArgumentException if the request is invalid, in which case the call has no
+   *     effect
+   */
+  public void ask(long nowNanos, long token, QueryRequest request) {
+    RequestRules.requireUnreserved(request.name());
+    queries.ask(nowNanos, request, (now, progress) -> events.queryProgress(token, progress));
+  }
+
+  /**
+   * Answers a query.
+   *
+   * @return false if the query has timed out or was already answered
+   * @throws IllegalArgumentException if the response is too large; the caller may respond again
+   */
+  public boolean respond(long nowNanos, long query, Bytes payload) {
+    return queries.respond(nowNanos, query, payload);
+  }
+
+  /**
+   * Lists or changes the keys on all members.
+   *
+   * @param key the key to operate on; empty when listing keys
+   * @param out called once with the result; subject to the same rules as {@link SerfEvents} methods
+   * @throws IllegalArgumentException if too many queries are running, in which case the call has no
+   *     effect
+   */
+  public void operateKeys(
+      long nowNanos, KeyOperation operation, Bytes key, Consumer<KeyringReport> out) {
+    queries.keyQueries().run(nowNanos, operation, key, out);
+  }
+
+  /**
+   * Marks a failed member as left.
+   *
+   * @param prune whether to remove the member from all member lists
+   * @throws IllegalArgumentException if the member is unknown, in which case the call has no effect
+   */
+  public void forceLeave(long nowNanos, String name, boolean prune) {
+    intents.forceLeave(nowNanos, name, prune);
+  }
+
+  /**
+   * Starts a graceful leave. {@link SerfEvents#leaveFinished} is called when it completes.
+   * Idempotent.
+   */
+  public void leave(long nowNanos) {
+    leaving.begin(nowNanos);
+  }
+
+  // ---- accessors ----
+
+  /**
+   * Returns all members in any status, ordered by name. The same instance is returned until
+   * something changes.
+   */
+  public List<Member> members() {
+    directory.refreshLocal(swim.local());
+    return directory.members();
+  }
+
+  public Member localMember() {
+    return directory.refreshLocal(swim.local()).view();
+  }
+
+  /** Returns the number of alive or leaving members, including this one. */
+  public int membersUp() {
+    return directory.up();
+  }
+
+  /** Returns whether a member with the given name and address is known, in any status. */
+  public boolean isMemberAt(String name, PeerAddress address) {
+    MemberEntry entry = directory.get(name);
+    return entry != null && entry.swim().address().equals(address);
+  }
+
+  /** Returns the most recently departed member with the given address, or null if there is none. */
+  public @Nullable FormerMember formerMemberAt(PeerAddress address) {
+    return directory.formerMemberAt(address);
+  }
+
+  /** Decodes a member's tags. The result is empty if they are malformed. */
+  public Map<String, String> tags(Bytes meta) {
+    return tags.of(meta);
+  }
+
+  /**
+   * Returns the coordinates of this member and of all peers that acked its pings, keyed by member
+   * name.
+   */
+  public Map<String, Coordinate> coordinates() {
+    return coordinates.all();
+  }
+
+  public Set<String> membersWithCoordinate() {
+    return coordinates.members();
+  }
+
+  /**
+   * Returns the number of broadcasts in each queue (intents, queries and events), keyed by queue
+   * name.
+   */
+  public Map<String, Integer> queued() {
+    return broadcasts.sizes();
+  }
+
+  /** Returns how many messages from peers were dropped for each reason. */
+  public Counters<SerfDrop> drops() {
+    return drops;
+  }
+
+  // ---- messages ----
+
+  /** Handles the body of a user message, from a packet or a stream. */
+  public void onUserMessage(long nowNanos, Bytes body) {
+    SerfMessage message = decode(body);
+    if (message == null) {
+      return;
+    }
+    switch (message.type()) {
+      case LEAVE_INTENT -> intents.onLeave(nowNanos, (LeaveIntent) message, body);
+      case JOIN_INTENT -> intents.onJoin(nowNanos, (JoinIntent) message, body);
+      case USER_EVENT -> userEvents.onEvent(nowNanos, (UserEventMessage) message, body);
+      case QUERY -> queries.onQuery(nowNanos, (QueryMessage) message, body);
+      case QUERY_RESPONSE -> queries.onResponse(nowNanos, (QueryResponse) message);
+      case RELAY -> queries.onRelay((Relay) message);
+      case STATE -> drops.increment(SerfDrop.MALFORMED); // only valid in a push/pull
+    }
+    clockSync.check(nowNanos);
+  }
+
+  private @Nullable SerfMessage decode(Bytes body) {
+    try {
+      return SerfCodec.decode(body);
+    } catch (WireFormatException e) {
+      drops.increment(SerfDrop.MALFORMED);
+      return null;
+    }
+  }
+
+  public void fill(PacketBuilder packet) {
+    if (broadcasts.isEmpty()) {
+      return;
+    }
+    broadcasts.fill(packet, SwimMath.retransmitLimit(retransmitMultiplier, clusterSize()));
+  }
+
+  /** Returns the cluster size. As in the SWIM layer, the local member is always counted. */
+  private int clusterSize() {
+    return directory.up() + (swim.local().state().isDown() ? 1 : 0);
+  }
+
+  public boolean hasBroadcasts() {
+    return !broadcasts.isEmpty();
+  }
+
+  // ---- push/pull ----
+
+  /**
+   * Returns this layer's encoded state. The encoding is cached, because it lists every member and
+   * rarely changes between push/pulls.
+   */
+  public Bytes localState(long nowNanos) {
+    List<MemberEntry> listed = listedMembers.next(nowNanos);
+    List<Object> current =
+        List.of(
+            directory.changes(),
+            listed,
+            intents.lTime(),
+            userEvents.lTime(),
+            userEvents.events(),
+            queries.lTime());
+    if (!current.equals(stateKey)) {
+      stateKey = current;
+      encodedState = encodeState(listed);
+    }
+    return encodedState;
+  }
+
+  private Bytes encodeState(List<MemberEntry> listed) {
+    Map<String, Long> statusLTimes = new LinkedHashMap<>(2 * listed.size());
+    List<String> left = new ArrayList<>();
+    for (MemberEntry entry : listed) {
+      statusLTimes.put(entry.name(), entry.statusLTime());
+      if (entry.status() == MemberStatus.LEFT) {
+        left.add(entry.name());
+      }
+    }
+    return SerfCodec.encode(
+        new SerfState(
+            intents.lTime(),
+            statusLTimes,
+            left,
+            userEvents.lTime(),
+            userEvents.events(),
+            queries.lTime()));
+  }
+
+  /**
+   * Returns whether a peer's state equals the cached local state, in which case there is nothing to
+   * merge. On a match, the cache adopts the peer's bytes so that a thousand simulated engines can
+   * share one copy.
+   */
+  private boolean isLocalState(Bytes state) {
+    if (!state.equals(encodedState)) {
+      return false;
+    }
+    encodedState = state;
+    return true;
+  }
+
+  public void mergeState(long nowNanos, Bytes state, boolean join) {
+    if (state.isEmpty()) {
+      // The peer runs plain memberlist, without Serf.
+      return;
+    }
+    if (!join && isLocalState(state)) {
+      // Nothing to merge. This is the common case in a converged cluster.
+      return;
+    }
+    if (decode(state) instanceof SerfState decoded) {
+      intents.merge(nowNanos, decoded);
+      boolean fromSeed = join && !joining.isEmpty();
+      queries.merge(nowNanos, decoded.queryLTime(), fromSeed);
+      userEvents.merge(nowNanos, decoded, fromSeed);
+      if (!fromSeed) {
+        clockSync.check(nowNanos);
+      }
+    } else {
+      drops.increment(SerfDrop.MALFORMED);
+    }
+  }
+
+  public void onPushPullDone(boolean merged) {
+    if (merged) {
+      clockSync.onShared();
+    }
+  }
+
+  // ---- SWIM events ----
+
+  public Bytes ackPayload() {
+    return coordinates.ackPayload();
+  }
+
+  public void onPingAcked(SwimMember peer, long rttNanos, Bytes payload) {
+    coordinates.onPingAcked(peer.name(), rttNanos, payload);
+  }
+
+  public void onJoined(long nowNanos, SwimMember member) {
+    states.onJoined(member, recent.take(member.name()));
+    intents.watchIfLeaving(nowNanos, member.name());
+  }
+
+  public void onUpdated(SwimMember before, SwimMember member) {
+    states.onUpdated(before, member);
+  }
+
+  public void onDown(long nowNanos, SwimMember member) {
+    states.onDown(nowNanos, member);
+  }
+
+  public boolean isRememberedDead(String name) {
+    MemberEntry entry = directory.get(name);
+    return entry != null && entry.status() == MemberStatus.FAILED;
+  }
+
+  // ---- reaping ----
+
+  // Failed and left members are removed after their timeouts, as are intents about unknown members.
+
+  private void reap(long nowNanos) {
+    intents.expireLeaving(nowNanos);
+    recent.expire(nowNanos - INTENT_TIMEOUT.toNanos());
+    reap(directory.failed(), nowNanos - config.reconnectTimeout().toNanos());
+    reap(directory.left(), nowNanos - config.tombstoneTimeout().toNanos());
+    swim.timers().at(nowNanos + REAP_INTERVAL.toNanos(), this::reap);
+  }
+
+  private void reap(NavigableSet<MemberEntry> departed, long beforeNanos) {
+    List<MemberEntry> overdue =
+        departed.stream()
+            .takeWhile(entry -> entry.departedAtNanos() - beforeNanos < 0)
+            .filter(entry -> !entry.name().equals(localName))
+            .toList();
+    overdue.forEach(states::forget);
+  }
+
+  /**
+   * A member that failed or left.
+   *
+   * @param departedAtNanos the engine time at which the member was declared dead or announced its
+   *     leave
+   */
+  public record FormerMember(String name, long departedAtNanos) {}
+}

@@ -1,0 +1,200 @@
+package io.paceline.gossip.internal.serf;
+
+import io.paceline.catalog.Bytes;
+import io.paceline.gossip.cluster.UserEvent;
+import io.paceline.gossip.internal.message.SerfMessage.SerfState;
+import io.paceline.gossip.internal.message.SerfMessage.SerfState.EventsAt;
+import io.paceline.gossip.internal.message.SerfMessage.UserEventMessage;
+import io.paceline.gossip.internal.swim.Counters;
+import io.paceline.gossip.internal.swim.DeadlineQueue;
+import io.paceline.gossip.internal.swim.DeadlineQueue.Timer;
+import io.paceline.gossip.internal.wire.SerfCodec;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends and receives user events. Each member delivers an event once and rebroadcasts it unchanged.
+ * Events are not reordered, so delivery only roughly follows Lamport time order.
+ */
+final class UserEvents {
+
+  /**
+   * The maximum number of distinct event names that can be held for coalescing. Exceeding it
+   * flushes all pending events.
+   */
+  static final int NAMES_MAX = 1024;
+
+  /**
+   * The maximum number of pending events with the same name and Lamport time. Such events cannot be
+   * coalesced, because none is newer than the others.
+   */
+  private static final int EVENTS_PER_NAME_MAX = 64;
+
+  /** The maximum encoded size of an outgoing event. */
+  static final int BYTES_MAX = 512;
+
+  /**
+   * The maximum size of an incoming event. Matches the largest limit that Serf can be configured
+   * with.
+   */
+  private static final int RECEIVED_BYTES_MAX = 9 * 1024;
+
+  private static final Duration COALESCE_PERIOD = Duration.ofSeconds(3);
+  private static final Duration QUIESCENT_PERIOD = Duration.ofSeconds(1);
+
+  private final SerfBroadcasts broadcasts;
+
+  private final Counters<SerfDrop> drops;
+  private final EventBuffer buffer = new EventBuffer();
+  private final LamportClock clock;
+
+  private final DeadlineQueue timers;
+  private final Consumer<UserEvent> out;
+  private final Map<String, List<UserEvent>> latest = new LinkedHashMap<>();
+
+  private @Nullable Timer period;
+  private @Nullable Timer quiescent;
+
+  UserEvents(
+      SerfBroadcasts broadcasts,
+      DeadlineQueue timers,
+      Counters<SerfDrop> drops,
+      LamportLimit limit,
+      Consumer<UserEvent> out) {
+    this.broadcasts = broadcasts;
+    this.timers = timers;
+    this.out = out;
+    this.drops = drops;
+    this.clock = new LamportClock(limit);
+  }
+
+  /**
+   * Sends an event to all members, including this one.
+   *
+   * @throws IllegalArgumentException if the event is too large, in which case the call has no
+   *     effect
+   */
+  void fire(long nowNanos, String name, Bytes payload, boolean coalesce) {
+    UserEventMessage event = new UserEventMessage(clock.time(), name, payload, coalesce);
+    Bytes body = SerfCodec.encode(event);
+    RequestRules.requireSize("user event", body, BYTES_MAX);
+    handleUserEvent(nowNanos, event);
+    broadcasts.event(body);
+  }
+
+  /** Handles a gossiped event, rebroadcasting it if it is new. */
+  void onEvent(long nowNanos, UserEventMessage event, Bytes body) {
+    if (handleUserEvent(nowNanos, event) && broadcasts.fits(body)) {
+      broadcasts.event(body);
+    }
+  }
+
+  /**
+   * Merges a peer's recent events.
+   *
+   * @param ignoreOld whether to skip events that were fired before this node joined
+   */
+  void merge(long nowNanos, SerfState state, boolean ignoreOld) {
+    if (clock.witness(nowNanos, state.eventLTime() - 1) && ignoreOld) {
+      buffer.raiseFloor(state.eventLTime());
+    }
+    for (EventsAt at : state.events()) {
+      for (SerfState.Event event : at.events()) {
+        handleUserEvent(
+            nowNanos, new UserEventMessage(at.lTime(), event.name(), event.payload(), false));
+      }
+    }
+  }
+
+  private boolean handleUserEvent(long nowNanos, UserEventMessage event) {
+    if (event.name().length() + event.payload().size() > RECEIVED_BYTES_MAX) {
+      drops.increment(SerfDrop.OVERSIZED);
+      return false;
+    }
+    if (!clock.witness(nowNanos, event.lTime())) {
+      drops.increment(SerfDrop.IMPLAUSIBLE_TIME);
+      return false;
+    }
+    switch (buffer.offer(event, clock.time())) {
+      case NEW -> {
+        deliver(
+            nowNanos, UserEvent.of(event.lTime(), event.name(), event.payload(), event.coalesce()));
+        return true;
+      }
+      case DUPLICATE -> {}
+      case OLD -> drops.increment(SerfDrop.OLD);
+      case EXCESS -> drops.increment(SerfDrop.EXCESS);
+    }
+    return false;
+  }
+
+  long lTime() {
+    return clock.time();
+  }
+
+  List<EventsAt> events() {
+    return buffer.events();
+  }
+
+  // ---- coalescing ----
+
+  /*
+   * Delivers an event. Of a burst of events with one name, only the latest is delivered, after the
+   * quiescent period or the coalesce period. Events without the coalesce flag are delivered
+   * immediately.
+   */
+
+  private void deliver(long nowNanos, UserEvent event) {
+    if (!event.coalesce()) {
+      out.accept(event);
+      return;
+    }
+    keep(event);
+    if (latest.size() > NAMES_MAX) {
+      flush();
+    } else {
+      rearm(nowNanos);
+    }
+  }
+
+  private void keep(UserEvent event) {
+    List<UserEvent> kept = latest.computeIfAbsent(event.name(), name -> new ArrayList<>(1));
+    if (!kept.isEmpty() && event.lTime() > kept.get(0).lTime()) {
+      kept.clear();
+    }
+    boolean older = !kept.isEmpty() && event.lTime() < kept.get(0).lTime();
+    if (!older && kept.size() < EVENTS_PER_NAME_MAX) {
+      kept.add(event);
+    }
+  }
+
+  private void rearm(long nowNanos) {
+    if (period == null) {
+      period = timers.at(nowNanos + COALESCE_PERIOD.toNanos(), now -> flush());
+    }
+    if (quiescent != null) {
+      quiescent.cancel();
+    }
+    quiescent = timers.at(nowNanos + QUIESCENT_PERIOD.toNanos(), now -> flush());
+  }
+
+  private void flush() {
+    List<UserEvent> due = new ArrayList<>();
+    latest.values().forEach(due::addAll);
+    latest.clear();
+    if (period != null) {
+      period.cancel();
+      period = null;
+    }
+    if (quiescent != null) {
+      quiescent.cancel();
+      quiescent = null;
+    }
+    due.forEach(out);
+  }
+}

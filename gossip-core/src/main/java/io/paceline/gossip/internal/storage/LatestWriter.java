@@ -1,0 +1,62 @@
+package io.paceline.gossip.internal.storage;
+
+import java.io.IOException;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes a file in the background after a delay. Requests made during the delay are coalesced into
+ * a single write of the latest state. Thread-safe.
+ */
+final class LatestWriter {
+  private static final Logger LOG = LoggerFactory.getLogger(LatestWriter.class);
+
+  /** Writes the current state. */
+  @FunctionalInterface
+  interface Write {
+    void run() throws IOException;
+  }
+
+  private final ScheduledExecutorService executor;
+  private final String what;
+  private final LongSupplier delayMillis;
+  private final Write write;
+
+  private final AtomicBoolean due = new AtomicBoolean();
+
+  LatestWriter(
+      ScheduledExecutorService executor, String what, LongSupplier delayMillis, Write write) {
+    this.executor = executor;
+    this.what = what;
+    this.delayMillis = delayMillis;
+    this.write = write;
+  }
+
+  /** Schedules a write, unless one is pending. */
+  void touch() {
+    if (due.compareAndSet(false, true)) {
+      try {
+        executor.schedule(this::flush, delayMillis.getAsLong(), TimeUnit.MILLISECONDS);
+      } catch (RejectedExecutionException e) {
+        // The write is not lost, because the store calls flush() when it closes.
+        LOG.debug("could not schedule a write of {}: the node is closing", what, e);
+      }
+    }
+  }
+
+  /** Writes now if something changed since the last write. */
+  void flush() {
+    if (due.compareAndSet(true, false)) {
+      try {
+        write.run();
+      } catch (IOException | RuntimeException e) {
+        LOG.error("could not store {} in the data directory", what, e);
+      }
+    }
+  }
+}

@@ -1,0 +1,74 @@
+package io.paceline.gossip.internal.swim;
+
+import io.paceline.catalog.Bytes;
+import io.paceline.gossip.internal.message.Message.Ack;
+import io.paceline.gossip.internal.message.Message.Ping;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Tracks incoming crash watches, the connections that peers keep open to the local member; see
+ * {@link CrashWatches}. Watches have their own connection limit, so they don't compete with other
+ * streams for slots.
+ *
+ * <p>Watches from unknown members are accepted, because a peer may learn about this member before
+ * this member learns about it. When the limit is reached, the oldest watch is closed, skipping
+ * watches from this member's predecessors on the ring.
+ */
+final class AcceptedWatches {
+  private record Accepted(String watcher, DeadlineQueue.Timer expiry) {}
+
+  private final SwimCore core;
+  private final CrashWatches own;
+
+  /** The accepted watches, oldest first. */
+  private final Map<StreamId, Accepted> accepted = new LinkedHashMap<>();
+
+  AcceptedWatches(SwimCore core, CrashWatches own) {
+    this.core = core;
+    this.own = own;
+  }
+
+  void onPing(long nowNanos, StreamId stream, Ping ping) {
+    if (accepted.size() >= SwimLimits.WATCHES_MAX) {
+      evict(nowNanos);
+    }
+    // Expire the watch eventually. Watchers renew their watches, so the timer fires only if the
+    // watcher's host is gone.
+    DeadlineQueue.Timer expiry =
+        core.timers.at(nowNanos + 2 * CrashWatches.RENEWAL_NANOS, now -> close(stream));
+    accepted.put(stream, new Accepted(ping.sourceNode(), expiry));
+    core.out.keepStream(stream);
+    core.out.reply(stream, new Ack(ping.seqNo(), Bytes.EMPTY));
+  }
+
+  void onStreamEnded(StreamId stream) {
+    Accepted ended = accepted.remove(stream);
+    if (ended != null) {
+      ended.expiry.cancel();
+    }
+  }
+
+  private void evict(long nowNanos) {
+    List<String> expected = own.ring().predecessors(core.localName);
+    StreamId oldest = accepted.keySet().iterator().next();
+    close(
+        accepted.entrySet().stream()
+            .filter(one -> !expected.contains(one.getValue().watcher))
+            .map(Map.Entry::getKey)
+            .findFirst()
+            .orElse(oldest));
+    core.counters.increment(SwimCounter.WATCHES_EVICTED);
+    core.warn(
+        nowNanos,
+        "more than "
+            + SwimLimits.WATCHES_MAX
+            + " peers watch this member; closing the oldest watch");
+  }
+
+  private void close(StreamId stream) {
+    onStreamEnded(stream);
+    core.out.closeStream(stream);
+  }
+}

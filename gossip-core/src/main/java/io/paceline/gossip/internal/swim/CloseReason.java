@@ -1,0 +1,33 @@
+package io.paceline.gossip.internal.swim;
+
+/** Why a stream ended before the engine closed it. */
+public enum CloseReason {
+  /** The connection was refused because nothing is listening on the port. */
+  REFUSED("connection refused"),
+  /** The connection failed for another reason, such as a missing route or no response. */
+  CONNECT_FAILED("connection failed"),
+  CLOSED_BY_PEER("closed by the peer"),
+  /** The stream stalled for longer than the profile's stream timeout. */
+  TIMED_OUT("timed out"),
+  MALFORMED("unreadable response; check that both members have the same key and cluster name"),
+  TOO_LARGE("the response is too large for this member"),
+  IO_ERROR("connection broke");
+
+  private final String text;
+
+  CloseReason(String text) {
+    this.text = text;
+  }
+
+  /**
+   * Returns whether the failure was caused by the connection itself rather than by the data sent
+   * over it.
+   */
+  boolean isConnectionFailure() {
+    return this == REFUSED || this == CONNECT_FAILED || this == TIMED_OUT || this == IO_ERROR;
+  }
+
+  public String text() {
+    return text;
+  }
+}

@@ -1,0 +1,119 @@
+package io.paceline.gossip.internal.swim;
+
+import io.paceline.gossip.internal.swim.PendingPings.PendingPing;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Estimates the round-trip time to each peer as the minimum of its recent samples, like NTP's clock
+ * filter (RFC 5905, section 10). Taking the minimum filters out process pauses, which can only
+ * inflate a sample; a JVM that is starting up can take 100 ms to send its first ack. All per-peer
+ * timeouts scale with the estimate (rule S2). Network coordinates are not used because they take
+ * minutes to converge.
+ */
+final class PeerRoundTrips {
+  private static final int WINDOW = 3;
+
+  /**
+   * The threshold below which an estimate is too small to affect any timeout and needs no extra
+   * samples.
+   */
+  private static final long NEGLIGIBLE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+
+  /** The round-trip time to assume before the first measurement. */
+  private static final long INITIAL_NANOS = TimeUnit.MILLISECONDS.toNanos(60);
+
+  /**
+   * The number of peers to sample when estimating the round-trip time to an unmeasured peer. Their
+   * median is used.
+   */
+  private static final int MEDIAN_OF = 9;
+
+  private final SwimCore core;
+  private final PendingPings pings;
+  private final Map<String, Queue<Long>> samplesByPeer = new HashMap<>();
+
+  PeerRoundTrips(SwimCore core, PendingPings pings) {
+    this.core = core;
+    this.pings = pings;
+  }
+
+  /**
+   * Records a sample from a probe or a watch handshake. These samples can be minutes apart, so
+   * extra pings are sent to fill a new peer's sample window quickly (NTP: iburst).
+   */
+  void record(long nowNanos, String peer, long nanos) {
+    if (!core.table.isUp(peer)) {
+      return;
+    }
+    Queue<Long> samples = samplesByPeer.computeIfAbsent(peer, name -> new ArrayDeque<>(WINDOW));
+    if (samples.size() == WINDOW) {
+      samples.remove();
+    }
+    samples.add(Math.min(nanos, longestNanos()));
+    if (samples.size() < WINDOW && nanos(peer) > NEGLIGIBLE_NANOS) {
+      core.timers.at(
+          nowNanos + core.config.gossip().interval().toNanos(), now -> measure(now, peer));
+    }
+  }
+
+  private void measure(long sentNanos, String peer) {
+    SwimMember member = core.table.get(peer);
+    if (member != null && member.state().isUp()) {
+      PendingPing ping = pings.addForAddress(peer, member.address());
+      ping.whenAcked(
+          (now, from, ack) -> {
+            ping.end();
+            record(now, peer, now - sentNanos);
+          });
+      ping.timeoutAt(sentNanos + longestNanos(), now -> ping.end());
+      ping.sendUdp();
+    }
+  }
+
+  /**
+   * Returns the maximum round-trip time estimate. The cap prevents a peer from stalling probes by
+   * acking more and more slowly.
+   */
+  private long longestNanos() {
+    return core.config.probe().interval().toNanos();
+  }
+
+  void onMember(SwimMember member) {
+    if (member.state().isDown()) {
+      samplesByPeer.remove(member.name());
+    }
+  }
+
+  long nanos(String peer) {
+    Queue<Long> samples = samplesByPeer.get(peer);
+    if (samples != null) {
+      return Collections.min(samples);
+    }
+    List<Long> others =
+        samplesByPeer.keySet().stream().limit(MEDIAN_OF).map(this::nanos).sorted().toList();
+    return others.isEmpty() ? INITIAL_NANOS : others.get((others.size() - 1) / 2);
+  }
+
+  /** Returns the estimates for the peers that have been measured, keyed by name. */
+  Map<String, Long> measuredNanos() {
+    Map<String, Long> measured = new HashMap<>(); // iteration order is irrelevant
+    samplesByPeer.forEach((peer, samples) -> measured.put(peer, Collections.min(samples)));
+    return measured;
+  }
+
+  /** Returns how long to wait for one round trip, with a margin for jitter. */
+  long timeoutNanos(String peer) {
+    return nanos(peer) * 3 / 2;
+  }
+
+  /** Returns the ack timeout for a direct ping. */
+  long probeTimeoutNanos(String peer) {
+    return Math.max(core.config.probe().timeout().toNanos(), timeoutNanos(peer));
+  }
+}

@@ -1,0 +1,254 @@
+package io.paceline.gossip.internal.swim;
+
+import io.paceline.catalog.Bytes;
+import io.paceline.common.internal.ratelimit.TokenBucket;
+import io.paceline.gossip.internal.message.Message;
+import io.paceline.gossip.internal.message.Message.Ack;
+import io.paceline.gossip.internal.message.Message.IndirectPing;
+import io.paceline.gossip.internal.message.Message.Nack;
+import io.paceline.gossip.internal.message.Message.Ping;
+import io.paceline.gossip.internal.message.Message.Suspect;
+import io.paceline.gossip.internal.message.PeerAddress;
+import io.paceline.gossip.internal.message.SwimState;
+import io.paceline.gossip.internal.swim.PendingPings.PendingPing;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Responds to direct, TCP and indirect pings from peers (memberlist: handlePing). */
+final class PingResponder {
+  private static final int DEAD_MESSAGES_PER_SECOND = 16;
+
+  private static final int NACK_PERCENT = 80;
+
+  private final SwimCore core;
+  private final LocalMember local;
+  private final Dissemination gossip;
+
+  private final PeerPaths paths;
+  private final EarlyPushPulls earlyPushPulls;
+  private final TokenBucket deadMessages = new TokenBucket(DEAD_MESSAGES_PER_SECOND);
+
+  private final PendingPings pings;
+  private final TokenBucket nonMembers =
+      new TokenBucket(SwimLimits.NON_MEMBER_INDIRECT_PINGS_PER_SECOND);
+  private int indirectPingsRunning;
+
+  PingResponder(
+      SwimCore core,
+      LocalMember local,
+      Dissemination gossip,
+      PendingPings pings,
+      PeerPaths paths,
+      EarlyPushPulls earlyPushPulls) {
+    this.core = core;
+    this.local = local;
+    this.gossip = gossip;
+    this.pings = pings;
+    this.paths = paths;
+    this.earlyPushPulls = earlyPushPulls;
+  }
+
+  /**
+   * Acks a ping. Broadcasts are not piggybacked on acks to non-members, because that would amplify
+   * a 50-byte ping into a 1,400-byte response and waste retransmissions. The ping's source field
+   * can be forged, so the sender counts as a member only if the datagram actually came from the
+   * member's address.
+   */
+  void onPing(long nowNanos, PeerAddress from, Ping ping) {
+    if (!isForUs(ping)) {
+      return;
+    }
+    PeerAddress to = replyAddress(from, ping.source());
+    boolean isItself = to.equals(from);
+    // Don't count a ping with a target address as contact. Such pings are not probes and may be
+    // sent to every member, so counting them would stop all members from probing the sender.
+    boolean postponesProbe = isItself && ping.target() == null;
+    SwimMember member = postponesProbe ? core.table.recordContact(to) : core.table.at(to);
+    Bytes payload = member == null ? Bytes.EMPTY : core.delegate.ackPayload();
+    Ack ack =
+        new Ack(ping.seqNo(), payload, seenElsewhere(from, ping), uptimeMillis(nowNanos, ping));
+    if (member != null && isItself && isSentBy(member, ping)) {
+      gossip.sendWithBroadcasts(nowNanos, member, ack);
+    } else {
+      core.out.packet(to, List.of(ack), false);
+    }
+    // Also ack to the datagram's source, in case the sender's advertised address is unreachable.
+    // Skip this for an alive member if gossip is authenticated, so that a ping replayed from
+    // elsewhere gets no ack.
+    if (!isItself
+        && !(core.admission.isAuthenticated()
+            && member != null
+            && member.state() == SwimState.ALIVE)) {
+      core.out.packet(from, List.of(withoutPayload(ack)), false);
+    }
+    // Skip the lookup by name in the common case, where the sender is an alive member.
+    if (member == null || member.state().isDown() || !member.name().equals(ping.sourceNode())) {
+      core.table.reclaimAddress(ping.sourceNode(), from);
+      onUnknownPinger(nowNanos, from, ping);
+    }
+  }
+
+  /**
+   * Handles a ping from a member that is not known to be alive. The ping itself is not trusted. If
+   * the sender is recorded as dead or left, replies with the corresponding dead message so that the
+   * sender can refute it.
+   */
+  private void onUnknownPinger(long nowNanos, PeerAddress from, Ping ping) {
+    String name = ping.sourceNode();
+    if (ping.node().isEmpty() || name.isEmpty() || core.table.isUp(name)) {
+      return;
+    }
+    SwimMember former = core.table.get(name);
+    if (former != null && former.address().equals(from) && deadMessages.tryTake(nowNanos)) {
+      core.out.packet(from, List.of(former.suspectOrDeadMessage(core.localName)), false);
+    }
+    earlyPushPulls.onUnknownMember(nowNanos, name);
+  }
+
+  /** Acks a ping received on an incoming stream. */
+  void onTcpPing(long nowNanos, StreamId stream, Ping ping) {
+    if (isForUs(ping)) {
+      core.out.reply(
+          stream, new Ack(ping.seqNo(), Bytes.EMPTY, null, uptimeMillis(nowNanos, ping)));
+      SwimMember sender = core.table.get(ping.sourceNode());
+      // A TCP ping means that the sender got no ack over UDP, so check for a firewall.
+      if (sender != null && !core.isLocal(sender.name())) {
+        paths.check(nowNanos, sender.address());
+      }
+    } else {
+      core.out.closeStream(stream);
+    }
+  }
+
+  /**
+   * Returns whether the ping names the given member as its sender. Pings from older versions don't
+   * include the sender's name.
+   */
+  private static boolean isSentBy(SwimMember member, Ping ping) {
+    return ping.sourceNode().isEmpty()
+        ? member.state() == SwimState.ALIVE
+        : member.state().isUp() && member.name().equals(ping.sourceNode());
+  }
+
+  boolean isForUs(Ping ping) {
+    return (ping.node().isEmpty() || core.isLocal(ping.node()))
+        && (ping.target() == null || ping.target().equals(core.localAddress()));
+  }
+
+  /**
+   * Returns the datagram's source address if the sender advertises a different IP address and is
+   * not known to be alive; otherwise returns null. A difference in address family is ignored,
+   * because a dual-stack host sends from whichever family the receiver uses.
+   */
+  private @Nullable PeerAddress seenElsewhere(PeerAddress from, Ping ping) {
+    if (!ping.advertisesOtherIp(from)) {
+      return null;
+    }
+    SwimMember sender = core.table.get(ping.sourceNode());
+    return sender != null && sender.state().isUp() ? null : from;
+  }
+
+  private long uptimeMillis(long nowNanos, Ping ping) {
+    return ping.target() == null ? 0 : local.uptimeMillis(nowNanos);
+  }
+
+  private static Ack withoutPayload(Ack ack) {
+    return new Ack(ack.seqNo(), Bytes.EMPTY, ack.seen(), ack.uptimeMillis());
+  }
+
+  /**
+   * Returns the address to reply to. The message's source field is used only if it is a member's
+   * address; otherwise the reply goes to the datagram's sender. This prevents a non-member from
+   * directing acks at a third party.
+   */
+  private PeerAddress replyAddress(PeerAddress from, @Nullable PeerAddress source) {
+    if (source == null || source.equals(from) || core.table.at(source) == null) {
+      return from;
+    }
+    return source;
+  }
+
+  // ---- indirect pings ----
+
+  /*
+   * This node pings a target on behalf of a peer (SWIM's ping-req). A timely ack is forwarded.
+   * Otherwise a nack is sent, so that the requester can distinguish a dead target from a fault in
+   * its own network.
+   *
+   * Requests between members are bounded by the number of concurrent pings. If the requester or the
+   * target is unknown, the request may be a reflection attack, or a join broadcast may be in
+   * transit. Such requests are rate-limited, and their acks carry no broadcasts.
+   *
+   * The nack is sent at 80 % of the probe timeout, as in Lifeguard. The requester's round ends one
+   * timeout after its request. memberlist waits the full timeout, so its nacks arrive too late and
+   * every failed probe degrades the requester's local health. An ack that arrives after the nack is
+   * still forwarded.
+   */
+
+  private record Task(
+      IndirectPing request, PeerAddress requester, boolean amongMembers, PendingPing ping) {}
+
+  /** Sends a ping on behalf of a peer, unless a limit is reached. */
+  void onIndirectPing(long nowNanos, PeerAddress from, IndirectPing request) {
+    PeerAddress requester = replyAddress(from, request.source());
+    PeerAddress target = request.target().withDefaultPort(core.localAddress().port());
+    boolean amongMembers = core.table.at(from) != null && core.table.at(target) != null;
+    if (!SwimLimits.isHost(target.ip()) || !hasRoom(nowNanos, amongMembers)) {
+      core.counters.increment(SwimCounter.INDIRECT_PINGS_REFUSED);
+      return;
+    }
+    long timeoutNanos = pings.roundTrips().probeTimeoutNanos(request.node());
+    long nackNanos = timeoutNanos * NACK_PERCENT / 100;
+    Task task = new Task(request, requester, amongMembers, pings.add(request.node(), target));
+    indirectPingsRunning++;
+    task.ping.whenAcked((now, sender, ack) -> onAck(now, task));
+    task.ping.timeoutAt(nowNanos + nackNanos, now -> onLate(now, task, timeoutNanos - nackNanos));
+    task.ping.sendUdp();
+  }
+
+  private boolean hasRoom(long nowNanos, boolean amongMembers) {
+    return indirectPingsRunning < SwimLimits.INDIRECT_PINGS_MAX
+        && (amongMembers || nonMembers.tryTake(nowNanos));
+  }
+
+  private void respond(long nowNanos, Task task, Message message) {
+    if (task.amongMembers) {
+      gossip.sendWithBroadcasts(nowNanos, task.requester, message);
+    } else {
+      core.out.packet(task.requester, List.of(message), false);
+    }
+  }
+
+  private void onLate(long nowNanos, Task task, long restNanos) {
+    task.ping.timeoutAt(nowNanos + restNanos, now -> end(task));
+    if (task.request.nack()) {
+      respond(nowNanos, task, new Nack(task.request.seqNo()));
+    }
+    confirmIfDead(nowNanos, task);
+  }
+
+  /**
+   * Confirms the requester's suspicion if the target is already known to be dead. Other members
+   * have stopped probing the target, so the suspicion would otherwise stay unconfirmed and take six
+   * times as long to expire (rule M4).
+   */
+  private void confirmIfDead(long nowNanos, Task task) {
+    SwimMember target = core.table.get(task.request.node());
+    if (task.amongMembers
+        && target != null
+        && target.state() == SwimState.DEAD
+        && target.address().equals(task.request.target())) {
+      respond(nowNanos, task, new Suspect(target.incarnation(), target.name(), core.localName));
+    }
+  }
+
+  private void onAck(long nowNanos, Task task) {
+    end(task);
+    respond(nowNanos, task, new Ack(task.request.seqNo(), Bytes.EMPTY));
+  }
+
+  private void end(Task task) {
+    task.ping.end();
+    indirectPingsRunning--;
+  }
+}

@@ -1,0 +1,54 @@
+package io.paceline.gossip.internal.swim;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+
+/**
+ * Keeps the last {@value #PER_MEMBER_MAX} suspicion events for each of the {@value #MEMBERS_MAX}
+ * most recently suspected members. A member's history outlives its entry in the member table.
+ * Departed members are evicted first, so that a stream of short-lived members cannot displace the
+ * history of current ones.
+ */
+final class SuspicionHistory {
+  static final int PER_MEMBER_MAX = 32;
+  static final int MEMBERS_MAX = 256;
+
+  private final Predicate<String> isUp;
+  private final Map<String, Deque<SuspicionRecord>> byMember = new LinkedHashMap<>();
+
+  /** Creates an empty history. {@code isUp} tests whether the named member is alive or suspect. */
+  SuspicionHistory(Predicate<String> isUp) {
+    this.isUp = isUp;
+  }
+
+  void add(String member, SuspicionRecord entry) {
+    Deque<SuspicionRecord> lines = byMember.remove(member);
+    if (lines == null) {
+      lines = new ArrayDeque<>();
+      dropOldestMember();
+    }
+    // Reinsert the member at the end of the map, so that it is evicted last.
+    byMember.put(member, lines);
+    if (lines.size() == PER_MEMBER_MAX) {
+      lines.removeFirst();
+    }
+    lines.addLast(entry);
+  }
+
+  private void dropOldestMember() {
+    if (byMember.size() == MEMBERS_MAX) {
+      String oldest = byMember.keySet().iterator().next();
+      byMember.remove(byMember.keySet().stream().filter(isUp.negate()).findFirst().orElse(oldest));
+    }
+  }
+
+  /** Returns a member's history, oldest first. It is empty if the member was never suspected. */
+  List<SuspicionRecord> of(String member) {
+    Deque<SuspicionRecord> lines = byMember.get(member);
+    return lines == null ? List.of() : List.copyOf(lines);
+  }
+}

@@ -1,0 +1,219 @@
+package io.paceline.gossip.internal.swim;
+
+import io.paceline.gossip.internal.message.Message.Suspect;
+import io.paceline.gossip.internal.message.SwimState;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import java.util.function.ObjLongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Manages suspicion timers, at most one per member, using Lifeguard's dynamic timeout. The timeout
+ * starts at its maximum and shrinks with each independent confirmation. The original accuser does
+ * not count as a confirmation.
+ *
+ * <p>In each of the last {@value #REMINDERS} gossip intervals before the timeout, the suspicion is
+ * resent as a reminder to the suspect and a few random members. The suspect refutes it if it is
+ * alive, and any peer that has already seen a refutation replies with it. This keeps lost
+ * broadcasts from causing false positives, without delaying the detection of real failures. The
+ * reminders are spread evenly to avoid flooding the suspect, and cost each member a few packets per
+ * failure.
+ */
+final class Suspicions {
+  static final int REMINDERS = 10;
+
+  /**
+   * The minimum time that a suspect gets to refute a suspicion, in reminder intervals. It applies
+   * even after a late confirmation or a peer's dead message.
+   */
+  private static final int REMINDERS_MIN = 5;
+
+  /**
+   * The maximum number of members to examine when choosing alive recipients for a reminder. In a
+   * mass failure nearly all members are suspect, so without this cap each suspicion would scan the
+   * whole table.
+   */
+  private static final int DRAWS_MAX = 64;
+
+  private final SwimCore core;
+  private final ObjLongConsumer<String> onExpired;
+  private final long reminderIntervalNanos;
+  private final Map<String, Timer> running = new HashMap<>();
+
+  /**
+   * Creates an instance with no running timers. When a suspicion expires, {@code onExpired} is
+   * called with the suspect's name and the current time.
+   */
+  Suspicions(SwimCore core, ObjLongConsumer<String> onExpired) {
+    this.core = core;
+    this.onExpired = onExpired;
+    this.reminderIntervalNanos = core.config.gossip().interval().toNanos();
+  }
+
+  @Nullable Timer of(String node) {
+    return running.get(node);
+  }
+
+  void begin(long nowNanos, Suspect suspect) {
+    running.put(suspect.node(), new Timer(nowNanos, suspect, core.health.watchForLag(true)));
+  }
+
+  void drop(String node) {
+    Timer suspicion = running.remove(node);
+    if (suspicion != null) {
+      suspicion.cancel();
+    }
+  }
+
+  /** The suspicion timer for a single member. */
+  final class Timer {
+    private final Suspect raised;
+    private final long startNanos;
+    private final int confirmationsExpected;
+    private final long minNanos;
+    private final long maxNanos;
+    private final BooleanSupplier lagged;
+    private final List<String> accusers = new ArrayList<>();
+    private DeadlineQueue.Timer expiry;
+    private DeadlineQueue.Timer reminder;
+    private boolean confirmedOnce;
+    private boolean declaredDead;
+
+    private Timer(long nowNanos, Suspect raised, BooleanSupplier lagged) {
+      int n = core.clusterSize();
+      SwimConfig.Suspicion config = core.config.suspicion();
+      this.raised = raised;
+      this.lagged = lagged;
+      startNanos = nowNanos;
+      confirmationsExpected = SwimMath.confirmationsExpected(config.multiplier(), n);
+      minNanos =
+          SwimMath.suspicionMinNanos(
+              config.multiplier(), n, core.config.probe().interval().toNanos());
+      maxNanos = config.timeoutMaxMultiplier() * minNanos;
+      accusers.add(raised.from());
+      expiry = core.timers.at(deadlineNanos(), this::onTimeout);
+      reminder =
+          core.timers.at(deadlineNanos() - REMINDERS * reminderIntervalNanos, this::onReminderDue);
+    }
+
+    /** Returns the minimum time that a suspect is given to refute a suspicion. */
+    private long refutationNanos() {
+      return REMINDERS_MIN * reminderIntervalNanos;
+    }
+
+    /** Counts a confirmation. Returns false if it is a duplicate or no more are needed. */
+    boolean confirm(long nowNanos, String accuser) {
+      if (confirmations() >= confirmationsExpected || accusers.contains(accuser)) {
+        return false;
+      }
+      accusers.add(accuser);
+      if (!declaredDead) {
+        expireIn(nowNanos, Math.max(refutationNanos(), deadlineNanos() - nowNanos));
+      }
+      return true;
+    }
+
+    /**
+     * Handles a peer's report that the suspect is dead. If the minimum refutation period has not
+     * yet elapsed, the timer is rescheduled to fire when it does.
+     *
+     * @return whether declaring the member dead must be deferred
+     */
+    boolean deferVerdict(long nowNanos) {
+      long leftNanos = startNanos + refutationNanos() - nowNanos;
+      if (leftNanos > 0 && !declaredDead) {
+        declaredDead = true;
+        expireIn(nowNanos, leftNanos);
+      }
+      return leftNanos > 0;
+    }
+
+    private void expireIn(long nowNanos, long leftNanos) {
+      cancel();
+      expiry = core.timers.at(nowNanos + leftNanos, this::onTimeout);
+      // Clamp to zero, because a deadline in the past would be mistaken for a process stall.
+      long waitNanos = Math.max(0, leftNanos - REMINDERS * reminderIntervalNanos);
+      reminder = core.timers.at(nowNanos + waitNanos, this::onReminderDue);
+    }
+
+    /**
+     * Returns whether this is the first confirmation by another member. It is reported even in a
+     * cluster that is too small for confirmations to shorten the timeout.
+     */
+    boolean isFirstConfirmation(String accuser) {
+      boolean first = !confirmedOnce && !accuser.equals(raised.from());
+      confirmedOnce |= first;
+      return first;
+    }
+
+    /** Returns a human-readable count of received versus expected confirmations. */
+    String progress() {
+      return "confirmation " + confirmations() + " of " + confirmationsExpected;
+    }
+
+    /**
+     * Expires the suspicion, or restarts it if it is unconfirmed and the local member has been
+     * lagging (rules M5 and M6). In that case the refutation may still be in the local input queue,
+     * or may have been lost in a partition that has just healed. The restarts cannot go on forever:
+     * once all peers are suspect, no nacks are expected, so no more lag is detected.
+     */
+    private void onTimeout(long nowNanos) {
+      boolean unconfirmed = !confirmedOnce && !declaredDead;
+      if (lagged.getAsBoolean() && unconfirmed) {
+        drop(raised.node());
+        running.put(raised.node(), new Timer(nowNanos, raised, core.health.watchForLag(false)));
+      } else {
+        onExpired.accept(raised.node(), nowNanos);
+      }
+    }
+
+    private void onReminderDue(long nowNanos) {
+      SwimMember member = core.table.get(raised.node());
+      if (member != null && member.state() == SwimState.SUSPECT) {
+        remind(member);
+      }
+      reminder = core.timers.at(nowNanos + reminderIntervalNanos, this::onReminderDue);
+    }
+
+    /**
+     * Resends the suspicion on behalf of the original accuser. If it carried the local member's
+     * name, peers would count it as a confirmation.
+     */
+    private void remind(SwimMember suspect) {
+      Suspect original = new Suspect(suspect.incarnation(), suspect.name(), raised.from());
+      List<SwimMember> asked =
+          core.table.random(
+              core.config.gossip().nodes(),
+              m ->
+                  m.state() == SwimState.ALIVE
+                      && !core.isLocal(m.name())
+                      && !m.name().equals(suspect.name()),
+              DRAWS_MAX);
+      for (SwimMember member : asked) {
+        core.out.packet(member.address(), List.of(original), false);
+      }
+      if (core.drawsContact()) {
+        core.out.packet(
+            suspect.address(), List.of(suspect.suspectOrDeadMessage(core.localName)), false);
+      }
+    }
+
+    private void cancel() {
+      expiry.cancel();
+      reminder.cancel();
+    }
+
+    private int confirmations() {
+      return accusers.size() - 1;
+    }
+
+    private long deadlineNanos() {
+      return startNanos
+          + SwimMath.suspicionTimeoutNanos(
+              confirmations(), confirmationsExpected, minNanos, maxNanos);
+    }
+  }
+}

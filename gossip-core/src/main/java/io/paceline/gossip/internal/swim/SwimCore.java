@@ -1,0 +1,110 @@
+package io.paceline.gossip.internal.swim;
+
+import io.paceline.common.internal.memory.HeapAccount;
+import io.paceline.common.internal.ratelimit.TokenBucket;
+import io.paceline.gossip.internal.message.PeerAddress;
+import io.paceline.gossip.internal.swim.SuspicionEvent.Kind;
+import java.time.Duration;
+import java.util.random.RandomGenerator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** State and helper methods shared by all components of a SWIM engine. */
+final class SwimCore {
+  private static final Logger LOG = LoggerFactory.getLogger(SwimCore.class);
+
+  final String localName;
+  final SwimConfig config;
+  final RandomGenerator random;
+  final MessageSizer sizer;
+  final SwimOutbox out;
+  final SwimDelegate delegate;
+  final AdmissionPolicy admission;
+  final MemberTable table;
+
+  /**
+   * The heap budget for members. The Serf layer does the accounting, because it retains members
+   * longer.
+   */
+  final HeapAccount heap;
+
+  final LocalHealth health;
+  final SuspicionHistory suspicionHistory;
+  final DeadlineQueue timers = new DeadlineQueue();
+  final Counters<SwimCounter> counters = new Counters<>(SwimCounter.class);
+  private final TokenBucket warnings = TokenBucket.onePer(Duration.ofSeconds(10));
+
+  SwimCore(
+      String localName,
+      SwimConfig config,
+      RandomGenerator random,
+      MessageSizer sizer,
+      SwimOutbox out,
+      SwimDelegate delegate,
+      AdmissionPolicy admission,
+      HeapAccount heap) {
+    this.localName = localName;
+    this.config = config;
+    this.random = random;
+    this.sizer = sizer;
+    this.out = out;
+    this.delegate = delegate;
+    this.admission = admission;
+    this.heap = heap;
+    this.table = new MemberTable(random);
+    this.health = new LocalHealth(config.probe().healthMultiplierMax());
+    this.suspicionHistory = new SuspicionHistory(table::isUp);
+  }
+
+  /** Logs a warning that a limit was reached. Rate-limited to one message every ten seconds. */
+  void warn(long nowNanos, String message) {
+    if (warnings.tryTake(nowNanos)) {
+      LOG.warn(message);
+    }
+  }
+
+  boolean isLocal(String name) {
+    return localName.equals(name);
+  }
+
+  /**
+   * Returns the cluster size, the n in the protocol's formulas. It counts alive and suspect
+   * members, and always includes the local member. memberlist also counts departed members until
+   * they are purged; with that approach, crash detection took three times as long after 3,000
+   * short-lived members had come and gone.
+   */
+  int clusterSize() {
+    return table.up() + (table.isDown(localName) ? 1 : 0);
+  }
+
+  boolean isSmallCluster() {
+    return clusterSize() <= SwimLimits.SMALL_CLUSTER_MAX;
+  }
+
+  /**
+   * Randomly decides whether this member should contact a peer that every member wants to reach,
+   * such as a suspect. Returns true on only about {@value SwimLimits#SMALL_CLUSTER_MAX} members, so
+   * that a 10,000-member cluster doesn't flood the peer.
+   */
+  boolean drawsContact() {
+    return isSmallCluster() || random.nextInt(clusterSize()) < SwimLimits.SMALL_CLUSTER_MAX;
+  }
+
+  /** Returns the address that the local member currently advertises. */
+  PeerAddress localAddress() {
+    return localMember().address();
+  }
+
+  SwimMember localMember() {
+    SwimMember local = table.get(localName);
+    if (local == null) {
+      throw new IllegalStateException("not started");
+    }
+    return local;
+  }
+
+  /** Adds an entry to a member's suspicion history. */
+  void note(long nowNanos, String member, Kind kind, long incarnation, String by, String detail) {
+    suspicionHistory.add(member, new SuspicionRecord(nowNanos, kind, incarnation, by, detail));
+  }
+}

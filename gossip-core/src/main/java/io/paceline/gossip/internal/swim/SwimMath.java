@@ -1,0 +1,65 @@
+package io.paceline.gossip.internal.swim;
+
+/**
+ * memberlist's formulas, implemented as pure functions and shared by the engine, the tests and the
+ * simulator.
+ */
+public final class SwimMath {
+  private static final int PUSH_PULL_SCALE_FROM = 32;
+
+  private SwimMath() {}
+
+  /**
+   * Returns how many times a broadcast is sent in a cluster of {@code n} members: multiplier ×
+   * ceil(log10(n + 1)).
+   */
+  public static int retransmitLimit(int multiplier, int n) {
+    return multiplier * (int) Math.ceil(Math.log10(n + 1.0));
+  }
+
+  /**
+   * Returns the push/pull interval for a cluster of {@code n} members. Beyond 32 members, each
+   * doubling of the cluster adds one base interval.
+   */
+  public static long pushPullIntervalNanos(long baseNanos, int n) {
+    if (n <= PUSH_PULL_SCALE_FROM) {
+      return baseNanos;
+    }
+    double doublings = Math.log(n) / Math.log(2) - Math.log(PUSH_PULL_SCALE_FROM) / Math.log(2);
+    return baseNanos * ((long) Math.ceil(doublings) + 1);
+  }
+
+  /**
+   * Returns the minimum suspicion timeout: multiplier × max(1, log10(n)) × probe interval. As in
+   * memberlist, the logarithm is truncated to three decimals.
+   */
+  public static long suspicionMinNanos(int multiplier, int n, long probeIntervalNanos) {
+    double scale = Math.max(1.0, Math.log10(Math.max(1.0, n)));
+    return multiplier * (long) (scale * 1000) * probeIntervalNanos / 1000;
+  }
+
+  /**
+   * Returns how many confirmations bring the timeout down to its minimum. The result is 0 in tiny
+   * clusters.
+   */
+  public static int confirmationsExpected(int multiplier, int n) {
+    int k = multiplier - 2;
+    return n - 2 < k ? 0 : Math.max(0, k);
+  }
+
+  /**
+   * Returns Lifeguard's timeout after {@code confirmations} of the {@code expected} independent
+   * confirmations. It falls logarithmically from the maximum to the minimum, because the first
+   * confirmation carries the most information.
+   */
+  public static long suspicionTimeoutNanos(
+      int confirmations, int expected, long minNanos, long maxNanos) {
+    if (expected < 1) {
+      return minNanos;
+    }
+    double fraction = Math.log(confirmations + 1.0) / Math.log(expected + 1.0);
+    double seconds = (maxNanos - fraction * (maxNanos - minNanos)) / 1e9;
+    long flooredNanos = (long) Math.floor(seconds * 1000) * 1_000_000L;
+    return Math.max(minNanos, flooredNanos);
+  }
+}

@@ -1,0 +1,438 @@
+package io.paceline.gossip.internal.swim;
+
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.Transport;
+import io.paceline.common.internal.memory.HeapAccount;
+import io.paceline.gossip.internal.message.Message;
+import io.paceline.gossip.internal.message.Message.Ack;
+import io.paceline.gossip.internal.message.Message.Alive;
+import io.paceline.gossip.internal.message.Message.Dead;
+import io.paceline.gossip.internal.message.Message.IndirectPing;
+import io.paceline.gossip.internal.message.Message.Nack;
+import io.paceline.gossip.internal.message.Message.Ping;
+import io.paceline.gossip.internal.message.Message.PushPull;
+import io.paceline.gossip.internal.message.Message.Suspect;
+import io.paceline.gossip.internal.message.Message.UserMessage;
+import io.paceline.gossip.internal.message.PeerAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.function.ObjLongConsumer;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The SWIM engine, providing memberlist-compatible membership and failure detection with the
+ * Lifeguard extensions. It has no clock, sockets, threads or random source of its own. The caller
+ * passes the current time with each input, output goes to a {@link SwimOutbox}, and the upper layer
+ * plugs in as a {@link SwimDelegate}. Confined to one thread.
+ *
+ * <p>The main components:
+ *
+ * <ul>
+ *   <li>{@link Membership} applies alive, suspect and dead messages, and {@link LocalMember}
+ *       handles messages about the local member.
+ *   <li>{@link ProbeCycle} detects failures, and {@link Suspicions} runs the suspicion timers.
+ *   <li>{@link CrashWatches}, {@link AcceptedWatches} and {@link CrashReports} speed up crash
+ *       detection.
+ *   <li>{@link MajorityCheck} detects when the local member is isolated.
+ *   <li>{@link Dissemination} and {@link BroadcastQueue} spread broadcasts.
+ *   <li>{@link PushPullExchange} exchanges full state with peers.
+ *   <li>{@link PendingPings} tracks outgoing pings, and {@link PingResponder} answers incoming
+ *       pings.
+ *   <li>{@link PeerPaths} detects blocked UDP or TCP, and {@link TcpFallbackOutbox} falls back to
+ *       TCP.
+ *   <li>{@link UnverifiedMembers} verifies new members, and {@link LocalNameConflict} resolves
+ *       conflicts over the local name.
+ *   <li>{@link EarlyPushPulls} recovers from missed broadcasts.
+ * </ul>
+ *
+ * <p>Sources: Das, Gupta, Motivala, "SWIM", DSN 2002; Dadgar, Phillips, Currey, "Lifeguard", DSN-W
+ * 2018; memberlist for everything that the two papers leave unspecified.
+ */
+public final class SwimProtocol implements SwimView {
+  private final SwimCore core;
+  private final Dissemination gossip;
+  private final LocalMember local;
+  private final Membership membership;
+  private final ProbeCycle probes;
+  private final PendingPings pings;
+  private final PingResponder responder;
+  private final AddressChallenges formerMembers;
+  private final PushPullExchange pushPulls;
+  private final EarlyPushPulls earlyPushPulls;
+  private final OutgoingStreams streams;
+  private final TcpFallbackOutbox fallback;
+  private final PeerPaths paths;
+  private final CrashWatches watches;
+  private final AcceptedWatches acceptedWatches;
+  private final CrashReports crashes;
+  private final MajorityCheck majority;
+
+  public SwimProtocol(
+      String localName,
+      PeerAddress localAddress,
+      SwimConfig config,
+      RandomGenerator random,
+      MessageSizer sizer,
+      SwimOutbox out,
+      SwimDelegate delegate,
+      AdmissionPolicy admission,
+      HeapAccount heap) {
+    if (!SwimLimits.isName(localName)) {
+      throw new IllegalArgumentException(
+          "node names have 1 to 255 bytes and no control characters: \"" + localName + "\"");
+    }
+
+    streams = new OutgoingStreams(out);
+    fallback = new TcpFallbackOutbox(out, streams);
+    core = new SwimCore(localName, config, random, sizer, fallback, delegate, admission, heap);
+    gossip = new Dissemination(core);
+    pings = new PendingPings(core, streams);
+    paths = new PeerPaths(core, pings, fallback);
+    AddressChallenges challenges = new AddressChallenges(pings);
+    formerMembers = new AddressChallenges(pings);
+    local = new LocalMember(core, gossip, localAddress);
+    EarlyProbes early = new EarlyProbes(core);
+    LocalNameConflict localNameConflict = new LocalNameConflict(core, local, challenges, streams);
+    membership =
+        new Membership(
+            core, local, localNameConflict, gossip, challenges, pings, early, this::onJoined);
+    probes = new ProbeCycle(core, local, membership, gossip, pings, early, paths);
+
+    pushPulls = new PushPullExchange(core, local, membership, streams, fallback, paths);
+    earlyPushPulls = new EarlyPushPulls(core, gossip, pushPulls::openToRandom);
+    responder = new PingResponder(core, local, gossip, pings, paths, earlyPushPulls);
+    watches = new CrashWatches(core, pings, this::onWatchBroken);
+    acceptedWatches = new AcceptedWatches(core, watches);
+    crashes = new CrashReports(core, membership, pings, watches::ring);
+    majority = new MajorityCheck(core, pings, pushPulls);
+    core.table.onPut(this::onMember);
+  }
+
+  private void onWatchBroken(String member, long nowNanos) {
+    crashes.onWatchBroken(member, nowNanos);
+  }
+
+  private void onMember(SwimMember member) {
+    pings.roundTrips().onMember(member);
+    watches.onMember(member);
+    crashes.onMember(member);
+  }
+
+  private void onJoined(long nowNanos) {
+    earlyPushPulls.onJoined(nowNanos);
+  }
+
+  // ---- inputs ----
+
+  /**
+   * Starts the engine and marks the local member alive at incarnation 1.
+   *
+   * @param meta the local member's encoded tags
+   */
+  public void start(long nowNanos, Bytes meta) {
+    requireMeta(meta);
+    gossip.start(nowNanos);
+    local.start(nowNanos, meta);
+    probes.start(nowNanos);
+    pushPulls.start(nowNanos);
+  }
+
+  /** Handles a message received in a packet. {@code from} is the datagram's source address. */
+  public void onMessage(long nowNanos, PeerAddress from, Message message) {
+    core.health.onMessage();
+    switch (message.type()) {
+      case PING -> responder.onPing(nowNanos, from, (Ping) message);
+      case INDIRECT_PING -> responder.onIndirectPing(nowNanos, from, (IndirectPing) message);
+      case ACK -> pings.onAck(nowNanos, from, (Ack) message);
+      case NACK -> pings.onNack((Nack) message);
+      case ALIVE -> membership.onAlive(nowNanos, from, (Alive) message);
+      case SUSPECT -> onSuspect(nowNanos, from, (Suspect) message);
+      case DEAD -> membership.onDead(nowNanos, from, (Dead) message);
+      case USER -> {} // handled by the upper layers
+      // These messages are valid only on streams, so ignore them here.
+      case PUSH_PULL, ERROR -> {}
+    }
+  }
+
+  private void onSuspect(long nowNanos, PeerAddress from, Suspect suspect) {
+    if (suspect.crash()) {
+      crashes.onReport(nowNanos, from, suspect);
+    } else {
+      membership.onSuspect(nowNanos, from, suspect);
+    }
+  }
+
+  /** Handles a message received on an incoming or outgoing stream. */
+  public void onStream(long nowNanos, StreamId stream, Message message) {
+    if (stream.outgoing()) {
+      streams.onMessage(nowNanos, stream, message);
+    } else if (message instanceof PushPull state) {
+      pushPulls.onRequest(nowNanos, stream, state);
+    } else if (message instanceof Ping ping && ping.watch() && responder.isForUs(ping)) {
+      acceptedWatches.onPing(nowNanos, stream, ping);
+    } else if (message instanceof Ping ping) {
+      responder.onTcpPing(nowNanos, stream, ping);
+    } else {
+      core.out.closeStream(stream);
+    }
+  }
+
+  /** Called when a stream ends without the engine having closed it. */
+  public void onStreamClosed(long nowNanos, StreamId stream, CloseReason reason) {
+    // Check for a firewall only if a data transfer failed. A failed ping more likely means a crash.
+    PeerAddress peer = streams.peerOfTransfer(stream);
+    if (peer != null && reason.isConnectionFailure()) {
+      paths.check(nowNanos, peer);
+    }
+    acceptedWatches.onStreamEnded(stream);
+    streams.onClosed(nowNanos, stream, reason);
+  }
+
+  /** Records that an outgoing stream is still making progress on a large message. */
+  public void onStreamProgress(StreamId stream) {
+    streams.onProgress(stream);
+  }
+
+  /** Returns whether a long push/pull with a peer is still making progress. */
+  public boolean isTransferring(PeerAddress peer) {
+    return streams.transferringMemberLists().contains(peer);
+  }
+
+  /**
+   * Updates the crash watches and schedules any queued broadcasts. Called after each input to any
+   * layer.
+   */
+  public void afterInput(long nowNanos) {
+    watches.reconcile(nowNanos);
+    gossip.arm(nowNanos);
+    pushPulls.arm(nowNanos);
+  }
+
+  /** Runs the timers that are due. A late call is safe; an early call does nothing. */
+  public void onDeadline(long nowNanos) {
+    countStall(nowNanos);
+    core.timers.run(nowNanos);
+    afterInput(nowNanos);
+    // Run the timers again, because newly scheduled broadcasts may already be due.
+    core.timers.run(nowNanos);
+  }
+
+  /**
+   * Increments the stall counter if a timer is late by at least the probe timeout. Such a delay
+   * means that the process was paused, for example by garbage collection or a machine suspend.
+   * Stalls do not affect local health (rule M5).
+   */
+  private void countStall(long nowNanos) {
+    long due = core.timers.next();
+    if (due != DeadlineQueue.NONE && nowNanos - due >= core.config.probe().timeout().toNanos()) {
+      core.counters.increment(SwimCounter.STALLS);
+    }
+  }
+
+  /**
+   * Returns when {@link #onDeadline} is next due, or {@link DeadlineQueue#NONE} if no timer is set.
+   */
+  public long nextDeadline() {
+    return core.timers.next();
+  }
+
+  // ---- requests from the layer above ----
+
+  @Override
+  public void pushPull(long nowNanos, PeerAddress peer, boolean join, PushPullOutcome outcome) {
+    pushPulls.open(nowNanos, peer, join, outcome);
+  }
+
+  @Override
+  public boolean pingFormer(
+      long nowNanos, String name, PeerAddress address, ObjLongConsumer<PingResult> outcome) {
+    long timeoutNanos = core.config.probe().interval().toNanos();
+    return formerMembers.begin(nowNanos, name, address, true, timeoutNanos, outcome);
+  }
+
+  /**
+   * Fetches a remote node's member list without revealing the local one. Sends an empty push/pull
+   * and does not merge the response.
+   */
+  public void inspect(
+      PeerAddress address,
+      ObjLongConsumer<PushPull> onState,
+      ObjLongConsumer<StreamFailure> onFailure) {
+    streams.request(address, PushPullExchange.INSPECTION, PushPull.class, onState, onFailure);
+  }
+
+  /**
+   * Replaces the local member's encoded tags and broadcasts them.
+   *
+   * @throws IllegalArgumentException if the tags are too long, in which case the old tags are kept
+   */
+  public void updateMeta(long nowNanos, Bytes meta) {
+    requireMeta(meta);
+    local.updateMeta(nowNanos, meta);
+  }
+
+  /** Probes a peer ahead of schedule. Calls are rate-limited. */
+  public void probe(long nowNanos, String name) {
+    probes.onRequest(nowNanos, name);
+  }
+
+  /** Called when the upper layer has evidence that an unlisted member is alive. */
+  public void onUnknownMember(long nowNanos, String name) {
+    earlyPushPulls.onUnknownMember(nowNanos, name);
+  }
+
+  /** Called when the upper layer has evidence that a peer may have restarted. */
+  public void onPossibleRestart(long nowNanos, String name) {
+    watches.onPossibleRestart(nowNanos, name);
+  }
+
+  /** Changes the local member's advertised address. */
+  public void moveTo(long nowNanos, PeerAddress address) {
+    local.moveTo(nowNanos, address);
+    watches.onLocalMoved(nowNanos);
+    paths.onLocalMoved();
+  }
+
+  @Override
+  public boolean isJoinPending() {
+    return pushPulls.isAnyOpen() || membership.isVerifying();
+  }
+
+  /** Returns whether any new member has yet to ack its verification ping. */
+  public boolean isVerifying() {
+    return membership.isVerifying();
+  }
+
+  @Override
+  public void leave(long nowNanos) {
+    local.leave(nowNanos);
+  }
+
+  public boolean isLeaving() {
+    return local.isLeaving();
+  }
+
+  @Override
+  public boolean isLeaveSpread() {
+    return local.isLeaveSpread();
+  }
+
+  @Override
+  public void sendUser(PeerAddress to, Bytes body) {
+    core.out.packet(to, List.of(new UserMessage(body)), false);
+  }
+
+  /** Sends one message from the upper layer over a stream, without expecting a response. */
+  public void sendUserReliable(PeerAddress to, Bytes body) {
+    streams.send(to, new UserMessage(body));
+  }
+
+  /**
+   * Sends an upper-layer message over a stream and reads the response. The callback receives the
+   * response body and the current time; the body is empty if the stream closes without a response.
+   */
+  public void exchangeUser(PeerAddress to, Bytes body, ObjLongConsumer<Bytes> response) {
+    streams.request(
+        to,
+        new UserMessage(body),
+        UserMessage.class,
+        (user, now) -> response.accept(user.body(), now),
+        (failure, now) -> response.accept(Bytes.EMPTY, now));
+  }
+
+  /**
+   * Sends the upper layer's response on a peer's stream and closes the stream. An empty body closes
+   * the stream without a response.
+   */
+  public void replyToUser(StreamId stream, Bytes body) {
+    if (body.isEmpty()) {
+      core.out.closeStream(stream);
+    } else {
+      core.out.reply(stream, new UserMessage(body));
+    }
+  }
+
+  @Override
+  public SwimMember local() {
+    return core.localMember();
+  }
+
+  public @Nullable SwimMember member(String name) {
+    return core.table.get(name);
+  }
+
+  /** Returns the member with the given address, or null if there is none. */
+  public @Nullable SwimMember memberAt(PeerAddress address) {
+    return core.table.at(address);
+  }
+
+  /** Returns the estimated round-trip time to a peer. */
+  public long roundTripNanos(String peer) {
+    return pings.roundTrips().nanos(peer);
+  }
+
+  /** Returns a copy of the round-trip times to the live peers that have been measured, by name. */
+  public Map<String, Long> measuredRoundTripNanos() {
+    return pings.roundTrips().measuredNanos();
+  }
+
+  /** Returns how many members are known, in any state. */
+  public int size() {
+    return core.table.size();
+  }
+
+  /** Returns the number of queued membership broadcasts. */
+  public int queued() {
+    return gossip.queued();
+  }
+
+  /** Returns the local health score (memberlist: awareness); 0 is healthy. */
+  public int healthScore() {
+    return core.health.score();
+  }
+
+  /**
+   * Returns the sorted names of the alive or suspect peers for which the given transport is
+   * blocked.
+   */
+  public List<String> blockedPeers(Transport transport) {
+    return fallback
+        .blockedPeers(transport)
+        .flatMap(address -> Stream.ofNullable(core.table.at(address)))
+        .filter(member -> member.state().isUp())
+        .map(SwimMember::name)
+        .sorted()
+        .toList();
+  }
+
+  /** Returns a member's suspicion history, oldest first. */
+  public List<SuspicionRecord> suspicionHistory(String member) {
+    return core.suspicionHistory.of(member);
+  }
+
+  public MajorityCheck majority() {
+    return majority;
+  }
+
+  public Counters<SwimCounter> counters() {
+    return core.counters;
+  }
+
+  @Override
+  public DeadlineQueue timers() {
+    return core.timers;
+  }
+
+  private static void requireMeta(Bytes meta) {
+    if (meta.size() > SwimLimits.META_BYTES_MAX) {
+      throw new IllegalArgumentException(
+          "encoded tags take "
+              + meta.size()
+              + " bytes, at most "
+              + SwimLimits.META_BYTES_MAX
+              + " are allowed");
+    }
+  }
+}

@@ -1,0 +1,202 @@
+package io.paceline.gossip.internal.swim;
+
+import static java.util.Objects.requireNonNull;
+
+import io.paceline.common.internal.ratelimit.TokenBucket;
+import io.paceline.gossip.internal.message.Message.Alive;
+import io.paceline.gossip.internal.message.Message.Dead;
+import io.paceline.gossip.internal.message.Message.IndirectPing;
+import io.paceline.gossip.internal.message.PeerAddress;
+import io.paceline.gossip.internal.message.SwimState;
+import io.paceline.gossip.internal.message.Versions;
+import io.paceline.gossip.internal.swim.PendingPings.PendingPing;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.ObjLongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks newly announced members until they ack a ping. Without a gossip key, an outsider could
+ * invent thousands of members, and probing and gossiping to all of them would delay the detection
+ * of real failures. Unverified candidates are therefore kept out of the member table and the
+ * cluster size, and are neither broadcast nor exposed to users. A candidate becomes a member on its
+ * first ack and is discarded if it never acks. With a key, verification is still needed to stop a
+ * replayed message from resurrecting a former member (rule M9). Members that were declared dead are
+ * verified the same way when they come back (rule M9).
+ *
+ * <p>A candidate is pinged several times. As in a probe, each attempt starts with a direct ping and
+ * falls back to indirect and TCP pings. The fallback is rate-limited to prevent traffic
+ * amplification by outsiders.
+ *
+ * <p>A member keeps acking briefly after it leaves, so a leave message that arrives before the ack
+ * is deferred until after the ack.
+ */
+final class UnverifiedMembers {
+  private static final int ATTEMPTS_MAX = 3;
+
+  private record Key(String name, PeerAddress address) {}
+
+  private static final class Candidate {
+    private final Key key;
+    private final PendingPing ping;
+    private final ObjLongConsumer<Alive> onConfirmed;
+    private Alive claim;
+    private int attempts;
+
+    Candidate(Key key, PendingPing ping, ObjLongConsumer<Alive> onConfirmed, Alive claim) {
+      this.key = key;
+      this.ping = ping;
+      this.onConfirmed = onConfirmed;
+      this.claim = claim;
+    }
+  }
+
+  /** The state shared by all candidates with the same name. */
+  private static final class Name {
+    private int candidates;
+    private @Nullable Dead leave;
+  }
+
+  private final SwimCore core;
+  private final ObjLongConsumer<Dead> onLeave;
+  private final PendingPings pings;
+  private final TokenBucket names = new TokenBucket(SwimLimits.UNVERIFIED_MEMBERS_PER_SECOND);
+  private final TokenBucket forwarded = new TokenBucket(SwimLimits.FORWARDED_MEMBERS_PER_SECOND);
+  private final TokenBucket fallbacks = new TokenBucket(SwimLimits.UNVERIFIED_FALLBACKS_PER_SECOND);
+  private final Map<Key, Candidate> asked = new HashMap<>();
+  private final Map<String, Name> byName = new HashMap<>();
+
+  /**
+   * Creates an empty tracker. When a deferred leave is released, {@code onLeave} is called with the
+   * message and the current time.
+   */
+  UnverifiedMembers(SwimCore core, PendingPings pings, ObjLongConsumer<Dead> onLeave) {
+    this.core = core;
+    this.onLeave = onLeave;
+    this.pings = pings;
+  }
+
+  /**
+   * Returns whether verification can be skipped because the claim was forwarded by a peer that has
+   * already admitted the member. Without this shortcut, a node joining a large cluster would
+   * receive thousands of pings within a second (rule M14).
+   *
+   * @param sender the packet's source address, or null for a push/pull
+   */
+  boolean acceptsForwarded(long nowNanos, @Nullable PeerAddress sender, Alive claim) {
+    if (sender == null || sender.equals(claim.address()) || core.isSmallCluster()) {
+      return false;
+    }
+    SwimMember peer = core.table.at(sender);
+    return peer != null
+        && peer.state() == SwimState.ALIVE
+        && core.delegate.kindOf(peer.meta()).isPaceline()
+        && (core.admission.isAuthenticated() || forwarded.tryTake(nowNanos));
+  }
+
+  boolean isEmpty() {
+    return asked.isEmpty();
+  }
+
+  /** Defers a leave if the member is still being verified, and returns whether it was deferred. */
+  boolean holdBack(Dead leave) {
+    Name name = byName.get(leave.node());
+    if (name != null && (name.leave == null || leave.incarnation() > name.leave.incarnation())) {
+      name.leave = leave;
+    }
+    return name != null;
+  }
+
+  /**
+   * Pings the announced member at its claimed address, unless it is already being verified or too
+   * many verifications are in progress.
+   */
+  void verify(long nowNanos, Alive claim, ObjLongConsumer<Alive> onConfirmed) {
+    Key key = new Key(claim.node(), claim.address());
+    Candidate known = asked.get(key);
+    if (known != null) {
+      known.claim = claim.incarnation() > known.claim.incarnation() ? claim : known.claim;
+    } else if (asked.size() >= SwimLimits.UNVERIFIED_MEMBERS_MAX || !isWithinRate(nowNanos)) {
+      core.counters.increment(SwimCounter.UNVERIFIED_MEMBERS_REFUSED);
+    } else {
+      Candidate candidate =
+          new Candidate(key, pings.addUnguessable(key.name, key.address), onConfirmed, claim);
+      asked.put(key, candidate);
+      byName.computeIfAbsent(key.name, first -> new Name()).candidates++;
+      candidate.ping.whenAcked((now, from, ack) -> onAck(now, candidate));
+      attempt(nowNanos, candidate);
+    }
+  }
+
+  /**
+   * Returns whether the rate limit allows another verification. There is no limit if gossip is
+   * encrypted, since only members can then announce names. This lets all members be verified at
+   * once when a partition heals.
+   */
+  private boolean isWithinRate(long nowNanos) {
+    return core.admission.isAuthenticated() || names.tryTake(nowNanos);
+  }
+
+  private void attempt(long nowNanos, Candidate of) {
+    if (of.attempts == ATTEMPTS_MAX) {
+      end(of);
+      core.counters.increment(SwimCounter.UNVERIFIED_MEMBERS_EXPIRED);
+      releaseLeave(nowNanos, of.key.name);
+      return;
+    }
+    of.attempts++;
+    of.ping.sendUdp();
+    long timeoutNanos = pings.roundTrips().probeTimeoutNanos(of.key.name);
+    of.ping.timeoutAt(nowNanos + timeoutNanos, now -> onDirectTimeout(now, of));
+  }
+
+  private void onDirectTimeout(long nowNanos, Candidate of) {
+    if (fallbacks.tryTake(nowNanos)) {
+      fallback(of);
+    }
+    SwimConfig.Probe probe = core.config.probe();
+    long restNanos = probe.interval().toNanos() - probe.timeout().toNanos();
+    of.ping.timeoutAt(nowNanos + restNanos, now -> attempt(now, of));
+  }
+
+  private void fallback(Candidate of) {
+    IndirectPing request = of.ping.indirect(false);
+    for (SwimMember helper :
+        core.table.random(
+            core.config.probe().indirectChecks(),
+            MemberTable.othersIn(SwimState.ALIVE, core.localName))) {
+      core.out.packet(helper.address(), List.of(request), false);
+    }
+    if (of.claim.versions().protocolMax() >= Versions.TCP_PING) {
+      of.ping.sendTcp();
+    }
+  }
+
+  private void onAck(long nowNanos, Candidate of) {
+    end(of);
+    of.onConfirmed.accept(of.claim, nowNanos);
+    releaseLeave(nowNanos, of.key.name);
+  }
+
+  /**
+   * Releases any deferred leave once a candidate's verification ends. The leave may be deferred
+   * again if other candidates have the same name.
+   */
+  private void releaseLeave(long nowNanos, String node) {
+    Name name = requireNonNull(byName.get(node));
+    Dead leave = name.leave;
+    name.leave = null;
+    if (--name.candidates == 0) {
+      byName.remove(node);
+    }
+    if (leave != null) {
+      onLeave.accept(leave, nowNanos);
+    }
+  }
+
+  private void end(Candidate of) {
+    asked.remove(of.key);
+    of.ping.end();
+  }
+}

@@ -1,0 +1,143 @@
+package io.paceline.gossip.internal.transport;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.paceline.gossip.internal.message.Message;
+import io.paceline.gossip.internal.message.PeerAddress;
+import io.paceline.gossip.internal.swim.CloseReason;
+import io.paceline.gossip.internal.swim.StreamId;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Tracks the engine's open streams. An incoming stream is registered only when its first message
+ * arrives, so it costs the engine nothing until then. Confined to the engine's event loop, except
+ * where noted.
+ */
+final class PeerStreams implements PeerStream.Listener {
+  private final EngineLoop engineLoop;
+  private final EventLoops loops;
+  private final PeerStream.Shared shared;
+  private final SourceFilter sources;
+  private final Map<StreamId, PeerStream> open = new HashMap<>();
+  private final Set<StreamId> kept = new HashSet<>();
+  private long nextIncoming = 1; // confined to the stream loop
+
+  PeerStreams(
+      EngineLoop engineLoop, EventLoops loops, PeerStream.Shared shared, SourceFilter sources) {
+    this.engineLoop = engineLoop;
+    this.loops = loops;
+    this.shared = shared;
+    this.sources = sources;
+  }
+
+  void open(StreamId id, PeerAddress to, Message first) {
+    shared.traffic().sent().message(first.type());
+    PeerStream stream = PeerStream.outgoing(id, to, first, shared, this);
+    open.put(id, stream);
+    loops
+        .client(shared.timeoutMillis())
+        .handler(stream)
+        .connect(to.toSocketAddress())
+        .addListener(
+            (ChannelFuture connected) -> {
+              if (!connected.isSuccess()) {
+                stream.onConnectFailed(connected.cause());
+              }
+            });
+  }
+
+  void keep(StreamId id) {
+    PeerStream stream = open.get(id);
+    if (stream != null) {
+      kept.add(id);
+      loops.streams().execute(stream::keep);
+    }
+  }
+
+  void reply(StreamId id, Message message) {
+    PeerStream stream = kept.contains(id) ? open.get(id) : open.remove(id);
+    if (stream != null) {
+      shared.traffic().sent().message(message.type());
+      // Reply only after the new state is published, so that a joining node is already in this
+      // node's member list when its join call returns.
+      engineLoop.afterPublish(() -> loops.streams().execute(() -> stream.reply(message)));
+    }
+  }
+
+  void close(StreamId id) {
+    kept.remove(id);
+    PeerStream stream = open.remove(id);
+    if (stream != null) {
+      loops.streams().execute(stream::close);
+    }
+  }
+
+  /** Handles a newly accepted connection. Called on the stream loop. */
+  void onAccepted(Channel channel) {
+    InetSocketAddress remote = (InetSocketAddress) channel.remoteAddress();
+    // The remote address is null if the channel is already closed.
+    if (remote == null || !sources.allows("stream", remote)) {
+      channel.close();
+      return;
+    }
+    InetAddress ip = remote.getAddress();
+    if (!shared.limits().open(ip)) {
+      shared
+          .faults()
+          .count(
+              "stream refused: too many at once",
+              remote,
+              "the limit of open TCP connections is reached");
+      channel.close();
+      return;
+    }
+    StreamId id = new StreamId(false, nextIncoming++);
+    PeerStream stream = PeerStream.incoming(id, PeerAddress.of(remote), ip, shared, this);
+    channel.closeFuture().addListener(closed -> stream.returnSlot());
+    channel.pipeline().addLast(stream);
+  }
+
+  @Override
+  public void onMessage(PeerStream stream, Message message) {
+    shared.traffic().received().message(message.type());
+    StreamId id = stream.id();
+    engineLoop.submit(
+        (engine, nowNanos) -> {
+          try {
+            if (!id.outgoing()) {
+              open.put(id, stream);
+            }
+            // Drop the message if the engine has already closed the stream.
+            if (open.containsKey(id)) {
+              engine.onStream(nowNanos, id, message);
+            }
+          } finally {
+            loops.streams().execute(stream::release);
+          }
+        });
+  }
+
+  @Override
+  public void onProgress(PeerStream stream) {
+    if (stream.id().outgoing()) {
+      engineLoop.submit((engine, nowNanos) -> engine.onStreamProgress(stream.id()));
+    }
+  }
+
+  @Override
+  public void onClosed(PeerStream stream, CloseReason reason) {
+    StreamId id = stream.id();
+    engineLoop.submit(
+        (engine, nowNanos) -> {
+          kept.remove(id);
+          if (open.remove(id) != null) {
+            engine.onStreamClosed(nowNanos, id, reason);
+          }
+        });
+  }
+}

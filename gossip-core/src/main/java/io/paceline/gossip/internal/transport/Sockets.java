@@ -1,0 +1,154 @@
+package io.paceline.gossip.internal.transport;
+
+import io.netty.bootstrap.Bootstrap;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;
+import io.netty.channel.FixedRecvByteBufAllocator;
+import io.netty.channel.RecvByteBufAllocator;
+import io.netty.channel.WriteBufferWaterMark;
+import io.paceline.catalog.Transport;
+import io.paceline.catalog.internal.server.ListenException;
+import io.paceline.gossip.internal.wire.WireLimits;
+import java.io.IOException;
+import java.net.BindException;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.util.function.Consumer;
+
+/**
+ * A node's UDP and TCP listening sockets, which share a port number. They start out bound but not
+ * yet reading.
+ *
+ * @param packets the UDP socket, whose pipeline is initially empty
+ * @param server the TCP socket
+ * @param address the address that both sockets are bound to
+ */
+record Sockets(Channel packets, Channel server, InetSocketAddress address) {
+  private static final int RECEIVE_SOCKET_BYTES = 2 << 20;
+  private static final int SEND_QUEUE_BYTES = 1 << 20;
+  private static final int BACKLOG = 256;
+
+  /**
+   * A buffer pool with 128 kB chunks, each large enough for two maximum-size datagrams. Netty's
+   * default pool would allocate at least 4 MB.
+   */
+  private static final ByteBufAllocator BUFFERS =
+      new PooledByteBufAllocator(true, 0, 1, 8_192, 4, 0, 0, false);
+
+  /** The maximum number of attempts to find a port that is free for both UDP and TCP. */
+  private static final int ATTEMPTS = 32;
+
+  /**
+   * Binds both sockets. If the port is 0, a port that is free for both UDP and TCP is chosen.
+   *
+   * @param onStream configures each accepted stream, on the stream loop
+   * @throws BindException if a socket cannot be bound; in that case, neither socket stays bound
+   */
+  static Sockets bind(EventLoops loops, InetSocketAddress address, Consumer<Channel> onStream)
+      throws IOException {
+    for (int attempt = 1; ; attempt++) {
+      Channel packets = await(bindPackets(loops, address), address, Transport.UDP);
+      int port = ((InetSocketAddress) packets.localAddress()).getPort();
+      InetSocketAddress bound = new InetSocketAddress(address.getAddress(), port);
+      try {
+        ChannelFuture server = loops.server(loops.engine(), BACKLOG, onStream).bind(bound);
+        return new Sockets(packets, await(server, bound, Transport.TCP), bound);
+      } catch (BindException e) {
+        packets.close().awaitUninterruptibly();
+        if (address.getPort() != 0 || attempt == ATTEMPTS) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  @SuppressWarnings("deprecation") // the replacement, RECVBUF_ALLOCATOR, doesn't exist in Netty 4.1
+  private static ChannelFuture bindPackets(EventLoops loops, InetSocketAddress address) {
+    return new Bootstrap()
+        .group(loops.engine())
+        .channel(loops.datagramChannel())
+        // Don't read until the engine has started.
+        .option(ChannelOption.AUTO_READ, false)
+        .option(ChannelOption.SO_RCVBUF, RECEIVE_SOCKET_BYTES) // the kernel may cap this size
+        .option(ChannelOption.RCVBUF_ALLOCATOR, ReceiveBuffer.of(loops.io()))
+        .option(ChannelOption.ALLOCATOR, BUFFERS)
+        .option(
+            ChannelOption.WRITE_BUFFER_WATER_MARK,
+            new WriteBufferWaterMark(SEND_QUEUE_BYTES / 2, SEND_QUEUE_BYTES))
+        .handler(new ChannelInboundHandlerAdapter())
+        .bind(address);
+  }
+
+  private static Channel await(
+      ChannelFuture binding, InetSocketAddress address, Transport transport) throws BindException {
+    binding.awaitUninterruptibly();
+    Throwable cause = binding.cause();
+    if (cause == null) {
+      return binding.channel();
+    }
+    throw new ListenException(ListenException.Protocol.GOSSIP, transport, address, cause);
+  }
+
+  /**
+   * Closes both sockets, releasing the port immediately instead of when the event loops shut down.
+   */
+  void close() {
+    packets.close().awaitUninterruptibly();
+    server.close().awaitUninterruptibly();
+  }
+
+  void read() {
+    packets.config().setAutoRead(true);
+    server.config().setAutoRead(true);
+  }
+
+  /**
+   * An allocator that reuses a single buffer for every datagram on an epoll socket. Handlers must
+   * therefore not retain datagrams.
+   *
+   * <p>A pooled allocator frees a chunk whenever it becomes empty. With 60 nodes in one process,
+   * reallocating those chunks took 15% of the event loops' CPU time.
+   */
+  private static final class ReceiveBuffer extends DefaultMaxMessagesRecvByteBufAllocator {
+    private static final int PACKETS_PER_READ = 64;
+
+    private ReceiveBuffer() {
+      super(PACKETS_PER_READ);
+    }
+
+    /**
+     * Returns the allocator for a transport. NIO reads a whole batch before it calls the handlers,
+     * so it needs a buffer for each datagram.
+     */
+    static RecvByteBufAllocator of(EventLoops.Io io) {
+      return io == EventLoops.Io.EPOLL
+          ? new ReceiveBuffer()
+          : new FixedRecvByteBufAllocator(WireLimits.DATAGRAM_BYTES)
+              .maxMessagesPerRead(PACKETS_PER_READ);
+    }
+
+    @Override
+    public ExtendedHandle newHandle() {
+      ByteBuffer memory = ByteBuffer.allocateDirect(WireLimits.DATAGRAM_BYTES);
+      ByteBuf buffer = Unpooled.unreleasableBuffer(Unpooled.wrappedBuffer(memory));
+      return new MaxMessageHandle() {
+        @Override
+        public int guess() {
+          return buffer.capacity();
+        }
+
+        @Override
+        public ByteBuf allocate(ByteBufAllocator unused) {
+          return buffer.clear();
+        }
+      };
+    }
+  }
+}

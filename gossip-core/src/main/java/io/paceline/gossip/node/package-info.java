@@ -1,8 +1,0 @@
-/**
- * Node internals that connect the engine thread to the application. They manage listeners, joins,
- * queries, the catalog and the advertised address.
- */
-@NullMarked
-package io.paceline.gossip.node;
-
-import org.jspecify.annotations.NullMarked;

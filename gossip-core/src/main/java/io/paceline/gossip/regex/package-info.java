@@ -1,5 +1,0 @@
-/** Compiles regular expressions received over the network, subject to a cost limit. */
-@NullMarked
-package io.paceline.gossip.regex;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-package io.paceline.gossip.swim;
-
-/**
- * Describes why a stream request failed.
- *
- * @param text a description for operators, which may include text from the peer
- */
-public record StreamFailure(CloseReason reason, String text) {}

@@ -1,0 +1,53 @@
+package io.paceline.gossip.internal.embedded;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import io.paceline.common.internal.concurrent.Futures;
+import io.paceline.gossip.internal.engine.LayeredEngine;
+import io.paceline.gossip.internal.replication.CatalogProtocol;
+import io.paceline.gossip.internal.wire.WireLimits;
+import java.time.Duration;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class AnnouncedTagsTest {
+  private final GossipConfig config = GossipConfig.lan("n").build();
+  private Map<String, String> announced = Map.of();
+  private final AnnouncedTags tags =
+      new AnnouncedTags(
+          Map.of("own", "1"),
+          own -> config.announced(own),
+          all -> {
+            announced = all;
+            return Futures.DONE;
+          });
+
+  @Test
+  void incomplete_services_get_the_room_that_is_left_and_give_way_to_a_restart() {
+    tags.setIncomplete(
+            "pods", IntStream.range(100, 400).mapToObj(i -> "s" + i).collect(Collectors.toSet()))
+        .join();
+    tags.setRestarting(Duration.ofSeconds(30)).join();
+
+    assertThat(announced).containsKeys("own", CatalogProtocol.RESTART_TAG);
+    assertThat(announced.get(CatalogProtocol.INCOMPLETE_TAG)).startsWith("s100,s101,");
+    assertThat(LayeredEngine.meta(announced).size()).isBetween(500, WireLimits.META_BYTES);
+  }
+
+  @Test
+  void an_agent_with_the_largest_accepted_tags_can_still_announce_a_restart() {
+    GossipConfig agent = config.toBuilder().agent(true).build();
+    AnnouncedTags full =
+        new AnnouncedTags(Map.of(), own -> agent.announced(own), all -> Futures.DONE);
+    assertThatIllegalArgumentException()
+        .isThrownBy(
+            () ->
+                IntStream.range(400, 512)
+                    .forEach(size -> full.setOwn(Map.of("own", "x".repeat(size))).join()));
+
+    assertThat(full.setRestarting(Duration.ofSeconds(60))).isCompleted();
+  }
+}

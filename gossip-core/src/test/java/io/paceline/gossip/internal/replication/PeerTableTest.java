@@ -1,0 +1,30 @@
+package io.paceline.gossip.internal.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.Suspicion;
+import io.paceline.gossip.internal.message.PeerAddress;
+import java.net.InetAddress;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+class PeerTableTest {
+  private static final PeerAddress ADDRESS =
+      new PeerAddress(InetAddress.getLoopbackAddress(), 7946);
+
+  private static CatalogPeer peer(String name, Suspicion suspicion) {
+    NodeEntry node = NodeEntry.builder(name, ADDRESS.host(), "dc1").build();
+    return new CatalogPeer(name, ADDRESS, node, 1, suspicion, null);
+  }
+
+  @Test
+  void a_successor_keeps_the_address_of_a_member_that_fails_afterwards() {
+    PeerTable peers = new PeerTable(new Random(1));
+    peers.put(peer("old", Suspicion.NONE));
+    peers.put(peer("new", Suspicion.NONE));
+    peers.put(peer("old", Suspicion.SUSPECTED));
+    peers.remove("old");
+    assertThat(peers.capableAt(ADDRESS)).isEqualTo(peer("new", Suspicion.NONE));
+  }
+}

@@ -1,0 +1,31 @@
+package io.paceline.gossip.internal.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class RunningFoldsTest {
+  @Test
+  void both_levels_are_kept_and_equal_the_sums_of_the_current_logs() {
+    RunningFolds folds = new RunningFolds();
+    List<OwnerLog> logs = new ArrayList<>();
+    for (int i = 0; i < 3_000; i++) {
+      logs.add(new OwnerLog("n" + i, new LogId(1, 1)));
+    }
+    logs.forEach(folds::add);
+    for (int step = 0; step < 200; step++) {
+      logs.get(step).beginLog(new LogId(2, step));
+      folds.remove(logs.remove(3 * step));
+      for (HashRange range : List.of(HashRange.ALL.part(step % HashRange.PARTS), HashRange.ALL)) {
+        long[] sums = new long[HashRange.PARTS];
+        logs.stream()
+            .filter(log -> range.contains(log.hash()))
+            .forEach(log -> sums[range.partOf(log.hash())] += log.fold());
+        assertThat(folds.folds(range)).isEqualTo(Arrays.stream(sums).boxed().toList());
+      }
+    }
+  }
+}

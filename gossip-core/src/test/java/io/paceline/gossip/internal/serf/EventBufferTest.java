@@ -1,0 +1,64 @@
+package io.paceline.gossip.internal.serf;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.paceline.catalog.Bytes;
+import io.paceline.gossip.internal.message.SerfMessage.UserEventMessage;
+import io.paceline.gossip.internal.serf.EventBuffer.Verdict;
+import org.junit.jupiter.api.Test;
+
+class EventBufferTest {
+  private final EventBuffer buffer = new EventBuffer();
+
+  private Verdict offer(long lTime, int number, int bytes) {
+    UserEventMessage event =
+        new UserEventMessage(lTime, "e" + number, Bytes.wrap(new byte[bytes]), false);
+    return buffer.offer(event, Math.max(1, lTime + 1));
+  }
+
+  @Test
+  void a_slot_is_used_again_after_512_times() {
+    assertThat(offer(3, 1, 0)).isEqualTo(Verdict.NEW);
+    assertThat(offer(3 + 512, 1, 0)).isEqualTo(Verdict.NEW);
+    assertThat(buffer.events()).hasSize(1);
+    assertThat(buffer.events().get(0).lTime()).isEqualTo(515);
+  }
+
+  @Test
+  void one_time_holds_a_limited_number_of_events() {
+    for (int i = 0; i < EventBuffer.EVENTS_PER_SLOT_MAX; i++) {
+      assertThat(offer(3, i, 0)).isEqualTo(Verdict.NEW);
+    }
+    assertThat(offer(3, 1000, 0)).isEqualTo(Verdict.EXCESS);
+    assertThat(offer(3, 0, 0)).isEqualTo(Verdict.DUPLICATE);
+  }
+
+  @Test
+  void at_the_byte_limit_the_oldest_events_are_evicted_and_become_stale() {
+    int bytes = 9000;
+    int lTime = 0;
+    for (int held = 0; held <= EventBuffer.BYTES_MAX; held += bytes) {
+      lTime++;
+      assertThat(offer(lTime, 1, bytes)).isEqualTo(Verdict.NEW);
+    }
+    assertThat(buffer.bytes()).isLessThanOrEqualTo(EventBuffer.BYTES_MAX);
+    assertThat(buffer.events().get(0).lTime()).isGreaterThan(1);
+    assertThat(buffer.offer(new UserEventMessage(1, "e1", Bytes.EMPTY, false), lTime))
+        .isEqualTo(Verdict.OLD);
+  }
+
+  @Test
+  void a_reused_slot_releases_its_bytes() {
+    offer(3, 1, 9000);
+    offer(3 + 512, 2, 10);
+    assertThat(buffer.bytes()).isEqualTo(12);
+  }
+
+  @Test
+  void events_below_the_floor_are_stale() {
+    buffer.raiseFloor(10);
+    buffer.raiseFloor(5);
+    assertThat(offer(9, 1, 0)).isEqualTo(Verdict.OLD);
+    assertThat(offer(10, 1, 0)).isEqualTo(Verdict.NEW);
+  }
+}

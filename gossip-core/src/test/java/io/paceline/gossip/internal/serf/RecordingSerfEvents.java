@@ -1,0 +1,56 @@
+package io.paceline.gossip.internal.serf;
+
+import io.paceline.gossip.cluster.MembershipEvent;
+import io.paceline.gossip.cluster.QueryProgress;
+import io.paceline.gossip.cluster.UserEvent;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Records the events that the Serf layer emits. */
+final class RecordingSerfEvents implements SerfEvents {
+  record Progress(long token, QueryProgress progress) {}
+
+  final List<MembershipEvent> membership = new ArrayList<>();
+  final List<UserEvent> userEvents = new ArrayList<>();
+  final List<ReceivedQuery> queries = new ArrayList<>();
+  final List<Progress> progress = new ArrayList<>();
+  int leavesFinished;
+
+  @Override
+  public void membership(MembershipEvent event) {
+    membership.add(event);
+  }
+
+  @Override
+  public void userEvent(UserEvent event) {
+    userEvents.add(event);
+  }
+
+  @Override
+  public void query(ReceivedQuery query) {
+    queries.add(query);
+  }
+
+  @Override
+  public void queryProgress(long token, QueryProgress step) {
+    progress.add(new Progress(token, step));
+  }
+
+  @Override
+  public void leaveFinished() {
+    leavesFinished++;
+  }
+
+  /**
+   * Returns the type and member name of each membership event so far, such as {@code "Failed b"}.
+   */
+  List<String> membershipTypes() {
+    return membership.stream()
+        .map(event -> event.getClass().getSimpleName() + " " + event.member().name())
+        .toList();
+  }
+
+  List<String> userEventNames() {
+    return userEvents.stream().map(UserEvent::name).toList();
+  }
+}

@@ -1,0 +1,209 @@
+package io.paceline.gossip.internal.swim;
+
+import static io.paceline.gossip.internal.swim.TestEngine.B;
+import static io.paceline.gossip.internal.swim.TestEngine.C;
+import static io.paceline.gossip.internal.swim.TestEngine.D;
+import static io.paceline.gossip.internal.swim.TestEngine.alive;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.paceline.gossip.internal.message.Message.Dead;
+import io.paceline.gossip.internal.message.Message.Suspect;
+import io.paceline.gossip.internal.message.SwimState;
+import io.paceline.testing.Promise;
+import org.junit.jupiter.api.Test;
+
+/** Tests how long a suspect has to refute (wire reference, section 6.5), with LAN timing. */
+class SuspicionTimerTest {
+  private final TestEngine a = new TestEngine();
+
+  @Test
+  @Promise("M1")
+  void an_unconfirmed_suspicion_lasts_for_the_maximum_timeout() {
+    a.knows("b", "c", "d");
+    a.receive(C, new Suspect(1, "b", "c"));
+    a.passAcking(23_900);
+    assertThat(a.stateOf("b")).isEqualTo(SwimState.SUSPECT);
+    a.passAcking(200);
+    assertThat(a.stateOf("b")).isEqualTo(SwimState.DEAD);
+    a.pass(400);
+    assertThat(a.out.messages(Dead.class)).contains(new Dead(1, "b", "a"));
+  }
+
+  @Test
+  @Promise("M1")
+  void each_independent_confirmation_shortens_the_time() {
+    a.knows("b", "c", "d", "e");
+    a.receive(C, new Suspect(1, "b", "c"));
+    a.receive(C, new Suspect(1, "b", "d"));
+    a.receive(C, new Suspect(1, "b", "e"));
+    a.passAcking(3_900);
+    assertThat(a.stateOf("b")).isEqualTo(SwimState.SUSPECT);
+    a.passAcking(200);
+    assertThat(a.stateOf("b")).isEqualTo(SwimState.DEAD);
+  }
+
+  @Test
+  void a_repeated_suspicion_from_one_peer_is_not_a_confirmation() {
+    a.knows("b", "c", "d", "e");
+    a.receive(C, new Suspect(1, "b", "c"));
+    a.receive(C, new Suspect(1, "b", "c"));
+    a.receive(C, new Suspect(1, "b", "d"));
+    a.receive(C, new Suspect(1, "b", "d"));
+    a.passAcking(4_100);
+    assertThat(a.stateOf("b")).isEqualTo(SwimState.SUSPECT);
+  }
+
+  @Test
+  void a_confirmation_is_rebroadcast() {
+    a.knows("b", "c", "d", "e");
+    a.receive(C, new Suspect(1, "b", "c"));
+    a.pass(3_000);
+    a.out.clear();
+    a.receive(C, new Suspect(1, "b", "d"));
+    a.pass(200);
+    assertThat(a.out.messages(Suspect.class)).contains(new Suspect(1, "b", "d"));
+  }
+
+  @Test
+  @Promise("M1")
+  void in_a_tiny_cluster_the_shortest_time_counts_from_the_start() {
+    a.knows("b", "c");
+    a.receive(C, new Suspect(1, "b", "c"));
+    a.passAcking(4_100);
+    assertThat(a.stateOf("b")).isEqualTo(SwimState.DEAD);
+  }
+
+  @Test
+  void a_refutation_cancels_the_timer() {
+    a.knows("b", "c");
+    a.receive(C, new Suspect(1, "b", "c"));
+    a.receive(C, alive(2, "b"));
+    a.passAcking(60_000);
+    assertThat(a.stateOf("b")).isEqualTo(SwimState.ALIVE);
+  }
+
+  @Test
+  @Promise("M5")
+  void a_member_that_receives_messages_but_no_responses_repeats_the_suspicion() {
+    suspectAndMissAProbe();
+    a.passAcking(40_000);
+    assertThat(a.stateOf("b")).isEqualTo(SwimState.SUSPECT);
+    a.passAcking(6_000);
+    assertThat(a.stateOf("b")).isEqualTo(SwimState.DEAD);
+  }
+
+  @Test
+  @Promise("M5")
+  void a_confirmed_suspicion_is_not_repeated() {
+    suspectAndMissAProbe();
+    a.receive(C, new Suspect(1, "b", "d"));
+    a.passAcking(9_000);
+    assertThat(a.stateOf("b")).isEqualTo(SwimState.DEAD);
+  }
+
+  @Test
+  void an_isolated_member_does_not_repeat_the_suspicion() {
+    suspectAndMissAProbe();
+    a.pass(21_600);
+    assertThat(a.stateOf("b")).isEqualTo(SwimState.DEAD);
+  }
+
+  @Test
+  @Promise("M5")
+  void messages_cannot_prolong_a_suspicion_indefinitely() {
+    suspectAndMissAProbe();
+    for (int second = 0; second < 50; second++) {
+      a.receive(C, alive(1, "c"));
+      a.pass(1_000);
+    }
+    assertThat(a.stateOf("b")).isEqualTo(SwimState.DEAD);
+  }
+
+  @Test
+  void a_late_confirmation_is_not_counted_as_a_stall() {
+    a.knows("b", "c", "d");
+    a.receive(C, new Suspect(1, "b", "c"));
+    a.passAcking(15_000);
+    a.receive(C, new Suspect(1, "b", "d"));
+    a.passAcking(100);
+    assertThat(a.swim.counters().count(SwimCounter.STALLS)).isZero();
+  }
+
+  // ---- after a partition (rule M6) ----
+
+  @Test
+  @Promise("M6")
+  void a_death_without_warning_counts_after_a_second_in_which_the_member_is_notified_of_it() {
+    a.knows("b", "c", "d", "e");
+    a.receive(C, new Dead(1, "b", "c"));
+    a.passAcking(900);
+    assertThat(a.stateOf("b")).isEqualTo(SwimState.SUSPECT);
+    assertThat(a.out.messagesTo(B, Suspect.class)).isNotEmpty();
+    assertThat(a.out.messages(Dead.class)).isEmpty();
+    a.passAcking(100);
+    assertThat(a.stateOf("b")).isEqualTo(SwimState.DEAD);
+  }
+
+  @Test
+  void a_member_that_refutes_such_a_death_is_never_down() {
+    a.knows("b", "c");
+    a.receive(C, new Dead(1, "b", "c"));
+    a.receive(B, alive(2, "b"));
+    a.passAcking(5_000);
+    assertThat(a.delegate.callbacks).contains("updated b ALIVE").doesNotContain("down b DEAD");
+  }
+
+  @Test
+  void confirmations_do_not_delay_such_a_death() {
+    a.knows("b", "c", "d", "e");
+    a.receive(C, new Dead(1, "b", "c"));
+    a.receive(D, new Suspect(1, "b", "d"));
+    a.passAcking(1_000);
+    assertThat(a.stateOf("b")).isEqualTo(SwimState.DEAD);
+  }
+
+  @Test
+  void the_death_of_a_member_that_had_time_to_refute_counts_at_once() {
+    a.knows("b", "c", "d", "e");
+    a.receive(C, new Suspect(1, "b", "c"));
+    a.passAcking(1_000);
+    a.receive(C, new Dead(1, "b", "c"));
+    assertThat(a.stateOf("b")).isEqualTo(SwimState.DEAD);
+  }
+
+  @Test
+  @Promise("M6")
+  void a_member_whose_probes_go_unanswered_does_not_broadcast_a_death() {
+    suspectAndMissAProbe();
+    a.pass(21_400);
+    // Keep c alive so that at least one peer can receive broadcasts.
+    a.receive(C, alive(9, "c"));
+    a.receive(C, new Suspect(1, "b", "d"));
+    a.pass(2_000);
+    assertThat(a.stateOf("b")).isEqualTo(SwimState.DEAD);
+    assertThat(a.out.messagesTo(C, Dead.class)).isEmpty();
+  }
+
+  @Test
+  void a_suspicion_that_was_raised_during_a_partition_is_repeated_once_after_it() {
+    a.knows("b", "c");
+    String suspect = a.passUntilPing().node();
+    a.pass(1_000 + 3_900);
+    assertThat(a.stateOf(suspect)).isEqualTo(SwimState.SUSPECT);
+    a.receive(C, alive(1, "c"));
+    a.passAcking(4_000);
+    assertThat(a.stateOf(suspect)).isEqualTo(SwimState.SUSPECT);
+    a.passAcking(200);
+    assertThat(a.stateOf(suspect)).isEqualTo(SwimState.DEAD);
+  }
+
+  /**
+   * Marks b as suspect and lets a probe fail. The suspicion is attributed to the local member so
+   * that its own failed probes do not count as confirmations.
+   */
+  private void suspectAndMissAProbe() {
+    a.knows("b", "c", "d");
+    a.receive(C, new Suspect(1, "b", "a"));
+    a.pass(2_500);
+  }
+}

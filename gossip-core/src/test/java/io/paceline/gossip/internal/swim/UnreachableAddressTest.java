@@ -1,0 +1,76 @@
+package io.paceline.gossip.internal.swim;
+
+import static io.paceline.gossip.internal.swim.TestEngine.B;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.paceline.catalog.Bytes;
+import io.paceline.gossip.internal.message.Message.Ack;
+import io.paceline.gossip.internal.message.Message.Ping;
+import io.paceline.gossip.internal.message.PeerAddress;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Tests how a member learns that peers cannot reach its advertised address. */
+class UnreachableAddressTest {
+  private static final PeerAddress OUTSIDE = TestEngine.address("z");
+
+  private final TestEngine a = new TestEngine().knows("b", "c");
+
+  private List<Ack> acksAfterPingFrom(PeerAddress from) {
+    a.receive(from, new Ping(9, "a", "b", B));
+    return a.out.messagesTo(from, Ack.class);
+  }
+
+  @Test
+  void a_dead_member_is_notified_of_its_observed_address() {
+    a.learnsOfDeath(1, "b");
+    assertThat(acksAfterPingFrom(OUTSIDE)).extracting(Ack::seen).containsExactly(OUTSIDE);
+  }
+
+  @Test
+  void the_ack_goes_to_the_advertised_address_as_well() {
+    acksAfterPingFrom(OUTSIDE);
+    assertThat(a.out.messagesTo(B, Ack.class)).hasSize(1);
+  }
+
+  @Test
+  void an_alive_member_behind_nat_is_not_notified() {
+    a.withoutKey();
+    assertThat(acksAfterPingFrom(OUTSIDE)).extracting(Ack::seen).containsOnlyNulls();
+  }
+
+  @Test
+  void a_member_that_sends_from_its_advertised_address_is_not_notified() {
+    a.learnsOfDeath(1, "b");
+    assertThat(acksAfterPingFrom(B)).extracting(Ack::seen).containsOnlyNulls();
+  }
+
+  @Test
+  void a_member_warns_once_with_the_address_that_its_peers_keep_seeing() {
+    assertThat(logOfProbesAckedAsSeenOutside(4)).doesNotContain(OUTSIDE.host());
+    assertThat(logOfProbesAckedAsSeenOutside(20))
+        .containsOnlyOnce("packets from " + OUTSIDE.host());
+  }
+
+  private String logOfProbesAckedAsSeenOutside(int seconds) {
+    PrintStream before = System.err;
+    ByteArrayOutputStream log = new ByteArrayOutputStream();
+    System.setErr(new PrintStream(log, true, StandardCharsets.UTF_8));
+    try {
+      for (int i = 0; i < 10 * seconds; i++) {
+        a.out.clear();
+        a.pass(100);
+        for (Ping ping : a.out.messages(Ping.class)) {
+          a.receive(
+              TestEngine.address(ping.node()), new Ack(ping.seqNo(), Bytes.EMPTY, OUTSIDE, 0));
+        }
+      }
+    } finally {
+      System.setErr(before);
+    }
+    return log.toString(StandardCharsets.UTF_8);
+  }
+}

@@ -1,5 +1,0 @@
-/** Client identities, permissions and audit logging (ADR 85). */
-@NullMarked
-package io.paceline.http.access;
-
-import org.jspecify.annotations.NullMarked;

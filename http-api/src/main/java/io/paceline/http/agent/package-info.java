@@ -1,5 +1,0 @@
-/** The {@code /v1/agent/} endpoints for local services and checks. */
-@NullMarked
-package io.paceline.http.agent;
-
-import org.jspecify.annotations.NullMarked;

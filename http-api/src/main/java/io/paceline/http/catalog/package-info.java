@@ -1,5 +1,0 @@
-/** The catalog read endpoints: {@code /v1/catalog/} and Paceline's extensions. */
-@NullMarked
-package io.paceline.http.catalog;
-
-import org.jspecify.annotations.NullMarked;

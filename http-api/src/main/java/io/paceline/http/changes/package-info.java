@@ -1,5 +1,0 @@
-/** Streams members, services and history as server-sent events at {@code /v1/paceline/changes}. */
-@NullMarked
-package io.paceline.http.changes;
-
-import org.jspecify.annotations.NullMarked;

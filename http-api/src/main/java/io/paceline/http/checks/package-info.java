@@ -1,5 +1,0 @@
-/** Restricts the addresses that client-registered health checks may connect to. */
-@NullMarked
-package io.paceline.http.checks;
-
-import org.jspecify.annotations.NullMarked;

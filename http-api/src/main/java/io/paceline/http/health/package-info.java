@@ -1,5 +1,0 @@
-/** The {@code /v1/health/} endpoints, which list instances and their checks. */
-@NullMarked
-package io.paceline.http.health;
-
-import org.jspecify.annotations.NullMarked;

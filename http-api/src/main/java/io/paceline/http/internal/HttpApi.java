@@ -1,0 +1,277 @@
+package io.paceline.http.internal;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
+
+import io.paceline.catalog.internal.front.CatalogFront;
+import io.paceline.catalog.internal.registry.ManagedRegistry;
+import io.paceline.catalog.internal.source.RoundTrips;
+import io.paceline.gossip.internal.embedded.DefaultGossipNode;
+import io.paceline.http.internal.access.Permission;
+import io.paceline.http.internal.agent.AgentServiceApi;
+import io.paceline.http.internal.agent.LeaseApi;
+import io.paceline.http.internal.agent.RegistryApi;
+import io.paceline.http.internal.blocking.BlockingQueries;
+import io.paceline.http.internal.blocking.RequestPool;
+import io.paceline.http.internal.blocking.Watchers;
+import io.paceline.http.internal.catalog.CatalogApi;
+import io.paceline.http.internal.catalog.FederatedReads;
+import io.paceline.http.internal.catalog.PacelineApi;
+import io.paceline.http.internal.changes.ChangesApi;
+import io.paceline.http.internal.checks.CheckTargets;
+import io.paceline.http.internal.cluster.ClusterApi;
+import io.paceline.http.internal.cluster.ConsulMemberView;
+import io.paceline.http.internal.cluster.CoordinateApi;
+import io.paceline.http.internal.cluster.KeyringApi;
+import io.paceline.http.internal.cluster.MembersApi;
+import io.paceline.http.internal.cluster.SelfApi;
+import io.paceline.http.internal.events.EventApi;
+import io.paceline.http.internal.health.HealthApi;
+import io.paceline.http.internal.local.LocalAgent;
+import io.paceline.http.internal.local.PoolDatacenters;
+import io.paceline.http.internal.proxy.ConsulAcls;
+import io.paceline.http.internal.proxy.PassThrough;
+import io.paceline.http.internal.registration.CatalogWriteApi;
+import io.paceline.http.internal.routing.HttpCall;
+import io.paceline.http.internal.routing.HttpHandler;
+import io.paceline.http.internal.routing.HttpReply;
+import io.paceline.http.internal.routing.Router;
+import io.paceline.http.internal.unsupported.MissingStoreApi;
+import io.paceline.http.internal.unsupported.UnsupportedApi;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+
+/**
+ * Implements Consul's HTTP API on top of a catalog and a registry. It handles requests in-process
+ * and opens no sockets. Thread-safe.
+ *
+ * <p>It never stops watching the catalog, so create only one instance per catalog.
+ */
+public final class HttpApi implements HttpHandler {
+  private static final String ACL_POLICY = "X-Consul-Default-Acl-Policy";
+
+  /** The default policy that Consul reports when ACLs are disabled. */
+  private static final Optional<String> NO_ACLS = Optional.of("allow");
+
+  private final Router router;
+  private final LeaseApi leases;
+  private final UnaryOperator<HttpReply> addAclPolicy;
+
+  private HttpApi(Router router, LeaseApi leases, Optional<ConsulAcls> acls) {
+    this.leases = leases;
+    this.router = router;
+    this.addAclPolicy =
+        reply -> withAclPolicy(reply, acls.isPresent() ? acls.get().defaultPolicy() : NO_ACLS);
+  }
+
+  /**
+   * Returns a builder with the catalog, health, local service and local check endpoints.
+   *
+   * @param node the name of the node that hosts the registry's services
+   */
+  public static Builder builder(CatalogFront catalog, ManagedRegistry registry, String node) {
+    return new Builder(catalog, registry, node);
+  }
+
+  /**
+   * Returns only the local service, check and maintenance endpoints, for callers that serve catalog
+   * reads some other way.
+   *
+   * @param targets the addresses that checks may connect to
+   */
+  public static Router.Builder registryRoutes(
+      ManagedRegistry registry, String node, String datacenter, CheckTargets targets) {
+    Router.Builder routes = Router.builder();
+    new RegistryApi(registry, node, datacenter, targets, /* keepsTokens= */ true).addTo(routes);
+    return routes;
+  }
+
+  /** Returns the permission that each route requires; see {@link Router#permissions}. */
+  public Map<String, Permission> permissions() {
+    return router.permissions();
+  }
+
+  /**
+   * Asks applications that hold a lease on this agent to move to another agent. Call this before
+   * shutdown.
+   */
+  public CompletableFuture<Void> handOverLeases() {
+    return leases.handOver();
+  }
+
+  /** Handles a request. The stage never fails: errors become 4xx or 5xx responses. */
+  @Override
+  public CompletionStage<HttpReply> handle(HttpCall call) {
+    return router.handle(call).thenApply(addAclPolicy);
+  }
+
+  /** Adds the ACL policy header, unless a forwarded response already has one. */
+  private static HttpReply withAclPolicy(HttpReply reply, Optional<String> policy) {
+    return policy.isEmpty() || reply.headers().containsKey(ACL_POLICY)
+        ? reply
+        : reply.withHeader(ACL_POLICY, policy.get());
+  }
+
+  /** Configures the API's data sources and optional endpoints. Not thread-safe. */
+  public static final class Builder {
+    private final CatalogFront catalog;
+    private final ManagedRegistry registry;
+    private final String node;
+    private final List<Consumer<Router.Builder>> moreRoutes = new ArrayList<>();
+    private String datacenter = "dc1";
+    private String version =
+        requireNonNullElse(HttpApi.class.getPackage().getImplementationVersion(), "dev");
+    private InetAddress clientAddress = InetAddress.getLoopbackAddress();
+    private CheckTargets checkTargets = CheckTargets.THIS_HOST;
+    private Function<String, RoundTrips> roundTripsFrom = from -> RoundTrips.UNKNOWN;
+    private Optional<DefaultGossipNode> gossip = Optional.empty();
+    private Optional<PassThrough> passThrough = Optional.empty();
+
+    private Optional<ConsulAcls> acls = Optional.empty();
+
+    private Builder(CatalogFront catalog, ManagedRegistry registry, String node) {
+      this.catalog = catalog;
+      this.registry = requireNonNull(registry, "registry");
+      this.node = requireNonNull(node, "node");
+    }
+
+    /** Sets the local datacenter, which is used for reads without {@code ?dc=}. Default: dc1. */
+    public Builder datacenter(String value) {
+      datacenter = requireNonNull(value, "datacenter");
+      return this;
+    }
+
+    /** Sets {@code PacelineVersion} in {@code /v1/agent/self}. Default: the library version. */
+    public Builder version(String value) {
+      version = requireNonNull(value, "version");
+      return this;
+    }
+
+    /** Sets the API address reported by {@code /v1/agent/self}. Default: loopback. */
+    public Builder clientAddress(InetAddress value) {
+      clientAddress = requireNonNull(value, "clientAddress");
+      return this;
+    }
+
+    /** Sets the addresses that client-registered checks may connect to. Default: this host. */
+    public Builder checkTargets(CheckTargets value) {
+      checkTargets = requireNonNull(value, "checkTargets");
+      return this;
+    }
+
+    /** Sets the source of round-trip times for {@code ?near=} sorting. Default: none. */
+    public Builder roundTripsFrom(Function<String, RoundTrips> value) {
+      roundTripsFrom = requireNonNull(value, "roundTripsFrom");
+      return this;
+    }
+
+    /**
+     * Adds the member, status, event, coordinate, keyring and change feed endpoints, and sets
+     * {@link #roundTripsFrom} to the node's round-trip time estimates.
+     */
+    public Builder gossip(DefaultGossipNode value) {
+      gossip = Optional.of(value);
+      return roundTripsFrom(value::roundTrips);
+    }
+
+    /**
+     * Forwards key/value, session, transaction and prepared query requests to the Consul servers.
+     * By default, these endpoints return 501.
+     */
+    public Builder passThrough(PassThrough value) {
+      passThrough = Optional.of(value);
+      return this;
+    }
+
+    /**
+     * Authorizes requests with the caller's Consul token, and stores that token with any service
+     * the caller registers. By default, Consul tokens are ignored.
+     */
+    public Builder acls(ConsulAcls value) {
+      acls = Optional.of(value);
+      return this;
+    }
+
+    /** Adds custom endpoints. {@link #build} rejects duplicate paths. */
+    public Builder routes(Consumer<Router.Builder> adder) {
+      moreRoutes.add(requireNonNull(adder, "adder"));
+      return this;
+    }
+
+    /** Creates the API and starts watching the catalog. */
+    public HttpApi build() {
+      LocalAgent agent =
+          new LocalAgent(
+              node, datacenter, catalog, registry, gossip, roundTripsFrom, new PoolDatacenters());
+      // With ACLs enabled, don't cache the policy header, because the servers' policy may change.
+      Optional<String> cachedPolicy = acls.isPresent() ? Optional.empty() : NO_ACLS;
+      BlockingQueries blocking =
+          new BlockingQueries(
+              catalog, RequestPool.EXECUTOR, reply -> withAclPolicy(reply, cachedPolicy));
+      agent.watch(blocking::onChange);
+
+      LeaseApi leases = new LeaseApi(agent, acls.isPresent());
+      Router.Builder routes = Router.builder().afterWrite(catalog.source()::caughtUp);
+      if (passThrough.isPresent()) {
+        passThrough.get().addTo(routes); // the servers enforce ACLs on these routes
+      } else {
+        new MissingStoreApi().addTo(routes);
+      }
+      UnsupportedApi.addTo(routes);
+      if (acls.isPresent()) {
+        ConsulAcls consul = acls.get();
+        routes.wrapped(
+            consul.guard(registry, node),
+            guarded -> addOwnRoutes(guarded, agent, blocking, leases));
+      } else {
+        addOwnRoutes(routes, agent, blocking, leases);
+      }
+      return new HttpApi(routes.build(), leases, acls);
+    }
+
+    /** Adds the endpoints that the agent serves locally instead of forwarding. */
+    private void addOwnRoutes(
+        Router.Builder routes, LocalAgent agent, BlockingQueries blocking, LeaseApi leases) {
+      new RegistryApi(registry, node, datacenter, checkTargets, acls.isPresent()).addTo(routes);
+      leases.addTo(routes);
+      new AgentServiceApi(agent, blocking).addTo(routes);
+      UnaryOperator<HttpHandler> federated =
+          passThrough.isPresent()
+              ? new FederatedReads(agent, passThrough.get()::forward)
+              : UnaryOperator.identity();
+      routes.wrapped(
+          (path, permission, read) -> federated.apply(read),
+          new CatalogApi(agent, blocking)::addTo);
+      Watchers watchers = new Watchers(Watchers.PATIENCE);
+      catalog.addReceiver(watchers::caughtUp);
+      routes.wrapped(
+          (path, permission, read) -> federated.apply(read),
+          new HealthApi(agent, blocking, watchers)::addTo);
+      new PacelineApi(agent, blocking).addTo(routes);
+
+      if (passThrough.isEmpty() || !passThrough.get().takesCatalogWrites()) {
+        new CatalogWriteApi(agent).addTo(routes);
+      }
+      if (gossip.isPresent()) {
+        DefaultGossipNode member = gossip.get();
+        ConsulMemberView members = new ConsulMemberView(agent, /* server= */ passThrough.isEmpty());
+        new SelfApi(agent, member, members, version, clientAddress).addTo(routes);
+        new MembersApi(agent, member, members).addTo(routes);
+        new ClusterApi(member, datacenter).addTo(routes);
+        new KeyringApi(member, datacenter).addTo(routes);
+        new CoordinateApi(agent, member, blocking).addTo(routes);
+        new EventApi(agent, member, blocking).addTo(routes);
+        new ChangesApi(member, catalog, RequestPool.EXECUTOR).addTo(routes);
+      }
+      moreRoutes.forEach(adder -> adder.accept(routes));
+    }
+  }
+}

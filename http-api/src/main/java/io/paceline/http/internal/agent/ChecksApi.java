@@ -1,0 +1,164 @@
+package io.paceline.http.internal.agent;
+
+import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.internal.registry.ManagedRegistry;
+import io.paceline.catalog.internal.registry.RegisteredCheck;
+import io.paceline.catalog.internal.registry.RegisteredService;
+import io.paceline.catalog.registry.CheckResult;
+import io.paceline.consul.internal.json.CheckJson;
+import io.paceline.consul.internal.json.CheckTypeJson;
+import io.paceline.consul.internal.json.ConsulJson;
+import io.paceline.http.internal.access.Permission;
+import io.paceline.http.internal.checks.CheckTargets;
+import io.paceline.http.internal.filter.ConsulFilters;
+import io.paceline.http.internal.health.ShownChecks;
+import io.paceline.http.internal.local.LocalAgent;
+import io.paceline.http.internal.registration.CheckDefinitions;
+import io.paceline.http.internal.registration.Registration;
+import io.paceline.http.internal.registration.ScopedRegistry;
+import io.paceline.http.internal.routing.HttpCall;
+import io.paceline.http.internal.routing.HttpProblem;
+import io.paceline.http.internal.routing.HttpReply;
+import io.paceline.http.internal.routing.Router;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** Serves the {@code /v1/agent/check/} and maintenance endpoints. */
+final class ChecksApi {
+  private final String node;
+  private final ManagedRegistry registry;
+  private final CheckTargets targets;
+
+  ChecksApi(ManagedRegistry registry, String node, CheckTargets targets) {
+    this.node = node;
+    this.registry = registry;
+    this.targets = targets;
+  }
+
+  void addTo(Router.Builder routes) {
+    routes
+        .get(
+            "/v1/agent/checks",
+            Permission.READ,
+            call -> CompletableFuture.completedStage(list(call)))
+        .write("/v1/agent/check/register", Permission.REGISTER, this::register)
+        .write("/v1/agent/check/deregister/", Permission.REGISTER, this::deregister)
+        .write(
+            "/v1/agent/check/pass/",
+            Permission.REGISTER,
+            call -> report(call, HealthStatus.PASSING))
+        .write(
+            "/v1/agent/check/warn/",
+            Permission.REGISTER,
+            call -> report(call, HealthStatus.WARNING))
+        .write(
+            "/v1/agent/check/fail/",
+            Permission.REGISTER,
+            call -> report(call, HealthStatus.CRITICAL))
+        .write("/v1/agent/check/update/", Permission.REGISTER, this::update)
+        .write("/v1/agent/service/maintenance/", Permission.REGISTER, this::serviceMaintenance)
+        .write("/v1/agent/maintenance", Permission.REGISTER, this::nodeMaintenance);
+  }
+
+  private HttpReply list(HttpCall call) {
+    Map<String, CheckJson> byId = new LinkedHashMap<>();
+    new ShownChecks(registry, node)
+        .ofAgent(LocalAgent.ownServices(registry)).stream()
+            .filter(ConsulFilters.of(call, ConsulFilters.CHECK))
+            .forEach(check -> byId.put(check.checkId(), check));
+    return HttpReply.json(call, byId);
+  }
+
+  CompletionStage<HttpReply> register(HttpCall call) {
+    RegisteredCheck check =
+        CheckDefinitions.alone(ConsulJson.readRequest(call.body(), CheckTypeJson.class), targets);
+    return new ScopedRegistry(registry, call)
+        .change(
+            draft -> {
+              if (draft.service(check.serviceId()).isEmpty()) {
+                throw new HttpProblem(
+                    404,
+                    // Same message as Consul.
+                    "ServiceID \"" + check.serviceId() + "\" does not exist");
+              }
+              Registration.requireOwnId(draft, check);
+              draft.putCheck(check.serviceId(), check.check());
+              return HttpReply.empty();
+            });
+  }
+
+  CompletionStage<HttpReply> deregister(HttpCall call) {
+    String id = call.rest();
+    return new ScopedRegistry(registry, call)
+        .change(
+            draft ->
+                Registration.removeCheck(draft, id) ? HttpReply.empty() : unknownCheck(id).reply());
+  }
+
+  private CompletionStage<HttpReply> report(HttpCall call, HealthStatus status) {
+    return report(call, CheckResult.of(status, call.parameter("note").orElse("")));
+  }
+
+  private record Update(String status, String output) {}
+
+  /** Updates a TTL check with the status and output from the request body. */
+  private CompletionStage<HttpReply> update(HttpCall call) {
+    Update update = ConsulJson.readRequest(call.body(), Update.class);
+    return report(call, CheckResult.of(CheckJson.parseStatus(update.status()), update.output()));
+  }
+
+  private CompletionStage<HttpReply> report(HttpCall call, CheckResult result) {
+    String checkId = call.rest();
+    RegisteredCheck check = registry.checks().get(checkId);
+    if (check == null) {
+      throw unknownCheck(checkId);
+    }
+    if (!check.check().isTtl()) {
+      throw new HttpProblem(500, "CheckID \"" + checkId + "\" does not have associated TTL");
+    }
+    return new ScopedRegistry(registry, call)
+        .report(check, result)
+        .thenApply(ok -> HttpReply.empty());
+  }
+
+  private static HttpProblem unknownCheck(String checkId) {
+    return new HttpProblem(
+        404,
+        "Unknown check ID \""
+            + checkId
+            + "\". Ensure that the check ID is passed, not the check name.");
+  }
+
+  CompletionStage<HttpReply> serviceMaintenance(HttpCall call) {
+    return maintenance(call, call.requireRest("service ID"));
+  }
+
+  CompletionStage<HttpReply> nodeMaintenance(HttpCall call) {
+    return maintenance(call, RegisteredService.NODE);
+  }
+
+  private CompletionStage<HttpReply> maintenance(HttpCall call, String id) {
+    boolean enable = enable(call);
+    return new ScopedRegistry(registry, call)
+        .change(
+            draft -> {
+              if (draft.service(id).isEmpty()) {
+                throw new HttpProblem(404, RegistryApi.unknownId(id));
+              }
+              if (enable) {
+                draft.beginMaintenance(id, call.parameter("reason").orElse(""));
+              } else {
+                draft.endMaintenance(id);
+              }
+              return HttpReply.empty();
+            });
+  }
+
+  static boolean enable(HttpCall call) {
+    String text = call.parameter("enable").orElse("");
+    String problem = text.isEmpty() ? "Missing value for enable" : "Invalid value for enable";
+    return HttpCall.parseBoolean(text).orElseThrow(() -> new HttpProblem(400, problem));
+  }
+}

@@ -1,0 +1,120 @@
+package io.paceline.http.internal.agent;
+
+import io.paceline.catalog.internal.registry.ManagedRegistry;
+import io.paceline.catalog.internal.registry.RegisteredService;
+import io.paceline.catalog.internal.registry.RegistryDraft;
+import io.paceline.catalog.registry.Acknowledgements;
+import io.paceline.common.internal.concurrent.SharedThreads;
+import io.paceline.consul.internal.json.AcknowledgementsJson;
+import io.paceline.consul.internal.json.GoDuration;
+import io.paceline.http.internal.access.Permission;
+import io.paceline.http.internal.registration.ScopedRegistry;
+import io.paceline.http.internal.routing.HttpCall;
+import io.paceline.http.internal.routing.HttpProblem;
+import io.paceline.http.internal.routing.HttpReply;
+import io.paceline.http.internal.routing.Router;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/**
+ * Serves {@code /v1/paceline/drain/ID}, which takes an instance out of rotation before shutdown
+ * (rule S3) and responds once the members have acknowledged the drain. {@code /v1/paceline/drain}
+ * drains all of this node's instances in one change.
+ */
+final class DrainApi {
+  /**
+   * The default time allowed for an instance to stop. It matches systemd's default stop timeout and
+   * exceeds the Kubernetes grace period.
+   */
+  private static final Duration STOP_TIME = Duration.ofSeconds(90);
+
+  private static final Duration LINGER_MAX = Duration.ofMinutes(10);
+  private static final Duration STOP_TIME_MAX = Duration.ofDays(1);
+
+  /** Returned when a drain has taken effect but some members have not acknowledged it. */
+  private static final int GATEWAY_TIMEOUT = 504;
+
+  private final ManagedRegistry registry;
+
+  DrainApi(ManagedRegistry registry) {
+    this.registry = registry;
+  }
+
+  void addTo(Router.Builder routes) {
+    routes.write("/v1/paceline/drain/", Permission.REGISTER, this::drainOne);
+    routes.write("/v1/paceline/drain", Permission.REGISTER, call -> drain(call, DrainApi::ownIds));
+  }
+
+  /** Drains one instance. An empty ID is rejected, since it may be an unset shell variable. */
+  private CompletionStage<HttpReply> drainOne(HttpCall call) {
+    String id = call.requireRest("service ID");
+    return drain(call, draft -> List.of(id));
+  }
+
+  private static List<String> ownIds(RegistryDraft draft) {
+    return draft.services().stream()
+        .filter(service -> service.instance().externalNode().isEmpty())
+        .map(RegisteredService::key)
+        .toList();
+  }
+
+  private CompletionStage<HttpReply> drain(
+      HttpCall call, Function<RegistryDraft, List<String>> selection) {
+    boolean enable = !call.has("enable") || ChecksApi.enable(call);
+    Duration linger = duration(call, "linger", Duration.ZERO, LINGER_MAX);
+    Duration time =
+        Acknowledgements.TIME_LIMIT
+            .plus(linger)
+            .plus(duration(call, "stop-time", STOP_TIME, STOP_TIME_MAX));
+    return new ScopedRegistry(registry, call)
+        .change(
+            draft -> {
+              List<String> ids = selection.apply(draft);
+              ids.forEach(id -> change(draft, id, enable, time));
+              return ids;
+            })
+        .thenCompose(
+            ids ->
+                ids.isEmpty()
+                    ? CompletableFuture.completedStage(Acknowledgements.NONE)
+                    : await(linger))
+        .thenApply(outcome -> reply(call, outcome));
+  }
+
+  private CompletionStage<Acknowledgements> await(Duration linger) {
+    return registry
+        .acknowledged()
+        .thenCompose(
+            outcome -> SharedThreads.completeAfter(linger, new CompletableFuture<>(), outcome));
+  }
+
+  private static void change(RegistryDraft draft, String id, boolean enable, Duration time) {
+    if (draft.service(id).isEmpty()) {
+      throw new HttpProblem(404, RegistryApi.unknownId(id));
+    }
+    // This call also checks permissions, so it is needed even when canceling a drain.
+    draft.drainUntilRestart(id, time);
+    if (!enable) {
+      draft.update(id, instance -> instance.toBuilder().notDraining().build());
+    }
+  }
+
+  private static HttpReply reply(HttpCall call, Acknowledgements outcome) {
+    HttpReply json = HttpReply.json(call, AcknowledgementsJson.of(outcome));
+    return outcome.isComplete() ? json : json.withStatus(GATEWAY_TIMEOUT);
+  }
+
+  private static Duration duration(HttpCall call, String name, Duration byDefault, Duration max) {
+    return call.parameter(name)
+        .map(GoDuration::parse)
+        .orElse(Optional.of(byDefault))
+        .filter(value -> !value.isNegative() && value.compareTo(max) <= 0)
+        .orElseThrow(
+            () ->
+                new HttpProblem(400, name + " must be a time from 0s to " + GoDuration.text(max)));
+  }
+}

@@ -1,0 +1,266 @@
+package io.paceline.http.internal.blocking;
+
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.internal.front.CatalogFront;
+import io.paceline.consul.internal.json.GoDuration;
+import io.paceline.http.internal.blocking.HttpResponseCache.Response;
+import io.paceline.http.internal.routing.HttpCall;
+import io.paceline.http.internal.routing.HttpProblem;
+import io.paceline.http.internal.routing.HttpReply;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Implements Consul's blocking queries. If a read's {@code ?index=} or {@code ?hash=} matches the
+ * current response, the read blocks until the response changes or {@code ?wait=} expires. A blocked
+ * query uses no thread and does no work until {@link #onChange} is called. Thread-safe.
+ *
+ * <p>A read with any other index, except {@link #NEXT_CHANGE}, returns immediately. Unlike Consul,
+ * we don't block on a higher index, because it was issued by another agent and says nothing about
+ * what the client has seen.
+ *
+ * <p>A blocked query fails as soon as a new read would fail, for example when its service becomes
+ * unknown. It also returns when the data becomes stale or fresh, even if the content is the same,
+ * so the client finds out before the timeout.
+ */
+public final class BlockingQueries {
+  /** Marks a stale response. Such responses include their age, so they are not cached. */
+  public static final String STALE_HEADER = "X-Paceline-Stale";
+
+  static final Duration WAIT_DEFAULT = Duration.ofMinutes(5);
+  public static final Duration WAIT_MAX = Duration.ofMinutes(10);
+
+  /**
+   * A sentinel index that clients send to wait for the next change. Agents never return this value.
+   */
+  private static final long NEXT_CHANGE = Integer.MAX_VALUE;
+
+  /**
+   * Headers for {@code ?cached} reads. The local catalog takes the place of Consul's
+   * background-refresh cache.
+   */
+  private static final Map<String, String> CACHE_HIT = Map.of("X-Cache", "HIT", "Age", "0");
+
+  private final CatalogFront catalog;
+  private final Executor executor;
+  private final UnaryOperator<HttpReply> addHeaders;
+  private final QueryIndexes indexes;
+
+  private final Map<Awaited, Group> held = new ConcurrentHashMap<>(); // at most one per connection
+
+  // Guarded by this. Created lazily to avoid loading Caffeine at startup.
+  private @Nullable HttpResponseCache cache;
+
+  /**
+   * Creates a blocking query handler for the catalog.
+   *
+   * @param executor the executor that builds responses to timed-out queries
+   * @param addHeaders adds the headers common to all responses
+   */
+  public BlockingQueries(
+      CatalogFront catalog, Executor executor, UnaryOperator<HttpReply> addHeaders) {
+    this.catalog = catalog;
+    this.indexes = new QueryIndexes(catalog.heap());
+    this.executor = executor;
+    this.addHeaders = addHeaders;
+  }
+
+  /**
+   * Serves a read that blocks on {@code ?index=}, and adds the index header.
+   *
+   * @param inputs the state that {@code read} depends on; must be cheap to compute and compare
+   */
+  public CompletionStage<HttpReply> answer(
+      HttpCall call, Function<HttpCall, HttpReply> read, Function<CatalogSnapshot, Object> inputs) {
+    // Add the headers before caching, to avoid copying the response for each client.
+    Function<HttpCall, HttpReply> indexed =
+        asked -> addHeaders.apply(indexes.indexed(asked, read.apply(asked)));
+    long index = index(call);
+    String seen =
+        index == NEXT_CHANGE
+            ? cache()
+                .get(call, indexed, inputs)
+                .reply()
+                .headers()
+                .getOrDefault(QueryIndexes.HEADER, "")
+            : Long.toUnsignedString(index);
+    CompletionStage<HttpReply> reply = holdWhile(QueryIndexes.HEADER, seen, call, indexed, inputs);
+    return call.has("cached") ? reply.thenApply(local -> local.withHeaders(CACHE_HIT)) : reply;
+  }
+
+  /**
+   * Blocks a read until the value of the given response header changes.
+   *
+   * @param seen the header value in the client's last response
+   */
+  public CompletionStage<HttpReply> holdWhile(
+      String header,
+      String seen,
+      HttpCall call,
+      Function<HttpCall, HttpReply> read,
+      Function<CatalogSnapshot, Object> inputs) {
+    Duration wait = wait(call);
+    Response current = cache().get(call, read, inputs);
+    if (!seen.equals(current.reply().headers().get(header))) {
+      return CompletableFuture.completedStage(current.reply());
+    }
+    var query = new Query();
+    Group group =
+        held.compute(
+            new Awaited(QueryKey.of(call), call.has("consistent"), header, seen),
+            (key, known) -> {
+              Group joined = known == null ? new Group(key, call, read, inputs, current) : known;
+              joined.queries.add(query);
+              return joined;
+            });
+    call.caller().onDisconnect(() -> group.abandon(query));
+    // Check again, in case the response changed before this query joined the group.
+    group.wakeIfChanged();
+    return group.await(query, wait);
+  }
+
+  /** Wakes the blocked queries whose response has changed. Call this after any input changes. */
+  public void onChange() {
+    held.values().forEach(Group::wakeIfChanged);
+  }
+
+  private synchronized HttpResponseCache cache() {
+    if (cache == null) {
+      cache = new HttpResponseCache(catalog);
+    }
+    return cache;
+  }
+
+  /**
+   * Identifies what blocked clients are waiting on: their query, and the header value from the last
+   * response they received.
+   */
+  private record Awaited(QueryKey query, boolean consistent, String header, String seen) {}
+
+  private static final class Query {
+    /** Completes with the new response, or with an empty value if the query times out. */
+    private final CompletableFuture<Optional<HttpReply>> changed = new CompletableFuture<>();
+  }
+
+  /** A group of identical queries, which share a single read after each change. */
+  private final class Group {
+    private final Awaited key;
+    private final HttpCall call;
+    private final Function<HttpCall, HttpReply> read;
+    private final Function<CatalogSnapshot, Object> inputs;
+    private volatile @Nullable Object checkedInputs;
+
+    /**
+     * The blocked queries. The set is modified only inside the map's {@code compute} calls, so it
+     * never changes after the group has been removed.
+     */
+    private final Set<Query> queries = new HashSet<>();
+
+    Group(
+        Awaited key,
+        HttpCall call,
+        Function<HttpCall, HttpReply> read,
+        Function<CatalogSnapshot, Object> inputs,
+        Response current) {
+      this.key = key;
+      this.call = call;
+      this.read = read;
+      this.inputs = inputs;
+      this.checkedInputs = current.inputs();
+    }
+
+    CompletionStage<HttpReply> await(Query query, Duration wait) {
+      return query
+          .changed
+          .completeOnTimeout(Optional.empty(), wait.toNanos(), TimeUnit.NANOSECONDS)
+          .thenCompose(
+              reply ->
+                  reply.isPresent()
+                      ? CompletableFuture.completedFuture(reply.get())
+                      : expire(query));
+    }
+
+    void wakeIfChanged() {
+      if (inputs.apply(catalog.snapshot()).equals(checkedInputs)) {
+        return;
+      }
+      try {
+        Response response = cache().get(call, read, inputs);
+        if (key.seen.equals(response.reply().headers().get(key.header))) {
+          checkedInputs = response.inputs();
+        } else if (held.remove(key, this)) {
+          queries.forEach(query -> query.changed.complete(Optional.of(response.reply())));
+        }
+      } catch (RuntimeException | Error e) {
+        if (held.remove(key, this)) {
+          queries.forEach(query -> query.changed.completeExceptionally(e));
+        }
+      }
+    }
+
+    void abandon(Query query) {
+      remove(query);
+      query.changed.complete(Optional.of(HttpReply.text(499, "the client closed the connection")));
+    }
+
+    private CompletableFuture<HttpReply> expire(Query query) {
+      remove(query);
+      return CompletableFuture.supplyAsync(() -> cache().get(call, read, inputs).reply(), executor);
+    }
+
+    private void remove(Query query) {
+      held.computeIfPresent(
+          key,
+          (same, group) -> {
+            group.queries.remove(query);
+            return group.queries.isEmpty() ? null : group;
+          });
+    }
+  }
+
+  /** Returns the value of {@code ?index=}, or 0 if the request has none. */
+  public static long index(HttpCall call) {
+    String text = call.parameter("index").orElse("");
+    if (text.isEmpty()) {
+      return 0;
+    }
+    try {
+      return Long.parseUnsignedLong(text);
+    } catch (NumberFormatException e) {
+      throw new HttpProblem(400, "Invalid index");
+    }
+  }
+
+  /** Parses {@code ?wait=}, applying Consul's default and maximum. */
+  public static Duration wait(HttpCall call) {
+    String text = call.parameter("wait").orElse("");
+    if (text.isEmpty()) {
+      return WAIT_DEFAULT;
+    }
+    Duration wait =
+        GoDuration.parse(text).orElseThrow(() -> new HttpProblem(400, "Invalid wait time"));
+    if (wait.isZero()) {
+      return WAIT_DEFAULT; // as in Consul
+    }
+    return wait.compareTo(WAIT_MAX) > 0 ? WAIT_MAX : wait;
+  }
+
+  /** Returns how long the request may be held; zero unless it is a blocking query. */
+  public static Duration blockingTime(HttpCall call) {
+    if (!call.method().equals("GET") || index(call) == 0) {
+      return Duration.ZERO;
+    }
+    return wait(call);
+  }
+}

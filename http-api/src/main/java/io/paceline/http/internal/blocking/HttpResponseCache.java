@@ -1,0 +1,74 @@
+package io.paceline.http.internal.blocking;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.ServiceCatalog;
+import io.paceline.http.internal.routing.HttpCall;
+import io.paceline.http.internal.routing.HttpReply;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Caches each response until its inputs change, because thousands of clients may send the same read
+ * right after a change. Thread-safe.
+ */
+final class HttpResponseCache {
+  /**
+   * The maximum cache size, which scales with the heap. A response that doesn't fit is rebuilt for
+   * each read.
+   */
+  static final int BYTES_MAX =
+      (int) Math.max(2 << 20, Math.min(Runtime.getRuntime().maxMemory() / 32, 16 << 20));
+
+  private static final int HEADER_BYTES = 500;
+
+  /**
+   * A response and the inputs it was built from.
+   *
+   * @param inputs null if unknown, in which case the response cannot be reused
+   */
+  record Response(HttpReply reply, @Nullable Object inputs) {}
+
+  private final ServiceCatalog catalog;
+  private final Cache<QueryKey, Response> responses =
+      Caffeine.newBuilder()
+          .executor(Runnable::run)
+          .maximumWeight(BYTES_MAX)
+          .weigher(
+              (QueryKey key, Response cached) ->
+                  key.bytes() + HEADER_BYTES + cached.reply().body().size())
+          .build();
+
+  HttpResponseCache(ServiceCatalog catalog) {
+    this.catalog = catalog;
+  }
+
+  /**
+   * Returns the cached response, rebuilding it if its inputs have changed.
+   *
+   * @param inputs the state that {@code read} depends on. This state is cached with the response
+   *     but does not count toward the size limit, so it must consist of small tokens
+   */
+  Response get(
+      HttpCall call, Function<HttpCall, HttpReply> read, Function<CatalogSnapshot, Object> inputs) {
+    QueryKey key = QueryKey.of(call);
+    CatalogSnapshot before = catalog.snapshot();
+    Object current = inputs.apply(before);
+    Response cached = responses.getIfPresent(key);
+    if (cached != null && current.equals(cached.inputs())) {
+      return cached;
+    }
+    HttpReply reply = read.apply(call);
+    if (catalog.snapshot().version() != before.version() || !current.equals(inputs.apply(before))) {
+      return new Response(reply, null); // the inputs changed during the read
+    }
+    Response response = new Response(reply, current);
+    // Don't cache RTT-sorted or stale responses, because their order or age can change even when
+    // the inputs don't.
+    if (!call.has("near") && !reply.headers().containsKey(BlockingQueries.STALE_HEADER)) {
+      responses.put(key, response);
+    }
+    return response;
+  }
+}

@@ -1,0 +1,72 @@
+package io.paceline.http.internal.blocking;
+
+import io.paceline.common.internal.memory.HeapAccount;
+import io.paceline.common.internal.memory.HeapBudget;
+import io.paceline.common.internal.memory.HeapShare;
+import io.paceline.http.internal.routing.HttpCall;
+import io.paceline.http.internal.routing.HttpReply;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * Maintains a separate {@code X-Consul-Index} for each query. The index increases when the response
+ * content changes, becomes stale or becomes fresh again (ADR 31). An evicted query is assigned a
+ * new index, so its client receives one redundant response. Thread-safe.
+ */
+public final class QueryIndexes {
+  public static final String HEADER = "X-Consul-Index";
+
+  /** The cap of 8 MiB is enough for 10,000 queries. */
+  private static final long BYTES_MAX = HeapShare.HTTP_INDEXES.bytesUpTo(8 << 20);
+
+  private record Indexed(String contentHash, boolean isStale, long index) {}
+
+  /**
+   * The current index of each query, in strict LRU order. We avoid Caffeine because a full cache
+   * may reject new entries, and a query without an entry would wake on every catalog change.
+   * Guarded by this.
+   */
+  private final Map<QueryKey, Indexed> known =
+      new LinkedHashMap<>(16, 0.75f, /* accessOrder= */ true);
+
+  private final HeapAccount account;
+  private long bytes; // guarded by this
+
+  // Seeded from the clock, so that indexes are not reused for other content after a restart.
+  private long last = System.currentTimeMillis(); // guarded by this
+
+  QueryIndexes(HeapBudget heap) {
+    this.account = heap.open(HeapShare.HTTP_INDEXES, BYTES_MAX);
+  }
+
+  /** Returns the response with its index header added. */
+  HttpReply indexed(HttpCall call, HttpReply reply) {
+    boolean isStale = reply.headers().containsKey(BlockingQueries.STALE_HEADER);
+    long index = index(call, ContentHash.of(reply.body()), isStale);
+    return reply.withHeader(HEADER, Long.toString(index));
+  }
+
+  private synchronized long index(HttpCall call, String contentHash, boolean isStale) {
+    QueryKey key = QueryKey.of(call);
+    Indexed indexed = known.get(key);
+    if (indexed == null
+        || !indexed.contentHash().equals(contentHash)
+        || indexed.isStale() != isStale) {
+      indexed = new Indexed(contentHash, isStale, ++last);
+      remember(key, indexed);
+    }
+    return indexed.index();
+  }
+
+  private void remember(QueryKey key, Indexed indexed) {
+    if (known.put(key, indexed) == null) {
+      bytes += key.bytes();
+    }
+    long bytesMax = account.limit();
+    for (Iterator<QueryKey> eldest = known.keySet().iterator(); bytes > bytesMax; eldest.remove()) {
+      bytes -= eldest.next().bytes();
+    }
+    account.resize(bytes);
+  }
+}

@@ -1,0 +1,341 @@
+package io.paceline.http.internal.catalog;
+
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.Freshness;
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceFilter;
+import io.paceline.catalog.ServiceView;
+import io.paceline.catalog.internal.snapshot.Cause;
+import io.paceline.catalog.internal.snapshot.ChangeToken;
+import io.paceline.catalog.internal.snapshot.MemberNode;
+import io.paceline.catalog.internal.snapshot.SnapshotBuilder;
+import io.paceline.catalog.internal.source.RoundTrips;
+import io.paceline.common.internal.validation.Names;
+import io.paceline.consul.internal.json.GoDuration;
+import io.paceline.http.internal.blocking.BlockingQueries;
+import io.paceline.http.internal.local.Datacenters;
+import io.paceline.http.internal.local.LocalAgent;
+import io.paceline.http.internal.routing.HttpCall;
+import io.paceline.http.internal.routing.HttpProblem;
+import io.paceline.http.internal.routing.HttpReply;
+import java.time.Duration;
+import java.util.AbstractList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A single catalog read that applies Consul's common parameters: {@code dc}, {@code tag} (if
+ * repeated, all tags must match), {@code node-meta}, {@code near} (sorts by estimated round-trip
+ * time) and {@code pretty}. As in Consul, {@code dc} defaults to the agent's datacenter. The whole
+ * response is built from one snapshot, so it is consistent.
+ *
+ * <p>Every response passes through one of the {@code reply} methods. If the catalog may be
+ * incomplete, they fail with status 500 rather than report that something doesn't exist.
+ */
+public final class CatalogRead {
+  private final HttpCall call;
+  private final LocalAgent agent;
+  private final CatalogSnapshot catalog;
+  private final String datacenter;
+  private final Duration maxStale;
+
+  /** The requested cluster peer, or empty. As in Consul, an unknown peer has no nodes. */
+  private final String peer;
+
+  public CatalogRead(HttpCall call, LocalAgent agent) {
+    this.call = call;
+    this.agent = agent;
+    this.catalog = agent.catalog();
+    this.maxStale = maxStale(call);
+    this.datacenter = Datacenters.requireKnown(call, agent);
+    this.peer = call.parameter("peer").orElse("");
+  }
+
+  /**
+   * Starts a read that lists a whole datacenter. Proxies drop their routes to anything that such a
+   * list omits, so a catalog that has never been complete is listed only for stale reads.
+   */
+  public static CatalogRead ofListing(HttpCall call, LocalAgent agent) {
+    CatalogRead read = new CatalogRead(call, agent);
+    boolean acceptsStale = call.has("stale") || call.has("max_stale");
+    if (Cause.wasNeverComplete(read.catalog.freshness()) && !acceptsStale) {
+      requireCurrent(read.catalog.freshness());
+    }
+    return read;
+  }
+
+  /**
+   * Returns the state that a service's cached response depends on. Any change invalidates the
+   * response.
+   */
+  public static Object inputs(CatalogSnapshot catalog, String service) {
+    return ChangeToken.ofView(catalog.service(service));
+  }
+
+  public CatalogSnapshot catalog() {
+    return catalog;
+  }
+
+  public boolean admits(NodeEntry node) {
+    return Names.equal(node.datacenter(), datacenter) && matches(node);
+  }
+
+  private boolean matches(NodeEntry node) {
+    return peer.isEmpty()
+        && call.parameters("node-meta").stream().allMatch(wanted -> hasMeta(node, wanted));
+  }
+
+  private static boolean hasMeta(NodeEntry node, String wanted) {
+    int colon = wanted.indexOf(':');
+    String key = colon < 0 ? wanted : wanted.substring(0, colon);
+    String value = colon < 0 ? "" : wanted.substring(colon + 1);
+    return value.equals(node.meta().get(key));
+  }
+
+  public List<NodeEntry> nodes() {
+    return nearestFirst(catalog.nodes().stream().filter(this::admits).toList(), node -> node);
+  }
+
+  /** Finds a node that matches the query. The agent's name is an alias for its Consul node. */
+  public Optional<NodeEntry> node(String name) {
+    Stream<NodeEntry> own =
+        Names.equal(name, agent.name())
+            ? catalog.nodes().stream().filter(node -> MemberNode.isOf(agent.name(), node))
+            : Stream.empty();
+    return catalog.node(name).or(own::findFirst).filter(this::admits);
+  }
+
+  /** Returns all instances on a node. */
+  public List<ServiceEntry> instancesAt(NodeEntry node) {
+    return SnapshotBuilder.instancesAt(catalog, node.name());
+  }
+
+  /** Returns the service's instances that match the query parameters. */
+  public List<ServiceEntry> service(String name) {
+    return nearestFirst(catalog.service(name).select(this::admitsEntry), ServiceEntry::node);
+  }
+
+  /** Sorts by round-trip time from the {@code ?near} node. Nodes with no estimate come last. */
+  private <T> List<T> nearestFirst(List<T> items, Function<T, NodeEntry> node) {
+    if (near().isEmpty()) {
+      return items;
+    }
+    RoundTrips estimates = roundTrips();
+    String origin = member(near());
+    RoundTrips fromOrigin = name -> name.equals(origin) ? 0 : estimates.seconds(name);
+    return items.stream().sorted(fromOrigin.nearestFirst(node.andThen(NodeEntry::name))).toList();
+  }
+
+  /**
+   * Returns the round-trip times from the {@code ?near} member. If the parameter is absent, the
+   * times are unknown.
+   */
+  RoundTrips roundTrips() {
+    return near().isEmpty() ? RoundTrips.UNKNOWN : agent.roundTripsFrom().apply(member(near()));
+  }
+
+  private String near() {
+    return call.parameter("near").orElse("");
+  }
+
+  /** Resolves a {@code ?near} value to its catalog node name. Unknown names are returned as is. */
+  private String member(String near) {
+    return near.equals("_agent")
+        ? agent.name()
+        : catalog.node(near).map(NodeEntry::name).orElse(near);
+  }
+
+  private boolean admitsEntry(ServiceEntry entry) {
+    return admits(entry.node()) && tags().test(entry);
+  }
+
+  private Predicate<ServiceEntry> tags() {
+    Predicate<ServiceEntry> all = entry -> true;
+    for (String tag : call.parameters("tag")) {
+      if (!tag.isEmpty()) {
+        all = all.and(ServiceFilter.tag(tag));
+      }
+    }
+    return all;
+  }
+
+  /** Returns the instances selected by {@code ?service=}, or all registered ones by default. */
+  List<ServiceEntry> named() {
+    Set<String> wanted = new TreeSet<>(Names.ORDER);
+    wanted.addAll(call.parameters("service"));
+    return wanted.isEmpty()
+        ? everything().stream().filter(entry -> !MemberNode.isDerived(entry)).toList()
+        : wanted.stream()
+            .flatMap(name -> catalog.service(name).select(this::admits).stream())
+            .toList();
+  }
+
+  /** Returns all instances, grouped by service. */
+  public List<ServiceEntry> everything() {
+    return catalog.services().stream()
+        .map(view -> view.select(this::admits))
+        .flatMap(Collection::stream)
+        .toList();
+  }
+
+  private boolean admits(ServiceEntry entry) {
+    return admits(entry.node());
+  }
+
+  /**
+   * Builds the response for one service. A non-empty result is served even if it may be incomplete.
+   */
+  public HttpReply replyOfService(String service, List<?> body) {
+    Freshness freshness = catalog.service(service).freshness();
+    if (body.isEmpty()) {
+      requireCurrent(freshness);
+    }
+    return reply(body, freshness);
+  }
+
+  /**
+   * Builds the response for {@link #named}. Fails if a requested service has no instances and its
+   * data is not current, because clients could wrongly conclude that it doesn't exist.
+   *
+   * @param shown the instances in the body
+   */
+  HttpReply replyOfNamed(List<ServiceEntry> shown, List<?> body) {
+    if (call.parameters("service").isEmpty()) {
+      return replyOfAllServices(body);
+    }
+    Freshness all = Freshness.CURRENT;
+    for (String service : call.parameters("service")) {
+      Freshness freshness = catalog.service(service).freshness();
+      if (shown.stream().noneMatch(entry -> Names.equal(entry.instance().service(), service))) {
+        requireCurrent(freshness);
+      }
+      all = all.and(freshness);
+    }
+    return reply(body, all);
+  }
+
+  /**
+   * Builds a response from the full node or service list. Stale data is served, but the request
+   * fails if the list is unknown, because clients would assume that missing entries don't exist.
+   */
+  public HttpReply reply(@Nullable Object body) {
+    return replyOfList(body, catalog.freshness());
+  }
+
+  /**
+   * Builds a response that covers all services. If a limit has left any service incomplete, the
+   * response is marked stale, because other members have a more complete list.
+   */
+  public HttpReply replyOfAllServices(Object body) {
+    return replyOfList(
+        body,
+        Stream.concat(catalog.services().stream(), catalog.unknownServices().stream())
+            .map(ServiceView::freshness)
+            .filter(one -> one.isStale() && Cause.LIMIT.explains(one))
+            .reduce(catalog.freshness(), Freshness::and));
+  }
+
+  private HttpReply replyOfList(@Nullable Object body, Freshness freshness) {
+    boolean empty =
+        body == null
+            || (body instanceof Collection<?> list && list.isEmpty())
+            || (body instanceof Map<?, ?> map && map.isEmpty());
+    if (empty || freshness.isUnknown()) {
+      requireCurrent(freshness);
+    }
+    return reply(body, freshness);
+  }
+
+  /**
+   * Builds the response with the standard catalog headers. {@link BlockingQueries} adds the index
+   * header later.
+   */
+  private HttpReply reply(@Nullable Object body, Freshness freshness) {
+    if (!freshness.isCurrent() && (call.has("consistent") || exceedsMaxStale(freshness))) {
+      requireCurrent(freshness);
+    }
+    Map<String, String> headers = new LinkedHashMap<>();
+    headers.put("X-Consul-Knownleader", Boolean.toString(freshness.isCurrent()));
+    headers.put("X-Consul-Lastcontact", Long.toString(freshness.age().toMillis()));
+    headers.put("X-Consul-Effective-Consistency", "stale");
+    headers.put("X-Consul-Query-Backend", "blocking-query");
+    if (!freshness.isCurrent()) {
+      headers.put(BlockingQueries.STALE_HEADER, "true");
+    }
+    // Limit the body to a quarter of the uncharged heap. Building it takes twice its size, and an
+    // earlier response may still be waiting to be sent.
+    long bytesMax = agent.services().heap().unchargedBytes() / 4;
+    return HttpReply.json(call, body, bytesMax).withHeaders(headers);
+  }
+
+  /** Returns a view that converts each entry lazily during serialization, to save memory. */
+  public static <T> List<?> converted(List<T> entries, Function<T, ?> toJson) {
+    return new ConvertedList<>(entries, toJson);
+  }
+
+  /**
+   * A list that converts its elements on access. It cannot be an anonymous class, because Gson
+   * serializes those as null.
+   */
+  private static final class ConvertedList<T> extends AbstractList<Object> {
+    private final List<T> entries;
+    private final Function<T, ?> toJson;
+
+    ConvertedList(List<T> entries, Function<T, ?> toJson) {
+      this.entries = entries;
+      this.toJson = toJson;
+    }
+
+    @Override
+    public Object get(int index) {
+      return toJson.apply(entries.get(index));
+    }
+
+    @Override
+    public int size() {
+      return entries.size();
+    }
+  }
+
+  /**
+   * Returns whether the data is older than {@code ?max_stale}, where 0 means no limit. Data of
+   * unknown age exceeds any limit.
+   */
+  private boolean exceedsMaxStale(Freshness freshness) {
+    return maxStale.compareTo(Duration.ZERO) > 0
+        && (freshness.isUnknown() || freshness.age().compareTo(maxStale) > 0);
+  }
+
+  private static Duration maxStale(HttpCall call) {
+    String text = call.parameter("max_stale").orElse("");
+    return text.isEmpty()
+        ? Duration.ZERO
+        : GoDuration.parse(text)
+            .orElseThrow(() -> new HttpProblem(400, "Invalid max_stale value \"" + text + '"'));
+  }
+
+  /** Throws a 500 unless the data is current, like a Consul agent that cannot reach a server. */
+  static void requireCurrent(Freshness freshness) {
+    if (!freshness.isCurrent()) {
+      throw new HttpProblem(500, "The catalog is " + freshness);
+    }
+  }
+
+  /** Parses {@code ?passing} as a Go boolean. A parameter without a value means true. */
+  public static boolean passing(HttpCall call) {
+    String text = call.parameter("passing").orElse("false");
+    return text.isEmpty()
+        || HttpCall.parseBoolean(text)
+            .orElseThrow(() -> new HttpProblem(400, "Invalid value for ?passing"));
+  }
+}

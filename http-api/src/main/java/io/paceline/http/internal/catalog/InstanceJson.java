@@ -1,0 +1,54 @@
+package io.paceline.http.internal.catalog;
+
+import static java.util.Objects.requireNonNullElse;
+
+import com.google.gson.annotations.JsonAdapter;
+import com.google.gson.annotations.SerializedName;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.consul.internal.json.NullValues;
+import io.paceline.consul.internal.json.ServiceExtras;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** An instance as returned by the {@code /v1/paceline/} endpoints. */
+public record InstanceJson(
+    String service,
+    @SerializedName("ID") String id,
+    String node,
+    String address,
+    int port,
+    String transport,
+    List<String> tags,
+    @JsonAdapter(NullValues.class) Map<String, @Nullable String> attributes,
+    Map<String, String> meta,
+    String status,
+    boolean suspect,
+    @Nullable String zone,
+    @Nullable String warmUp,
+    @Nullable String startedAt,
+    @Nullable String drainingUntil) {
+
+  /** Converts a catalog entry. */
+  public static InstanceJson of(ServiceEntry entry) {
+    ServiceInstance instance = entry.instance();
+    ServiceExtras extras = ServiceExtras.of(instance);
+    return new InstanceJson(
+        instance.service(),
+        instance.id(),
+        entry.node().name(),
+        entry.address(),
+        instance.port(),
+        instance.transport().label(),
+        instance.tags(),
+        requireNonNullElse(extras.attributes(), Map.of()),
+        instance.meta(),
+        instance.health().text(),
+        entry.isSuspect(),
+        extras.zone(),
+        extras.warmUp(),
+        extras.startedAt(),
+        extras.drainingUntil());
+  }
+}

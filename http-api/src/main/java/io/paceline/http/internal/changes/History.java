@@ -1,0 +1,98 @@
+package io.paceline.http.internal.changes;
+
+import io.paceline.gossip.cluster.Member;
+import io.paceline.gossip.cluster.MembershipEvent;
+import io.paceline.gossip.cluster.MembershipListener;
+import io.paceline.gossip.cluster.UserEvent;
+import io.paceline.gossip.internal.message.PeerAddress;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayDeque;
+import java.util.Base64;
+import java.util.Deque;
+import java.util.List;
+
+/**
+ * Keeps the most recent member events and user events, up to {@value #KEPT_MAX} of each. They are
+ * stored separately so that one kind cannot evict the other. Thread-safe.
+ */
+public final class History implements MembershipListener {
+  static final int KEPT_MAX = 256;
+
+  /**
+   * One event.
+   *
+   * @param number sequence number
+   * @param at when this agent saw the event
+   * @param what the event type, such as {@code member-join} or {@code user-event}
+   * @param name the name of the member or user event
+   * @param detail the member's address, or the event's payload in base64
+   */
+  record Entry(long number, Instant at, String what, String name, String detail) {}
+
+  private final Runnable onAdded;
+
+  // Guarded by this.
+  private final Deque<Entry> ofMembers = new ArrayDeque<>();
+  private final Deque<Entry> events = new ArrayDeque<>();
+  private long last;
+
+  History(Runnable onAdded) {
+    this.onAdded = onAdded;
+  }
+
+  @Override
+  public void onMembership(MembershipEvent event) {
+    Member member = event.member();
+    add(ofMembers, word(event), member.name(), PeerAddress.of(member.address()).toString());
+    onAdded.run();
+  }
+
+  @Override
+  public void onUserEvent(UserEvent event) {
+    String payload = Base64.getEncoder().encodeToString(event.payload().toByteArray());
+    add(events, "user-event", event.name(), payload);
+    onAdded.run();
+  }
+
+  private synchronized void add(Deque<Entry> to, String what, String name, String detail) {
+    if (to.size() == KEPT_MAX) {
+      to.removeFirst();
+    }
+    Instant now = Instant.now().truncatedTo(ChronoUnit.MILLIS);
+    to.addLast(new Entry(++last, now, what, name, detail));
+  }
+
+  synchronized long last() {
+    return last;
+  }
+
+  /** Returns the member events after the given sequence number, oldest first. */
+  synchronized List<Entry> ofMembersAfter(long number) {
+    return ofMembers.stream().filter(one -> one.number() > number).toList();
+  }
+
+  /** Returns the user events after the given sequence number, oldest first. */
+  synchronized List<Entry> eventsAfter(long number) {
+    return events.stream().filter(one -> one.number() > number).toList();
+  }
+
+  /** Returns the Serf name for the event, or a Paceline-specific name if Serf has no equivalent. */
+  public static String word(MembershipEvent event) {
+    if (event instanceof MembershipEvent.Joined) {
+      return "member-join";
+    } else if (event instanceof MembershipEvent.Updated) {
+      return "member-update";
+    } else if (event instanceof MembershipEvent.SuspicionChanged changed) {
+      if (changed.member().crashed()) {
+        return "member-crashed";
+      }
+      return changed.member().suspect() ? "member-suspect" : "member-cleared";
+    } else if (event instanceof MembershipEvent.Failed) {
+      return "member-failed";
+    } else if (event instanceof MembershipEvent.Left) {
+      return "member-leave";
+    }
+    return "member-reap";
+  }
+}

@@ -1,0 +1,195 @@
+package io.paceline.http.internal.cluster;
+
+import io.paceline.consul.internal.json.ConsulJson;
+import io.paceline.consul.internal.json.GoDuration;
+import io.paceline.consul.internal.json.Ignored;
+import io.paceline.gossip.cluster.QueryProgress.Finished;
+import io.paceline.gossip.cluster.QueryRequest;
+import io.paceline.gossip.internal.embedded.DefaultGossipNode;
+import io.paceline.gossip.internal.swim.SuspicionEvent;
+import io.paceline.http.internal.access.Permission;
+import io.paceline.http.internal.blocking.BlockingQueries;
+import io.paceline.http.internal.routing.HttpCall;
+import io.paceline.http.internal.routing.HttpProblem;
+import io.paceline.http.internal.routing.HttpReply;
+import io.paceline.http.internal.routing.Router;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** Serves gossip member endpoints, including round-trip times, suspicion history and tags. */
+public final class ClusterApi {
+  private final DefaultGossipNode node;
+  private final String datacenter;
+  private CompletableFuture<Void> tagsSet =
+      CompletableFuture.completedFuture(null); // guarded by this
+
+  public ClusterApi(DefaultGossipNode node, String datacenter) {
+    this.node = node;
+    this.datacenter = datacenter;
+  }
+
+  public void addTo(Router.Builder routes) {
+    routes
+        .write("/v1/agent/force-leave/", Permission.OPERATE, this::forceLeave)
+        .write("/v1/paceline/bootstrap", Permission.OPERATE, call -> bootstrap())
+        .get("/v1/paceline/members", Permission.READ, this::members)
+        .get("/v1/paceline/why/", Permission.READ, this::why)
+        .get("/v1/paceline/rtt/", Permission.READ, this::rtt)
+        .put("/v1/paceline/query/", Permission.OPERATE, this::query)
+        .write("/v1/paceline/tags", Permission.OPERATE, this::setTags);
+  }
+
+  private CompletionStage<HttpReply> forceLeave(HttpCall call) {
+    if (node.member(call.rest()).isEmpty()) { // same status code and message as Consul
+      throw new HttpProblem(500, "agent: No node found with name '" + call.rest() + "'");
+    }
+    return node.forceLeave(call.rest(), call.has("prune")).thenApply(left -> HttpReply.empty());
+  }
+
+  private CompletionStage<HttpReply> bootstrap() {
+    return node.bootstrap().thenApply(done -> HttpReply.empty());
+  }
+
+  /**
+   * Lists members with their raw gossip tags, without the Consul tags that {@code
+   * /v1/agent/members} adds.
+   */
+  private CompletionStage<HttpReply> members(HttpCall call) {
+    return CompletableFuture.completedStage(
+        HttpReply.json(call, node.members().stream().map(MemberJson::of).toList()));
+  }
+
+  /** Returns a member's suspicion history, even if the member has been reaped. */
+  private CompletionStage<HttpReply> why(HttpCall call) {
+    return node.suspicionHistory(call.rest())
+        .thenApply(
+            history -> {
+              if (history.isEmpty()) {
+                requireMember(call.rest());
+              }
+              return HttpReply.json(call, history.stream().map(Suspicion::of).toList());
+            });
+  }
+
+  private record Suspicion(String time, String what, long incarnation, String by, String detail) {
+    static Suspicion of(SuspicionEvent event) {
+      return new Suspicion(
+          event.at().toString(),
+          event.kind().name().toLowerCase(Locale.ROOT),
+          event.incarnation(),
+          event.by().orElse(""),
+          event.detail().orElse(""));
+    }
+  }
+
+  private record RoundTrip(String from, String to, double seconds) {}
+
+  /**
+   * Estimates the round-trip time from a member to the member named by {@code ?to=}, which defaults
+   * to this agent.
+   */
+  private CompletionStage<HttpReply> rtt(HttpCall call) {
+    String to = call.parameter("to").orElse(node.name());
+    requireMember(call.rest());
+    requireMember(to);
+    return node.rtt(call.rest(), to)
+        .thenApply(
+            rtt -> {
+              if (rtt.isEmpty()) {
+                throw new HttpProblem(
+                    404,
+                    "no estimate yet: both members must first respond to a probe from this agent;"
+                        + " try again in a few seconds");
+              }
+              return HttpReply.json(
+                  call, new RoundTrip(call.rest(), to, rtt.get().toNanos() / 1e9));
+            });
+  }
+
+  private CompletionStage<HttpReply> query(HttpCall call) {
+    QueryRequest.Builder request = QueryRequest.builder(call.rest()).payload(call.body());
+    List<String> nodes = call.parameters("node");
+    if (!nodes.isEmpty()) {
+      request.filterNodes(nodes.toArray(String[]::new));
+    }
+    for (String tag : call.parameters("tag")) {
+      int equals = tag.indexOf('=');
+      if (equals <= 0) {
+        throw new HttpProblem(400, "?tag must be KEY=EXPRESSION, not \"" + tag + "\"");
+      }
+      request.filterTag(tag.substring(0, equals), tag.substring(equals + 1));
+    }
+    if (call.has("timeout")) {
+      request.timeout(timeout(call.parameter("timeout").orElse("")));
+    }
+    return node.query(request.build()).thenApply(done -> HttpReply.json(call, Answers.of(done)));
+  }
+
+  private static Duration timeout(String text) {
+    return GoDuration.parse(text)
+        .filter(time -> time.compareTo(BlockingQueries.WAIT_MAX) <= 0)
+        .orElseThrow(
+            () ->
+                new HttpProblem(
+                    400, "Invalid timeout: must be a duration such as 5s, at most 10m"));
+  }
+
+  private record Answers(Collection<String> acks, List<Answer> responses) {
+    static Answers of(Finished done) {
+      List<Answer> responses = new ArrayList<>();
+      done.responses()
+          .forEach(
+              (from, payload) ->
+                  responses.add(
+                      new Answer(from, Base64.getEncoder().encodeToString(payload.toByteArray()))));
+      return new Answers(done.acknowledged(), responses);
+    }
+  }
+
+  private record Answer(String from, String payload) {}
+
+  /** A change to the member's tags. The deletions are applied first. */
+  @Ignored(unknownFields = true)
+  private record TagChange(Map<String, String> set, List<String> delete) {}
+
+  private CompletionStage<HttpReply> setTags(HttpCall call) {
+    TagChange change = ConsulJson.readRequest(call.body(), TagChange.class);
+    if (change.delete().contains("dc") || change.set().containsKey("dc")) {
+      throw new HttpProblem(
+          400,
+          "the dc tag cannot be changed: it names the agent's datacenter (" + datacenter + ")");
+    }
+    return changeTags(change.set(), change.delete()).thenApply(changed -> HttpReply.empty());
+  }
+
+  /** Applies tag changes one at a time, so that no update is lost. */
+  private synchronized CompletableFuture<Void> changeTags(
+      Map<String, String> set, List<String> deleted) {
+    CompletableFuture<Void> changed =
+        tagsSet
+            .handle((ok, failure) -> null)
+            .thenCompose(
+                ready -> {
+                  Map<String, String> tags = new LinkedHashMap<>(node.localMember().tags());
+                  tags.keySet().removeAll(deleted);
+                  tags.putAll(set);
+                  return node.setTags(tags);
+                });
+    tagsSet = changed;
+    return changed;
+  }
+
+  private void requireMember(String name) {
+    if (node.member(name).isEmpty()) {
+      throw new HttpProblem(404, "no member is named \"" + name + "\"");
+    }
+  }
+}

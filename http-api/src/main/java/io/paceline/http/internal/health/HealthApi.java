@@ -1,0 +1,176 @@
+package io.paceline.http.internal.health;
+
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.internal.snapshot.ChangeToken;
+import io.paceline.catalog.internal.snapshot.DrainCheck;
+import io.paceline.consul.internal.json.CheckJson;
+import io.paceline.consul.internal.json.HealthEntryJson;
+import io.paceline.http.internal.access.Permission;
+import io.paceline.http.internal.blocking.BlockingQueries;
+import io.paceline.http.internal.blocking.LatestInput;
+import io.paceline.http.internal.blocking.Watchers;
+import io.paceline.http.internal.catalog.CatalogRead;
+import io.paceline.http.internal.catalog.LoadingReads;
+import io.paceline.http.internal.filter.ConsulFilters;
+import io.paceline.http.internal.filter.ConsulFilters.HealthEntry;
+import io.paceline.http.internal.local.LocalAgent;
+import io.paceline.http.internal.routing.HttpCall;
+import io.paceline.http.internal.routing.HttpHandler;
+import io.paceline.http.internal.routing.HttpReply;
+import io.paceline.http.internal.routing.Router;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Serves the {@code /v1/health/} endpoints, which return either instances with their checks, or
+ * checks alone.
+ */
+public final class HealthApi {
+  private final LocalAgent agent;
+  private final BlockingQueries blocking;
+  private final Watchers watchers;
+  private final LoadingReads loading;
+  private final LatestInput members = new LatestInput();
+  private final LatestInput checks = new LatestInput();
+  private volatile LocalOutputs outputs;
+
+  public HealthApi(LocalAgent agent, BlockingQueries blocking, Watchers watchers) {
+    this.agent = agent;
+    this.blocking = blocking;
+    this.watchers = watchers;
+    this.loading = new LoadingReads(agent);
+    this.outputs = new LocalOutputs(agent.name(), List.of());
+  }
+
+  public void addTo(Router.Builder routes) {
+    routes.get("/v1/health/service/", Permission.READ, loading.ofService(ofService(this::service)));
+    routes.get("/v1/health/checks/", Permission.READ, loading.ofService(ofService(this::checks)));
+    get(routes, "/v1/health/node/", this::node);
+    get(routes, "/v1/health/state/", this::state);
+    get(routes, "/v1/paceline/health", this::everything);
+  }
+
+  /** Returns a blocking query handler for a single-service read. */
+  private HttpHandler ofService(Function<HttpCall, HttpReply> read) {
+    return watchers.tracking(
+        call ->
+            blocking.answer(
+                call,
+                read,
+                now ->
+                    withChecks(CatalogRead.inputs(now, call.rest()), outputs().of(call.rest()))));
+  }
+
+  private void get(Router.Builder routes, String path, Function<HttpCall, HttpReply> read) {
+    HttpHandler held =
+        call ->
+            blocking.answer(
+                call,
+                read,
+                now ->
+                    List.of(
+                        withChecks(now.version(), ChangeToken.of(outputs())),
+                        agent.registry().nodeChecks()));
+    routes.get(path, Permission.READ, loading.ofAll(watchers.tracking(held)));
+  }
+
+  /** Combines catalog cache inputs with the state that {@link ShownChecks} depends on. */
+  private Object withChecks(Object part, Object results) {
+    return List.of(
+        part, results, members.token(agent.members()), checks.token(agent.registry().checks()));
+  }
+
+  /**
+   * Returns the latest check outputs. As in Consul, a change in output alone does not wake blocking
+   * queries.
+   */
+  private LocalOutputs outputs() {
+    LocalOutputs current = outputs.updated(agent.registry().registrations());
+    outputs = current;
+    return current;
+  }
+
+  /** Lists a service's instances. */
+  HttpReply service(HttpCall call) {
+    call.requireRest("service name");
+    CatalogRead read = new CatalogRead(call, agent);
+    HealthStatus worst = CatalogRead.passing(call) ? HealthStatus.PASSING : HealthStatus.CRITICAL;
+    Predicate<ServiceEntry> healthy =
+        entry -> DrainCheck.addedTo(entry.instance()).health().compareTo(worst) <= 0;
+    Predicate<HealthEntry> filter = ConsulFilters.of(call, ConsulFilters.HEALTH);
+    ShownChecks shown = new ShownChecks(agent, outputs());
+    List<HealthEntry> entries =
+        read.service(call.rest()).stream()
+            .filter(healthy)
+            .map(entry -> new HealthEntry(entry, shown.of(entry)))
+            .filter(filter)
+            .toList();
+    return read.replyOfService(
+        call.rest(),
+        entries.stream()
+            .map(health -> HealthEntryJson.of(health.entry(), health.checks()))
+            .toList());
+  }
+
+  /**
+   * Lists all instances in the format of {@link #service}. If an individual service is stale or
+   * unknown, as opposed to the whole catalog, the list also includes a marker entry for it. A
+   * marker has no node, and is subject to the same ACLs as other entries.
+   */
+  private HttpReply everything(HttpCall call) {
+    CatalogRead read = new CatalogRead(call, agent);
+    ShownChecks shown = new ShownChecks(agent, outputs());
+    CatalogSnapshot catalog = read.catalog();
+    List<Object> items = new ArrayList<>(read.everything());
+    Stream.concat(catalog.services().stream(), catalog.unknownServices().stream())
+        .filter(view -> !view.freshness().isCurrent())
+        .filter(view -> !view.freshness().equals(catalog.freshness()))
+        .forEach(view -> items.add(Map.of("Service", Map.of("Service", view.service()))));
+    Function<Object, Object> toJson =
+        item -> item instanceof ServiceEntry one ? HealthEntryJson.of(one, shown.of(one)) : item;
+    return read.reply(CatalogRead.converted(items, toJson));
+  }
+
+  /** Returns a service's checks, excluding node checks. */
+  HttpReply checks(HttpCall call) {
+    call.requireRest("service name");
+    CatalogRead read = new CatalogRead(call, agent);
+    ShownChecks shown = new ShownChecks(agent, outputs());
+    return read.replyOfService(
+        call.rest(),
+        read.service(call.rest()).stream()
+            .flatMap((ServiceEntry entry) -> shown.of(entry).stream())
+            .filter(check -> !check.isOfNode())
+            .filter(ConsulFilters.of(call, ConsulFilters.CHECK))
+            .toList());
+  }
+
+  HttpReply node(HttpCall call) {
+    call.requireRest("node name");
+    CatalogRead read = new CatalogRead(call, agent);
+    List<CheckJson> checks =
+        read.node(call.rest())
+            .map(node -> new ShownChecks(agent, outputs()).ofNode(node, read.instancesAt(node)))
+            .orElse(List.of());
+    return read.reply(checks.stream().filter(ConsulFilters.of(call, ConsulFilters.CHECK)).toList());
+  }
+
+  /** Lists the checks in the given state, or all checks for {@code any}. */
+  HttpReply state(HttpCall call) {
+    call.requireRest("check state");
+    CatalogRead read = CatalogRead.ofListing(call, agent);
+    ShownChecks shown = new ShownChecks(agent, outputs());
+    String state = call.rest();
+    return read.replyOfAllServices(
+        shown.ofNodes(read.nodes(), read.catalog()).stream()
+            .filter(check -> state.equals("any") || check.status().equals(state))
+            .filter(ConsulFilters.of(call, ConsulFilters.CHECK))
+            .toList());
+  }
+}

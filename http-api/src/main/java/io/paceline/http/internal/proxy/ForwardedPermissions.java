@@ -1,0 +1,83 @@
+package io.paceline.http.internal.proxy;
+
+import com.google.gson.Strictness;
+import com.google.gson.stream.JsonReader;
+import com.google.gson.stream.JsonToken;
+import io.paceline.catalog.Bytes;
+import io.paceline.common.internal.concurrent.Futures;
+import io.paceline.http.internal.access.Permission;
+import io.paceline.http.internal.routing.HttpCall;
+import java.io.IOException;
+import java.io.StringReader;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/**
+ * Checks the client's Paceline permissions before a write is forwarded to Consul. Consul's ACLs are
+ * not enough, because Consul may see only the default token that all clients share.
+ */
+final class ForwardedPermissions {
+  private ForwardedPermissions() {}
+
+  /**
+   * Throws a 403 if the client lacks a required permission.
+   *
+   * @param deniesByDefault looks up whether Consul's default ACL policy is "deny"
+   * @return a future that fails with a 403 if the write requires a default-deny policy and Consul
+   *     doesn't have one
+   */
+  static CompletableFuture<Void> require(
+      HttpCall call, Supplier<CompletableFuture<Boolean>> deniesByDefault) {
+    if (call.isRead()) {
+      return Futures.DONE;
+    }
+    String path = call.path();
+    call.require(path.startsWith("/v1/query") ? Permission.OPERATE : Permission.REGISTER);
+    if (call.caller().identity().permissions().coversAllServices()) {
+      return Futures.DONE;
+    }
+    // Catalog writes require access to all services, because an instance ID could belong to a
+    // different service by the time the write reaches Consul.
+    if (path.startsWith("/v1/catalog/") || (path.equals("/v1/txn") && !hasOnlyKeys(call.body()))) {
+      throw call.refuse("lacks the register:* permission");
+    }
+    // Require the client's own token. The default token would let it modify other services' keys
+    // and sessions.
+    if (call.aclToken().isEmpty()) {
+      throw call.refuse(
+          "needs a Consul token of its own for this write, or the register:* permission");
+    }
+    // Require a default-deny policy. Otherwise any token would work, and the client would be
+    // unrestricted.
+    return deniesByDefault
+        .get()
+        .thenAccept(
+            denies -> {
+              if (!denies) {
+                throw call.refuse(
+                    "needs the register:* permission, because Consul's default ACL policy is allow");
+              }
+            });
+  }
+
+  /**
+   * Returns whether a transaction contains only KV operations. Uses a streaming parser so that
+   * duplicate fields are checked too.
+   */
+  private static boolean hasOnlyKeys(Bytes transaction) {
+    try (JsonReader json = new JsonReader(new StringReader(transaction.utf8()))) {
+      json.setStrictness(Strictness.STRICT);
+      for (json.beginArray(); json.hasNext(); json.endObject()) {
+        for (json.beginObject(); json.hasNext(); json.skipValue()) {
+          if (!json.nextName().equalsIgnoreCase("KV") && json.peek() != JsonToken.NULL) {
+            return false;
+          }
+        }
+      }
+      return true;
+    } catch (IOException | IllegalStateException e) {
+      // Fail closed, because Consul might parse the body differently.
+      return false;
+    }
+  }
+}

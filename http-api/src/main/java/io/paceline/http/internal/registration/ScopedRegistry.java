@@ -1,0 +1,252 @@
+package io.paceline.http.internal.registration;
+
+import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.internal.registry.ManagedRegistry;
+import io.paceline.catalog.internal.registry.OriginRegistry;
+import io.paceline.catalog.internal.registry.RegisteredCheck;
+import io.paceline.catalog.internal.registry.RegisteredService;
+import io.paceline.catalog.internal.registry.RegistryDraft;
+import io.paceline.catalog.internal.registry.ServiceToken;
+import io.paceline.catalog.internal.snapshot.DrainCheck;
+import io.paceline.catalog.internal.snapshot.NodeRecord;
+import io.paceline.catalog.internal.snapshot.Origin;
+import io.paceline.catalog.registry.CheckResult;
+import io.paceline.catalog.registry.HealthCheck;
+import io.paceline.http.internal.access.Permissions;
+import io.paceline.http.internal.routing.HttpCall;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * A view of the registry that enforces one client's permissions. Modifying a service requires
+ * permission for that service, and modifying a node requires permission for all services. Consul
+ * ACLs may restrict the client further. All handlers write through this class, which records the
+ * client's token as the {@link Origin}.
+ *
+ * <p>Each record is authorized and written atomically, so its ID cannot change owner in between. If
+ * access to any record is denied, the whole change fails with 403.
+ */
+public final class ScopedRegistry {
+  private static final String SERVICE_MAINTENANCE = "_service_maintenance:";
+
+  private final ManagedRegistry registry;
+  private final HttpCall call;
+  private final Permissions permissions;
+  private final Optional<Set<String>> restriction;
+
+  public ScopedRegistry(ManagedRegistry registry, HttpCall call) {
+    this.registry = registry;
+    this.call = call;
+    this.permissions = call.caller().identity().permissions();
+    this.restriction = call.caller().restriction();
+  }
+
+  /** Runs {@link ManagedRegistry#change} and adds the modified records to the audit log. */
+  public <T> CompletableFuture<T> change(Function<RegistryDraft, T> change) {
+    String token = call.caller().identity().tokenName().orElse("");
+    Function<RegistryDraft, T> checked =
+        draft -> {
+          ScopedDraft scoped = new ScopedDraft(draft);
+          T result = change.apply(scoped);
+          call.caller().changes(String.join(", ", scoped.written));
+          return result;
+        };
+    OriginRegistry http = new OriginRegistry(registry, Origin.Kind.HTTP);
+    return isLimited() ? http.changeWithinShare(token, checked) : http.change(token, checked);
+  }
+
+  private boolean isLimited() {
+    return !permissions.coversAllServices() || restriction.isPresent();
+  }
+
+  /** Runs {@link ManagedRegistry#report}. Only status changes are written to the audit log. */
+  public CompletableFuture<Void> report(RegisteredCheck check, CheckResult result) {
+    String checkId = check.check().id();
+    return registry.report(
+        check.serviceId(),
+        checkId,
+        result,
+        owner -> {
+          requireCovered(owner.key(), owner.instance());
+          Optional<CheckReport> last = owner.instance().check(checkId);
+          if (last.filter(report -> report.status() == result.status()).isPresent()) {
+            call.caller().changesNothing();
+          } else {
+            call.caller().changes(result.status().text());
+          }
+        });
+  }
+
+  private static boolean isNode(String id, ServiceInstance record) {
+    return id.equals(RegisteredService.NODE) || NodeRecord.is(record);
+  }
+
+  private void requireCovered(String id, ServiceInstance record) {
+    boolean node = isNode(id, record);
+    if (node ? !permissions.coversAllServices() : !permissions.covers(record.service())) {
+      throw call.refuse("lacks the register:" + (node ? "*" : record.service()) + " permission");
+    }
+    if (restriction.isPresent() && (node || !restriction.get().contains(record.service()))) {
+      throw call.refuse(
+          "has no Consul token that is known to allow changes to "
+              + (node ? "the node" : "service " + record.service()));
+    }
+  }
+
+  private final class ScopedDraft implements RegistryDraft {
+    private final RegistryDraft draft;
+    private final Set<String> written = new LinkedHashSet<>();
+
+    ScopedDraft(RegistryDraft draft) {
+      this.draft = draft;
+    }
+
+    @Override
+    public List<RegisteredService> services() {
+      return draft.services();
+    }
+
+    @Override
+    public Optional<RegisteredService> service(String id) {
+      return draft.service(id);
+    }
+
+    @Override
+    public Optional<RegisteredService> predecessor(ServiceInstance instance) {
+      return draft.predecessor(instance);
+    }
+
+    @Override
+    public void register(ServiceInstance instance, List<HealthCheck> checks) {
+      write(instance.id(), () -> draft.register(instance, checks));
+    }
+
+    @Override
+    public void setToken(String id, ServiceToken token) {
+      write(id, () -> draft.setToken(id, token));
+    }
+
+    /**
+     * Updates a record, skipping no-op updates so that they need no permission. Registering a
+     * service on an external node triggers such updates for the node's other records.
+     */
+    @Override
+    public void update(String id, UnaryOperator<ServiceInstance> change) {
+      Optional<ServiceInstance> old = draft.service(id).map(RegisteredService::instance);
+      if (old.isEmpty() || !change.apply(old.get()).equals(old.get())) {
+        write(id, () -> draft.update(id, change));
+      }
+    }
+
+    @Override
+    public void drainUntilRestart(String id, Duration time) {
+      write(id, () -> draft.drainUntilRestart(id, time));
+    }
+
+    @Override
+    public boolean deregister(String id) {
+      admit(id);
+      return draft.deregister(id);
+    }
+
+    @Override
+    public void putCheck(String serviceId, HealthCheck check) {
+      write(serviceId, () -> draft.putCheck(serviceId, check));
+    }
+
+    @Override
+    public boolean removeCheck(String serviceId, String checkId) {
+      admit(serviceId);
+      return draft.removeCheck(serviceId, checkId);
+    }
+
+    @Override
+    public void beginMaintenance(String serviceId, String reason) {
+      write(serviceId, () -> draft.beginMaintenance(serviceId, reason));
+    }
+
+    @Override
+    public void endMaintenance(String serviceId) {
+      write(serviceId, () -> draft.endMaintenance(serviceId));
+    }
+
+    /**
+     * Runs a write, checking permissions both before and after because it may change the record's
+     * service name.
+     */
+    private void write(String id, Runnable step) {
+      Optional<RegisteredService> before = admit(id);
+      step.run();
+      RegisteredService after = admit(id).orElseThrow();
+      if (isLimited()) {
+        requireOwnIds(before.map(RegisteredService::instance), after.instance());
+      }
+    }
+
+    private Optional<RegisteredService> admit(String id) {
+      Optional<RegisteredService> record = draft.service(id);
+      if (record.isPresent()) {
+        ServiceInstance instance = record.get().instance();
+        requireCovered(id, instance);
+        written.add(isNode(id, instance) ? "the node" : id + " of service " + instance.service());
+      }
+      return record;
+    }
+
+    /**
+     * Rejects new IDs that collide with records the client may not modify. Consul compares service
+     * and check IDs case-insensitively, so it would overwrite those records.
+     */
+    private void requireOwnIds(Optional<ServiceInstance> before, ServiceInstance after) {
+      Set<String> added = checkIds(after);
+      before.ifPresent(old -> added.removeAll(checkIds(old)));
+      if (before.isPresent() && added.isEmpty()) {
+        return;
+      }
+      String liveness = lowerCase(after.node().orElse("")) + ":liveness";
+      added.remove(SERVICE_MAINTENANCE + lowerCase(after.id()));
+      if (added.contains(liveness) || added.stream().anyMatch(ScopedRegistry::isReserved)) {
+        requireCovered(RegisteredService.NODE, after);
+      }
+      Stream.concat(draft.services().stream(), draft.service(RegisteredService.NODE).stream())
+          .filter(other -> other.instance().externalNode().equals(after.externalNode()))
+          .filter(
+              other ->
+                  other.key().equalsIgnoreCase(after.id())
+                      || !Collections.disjoint(added, checkIds(other.instance())))
+          .forEach(other -> requireCovered(other.key(), other.instance()));
+    }
+  }
+
+  /** Returns whether the ID is reserved for a built-in check, which clients must not shadow. */
+  private static boolean isReserved(String checkId) {
+    return checkId.equals("serfhealth")
+        || checkId.equals("_node_maintenance")
+        || checkId.startsWith(DrainCheck.ID_PREFIX)
+        || checkId.startsWith(SERVICE_MAINTENANCE);
+  }
+
+  /** Returns a record's check IDs in lower case, except those copied from its external node. */
+  private static Set<String> checkIds(ServiceInstance record) {
+    return record.checks().stream()
+        .filter(check -> !check.isNodeCheck() || NodeRecord.is(record))
+        .map(check -> lowerCase(check.id()))
+        .collect(Collectors.toCollection(HashSet::new));
+  }
+
+  private static String lowerCase(String id) {
+    return id.toLowerCase(Locale.ROOT);
+  }
+}

@@ -1,0 +1,297 @@
+package io.paceline.http.internal.server;
+
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.ChannelPipeline;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.ServerChannel;
+import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollEventLoopGroup;
+import io.netty.channel.epoll.EpollServerSocketChannel;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.DefaultChannelGroup;
+import io.netty.channel.nio.NioEventLoopGroup;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.handler.codec.http.DefaultHttpHeaders;
+import io.netty.handler.codec.http.HttpDecoderConfig;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpHeadersFactory;
+import io.netty.handler.codec.http.HttpServerCodec;
+import io.netty.handler.codec.http.TooLongHttpHeaderException;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.paceline.catalog.Transport;
+import io.paceline.catalog.internal.server.ListenException;
+import io.paceline.catalog.internal.server.ListenException.Protocol;
+import io.paceline.common.internal.concurrent.IdleLoops;
+import io.paceline.common.internal.memory.FairBudget;
+import io.paceline.common.internal.memory.HeapBudget;
+import io.paceline.common.internal.memory.HeapShare;
+import io.paceline.common.internal.ratelimit.ConnectionSlots;
+import io.paceline.common.internal.tls.PemTls;
+import io.paceline.gossip.internal.transport.Faults;
+import io.paceline.http.internal.access.Permissions;
+import io.paceline.http.internal.routing.HttpHandler;
+import java.io.IOException;
+import java.net.BindException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * An HTTP/1.1 server on one address. Handlers run on its single daemon thread. {@link HttpLimits}
+ * lists its limits. It sends no CORS headers, so a web page from another origin can neither read a
+ * response nor send a PUT.
+ */
+public final class HttpServer implements AutoCloseable {
+  private static final Duration CLOSE_MAX = Duration.ofSeconds(2);
+
+  private final Protocol protocol;
+  private final EventLoopGroup loop;
+  private final ChannelGroup connections;
+  private final ServerBootstrap bootstrap;
+  private final HttpHandler handler;
+  private final AccessGuard guard;
+  private final Optional<PemTls> tls;
+  private final ConnectionSlots slots;
+  private final FairBudget<InetAddress> requests;
+  private final ResponseBudget responses;
+  private final AtomicInteger streams = new AtomicInteger();
+  private final Faults faults;
+  private final Duration readDeadline;
+  private final Duration idle;
+  private volatile Channel listener;
+
+  @SuppressWarnings("deprecation") // Netty 4.1 has no RECVBUF_ALLOCATOR
+  HttpServer(
+      Protocol protocol,
+      InetSocketAddress address,
+      HttpHandler handler,
+      HttpSecurity security,
+      Faults faults,
+      Duration readDeadline,
+      Duration idle,
+      HeapBudget heap)
+      throws IOException {
+    long connectionsMax =
+        protocol == Protocol.METRICS
+            ? HttpLimits.METRICS_CONNECTIONS_MAX
+            : HttpLimits.CONNECTIONS_MAX;
+    this.protocol = protocol;
+    this.handler = handler;
+    this.guard = new AccessGuard(address, security);
+    this.tls = security.tls();
+    this.faults = faults;
+    this.readDeadline = readDeadline;
+    this.idle = idle;
+    slots =
+        ConnectionSlots.withFairShares(
+            heap.open(
+                HeapShare.HTTP_CONNECTIONS,
+                HeapShare.HTTP_CONNECTIONS.bytesUpTo(connectionsMax * HttpLimits.CONNECTION_BYTES)),
+            HttpLimits.CONNECTION_BYTES);
+    requests = new FairBudget<>(heap.open(HeapShare.HTTP_REQUESTS, HttpLimits.REQUESTS_BYTES_MAX));
+    responses = new ResponseBudget(heap.open(HeapShare.HTTP_RESPONSES), System::nanoTime, faults);
+
+    boolean epoll = Epoll.isAvailable();
+    loop = newLoop(epoll);
+    connections = new DefaultChannelGroup(loop.next());
+    Class<? extends ServerChannel> type =
+        epoll ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
+    bootstrap =
+        new ServerBootstrap()
+            .group(loop)
+            .channel(type)
+            .option(ChannelOption.SO_REUSEADDR, true)
+            .option(ChannelOption.SO_BACKLOG, 1_024)
+            .childOption(ChannelOption.AUTO_READ, false)
+            .childOption(
+                ChannelOption.RCVBUF_ALLOCATOR,
+                new AdaptiveRecvByteBufAllocator(64, HttpLimits.READ_BYTES, HttpLimits.READ_BYTES))
+            .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, HttpLimits.STREAM_WATER_MARK)
+            .childHandler(new Pipeline());
+    try {
+      listener = bind(address);
+    } catch (ListenException e) {
+      stop(loop);
+      throw e;
+    }
+  }
+
+  /**
+   * Binds and starts the server.
+   *
+   * @param faults counts and logs client errors
+   * @throws BindException if the address cannot be bound
+   */
+  public static HttpServer start(
+      InetSocketAddress address,
+      HttpHandler handler,
+      HttpSecurity security,
+      Faults faults,
+      HeapBudget heap)
+      throws IOException {
+    return new HttpServer(
+        Protocol.HTTP,
+        address,
+        handler,
+        security,
+        faults,
+        HttpLimits.READ_DEADLINE,
+        HttpLimits.IDLE_MAX,
+        heap);
+  }
+
+  /**
+   * Binds and starts a server for metrics and probes. It speaks plain HTTP, has a low connection
+   * limit, and serves only routes that need no permission.
+   *
+   * @throws BindException if the address cannot be bound
+   */
+  public static HttpServer startForMetrics(
+      InetSocketAddress address, HttpHandler handler, Faults faults) throws IOException {
+    // Use a separate budget so that API clients cannot starve the probes.
+    HeapBudget heap = new HeapBudget();
+
+    return new HttpServer(
+        Protocol.METRICS,
+        address,
+        handler,
+        new HttpSecurity(HttpTokens.NONE::identify, Permissions.NONE, Optional.empty()),
+        faults,
+        HttpLimits.READ_DEADLINE,
+        HttpLimits.IDLE_MAX,
+        heap);
+  }
+
+  // Netty 4.1 has no replacement for the deprecated event loop groups.
+  @SuppressWarnings("deprecation")
+  private static EventLoopGroup newLoop(boolean epoll) {
+    ThreadFactory threads = new DefaultThreadFactory("paceline-http", true);
+    EventLoopGroup loop =
+        epoll ? new EpollEventLoopGroup(1, threads) : new NioEventLoopGroup(1, threads);
+    IdleLoops.letSleep(loop);
+    return loop;
+  }
+
+  private Channel bind(InetSocketAddress address) throws ListenException {
+    var bound = bootstrap.bind(address).awaitUninterruptibly();
+    if (!bound.isSuccess()) {
+      throw new ListenException(protocol, Transport.TCP, address, bound.cause());
+    }
+    return bound.channel();
+  }
+
+  /**
+   * Moves the listener to another IP address on the same port. Existing connections stay open.
+   *
+   * @throws BindException if the address cannot be bound; nothing is changed
+   */
+  public synchronized void rebind(InetAddress ip) throws IOException {
+    Channel old = listener;
+    listener = bind(new InetSocketAddress(ip, address().getPort()));
+    old.close().awaitUninterruptibly(CLOSE_MAX.toMillis());
+  }
+
+  /** The listen address, with the actual port if 0 was requested. */
+  public InetSocketAddress address() {
+    return (InetSocketAddress) listener.localAddress();
+  }
+
+  /** Stops listening, sends pending responses and closes all connections. Idempotent. */
+  @Override
+  public void close() {
+    listener.close().awaitUninterruptibly(CLOSE_MAX.toMillis());
+    for (Channel connection : connections) {
+      connection.pipeline().fireUserEventTriggered(HttpConnection.DRAIN);
+    }
+    connections.newCloseFuture().awaitUninterruptibly(CLOSE_MAX.toMillis());
+    connections.close().awaitUninterruptibly(CLOSE_MAX.toMillis());
+    stop(loop);
+  }
+
+  private static void stop(EventLoopGroup loop) {
+    loop.shutdownGracefully(0, CLOSE_MAX.toMillis(), TimeUnit.MILLISECONDS)
+        .awaitUninterruptibly(CLOSE_MAX.toMillis());
+  }
+
+  /**
+   * Builds the handler pipeline for each new connection, or rejects the connection if too many are
+   * open.
+   */
+  private final class Pipeline extends ChannelInitializer<Channel> {
+    @Override
+    protected void initChannel(Channel channel) {
+      InetSocketAddress client = (InetSocketAddress) channel.remoteAddress();
+      if (client == null) { // already disconnected
+        channel.close();
+        return;
+      }
+      ReadDeadline deadline = new ReadDeadline(channel, readDeadline, idle, faults);
+      if (!slots.take(client.getAddress(), deadline)) {
+        faults.count("connection rejected: too many connections", client, "");
+        channel.close();
+        return;
+      }
+      channel.closeFuture().addListener(closed -> slots.release(deadline));
+      connections.add(channel);
+
+      RequestReader reader =
+          new RequestReader(
+              guard, new ClientAuditLog(client, faults), requests, client.getAddress());
+      ChannelPipeline pipeline = channel.pipeline();
+      tls.ifPresent(files -> pipeline.addLast(new SslHandler(files.serverEngine())));
+      pipeline.addLast(deadline);
+      pipeline.addLast(new HeadMeter(reader, faults));
+      pipeline.addLast(new HttpServerCodec(decoderConfig()));
+      pipeline.addLast(new HttpConnection(handler, reader, responses, deadline, streams, faults));
+    }
+
+    private static HttpDecoderConfig decoderConfig() {
+      return new HttpDecoderConfig()
+          .setMaxInitialLineLength(HttpLimits.REQUEST_LINE_BYTES_MAX)
+          .setMaxHeaderSize(HttpLimits.HEADER_BYTES_MAX)
+          .setHeadersFactory(BoundedHeaders.FACTORY);
+    }
+  }
+
+  /**
+   * Enforces {@link HttpLimits#HEADERS_MAX}. The codec only limits the total size, and 3,000
+   * five-byte headers take half a megabyte of heap.
+   */
+  private static final class BoundedHeaders extends DefaultHttpHeaders {
+    static final HttpHeadersFactory FACTORY =
+        new HttpHeadersFactory() {
+          @Override
+          public HttpHeaders newHeaders() {
+            return new BoundedHeaders();
+          }
+
+          @Override
+          public HttpHeaders newEmptyHeaders() {
+            return new BoundedHeaders();
+          }
+        };
+
+    private BoundedHeaders() {}
+
+    /**
+     * Adds a header, or throws if there are too many. The codec calls this overload for each header
+     * it decodes.
+     */
+    @Override
+    public HttpHeaders add(CharSequence name, Object value) {
+      if (size() >= HttpLimits.HEADERS_MAX) {
+        throw new TooLongHttpHeaderException("more than " + HttpLimits.HEADERS_MAX + " headers");
+      }
+      return super.add(name, value);
+    }
+  }
+}

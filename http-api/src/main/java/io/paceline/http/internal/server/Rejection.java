@@ -1,0 +1,42 @@
+package io.paceline.http.internal.server;
+
+import io.paceline.http.internal.routing.HttpReply;
+
+/** The reasons why the server may reject a request before it reaches a handler. */
+enum Rejection {
+  MALFORMED(400, "malformed HTTP request"),
+  HOST_COUNT(400, "a request needs one Host header"), // RFC 9112 section 3.2
+  MALFORMED_URL(400, "malformed URL"),
+  FOREIGN_HOST(403, "the Host header does not name this agent"),
+  FOREIGN_PAGE(403, "POST from web pages is not allowed"),
+  BODY_WITHOUT_PERMISSION(
+      403, "Permission denied: a change needs the register or operate permission"),
+  BODY_TOO_LONG(413, "the body exceeds " + HttpLimits.BODY_BYTES_MAX + " bytes"),
+  LINE_TOO_LONG(414, "the request line exceeds " + HttpLimits.REQUEST_LINE_BYTES_MAX + " bytes"),
+  HEADERS_TOO_LONG(
+      431,
+      "the headers exceed "
+          + HttpLimits.HEADER_BYTES_MAX
+          + " bytes, or there are more than "
+          + HttpLimits.HEADERS_MAX),
+  BODIES_TOO_LONG(503, "too many request bodies at once; try again");
+
+  private final int status;
+  private final String message;
+  private final String kind;
+
+  Rejection(int status, String message) {
+    this.status = status;
+    this.message = message;
+    this.kind = "request rejected: " + message;
+  }
+
+  HttpReply reply() {
+    return HttpReply.text(status, message);
+  }
+
+  /** Returns the label used to count and log this rejection. */
+  String kind() {
+    return kind;
+  }
+}

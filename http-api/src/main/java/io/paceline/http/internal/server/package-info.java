@@ -1,0 +1,5 @@
+/** A small HTTP/1.1 server with resource limits, independent of any endpoint. */
+@NullMarked
+package io.paceline.http.internal.server;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,44 @@
+package io.paceline.http.internal.unsupported;
+
+import io.paceline.http.internal.access.Permission;
+import io.paceline.http.internal.routing.HttpProblem;
+import io.paceline.http.internal.routing.HttpReply;
+import io.paceline.http.internal.routing.Router;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * The parts of Consul's API that have no counterpart in a peer-to-peer cluster. They return 501
+ * with a reason, because a client could mistake an empty response or a 404 for real data.
+ */
+public final class UnsupportedApi {
+  private UnsupportedApi() {}
+
+  public static void addTo(Router.Builder routes) {
+
+    refuse(routes, "Paceline has no ACLs", "acl/", "agent/token/");
+    refuse(
+        routes,
+        "Paceline has no servers; send this request to Consul's servers, if you have any",
+        "operator/",
+        "snapshot");
+    refuse(routes, "Paceline has no WAN coordinates", "coordinate/datacenters");
+    routes.get(
+        "/v1/agent/metrics/stream",
+        Permission.READ,
+        call -> missing("Paceline does not stream metrics: read /metrics"));
+    refuse(routes, MESH, "connect/", "agent/connect/", "config", "config/", "discovery-chain/");
+    refuse(routes, MESH, "catalog/gateway-services/", "peering/", "peerings", "exported-services");
+  }
+
+  private static void refuse(Router.Builder routes, String reason, String... paths) {
+    for (String path : paths) {
+      routes.any("/v1/" + path, Permission.READ, call -> missing(reason));
+    }
+  }
+
+  private static final String MESH = "Paceline has no service mesh";
+
+  private static CompletionStage<HttpReply> missing(String message) {
+    throw new HttpProblem(501, message);
+  }
+}

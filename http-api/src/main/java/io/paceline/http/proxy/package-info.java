@@ -1,5 +1,0 @@
-/** Forwards requests to the Consul servers. This package requires the consul-agentless module. */
-@NullMarked
-package io.paceline.http.proxy;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Converts service, check and external node registrations into registry changes. */
-@NullMarked
-package io.paceline.http.registration;
-
-import org.jspecify.annotations.NullMarked;

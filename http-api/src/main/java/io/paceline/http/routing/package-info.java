@@ -1,8 +1,0 @@
-/**
- * Request and response types, and the router that dispatches requests to handlers. Handlers do not
- * access sockets.
- */
-@NullMarked
-package io.paceline.http.routing;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** A small HTTP/1.1 server with resource limits, independent of any endpoint. */
-@NullMarked
-package io.paceline.http.server;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The parts of Consul's API that are answered with 501 and a reason. */
-@NullMarked
-package io.paceline.http.unsupported;
-
-import org.jspecify.annotations.NullMarked;

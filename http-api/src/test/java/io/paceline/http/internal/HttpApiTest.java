@@ -1,0 +1,79 @@
+package io.paceline.http.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.inmemory.InMemoryCatalog;
+import io.paceline.catalog.internal.registry.ManagedRegistry;
+import io.paceline.http.internal.access.Permission;
+import io.paceline.http.internal.routing.HttpReply;
+import io.paceline.testing.fakes.FakeSource;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Tests the API on a catalog and a registry without a gossip node. */
+@Timeout(60)
+class HttpApiTest {
+  @AutoClose
+  private final InMemoryCatalog own = InMemoryCatalog.create(ConsulFixture.SELF, "127.0.0.1");
+
+  private final ManagedRegistry registry = (ManagedRegistry) own.registry();
+  private final FakeSource catalog = ConsulFixture.catalog();
+  private final HttpApi api =
+      HttpApi.builder(catalog.front(), registry, ConsulFixture.SELF).build();
+
+  @Test
+  void reads_show_the_catalog() {
+    assertThat(get("catalog/services"))
+        .isEqualTo("{\"consul\":[],\"web\":[\"blue\",\"v1\",\"v2\"]}");
+    assertThat(get("health/service/web?passing&near=_agent"))
+        .contains("webA", "webB")
+        .doesNotContain("webC", "serfHealth");
+  }
+
+  @Test
+  void a_blocking_query_ends_with_a_change_of_the_catalog() {
+    String path = "health/service/db?passing";
+    String index = send("GET", path, "").join().headers().get("X-Consul-Index");
+    CompletableFuture<HttpReply> held = send("GET", path + "&index=" + index, "");
+    assertThat(held).isNotDone();
+
+    catalog.instance(ServiceInstance.builder("db").port(0).node("n1").build());
+
+    assertThat(held.join().body().utf8()).contains("\"Service\":\"db\"");
+  }
+
+  @Test
+  void services_and_checks_go_to_the_registry() {
+    send("PUT", "agent/service/register", "{'Name':'db','Check':{'TTL':'1h'}}").join();
+    send("PUT", "agent/check/pass/service:db", "").join();
+
+    assertThat(registry.registrations()).extracting(ServiceInstance::id).containsExactly("db");
+    assertThat(get("agent/health/service/id/db?format=text")).isEqualTo("passing");
+  }
+
+  @Test
+  void endpoints_of_gossip_and_of_consuls_servers_are_absent() {
+    assertThat(send("GET", "agent/members", "").join().status()).isEqualTo(404);
+    assertThat(send("GET", "kv/a", "").join().status()).isEqualTo(501);
+  }
+
+  @Test
+  void an_added_route_may_not_replace_one_of_the_api() {
+    HttpApi.Builder builder =
+        HttpApi.builder(catalog.front(), registry, ConsulFixture.SELF)
+            .routes(routes -> routes.get("/v1/catalog/nodes", Permission.READ, api));
+    assertThatIllegalArgumentException().isThrownBy(builder::build);
+  }
+
+  private String get(String path) {
+    return send("GET", path, "").join().body().utf8();
+  }
+
+  private CompletableFuture<HttpReply> send(String method, String path, String body) {
+    return api.handle(TestAgent.call(method, "/v1/" + path, body)).toCompletableFuture();
+  }
+}

@@ -1,0 +1,210 @@
+package io.paceline.http.internal.blocking;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.consul.internal.json.GoDuration;
+import io.paceline.http.internal.ConsulFixture;
+import io.paceline.http.internal.TestAgent;
+import io.paceline.http.internal.catalog.CatalogApi;
+import io.paceline.http.internal.health.HealthApi;
+import io.paceline.http.internal.routing.HttpCall;
+import io.paceline.http.internal.routing.HttpReply;
+import io.paceline.http.internal.routing.Router;
+import io.paceline.testing.fakes.FakeSource;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Tests blocking queries. Notifications run synchronously on the test thread, so a test can check
+ * right after a change whether it woke a query.
+ */
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class BlockingQueriesTest {
+  private static final String WEB = "/v1/health/service/web?passing";
+
+  private final FakeSource catalog = ConsulFixture.catalog();
+  @AutoClose private final TestAgent agent = new TestAgent("srv1", node -> catalog.front());
+  private final BlockingQueries queries =
+      new BlockingQueries(catalog.front(), Runnable::run, reply -> reply);
+  private final Router router;
+
+  BlockingQueriesTest() {
+    Router.Builder routes = Router.builder();
+    new CatalogApi(agent.local, queries).addTo(routes);
+    new HealthApi(agent.local, queries, new Watchers(Watchers.PATIENCE)).addTo(routes);
+    router = routes.build();
+    catalog.front().watchAll(snapshot -> queries.onChange(), Runnable::run);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "0", "1", "18446744073709551615"})
+  void answers_any_other_index_than_the_current_one_at_once(String index) {
+    assertThat(get(WEB + "&index=" + index)).isCompleted();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        WEB,
+        "/v1/catalog/service/web?tag=new",
+        "/v1/catalog/services?",
+        "/v1/catalog/node/n1?",
+        "/v1/catalog/node-services/n1?",
+        "/v1/health/checks/web?",
+        "/v1/health/node/n1?",
+        "/v1/health/state/passing?"
+      })
+  void holds_a_query_until_its_own_response_changes(String uri) {
+    catalog.instance(ServiceInstance.builder("db").node("n2").port(1).build());
+    long seen = index(get(uri));
+    catalog.instance(ServiceInstance.builder("db").node("n2").port(2).build());
+    CompletableFuture<HttpReply> held = get(uri + "&index=" + seen);
+    catalog.instance(ServiceInstance.builder("db").node("n2").port(3).build());
+    assertThat(held).isNotDone();
+
+    changeWeb();
+    assertThat(held).isCompleted();
+    assertThat(held.join().body().utf8()).contains("\"new\"");
+    assertThat(index(held)).isGreaterThan(seen);
+  }
+
+  @Test
+  void the_largest_int_as_index_waits_for_the_next_change() {
+    CompletableFuture<HttpReply> held = get(WEB + "&index=2147483647");
+    assertThat(held).isNotDone();
+    changeWeb();
+    assertThat(held).isCompleted();
+  }
+
+  @Test
+  void reports_a_cache_hit_only_to_a_cached_read() {
+    assertThat(get(WEB + "&cached").join().headers()).containsEntry("X-Cache", "HIT");
+    assertThat(get(WEB).join().headers()).doesNotContainKey("X-Cache");
+  }
+
+  @Test
+  void wakes_a_watcher_of_nodes_only_when_a_node_changes() {
+    CompletableFuture<HttpReply> held = watch("/v1/catalog/nodes?");
+    changeWeb();
+    assertThat(held).isNotDone();
+
+    catalog.node(NodeEntry.builder("n4", "10.0.0.4", "dc1").build());
+    assertThat(held).isCompleted();
+  }
+
+  @Test
+  void wakes_five_thousand_watchers_with_one_response() {
+    var held = Stream.generate(() -> watch(WEB)).limit(5_000).toList();
+    assertThat(held).noneMatch(CompletableFuture::isDone);
+
+    changeWeb();
+    assertThat(held).allMatch(CompletableFuture::isDone);
+    assertThat(held).allSatisfy(one -> assertThat(one.join()).isSameAs(held.get(0).join()));
+  }
+
+  @Test
+  void answers_with_the_same_index_when_the_wait_is_over() {
+    long seen = index(get(WEB));
+    assertThat(index(watch(WEB + "&wait=1ms"))).isEqualTo(seen);
+  }
+
+  @Test
+  void a_query_that_times_out_leaves_an_equal_one_waiting() {
+    CompletableFuture<HttpReply> held = watch(WEB);
+    watch(WEB + "&wait=1ms").join();
+    assertThat(held).isNotDone();
+
+    changeWeb();
+    assertThat(held).isCompleted();
+  }
+
+  @Test
+  void waits_at_most_ten_minutes() {
+    assertThat(BlockingQueries.wait(TestAgent.call("GET", "/?wait=9999h", ""))).hasMinutes(10);
+  }
+
+  @Test
+  void drops_a_query_when_its_client_disconnects() {
+    HttpCall call = TestAgent.call("GET", WEB + "&index=" + index(get(WEB)), "");
+    CompletableFuture<HttpReply> held = router.handle(call).toCompletableFuture();
+    assertThat(held).isNotDone();
+
+    call.caller().disconnected();
+    assertThat(held).isDone();
+  }
+
+  @Test
+  void holds_a_read_of_a_local_service_by_its_content_hash() {
+    String uri = "/v1/agent/service/api";
+    agent.registry().register(ServiceInstance.builder("api").port(1).build()).join();
+    String hash = agent.get(uri).headers().get("X-Consul-ContentHash");
+    assertThat(agent.get(uri + "?hash=other").body().utf8()).contains("\"ContentHash\":\"" + hash);
+
+    CompletableFuture<HttpReply> held = agent.send("GET", uri + "?hash=" + hash, "");
+    agent.registry().register(ServiceInstance.builder("other").port(0).build()).join();
+    agent.registry().register(ServiceInstance.builder("api").port(2).build()).join();
+    assertThat(held.join().body().utf8()).contains("\"Port\":2");
+
+    held =
+        agent.send("GET", uri + "?hash=" + held.join().headers().get("X-Consul-ContentHash"), "");
+    agent.registry().deregister("api").join();
+    assertThat(held.join().status()).isEqualTo(404);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "zork,1s,Invalid index", "-3,1s,Invalid index", "1,5,Invalid wait time",
+    "1,zork,Invalid wait time", "1,-1s,Invalid wait time", "1,1s5,Invalid wait time"
+  })
+  void invalid_parameters_are_rejected(String index, String wait, String reason) {
+    assertThat(get(WEB + "&index=" + index + "&wait=" + wait))
+        .isCompletedWithValue(HttpReply.text(400, reason));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1s,1000", "1m30s,90000", "500ms,500", "1.5h,5400000", "0,0", "10m0s,600000"})
+  void durations_are_read_as_go_writes_them(String text, long millis) {
+    assertThat(GoDuration.parse(text)).contains(Duration.ofMillis(millis));
+  }
+
+  private void changeWeb() {
+    CheckReport check = CheckReport.builder("new", HealthStatus.PASSING).build();
+    catalog.instance(
+        ServiceInstance.builder("web")
+            .port(0)
+            .node("n1")
+            .tags("new")
+            .checks(List.of(check))
+            .build());
+  }
+
+  private CompletableFuture<HttpReply> watch(String uri) {
+    return get(uri + "&index=" + index(get(uri)));
+  }
+
+  private CompletableFuture<HttpReply> get(String uri) {
+    return router.handle(TestAgent.call("GET", uri, "")).toCompletableFuture();
+  }
+
+  private static long index(CompletableFuture<HttpReply> reply) {
+    return Long.parseLong(Objects.requireNonNull(reply.join().headers().get("X-Consul-Index")));
+  }
+
+  @Test
+  void a_wait_of_zero_is_the_default_wait() {
+    assertThat(BlockingQueries.wait(TestAgent.call("GET", "/?wait=0s", ""))).hasMinutes(5);
+  }
+}

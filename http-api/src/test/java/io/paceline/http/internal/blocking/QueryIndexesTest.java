@@ -1,0 +1,50 @@
+package io.paceline.http.internal.blocking;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.paceline.catalog.Bytes;
+import io.paceline.common.internal.memory.HeapBudget;
+import io.paceline.http.internal.routing.HttpCall;
+import io.paceline.http.internal.routing.HttpReply;
+import io.paceline.testing.Promise;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class QueryIndexesTest {
+  /** More distinct reads than the agent can track. */
+  private static final int MANY = 30_000;
+
+  private final QueryIndexes indexes = new QueryIndexes(new HeapBudget());
+
+  @Test
+  @Promise("L8")
+  void the_least_recently_used_read_is_forgotten_and_gets_a_higher_index() {
+    long first = index("web");
+
+    IntStream.range(0, MANY).forEach(i -> index("other-" + i));
+
+    assertThat(index("web")).isGreaterThan(first);
+  }
+
+  @Test
+  void new_reads_keep_their_indexes_although_the_others_were_more_popular() {
+    IntStream.range(0, MANY * 5).forEach(i -> index("popular-" + i / 5));
+
+    List<Long> first = indexesOfNewReads();
+
+    assertThat(indexesOfNewReads()).isEqualTo(first);
+  }
+
+  private List<Long> indexesOfNewReads() {
+    return IntStream.range(0, 1_000).mapToObj(i -> index("new-" + i)).toList();
+  }
+
+  private long index(String service) {
+    HttpCall call =
+        HttpCall.of("GET", "/v1/health/service/" + service, service, Map.of(), Bytes.EMPTY);
+    HttpReply reply = indexes.indexed(call, HttpReply.text(200, "unchanged"));
+    return Long.parseLong(reply.headers().getOrDefault(QueryIndexes.HEADER, ""));
+  }
+}

@@ -1,0 +1,65 @@
+package io.paceline.internal.seeds;
+
+import io.paceline.catalog.HostAndPort;
+import io.paceline.gossip.cluster.SeedProvider;
+import io.paceline.gossip.internal.embedded.GossipConfig;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * Reads seeds as they are written for {@code --join}, {@code join(…)} and Spring's property.
+ *
+ * <pre>
+ * HOST[:PORT]    srv:NAME[@SERVER[:PORT]]    mdns    exec:PROGRAM [ARGUMENT…]
+ * </pre>
+ *
+ * <p>A host that is called {@code srv}, {@code mdns} or {@code exec} must be written with its port.
+ * {@code GossipNode.join} accepts only hosts, so that HTTP clients cannot use it to run commands.
+ */
+public final class SeedSyntax {
+  /** Matches the commas between seeds. Commas after {@code exec:} are part of the command. */
+  public static final String SEPARATOR = ",(?<!(?:^|,) {0,9}exec:.{1,9999})";
+
+  private SeedSyntax() {}
+
+  /**
+   * Configures the builder's seeds and seed providers, without resolving any names or running any
+   * commands.
+   *
+   * @param seeds the seeds. Each string holds one seed or a comma-separated list
+   * @param custom additional seed providers
+   * @throws IllegalArgumentException if a seed is malformed
+   */
+  public static GossipConfig.Builder configure(
+      GossipConfig.Builder gossip, List<String> seeds, List<SeedProvider> custom) {
+    List<String> hosts = new ArrayList<>();
+    List<SeedProvider> providers = new ArrayList<>();
+    for (String seed : split(seeds)) {
+      if (seed.equals(MdnsSeeds.NAME)) {
+        providers.add(new MdnsSeeds());
+      } else if (hasPrefix(seed, SrvSeeds.PREFIX)) {
+        providers.add(new SrvSeeds(seed.substring(SrvSeeds.PREFIX.length())));
+      } else if (hasPrefix(seed, CommandSeeds.PREFIX)) {
+        providers.add(new CommandSeeds(seed.substring(CommandSeeds.PREFIX.length())));
+      } else {
+        HostAndPort unused = HostAndPort.parse(seed, GossipConfig.DEFAULT_PORT);
+        hosts.add(seed);
+      }
+    }
+    providers.addAll(custom);
+    return gossip.join(hosts).seedProviders(providers);
+  }
+
+  private static List<String> split(List<String> lists) {
+    return lists.stream()
+        .flatMap(list -> Arrays.stream(list.split(SEPARATOR, -1)))
+        .map(String::strip)
+        .distinct()
+        .toList();
+  }
+
+  private static boolean hasPrefix(String seed, String prefix) {
+    return seed.startsWith(prefix) && !seed.substring(prefix.length()).matches("\\d+");
+  }
+}

@@ -1,0 +1,26 @@
+package io.paceline.internal.settings;
+
+import io.paceline.ServiceSource;
+import io.paceline.consul.internal.client.LoadedConfig;
+import java.util.Map;
+
+/**
+ * Configures how a member uses the Consul servers.
+ *
+ * @param register whether the member registers its services and reports dead peers
+ * @param needsDatacenter whether the member must be in the same datacenter as the servers. This is
+ *     false if no datacenter is configured and neither gossip nor DNS needs one
+ */
+public record ConsulRole(
+    LoadedConfig servers,
+    ServiceSource source,
+    boolean register,
+    boolean needsDatacenter,
+    Map<String, String> nodeMeta,
+    Map<String, String> taggedAddresses) {
+
+  /** Returns whether the member answers from Consul. */
+  public boolean showsConsul() {
+    return source == ServiceSource.CONSUL;
+  }
+}

@@ -1,0 +1,98 @@
+package io.paceline.internal.settings;
+
+import io.paceline.common.internal.files.FileProblem;
+import io.paceline.common.internal.files.FollowedFile;
+import io.paceline.common.internal.tls.PemTls;
+import io.paceline.consul.internal.client.ConsulToken;
+import io.paceline.internal.secrets.KeyFileException;
+import io.paceline.internal.secrets.SecretFile;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Tracks the configured token and certificate files, so that the agent can force a reload and
+ * monitor certificate expiry. Each file is also reloaded automatically when it changes.
+ * Thread-safe.
+ */
+public final class LoadedFiles {
+  private final Map<String, FollowedFile<?>> secrets = new ConcurrentSkipListMap<>();
+  private final Map<String, PemTls> certificates = new ConcurrentSkipListMap<>();
+
+  LoadedFiles() {}
+
+  /**
+   * Reads the file that a setting refers to, and reloads it whenever it changes.
+   *
+   * @param what describes the file in messages
+   * @param parser rejects invalid content with an {@link IllegalArgumentException} that does not
+   *     quote the content
+   */
+  public <C, T> Supplier<T> follow(
+      Setting<?> setting, String what, FollowedFile.Source<C> source, Function<C, T> parser)
+      throws IOException {
+    FollowedFile<T> file =
+        new FollowedFile<>(what, source, content -> parse(what, content, parser), System::nanoTime);
+    secrets.put(setting.name(), file);
+    return file;
+  }
+
+  /** Like {@link #follow}, but uses the fallback if the file is initially unusable. */
+  public <C, T> Supplier<T> followOrElse(
+      T fallback,
+      Setting<?> setting,
+      String what,
+      FollowedFile.Source<C> source,
+      Function<C, T> parser) {
+    FollowedFile<T> file =
+        FollowedFile.orElse(
+            fallback, what, source, content -> parse(what, content, parser), System::nanoTime);
+    secrets.put(setting.name(), file);
+    return file;
+  }
+
+  private static <C, T> T parse(String what, C content, Function<C, T> parser)
+      throws KeyFileException {
+    try {
+      return parser.apply(content);
+    } catch (IllegalArgumentException e) {
+      throw new KeyFileException(what + ": " + e.getMessage());
+    }
+  }
+
+  /** Reads a Consul ACL token from a file, and reloads it when the file changes. */
+  public ConsulToken followToken(Setting<?> setting, Path file) throws IOException {
+    return ConsulToken.following(
+        follow(setting, "token file " + file, () -> readToken(file), ConsulToken::of));
+  }
+
+  /**
+   * Reads a token file. Its permissions are not checked, because it may be shared with Consul's own
+   * tools.
+   */
+  private static String readToken(Path file) throws KeyFileException {
+    try {
+      return SecretFile.readText(file).strip();
+    } catch (IOException e) {
+      throw SecretFile.unusable("token file", file, FileProblem.describe(file, e));
+    }
+  }
+
+  public boolean hasSecrets() {
+    return !secrets.isEmpty();
+  }
+
+  /** Reloads all tokens and keys immediately. Returns an error message for each unusable file. */
+  public List<String> reloadSecrets() {
+    return secrets.values().stream().flatMap(file -> file.reload().stream()).toList();
+  }
+
+  /** Returns the TLS files, keyed by purpose: {@code consul} or {@code http}. */
+  public Map<String, PemTls> certificates() {
+    return certificates;
+  }
+}

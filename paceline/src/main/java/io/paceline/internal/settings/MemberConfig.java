@@ -1,0 +1,29 @@
+package io.paceline.internal.settings;
+
+import io.paceline.consul.internal.client.LoadedConfig;
+import io.paceline.dns.DnsConfig;
+import io.paceline.dns.MdnsConfig;
+import io.paceline.gossip.internal.embedded.GossipConfig;
+import java.util.Optional;
+
+/**
+ * The resolved configuration of a member's components.
+ *
+ * @param gossip the gossip configuration; absent if the process uses only Consul or an agent
+ * @param anyPort whether gossip may fall back to a free port if the default port is in use
+ * @param offline whether gossip falls back to loopback because this host has no network
+ * @param address this process's address, for use when gossip is disabled and cannot determine it
+ * @param agents the agent client configuration; present if the process uses agents instead of
+ *     joining the cluster
+ */
+public record MemberConfig(
+    String name,
+    String datacenter,
+    Optional<GossipConfig> gossip,
+    boolean anyPort,
+    boolean offline,
+    Optional<String> address,
+    Optional<DnsConfig> dns,
+    Optional<MdnsConfig> mdns,
+    Optional<ConsulRole> consul,
+    Optional<LoadedConfig> agents) {}

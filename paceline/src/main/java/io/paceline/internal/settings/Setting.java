@@ -1,0 +1,147 @@
+package io.paceline.internal.settings;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The declaration of a setting. Its flag, environment variable, Spring property and builder method
+ * names are all derived from one name. Effectively immutable once the declaring class has been
+ * initialized.
+ */
+public final class Setting<T> {
+  /** Applies a setting's value to a component's builder. */
+  interface Effect<T> {
+    void apply(PartBuilders to, T value) throws IOException;
+  }
+
+  private final String section;
+  private final String name;
+  private final ValueType<T> type;
+  private final List<String> help = new ArrayList<>();
+  private String defaultText = "";
+  private boolean experimental;
+  private @Nullable Setting<?> prerequisite;
+  private @Nullable Effect<T> effect;
+
+  /**
+   * Creates a setting. In the help text, put literals in single quotes and refer to other settings
+   * by their flags.
+   *
+   * @param section the help section that lists the setting
+   * @param name hyphenated lowercase words, such as {@code dns-domain}
+   * @param summary the first line of the help text, with no initial capital or trailing period
+   */
+  public Setting(String section, String name, ValueType<T> type, String summary) {
+    this.section = section;
+    this.name = name;
+    this.type = type;
+    help.add(summary);
+  }
+
+  /** Appends details to the help text. They should be complete sentences. */
+  public Setting<T> details(String sentences) {
+    help.add(sentences);
+    return this;
+  }
+
+  /** Sets the default shown in the help text, either a literal value or a description. */
+  public Setting<T> byDefault(String text) {
+    defaultText = text;
+    return this;
+  }
+
+  /** Declares that this setting can only be used if {@code other} is also set. */
+  public Setting<T> needs(Setting<?> other) {
+    prerequisite = other;
+    return this;
+  }
+
+  /**
+   * Declares that any release may change or remove this setting, and those that {@linkplain #needs
+   * need} it.
+   */
+  public Setting<T> experimental() {
+    experimental = true;
+    return this;
+  }
+
+  private boolean isExperimental() {
+    return experimental || (prerequisite != null && prerequisite.isExperimental());
+  }
+
+  /** Declares how a configured value is applied. */
+  Setting<T> sets(Effect<T> change) {
+    effect = change;
+    return this;
+  }
+
+  public String section() {
+    return section;
+  }
+
+  public ValueType<T> type() {
+    return type;
+  }
+
+  /** Returns the summary, followed by any details. The summary marks an experimental setting. */
+  public List<String> help() {
+    List<String> lines = new ArrayList<>(help);
+    if (isExperimental()) {
+      lines.set(0, "experimental: " + lines.get(0));
+    }
+    return List.copyOf(lines);
+  }
+
+  /** Returns the default as shown in the help, or an empty string if the help shows none. */
+  public String defaultText() {
+    return defaultText;
+  }
+
+  Optional<Setting<?>> prerequisite() {
+    return Optional.ofNullable(prerequisite);
+  }
+
+  Optional<Effect<T>> effect() {
+    return Optional.ofNullable(effect);
+  }
+
+  /** Returns the key in the agent's configuration file, such as {@code dns-domain}. */
+  public String name() {
+    return name;
+  }
+
+  /** Returns the agent's flag, such as {@code --dns-domain}. */
+  public String flag() {
+    return "--" + name;
+  }
+
+  /** Returns the environment variable, such as {@code PACELINE_DNS_DOMAIN}. */
+  public String variable() {
+    return "PACELINE_" + name.toUpperCase(Locale.ROOT).replace('-', '_');
+  }
+
+  /**
+   * Returns the Spring property, with a dot after the component name, such as {@code
+   * paceline.dns.domain}.
+   */
+  public String property() {
+    return "paceline." + name.replaceFirst("^(dns|mdns|consul|agent)-", "$1.");
+  }
+
+  /** Returns the name of the Java builder method, such as {@code dnsDomain}. */
+  public String method() {
+    return Pattern.compile("-(.)")
+        .matcher(name)
+        .replaceAll(letter -> letter.group(1).toUpperCase(Locale.ROOT));
+  }
+
+  @Override
+  public String toString() {
+    return name;
+  }
+}

@@ -1,0 +1,10 @@
+package io.paceline.internal.settings;
+
+/** Thrown when the configuration would expose an unsecured listener on a network address. */
+public final class UnsafeBindException extends IllegalArgumentException {
+  private static final long serialVersionUID = 1L;
+
+  public UnsafeBindException(String message) {
+    super(message);
+  }
+}

@@ -1,0 +1,101 @@
+package io.paceline.internal.wiring;
+
+import io.paceline.common.internal.concurrent.SharedThreads;
+import io.paceline.common.internal.validation.Names;
+import io.paceline.consul.internal.client.ConsulConnection;
+import io.paceline.consul.internal.client.DatacenterCheck;
+import io.paceline.consul.internal.client.ServerGroup;
+import io.paceline.gossip.internal.embedded.GossipConfig;
+import io.paceline.internal.settings.ConsulRole;
+import io.paceline.internal.settings.Customizations;
+import io.paceline.internal.settings.MemberConfig;
+import io.paceline.internal.settings.Resolver;
+import io.paceline.internal.settings.SettingValues;
+import io.paceline.internal.settings.Settings;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Fetches the datacenter name from the Consul servers. This happens before the member starts,
+ * because its datacenter cannot change afterwards.
+ *
+ * <p>If the servers are down, the member still starts, using the datacenter from its previous run
+ * or else the default. {@link DatacenterCheck} verifies the name once the servers are back.
+ */
+public final class ConsulDatacenter {
+  private static final Logger log = LoggerFactory.getLogger(ConsulDatacenter.class);
+
+  private static final Duration WAIT_PER_SERVER = Duration.ofSeconds(2);
+
+  /** The maximum startup delay. It leaves time to fail over past two hung servers. */
+  private static final Duration WAIT_MAX = Duration.ofSeconds(5);
+
+  /** A member's configuration, and whether the Consul servers have confirmed its datacenter. */
+  public record Resolved(MemberConfig config, boolean confirmed) {}
+
+  private ConsulDatacenter() {}
+
+  /**
+   * Resolves the settings as {@link Resolver} does, with the servers' datacenter as the default.
+   *
+   * @throws IllegalArgumentException if the configured datacenter differs from the servers'
+   *     datacenter
+   */
+  public static Resolved resolve(SettingValues values, Customizations custom) throws IOException {
+    MemberConfig given = Resolver.resolve(values, custom);
+    Optional<String> ofServers =
+        given.consul().filter(ConsulRole::needsDatacenter).flatMap(ConsulDatacenter::ask);
+    String byDefault = ofServers.or(() -> remembered(given)).orElse(given.datacenter());
+    MemberConfig config =
+        byDefault.equals(given.datacenter()) ? given : Resolver.resolve(values, custom, byDefault);
+    if (ofServers.isPresent() && !Names.equal(ofServers.get(), config.datacenter())) {
+      throw new IllegalArgumentException(
+          DatacenterCheck.mismatch(config.datacenter(), ofServers.get())
+              + "; correct or remove "
+              + values.name(Settings.DC));
+    }
+    return new Resolved(config, ofServers.isPresent());
+  }
+
+  private static Optional<String> ask(ConsulRole consul) {
+    try (ConsulConnection connection = ConsulConnection.of(consul.servers())) {
+      ServerGroup servers = connection.group();
+      CompletableFuture<String> answer =
+          servers.submit(
+              () ->
+                  servers
+                      .send(DatacenterCheck.request(WAIT_PER_SERVER))
+                      .map(DatacenterCheck::parse));
+      return Optional.of(SharedThreads.failAfter(WAIT_MAX, answer).join());
+    } catch (CompletionException e) {
+      log.info(
+          "could not ask the Consul servers for their datacenter; verifying it when they respond");
+      return Optional.empty();
+    }
+  }
+
+  /** Stores the datacenter for the next start. The member must have locked its data directory. */
+  static void remember(MemberConfig config) {
+    if (!config.datacenter().equals(remembered(config).orElse(Settings.DEFAULT_DATACENTER))) {
+      file(config).ifPresent(file -> file.write(Set.of(config.datacenter())));
+    }
+  }
+
+  private static Optional<String> remembered(MemberConfig config) {
+    return file(config).flatMap(StoredNames::read).flatMap(names -> names.stream().findFirst());
+  }
+
+  private static Optional<StoredNames> file(MemberConfig config) {
+    return config
+        .gossip()
+        .filter(gossip -> config.consul().isPresent())
+        .flatMap(GossipConfig::dataDir)
+        .map(data -> new StoredNames(data.resolve("consul-datacenter")));
+  }
+}

@@ -1,0 +1,345 @@
+package io.paceline.internal.wiring;
+
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.internal.front.CatalogFront;
+import io.paceline.catalog.internal.registry.ManagedRegistry;
+import io.paceline.catalog.internal.server.ListenException;
+import io.paceline.catalog.internal.source.CatalogSource;
+import io.paceline.catalog.internal.source.RoundTrips;
+import io.paceline.common.internal.concurrent.Futures;
+import io.paceline.common.internal.concurrent.Interrupts;
+import io.paceline.common.internal.concurrent.SharedThreads;
+import io.paceline.consul.internal.agent.RemoteAgents;
+import io.paceline.consul.internal.client.LoadedConfig;
+import io.paceline.consul.internal.cluster.Cluster;
+import io.paceline.consul.internal.gossip.GossipCluster;
+import io.paceline.consul.internal.sync.RegistrySync;
+import io.paceline.dns.DnsConfig;
+import io.paceline.dns.MdnsConfig;
+import io.paceline.dns.internal.mdns.MdnsDriver;
+import io.paceline.dns.internal.server.DnsLimits;
+import io.paceline.dns.internal.server.UnicastServer;
+import io.paceline.gossip.GossipNode;
+import io.paceline.gossip.internal.embedded.DefaultGossipNode;
+import io.paceline.gossip.internal.embedded.GossipConfig;
+import io.paceline.internal.settings.MemberConfig;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Wires, starts and closes the components behind a {@code Paceline}. The agent uses it directly.
+ * Methods that also exist on {@code Paceline} are documented there. Thread-safe.
+ */
+public final class PacelineRuntime implements AutoCloseable {
+
+  private static final Logger log = LoggerFactory.getLogger("io.paceline.Paceline");
+
+  /**
+   * The DNS and multicast DNS servers. They read from the node, so they are closed before the node
+   * is.
+   */
+  private final Parts servers = new Parts();
+
+  /**
+   * The catalogs and the Consul components. They stay open until the node has drained, because
+   * callers still need them.
+   */
+  private final Parts parts = new Parts();
+
+  private final String datacenter;
+  private final Optional<String> addressWithoutGossip;
+  private final Optional<DefaultGossipNode> node;
+  private final Cluster cluster;
+  private final Optional<ConsulIntegration> consul;
+  private final Optional<RemoteAgents> agents;
+  private final CatalogFront catalog;
+  private final DnsLimits dnsLimits;
+  private final Optional<UnicastServer> dns;
+  private final Optional<MdnsConfig> mdnsConfig;
+  private final Optional<Thread> shutdownHook;
+  private final Duration leaveTimeout;
+
+  private volatile Optional<MdnsDriver> mdns = Optional.empty();
+  private boolean canActivate = true; // guarded by this
+
+  /** Binds the ports. If this fails, no ports stay bound and no threads keep running. */
+  public PacelineRuntime(ConsulDatacenter.Resolved resolved, int dnsPorts, boolean leavesAtExit)
+      throws IOException {
+    MemberConfig settings = resolved.config();
+    datacenter = settings.datacenter();
+    addressWithoutGossip = settings.address();
+    // An agent runs on every host, where a small footprint matters more than throughput.
+    boolean isAgent = settings.gossip().filter(GossipConfig::agent).isPresent();
+    dnsLimits = isAgent ? DnsLimits.DEFAULT.withEventLoops(1) : DnsLimits.DEFAULT;
+    mdnsConfig = settings.mdns();
+    leaveTimeout = settings.gossip().map(GossipConfig::leaveTimeout).orElse(Duration.ZERO);
+    shutdownHook =
+        leavesAtExit ? Optional.of(new Thread(this::onExit, "paceline-exit")) : Optional.empty();
+    node = bindGossip(settings);
+    try {
+      cluster = node.map(GossipCluster::of).orElseGet(() -> localServices(settings));
+      // Mark the browsed services as incomplete, so that they are not reported as nonexistent
+      // before mDNS has searched the link.
+      mdnsConfig
+          .map(MdnsConfig::browsedServices)
+          .filter(services -> !services.isEmpty())
+          .ifPresent(services -> gossipNode().setIncompleteServices("mdns", services).join());
+      consul =
+          settings
+              .consul()
+              .map(
+                  own ->
+                      new ConsulIntegration(
+                          own, settings, resolved.confirmed(), cluster, node, parts));
+      agents = settings.agents().map(this::connect);
+      catalog = shownCatalog();
+      if (node.isEmpty()) {
+        catalog.setCaller(name(), member -> RoundTrips.UNKNOWN);
+      }
+      dns =
+          settings.dns().isEmpty()
+              ? Optional.empty()
+              : Optional.of(startDns(settings.dns().get(), dnsPorts));
+    } catch (IOException | RuntimeException | LinkageError e) {
+      parts.close();
+      node.ifPresent(DefaultGossipNode::abort);
+      SharedThreads.awaitAllIfUnused();
+      throw e;
+    }
+  }
+
+  private Optional<DefaultGossipNode> bindGossip(MemberConfig settings) throws IOException {
+    if (settings.gossip().isEmpty()) {
+      return Optional.empty();
+    }
+    GossipConfig config = settings.gossip().get();
+    if (settings.offline()) {
+      log.warn(
+          "this host has no network address, so gossip listens only on loopback; restart this"
+              + " member when the network is up, or other hosts cannot join it");
+    }
+    try {
+      return Optional.of(DefaultGossipNode.bind(config));
+    } catch (ListenException e) {
+      if (!settings.anyPort() || e.protocol() != ListenException.Protocol.GOSSIP) {
+        throw e;
+      }
+      log.info("port {} is in use; gossiping on a free port", config.bind().getPort());
+      InetSocketAddress anyPort = new InetSocketAddress(config.bind().getAddress(), 0);
+      return Optional.of(DefaultGossipNode.bind(config.toBuilder().bind(anyPort).build()));
+    }
+  }
+
+  private Cluster localServices(MemberConfig settings) {
+    String address = settings.address().orElseThrow();
+    NodeEntry self = NodeEntry.builder(settings.name(), address, datacenter).build();
+    Consumer<ServiceInstance> validator =
+        settings.agents().isPresent() ? RemoteAgents::requireValid : RegistrySync::requireValid;
+    return parts.add(new LocalServices(self, this::catalog, validator));
+  }
+
+  /**
+   * Connects to the agents. If this process has a loopback address, its instances use the address
+   * of the agent's node instead.
+   */
+  private RemoteAgents connect(LoadedConfig config) {
+    boolean isLoopback = new InetSocketAddress(address(), 0).getAddress().isLoopbackAddress();
+    return parts.add(new RemoteAgents(config, cluster, isLoopback ? "" : address()));
+  }
+
+  private CatalogFront shownCatalog() {
+    if (agents.isPresent()) {
+      return agents.get().catalog();
+    }
+    if (node.isEmpty()) {
+      return consul.flatMap(ConsulIntegration::catalog).orElseThrow();
+    }
+    CatalogSource source =
+        consul
+            .flatMap(ConsulIntegration::catalog)
+            .map(CatalogFront::source)
+            .orElseGet(() -> new MemberServiceSource(gossipNode()));
+    return parts.add(gossipNode().catalog().withSource(source));
+  }
+
+  private UnicastServer startDns(DnsConfig config, int ports) throws IOException {
+    DnsConfig.Builder own = config.toBuilder().dc(datacenter).node(name());
+
+    return servers.add(
+        PortRange.listen(
+            ListenException.Protocol.DNS,
+            config.bind(),
+            ports,
+            address -> UnicastServer.start(own.bind(address).build(), dnsLimits, catalog)));
+  }
+
+  public synchronized void activate() {
+    if (!canActivate) {
+      throw new IllegalStateException(
+          "could not activate " + name() + ": it is already active or closed");
+    }
+    canActivate = false;
+    try {
+      shutdownHook.ifPresent(Runtime.getRuntime()::addShutdownHook);
+      mdns = mdnsConfig.map(this::startMdns);
+      if (mdns.isEmpty()) {
+        // With mDNS disabled, remove any instances that an earlier run imported.
+        MdnsDriver.deregisterImports(registry());
+      }
+      consul.ifPresent(ConsulIntegration::register);
+      agents.ifPresent(RemoteAgents::register);
+      node.ifPresent(DefaultGossipNode::startGossip);
+    } catch (RuntimeException e) {
+      abort();
+      throw e;
+    }
+  }
+
+  private MdnsDriver startMdns(MdnsConfig config) {
+    return servers.add(
+        MdnsDriver.start(
+            config,
+            name(),
+            gossipNode().catalog(),
+            registry(),
+            services -> gossipNode().setIncompleteServices("mdns", services)));
+  }
+
+  public CatalogFront catalog() {
+    return catalog;
+  }
+
+  public ManagedRegistry registry() {
+    return cluster.registry();
+  }
+
+  public String name() {
+    return cluster.localName();
+  }
+
+  public String address() {
+    return addressWithoutGossip.orElseGet(
+        () -> gossipNode().address().getAddress().getHostAddress());
+  }
+
+  public String datacenter() {
+    // If startup did not need to ask the servers for their datacenter, take it from any node in the
+    // catalog.
+    return consul
+        .filter(own -> !own.config().needsDatacenter())
+        .flatMap(own -> catalog.snapshot().nodes().stream().findAny())
+        .map(NodeEntry::datacenter)
+        .orElse(datacenter);
+  }
+
+  public Optional<GossipNode> gossip() {
+    return node.map(member -> member);
+  }
+
+  /** Returns the gossip node. Must only be called if gossip is enabled. */
+  public DefaultGossipNode gossipNode() {
+    return node.orElseThrow();
+  }
+
+  public Optional<InetSocketAddress> dnsAddress() {
+    return dns.isPresent() ? Optional.of(dns.get().address()) : Optional.empty();
+  }
+
+  /** Returns the DNS server, if one is configured. */
+  public Optional<UnicastServer> dns() {
+    return dns;
+  }
+
+  /** Returns the multicast DNS driver, if it is configured and started. */
+  public Optional<MdnsDriver> mdns() {
+    return mdns;
+  }
+
+  /** Returns the Consul integration, if Consul is configured. */
+  public Optional<ConsulIntegration> consul() {
+    return consul;
+  }
+
+  public CompletableFuture<Void> leave() {
+    if (agents.isPresent()) {
+      return agents.get().leave();
+    }
+    return consul.isEmpty()
+        ? gossipNode().leave()
+        : CompletableFuture.runAsync(consul.get()::leave, SharedThreads.EXECUTOR)
+            .thenCompose(out -> node.map(DefaultGossipNode::leave).orElse(Futures.DONE));
+  }
+
+  @Override
+  public void close() {
+    Interrupts.setAside(
+        () -> {
+          leaveServers();
+          closeServers();
+          node.ifPresent(DefaultGossipNode::close);
+          parts.close();
+          release();
+        });
+  }
+
+  public void abort() {
+    Interrupts.setAside(
+        () -> {
+          closeServers();
+          parts.close();
+          node.ifPresent(DefaultGossipNode::abort);
+          release();
+        });
+  }
+
+  /**
+   * Leaves the cluster and stops the DNS servers when the JVM exits. Lookups keep working, because
+   * the application's own shutdown hooks run concurrently and may still make calls.
+   */
+  public void onExit() {
+    leaveServers();
+    closeServers();
+    if (!leaveTimeout.isZero()) {
+      gossipNode()
+          .registry()
+          .drainAll()
+          .thenCompose(
+              drained -> SharedThreads.completeAfter(leaveTimeout, gossipNode().leave(), null))
+          .exceptionally(closedAlready -> null)
+          .join();
+    }
+  }
+
+  private void leaveServers() {
+    consul.ifPresent(ConsulIntegration::leave);
+    agents.ifPresent(client -> client.leave().join());
+  }
+
+  private void closeServers() {
+    synchronized (this) {
+      canActivate = false;
+    }
+    consul.ifPresent(ConsulIntegration::keepRegistrations);
+    servers.close();
+  }
+
+  /**
+   * Waits for unused threads to exit, then removes the shutdown hook. The hook is removed last so
+   * that, if a signal arrives while the member is closing, the JVM still waits for it to leave.
+   */
+  private void release() {
+    SharedThreads.awaitAllIfUnused();
+    try {
+      shutdownHook.ifPresent(Runtime.getRuntime()::removeShutdownHook);
+    } catch (IllegalStateException exiting) {
+      // The JVM is already shutting down.
+    }
+  }
+}

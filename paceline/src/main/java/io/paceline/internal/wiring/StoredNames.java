@@ -1,0 +1,50 @@
+package io.paceline.internal.wiring;
+
+import io.paceline.common.internal.files.AtomicFile;
+import io.paceline.consul.internal.json.ConsulJson;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashSet;
+import java.util.Optional;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Stores a list of names in a file in the data directory. Each write replaces the whole file, which
+ * only its owner can read. Not thread-safe.
+ */
+public final class StoredNames {
+  private static final Logger log = LoggerFactory.getLogger(StoredNames.class);
+
+  private final Path file;
+
+  public StoredNames(Path file) {
+    this.file = file;
+  }
+
+  /** Returns the stored names, or empty if the file is missing or unreadable. */
+  public Optional<Set<String>> read() {
+    if (!Files.exists(file)) {
+      return Optional.empty();
+    }
+    try {
+      String text = Files.readString(file, StandardCharsets.UTF_8);
+      return Optional.of(new LinkedHashSet<>(ConsulJson.readStrings(text)));
+    } catch (IOException | RuntimeException e) {
+      log.warn("could not read {}; continuing without it: {}", file, e.toString());
+      return Optional.empty();
+    }
+  }
+
+  /** Replaces the stored names. A failure is logged. */
+  public void write(Set<String> names) {
+    try {
+      new AtomicFile(file).write(ConsulJson.write(names).getBytes(StandardCharsets.UTF_8));
+    } catch (IOException e) {
+      log.warn("could not write {}; retrying on the next change: {}", file, e.toString());
+    }
+  }
+}

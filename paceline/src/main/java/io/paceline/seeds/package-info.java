@@ -1,5 +1,0 @@
-/** The built-in seed providers and the syntax for configuring them (ADR 104). */
-@NullMarked
-package io.paceline.seeds;
-
-import org.jspecify.annotations.NullMarked;

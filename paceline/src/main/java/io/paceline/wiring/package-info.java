@@ -1,8 +1,0 @@
-/**
- * Wires the libraries together, and handles shutdown order, persisted names and the {@code consul}
- * service.
- */
-@NullMarked
-package io.paceline.wiring;
-
-import org.jspecify.annotations.NullMarked;
