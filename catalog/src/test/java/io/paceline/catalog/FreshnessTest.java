@@ -29,18 +29,6 @@ class FreshnessTest {
   }
 
   @Test
-  void a_worse_source_does_not_hide_that_the_other_was_never_complete() {
-    Freshness limited = Cause.LIMIT.partial(1, "limit");
-    Freshness loading = Cause.LOADING.neverComplete(2, "loading");
-
-    assertThat(Cause.wasNeverComplete(limited)).isFalse();
-    assertThat(loading).matches(Cause.LOADING::explains);
-    assertThat(List.of(limited.and(loading), loading.and(limited)))
-        .allMatch(Cause::wasNeverComplete)
-        .allMatch(Cause.LIMIT::explains);
-  }
-
-  @Test
   @Promise("F1")
   void a_service_is_absent_only_in_a_current_catalog() {
     assertThat(catalog.lookup("web").isAbsent()).isTrue();

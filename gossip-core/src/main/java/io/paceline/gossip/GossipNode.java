@@ -206,18 +206,6 @@ public interface GossipNode extends AutoCloseable {
   CompletableFuture<Void> forceLeave(String name, boolean prune);
 
   /**
-   * Treats the currently reachable members as the whole cluster. The node stops waiting for
-   * unresponsive seeds, former peers and lost peers, so its catalog becomes current and reports
-   * their services as absent. It keeps trying to connect to them, and merges with them if they
-   * return.
-   *
-   * <p>Call this method only if you know that those members are gone. Unless their hosts refuse
-   * connections, the node cannot tell whether they are gone or just partitioned. Has no effect if
-   * the node is not waiting for any member.
-   */
-  CompletableFuture<Void> bootstrap();
-
-  /**
    * Estimates the round-trip time between two members from their Vivaldi network coordinates. The
    * result is empty unless both coordinates are known. This node always knows its own coordinate,
    * and learns a peer's when the peer acks a ping. Members that do not run Serf have no

@@ -70,6 +70,11 @@ final class LocalServices implements Cluster, AutoCloseable {
   }
 
   @Override
+  public boolean seemsIsolated() {
+    return false;
+  }
+
+  @Override
   public CatalogFront catalog() {
     return catalog;
   }

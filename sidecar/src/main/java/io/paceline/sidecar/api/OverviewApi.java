@@ -65,7 +65,7 @@ public final class OverviewApi {
         call ->
             loadDownServices()
                 .thenCompose(loaded -> failures())
-                .thenCombine(allProblems(), this::overview)
+                .thenCompose(this::overview)
                 .thenApply(overview -> HttpReply.json(call, overview)));
   }
 
@@ -117,7 +117,13 @@ public final class OverviewApi {
         .thenApply(ofNode -> Stream.concat(ofNode.stream(), problems.get().stream()).toList());
   }
 
-  private Overview overview(List<FailureJson> failures, List<String> allProblems) {
+  private CompletableFuture<Overview> overview(List<FailureJson> failures) {
+    return allProblems()
+        .thenCombine(node.warnings(), (found, warnings) -> overview(failures, found, warnings));
+  }
+
+  private Overview overview(
+      List<FailureJson> failures, List<String> allProblems, List<String> warnings) {
     CatalogSnapshot snapshot = catalog.snapshot();
     Freshness freshness = snapshot.sourceFreshness();
     return new Overview(
@@ -125,11 +131,11 @@ public final class OverviewApi {
         encrypted,
         new CatalogJson(MetricFamily.word(freshness.state()), freshness.reason()),
         allProblems,
-        node.warnings(),
+        warnings,
         failures,
         history.down().stream()
             // Skip services that still have an instance in Consul.
-            .filter(one -> snapshot.service(one.service()).isAbsent())
+            .filter(one -> freshness.isCurrent() && snapshot.service(one.service()).isEmpty())
             .map(one -> new DownJson(one.service(), one.node(), one.since().toString()))
             .toList(),
         json(history.lost()),

@@ -75,7 +75,6 @@ public final class PacelineCommand implements Runnable {
               "Act on the cluster",
               List.of(
                   JoinCommand.class,
-                  BootstrapCommand.class,
                   ForceLeaveCommand.class,
                   EventCommand.class,
                   QueryCommand.class)),

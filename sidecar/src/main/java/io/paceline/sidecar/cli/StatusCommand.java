@@ -19,8 +19,8 @@ import picocli.CommandLine.Mixin;
           + " certificates are valid, its disk is not full, and its services are registered in"
           + " Consul (if the agent uses Consul). If any of these checks fails, the command lists"
           + " the problems and exits with code 11. It also shows failed members, services that are"
-          + " down because of those failures, unhealthy instances, and any hosts that use a"
-          + " different gossip key. None of these makes the agent itself unhealthy."
+          + " down because of those failures, unhealthy instances, failing seeds, and any hosts"
+          + " that use a different gossip key. None of these makes the agent itself unhealthy."
     })
 final class StatusCommand implements Callable<Integer> {
   private static final int NAMES_MAX = 5;

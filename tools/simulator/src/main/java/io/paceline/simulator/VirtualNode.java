@@ -145,6 +145,10 @@ public final class VirtualNode {
     return process().engine().blockedPeers(transport);
   }
 
+  public boolean seemsIsolated() {
+    return process().engine().seemsIsolated();
+  }
+
   /** Returns the instances that are currently registered on this node. */
   public Collection<ServiceInstance> services() {
     return process().services();
@@ -195,7 +199,7 @@ public final class VirtualNode {
     process = started;
     started.start();
     if (!seeds.isEmpty()) {
-      command(new Command.ExpectCluster(true, PreviousRun.UNKNOWN));
+      command(new Command.ExpectCluster(true, PreviousRun.NONE));
       command(new Command.Join(seeds));
     }
   }

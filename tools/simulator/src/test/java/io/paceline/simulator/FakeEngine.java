@@ -117,6 +117,11 @@ final class FakeEngine implements GossipEngine {
   }
 
   @Override
+  public boolean seemsIsolated() {
+    return false;
+  }
+
+  @Override
   public List<String> blockedPeers(Transport transport) {
     return List.of();
   }

@@ -9,14 +9,10 @@ import java.time.Duration;
  * users.
  */
 public enum Cause {
-  /** The data is being loaded and should arrive shortly. */
+  /** The data has not arrived yet, or is being loaded again. */
   LOADING,
-  /** The data is loaded on demand and has not been loaded yet. */
-  NOT_LOADED,
   /** The source or the data's owner is not responding or has denied read access. */
   UNAVAILABLE,
-  /** The source is responding but may be missing some data. */
-  INCOMPLETE,
   /** The data exceeds a limit. */
   LIMIT,
   /** The local member has left or stopped. */
@@ -27,7 +23,7 @@ public enum Cause {
    * discarded.
    */
   public Freshness unknown(String reason) {
-    return new NotCurrent(this, Freshness.State.UNKNOWN, reason, 0, false, false);
+    return new NotCurrent(this, Freshness.State.UNKNOWN, reason, 0, false);
   }
 
   /**
@@ -37,25 +33,12 @@ public enum Cause {
    *     System#nanoTime}
    */
   public Freshness stale(long sinceNanos, String reason) {
-    return new NotCurrent(this, Freshness.State.STALE, reason, sinceNanos, false, false);
+    return new NotCurrent(this, Freshness.State.STALE, reason, sinceNanos, false);
   }
 
   /** Like {@link #stale}, for data that {@linkplain Freshness#isPartial is partial}. */
   public Freshness partial(long sinceNanos, String reason) {
-    return new NotCurrent(this, Freshness.State.STALE, reason, sinceNanos, true, false);
-  }
-
-  /**
-   * Like {@link #partial}, for a member that has stopped waiting for its first complete catalog and
-   * serves what it has.
-   */
-  public Freshness neverComplete(long sinceNanos, String reason) {
-    return new NotCurrent(this, Freshness.State.STALE, reason, sinceNanos, true, true);
-  }
-
-  /** Returns whether any part of the data is marked as {@link #neverComplete}. */
-  public static boolean wasNeverComplete(Freshness freshness) {
-    return freshness instanceof NotCurrent notCurrent && notCurrent.neverComplete;
+    return new NotCurrent(this, Freshness.State.STALE, reason, sinceNanos, true);
   }
 
   /** Returns whether the given freshness has this cause. */
@@ -64,12 +47,7 @@ public enum Cause {
   }
 
   private record NotCurrent(
-      Cause cause,
-      Freshness.State state,
-      String reason,
-      long sinceNanos,
-      boolean isPartial,
-      boolean neverComplete)
+      Cause cause, Freshness.State state, String reason, long sinceNanos, boolean isPartial)
       implements Freshness {
 
     @Override
@@ -79,15 +57,7 @@ public enum Cause {
 
     @Override
     public Freshness and(Freshness other) {
-      if (!(other instanceof NotCurrent second)) {
-        return this;
-      }
-      NotCurrent worse = second.isWorseThan(this) ? second : this;
-      return neverComplete || second.neverComplete ? worse.asNeverComplete() : worse;
-    }
-
-    private NotCurrent asNeverComplete() {
-      return new NotCurrent(cause, state, reason, sinceNanos, isPartial, true);
+      return other instanceof NotCurrent second && second.isWorseThan(this) ? second : this;
     }
 
     private boolean isWorseThan(NotCurrent other) {

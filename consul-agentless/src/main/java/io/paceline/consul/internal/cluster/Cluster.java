@@ -28,6 +28,9 @@ public interface Cluster {
    */
   Subscription listen(Consumer<ClusterMember> listener, Executor executor);
 
+  /** Returns whether no peer has answered the local member's latest probe. */
+  boolean seemsIsolated();
+
   /** Returns the catalog of all members' services. */
   CatalogFront catalog();
 

@@ -56,6 +56,11 @@ public final class GossipCluster implements Cluster {
   }
 
   @Override
+  public boolean seemsIsolated() {
+    return node.seemsIsolated();
+  }
+
+  @Override
   public CatalogFront catalog() {
     return node.catalog();
   }

@@ -335,12 +335,12 @@ final class BlockingQuery {
       freshness = freshness.and(Cause.UNAVAILABLE.stale(contact.atNanos(), reason));
     }
     if (unconfirmed && contact.leaderKnown()) {
-      freshness = freshness.and(Cause.INCOMPLETE.stale(contact.atNanos(), UNCONFIRMED));
+      freshness = freshness.and(Cause.LOADING.stale(contact.atNanos(), UNCONFIRMED));
     }
     long refillNanos = kind == ServerKind.AGENT ? AGENT_REFILL_NANOS : REFILL_NANOS;
     if (dataLostAt.isPresent() && nowNanos - dataLostAt.getAsLong() < refillNanos) {
       String lost = kind.source() + " may have lost data";
-      freshness = freshness.and(Cause.INCOMPLETE.stale(dataLostAt.getAsLong(), lost));
+      freshness = freshness.and(Cause.LOADING.stale(dataLostAt.getAsLong(), lost));
     }
     return freshness;
   }

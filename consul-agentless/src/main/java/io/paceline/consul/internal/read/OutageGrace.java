@@ -53,8 +53,7 @@ final class OutageGrace {
       return Cause.UNAVAILABLE.stale(leaderAtNanos, kind.noResponse());
     }
     return nowNanos - caughtUpAtNanos < 0
-        ? Cause.INCOMPLETE.stale(
-            behindSinceNanos, kind.source() + " is catching up after an outage")
+        ? Cause.LOADING.stale(behindSinceNanos, kind.source() + " is catching up after an outage")
         : reported;
   }
 

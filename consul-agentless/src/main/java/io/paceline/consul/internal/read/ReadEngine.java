@@ -336,7 +336,7 @@ final class ReadEngine {
     LeaderContact contact = monitor.contact();
     ServerKind kind = servers.kind();
     if (contact == null || !started) {
-      Cause cause = monitor.isOutage() ? Cause.UNAVAILABLE : Cause.NOT_LOADED;
+      Cause cause = monitor.isOutage() ? Cause.UNAVAILABLE : Cause.LOADING;
       publisher.publish(cause.unknown(monitor.detailedFailureReason()));
     } else {
       publisher.publish(

@@ -65,7 +65,7 @@ final class SnapshotPublisher {
   }
 
   private static Freshness notRead(ServerKind kind) {
-    return Cause.NOT_LOADED.unknown("not yet read from " + kind.source());
+    return Cause.LOADING.unknown("not yet read from " + kind.source());
   }
 
   /** Returns the snapshot to use before anything has been read. */

@@ -40,7 +40,8 @@ import org.slf4j.LoggerFactory;
  * <ol>
  *   <li>Gossip reports that the member has failed, left or stopped using Consul, and the node has
  *       not been re-registered since. The reaper reacts within seconds; five members act in turn, 3
- *       s apart. Failure reports are trusted only while the local gossip catalog is current.
+ *       s apart. Failure reports are trusted only while the local gossip catalog is current, and
+ *       only if the local member was in contact with a peer when it made them.
  *   <li>The node has no session. This check does not rely on past events, so it covers all other
  *       cases: running without gossip, missed events, mass failures, and members that the local
  *       member never saw. A process that runs outside this cluster or is partitioned from it keeps
@@ -145,6 +146,7 @@ public final class DeadPeerReaper implements AutoCloseable {
 
   private String datacenter = "";
   private BooleanSupplier gossipIsCurrent = () -> false;
+  private BooleanSupplier seemsIsolated = () -> false;
   private Subscription membership = () -> {};
 
   private Pending<Done> step = Pending.done();
@@ -195,15 +197,21 @@ public final class DeadPeerReaper implements AutoCloseable {
                 useGossip(
                     consulDatacenter,
                     cluster.members(),
-                    () -> cluster.catalog().snapshot().freshness().isCurrent());
+                    () -> cluster.catalog().snapshot().freshness().isCurrent(),
+                    cluster::seemsIsolated);
                 membership = cluster.listen(this::onEvent, servers.driver());
               }
             });
   }
 
-  void useGossip(String consulDatacenter, List<ClusterMember> known, BooleanSupplier isCurrent) {
+  void useGossip(
+      String consulDatacenter,
+      List<ClusterMember> known,
+      BooleanSupplier isCurrent,
+      BooleanSupplier isolated) {
     datacenter = consulDatacenter;
     gossipIsCurrent = isCurrent;
+    seemsIsolated = isolated;
     known.forEach(member -> members.put(member.name(), member));
   }
 
@@ -232,7 +240,8 @@ public final class DeadPeerReaper implements AutoCloseable {
       }
       case FAILED -> {
         guard.onDeath(now(), name);
-        onGone(name, Report.FAILED);
+        // If other peers are listed and none of them answers either, the fault is probably local.
+        onGone(name, alive() > 1 && seemsIsolated.getAsBoolean() ? Report.NONE : Report.FAILED);
       }
       // A member that left gracefully may still have failed to deregister.
       case LEFT -> onGone(name, Report.LEFT);
@@ -438,9 +447,9 @@ public final class DeadPeerReaper implements AutoCloseable {
       onRegistration(orphan, record.version());
       return Pending.done();
     }
-    // If the gossip catalog is not current, this member may be the one that is partitioned.
-    boolean mayBeIsolated = orphan.report == Report.FAILED && !gossipIsCurrent.getAsBoolean();
-    return (mayBeIsolated ? hasSession(orphan) : Pending.of(false))
+    // A member that is starting or has been paused may have missed a refutation.
+    boolean mayBeBehind = orphan.report == Report.FAILED && !gossipIsCurrent.getAsBoolean();
+    return (mayBeBehind ? hasSession(orphan) : Pending.of(false))
         .then(
             running ->
                 running || !orphan.isOrphan()

@@ -79,6 +79,11 @@ public final class VirtualCluster implements Cluster, Checker {
   }
 
   @Override
+  public boolean seemsIsolated() {
+    return isUp() && node.seemsIsolated();
+  }
+
+  @Override
   public CatalogFront catalog() {
     return catalog;
   }

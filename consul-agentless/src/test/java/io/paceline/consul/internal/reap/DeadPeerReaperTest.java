@@ -40,6 +40,7 @@ final class DeadPeerReaperTest {
   private final Map<String, DeadPeerReaper> reapers = new LinkedHashMap<>();
   private final List<ClusterMember> members = new ArrayList<>();
   private boolean gossipIsCurrent = true;
+  private boolean isolated;
 
   /** Registers the members in order, so m0 has the oldest session. */
   DeadPeerReaperTest() {
@@ -75,7 +76,7 @@ final class DeadPeerReaperTest {
 
   private DeadPeerReaper reaper(String name) {
     DeadPeerReaper reaper = new DeadPeerReaper(driver(name).servers(), config(name));
-    reaper.useGossip("dc1", members, () -> gossipIsCurrent);
+    reaper.useGossip("dc1", members, () -> gossipIsCurrent, () -> isolated);
     return reaper;
   }
 
@@ -166,7 +167,23 @@ final class DeadPeerReaperTest {
   }
 
   @Test
-  void member_that_was_isolated_marks_no_peer_before_it_has_caught_up() {
+  @Promise("A8")
+  void session_decides_about_the_peers_that_a_member_declared_dead_while_it_was_isolated() {
+    isolated = true;
+    declareDead("m3");
+    kill("m4");
+    run(Duration.ofMillis(10));
+    isolated = false;
+    run(Duration.ofSeconds(10));
+    assertThat(marked()).isZero();
+
+    run(Duration.ofSeconds(80));
+    assertThat(liveness("m4")).isEqualTo("critical");
+    assertThat(marked()).isEqualTo(1);
+  }
+
+  @Test
+  void member_that_was_paused_marks_no_peer_before_it_has_caught_up() {
     gossipIsCurrent = false;
     declareDead("m3");
     kill("m4");

@@ -18,7 +18,7 @@ import java.util.function.Function;
  * retried once the result arrives.
  */
 record ForwardedNames(Zone.Lookup lookup) {
-  private static final Freshness NO_RESULT = Cause.NOT_LOADED.unknown("no result from Consul");
+  private static final Freshness NO_RESULT = Cause.LOADING.unknown("no result from Consul");
 
   boolean isAvailable() {
     return lookup.loads().canForward();

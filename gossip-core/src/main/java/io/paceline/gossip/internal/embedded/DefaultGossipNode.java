@@ -152,9 +152,7 @@ public final class DefaultGossipNode implements GossipNode {
    */
   private PreviousRun previousRun() throws IOException {
     PreviousRun stored = store.previousRun();
-    return stored.kind() == PreviousRun.Kind.LEFT && !config.hasSeeds()
-        ? PreviousRun.UNKNOWN
-        : stored;
+    return stored.left() && !config.hasSeeds() ? PreviousRun.NONE : stored;
   }
 
   /** Starts a node. See {@link GossipNode.Builder#start}. */
@@ -381,9 +379,12 @@ public final class DefaultGossipNode implements GossipNode {
     return driver.command(new Command.ForceLeave(requireNonNull(name), prune), () -> null);
   }
 
-  @Override
-  public CompletableFuture<Void> bootstrap() {
-    return driver.command(new Command.Bootstrap(), () -> null);
+  /**
+   * Returns whether no peer has answered this node's latest probe. The members that it declares
+   * dead in this state may all be running.
+   */
+  public boolean seemsIsolated() {
+    return events.state().seemsIsolated();
   }
 
   @Override
@@ -417,21 +418,20 @@ public final class DefaultGossipNode implements GossipNode {
 
   /**
    * Returns the problems that currently keep this node from reaching its peers, namely a firewall
-   * blocking UDP or TCP, and seed errors if the catalog is not current. Also reports any memory
-   * limits that are nearly reached. The messages are meant for operators, and their wording may
-   * change.
+   * blocking UDP or TCP. Also reports any memory limits that are nearly reached. The messages are
+   * meant for operators, and their wording may change.
    */
   public CompletableFuture<List<String>> problems() {
-    return driver.read(engine -> NodeProblems.of(engine, events.seeds(), driver.heap()));
+    return driver.read(engine -> NodeProblems.of(engine, driver.heap()));
   }
 
   /**
-   * Returns operator warnings about gossip rejected in the last two minutes because of a key or
-   * label mismatch. Unlike {@link #problems}, these do not necessarily indicate a fault in this
-   * node, since any host can trigger them. Their wording may change.
+   * Returns operator warnings about failing seeds, and about gossip rejected in the last two
+   * minutes because of a key or label mismatch. Unlike {@link #problems}, these do not necessarily
+   * indicate a fault in this node, since other hosts can cause them. Their wording may change.
    */
-  public List<String> warnings() {
-    return NodeProblems.warnings(driver);
+  public CompletableFuture<List<String>> warnings() {
+    return driver.read(engine -> NodeProblems.warnings(events.seeds(), driver));
   }
 
   /**

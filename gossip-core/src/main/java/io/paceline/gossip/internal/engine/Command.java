@@ -22,11 +22,6 @@ public sealed interface Command {
    */
   record ExpectCluster(boolean hasSeeds, PreviousRun previous) implements Command {}
 
-  /**
-   * Stops waiting for seeds and lost peers, and treats the reachable members as the whole cluster.
-   */
-  record Bootstrap() implements Command {}
-
   /** Signals that the engine is about to stop, so that its final catalog is not marked current. */
   record Stop() implements Command {}
 

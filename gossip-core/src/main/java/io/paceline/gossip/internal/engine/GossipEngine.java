@@ -71,6 +71,9 @@ public interface GossipEngine {
   /** Returns the visible catalog. The same instance is returned until something changes. */
   CatalogSnapshot catalog();
 
+  /** Returns whether no peer has answered the latest probe, with either an ack or a nack. */
+  boolean seemsIsolated();
+
   /** Returns a member's suspicion history, oldest first. */
   List<SuspicionRecord> suspicionHistory(String member);
 

@@ -301,9 +301,7 @@ public final class LayeredEngine implements GossipEngine {
       seeds.join(nowNanos, join.seeds());
     } else if (command instanceof Command.ExpectCluster expect) {
       rejoiner.remember(expect.previous());
-      freshness.expectCluster(nowNanos, expect.hasSeeds(), expect.previous());
-    } else if (command instanceof Command.Bootstrap) {
-      freshness.bootstrap(nowNanos);
+      freshness.expectCluster(nowNanos, expect.hasSeeds());
     } else if (command instanceof Command.Stop) {
       freshness.onStopped();
     } else if (command instanceof Command.Rejoin) {
@@ -375,6 +373,11 @@ public final class LayeredEngine implements GossipEngine {
   @Override
   public CatalogSnapshot catalog() {
     return catalog.snapshot();
+  }
+
+  @Override
+  public boolean seemsIsolated() {
+    return swim.seemsIsolated();
   }
 
   @Override
@@ -478,7 +481,6 @@ public final class LayeredEngine implements GossipEngine {
     public void onJoined(long nowNanos, SwimMember member) {
       serf.onJoined(nowNanos, member);
       restarting.onUp(nowNanos, member.name(), serf.tags(member.meta()));
-      swim.majority().onStateChanged(nowNanos, member);
       catalog.onMemberUp(nowNanos, peer(member));
     }
 
@@ -486,9 +488,6 @@ public final class LayeredEngine implements GossipEngine {
     public void onUpdated(long nowNanos, SwimMember before, SwimMember member) {
       serf.onUpdated(before, member);
       restarting.onUp(nowNanos, member.name(), serf.tags(member.meta()));
-      if (before.state() != member.state()) {
-        swim.majority().onStateChanged(nowNanos, member);
-      }
       catalog.onMemberUp(nowNanos, peer(member));
     }
 
@@ -504,13 +503,15 @@ public final class LayeredEngine implements GossipEngine {
 
     @Override
     public void onDown(long nowNanos, SwimMember member) {
-      // Update the majority check first, because the Serf layer may then report that the member
-      // left gracefully.
-      swim.majority().onStateChanged(nowNanos, member);
+      long suspectedNanos = serf.suspectedNanos(member.name()).orElse(nowNanos);
       serf.onDown(nowNanos, member);
       restarting.onDown(member.name());
       seeds.retryUnsettled(nowNanos);
-      catalog.onMemberDown(nowNanos, member.name());
+      if (serf.isRememberedDead(member.name())) {
+        catalog.onMemberFailed(nowNanos, member.name(), suspectedNanos);
+      } else {
+        catalog.onMemberDown(nowNanos, member.name());
+      }
     }
 
     @Override
@@ -570,7 +571,7 @@ public final class LayeredEngine implements GossipEngine {
     @Override
     public void membership(MembershipEvent event) {
       if (event instanceof MembershipEvent.Left || event instanceof MembershipEvent.Reaped) {
-        swim.majority().forget(event.member().name());
+        catalog.onMemberGone(event.member().name());
       }
       out.event(new EngineEvent.Membership(event));
     }

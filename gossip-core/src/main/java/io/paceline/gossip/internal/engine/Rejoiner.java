@@ -7,10 +7,7 @@ import io.paceline.gossip.internal.swim.SwimView.PushPullOutcome;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /**
@@ -43,18 +40,6 @@ final class Rejoiner {
   private final RandomGenerator random;
   private final List<Peer> missing = new ArrayList<>();
 
-  /**
-   * Former peers that may still be running because their last ping was not refused. The least
-   * recently pinged peer comes first.
-   */
-  private final Set<Peer> unaccounted = new LinkedHashSet<>();
-
-  /**
-   * Peers pinged in the first round, minus any whose ping has failed. Cleared when the next round
-   * starts.
-   */
-  private final Set<Peer> firstTargets = new HashSet<>();
-
   private boolean hasLeft;
   private boolean started;
   private long sinceNanos;
@@ -67,28 +52,18 @@ final class Rejoiner {
   }
 
   void remember(PreviousRun previous) {
-    hasLeft = previous.kind() == PreviousRun.Kind.LEFT;
+    hasLeft = previous.left();
     missing.addAll(previous.peers());
-    missing.stream().filter(this::mayRun).forEach(unaccounted::add);
   }
 
-  private boolean mayRun(Peer peer) {
-    return peer.mayRun() && !peer.address().equals(swim.local().address());
-  }
-
-  /** Returns how many former peers may be running, including ones already found. */
-  int mayBeRunning() {
-    return unaccounted.size();
+  /** Returns whether there are former peers left to look for. */
+  boolean isAnyMissing() {
+    return !missing.isEmpty();
   }
 
   /** Returns true if there are former peers to ping but gossip has not started yet. */
   boolean awaitsStart() {
-    return !started && !missing.isEmpty();
-  }
-
-  /** Returns whether the first round of pings is still pending or could still result in a join. */
-  boolean isTrying() {
-    return awaitsStart() || !firstTargets.isEmpty();
+    return !started && isAnyMissing();
   }
 
   /** Starts rejoining. The first pings go to the peers that are most likely to be running. */
@@ -98,12 +73,11 @@ final class Rejoiner {
       swim.timers().at(nowNanos + SEEDS_POLL.toNanos(), this::rejoin);
     } else {
       sinceNanos = nowNanos;
-      firstTargets.addAll(ping(nowNanos, FIRST_PINGS));
+      ping(nowNanos, FIRST_PINGS);
     }
   }
 
   private void onTick(long nowNanos) {
-    firstTargets.clear();
     int count = Math.min(isAlone() ? LATER_PINGS : 1, missing.size());
     for (int i = 0; i < count; i++) { // move this round's targets to the front
       Collections.swap(missing, i, i + random.nextInt(missing.size() - i));
@@ -111,52 +85,25 @@ final class Rejoiner {
     ping(nowNanos, count);
   }
 
-  /** Sends a round of pings and returns the peers that were pinged. */
-  private List<Peer> ping(long nowNanos, int count) {
+  /** Sends a round of pings. */
+  private void ping(long nowNanos, int count) {
     missing.removeIf(peer -> swim.member(peer.name()) != null);
     boolean tooOld = nowNanos - sinceNanos >= GIVE_UP_AFTER.toNanos();
     boolean hasMoved = hasLeft && seeds.leadToPeer(nowNanos);
     if (missing.isEmpty() || swim.isLeaving() || tooOld || hasMoved) {
-      return List.of();
+      return;
     }
-    List<Peer> targets = missing.stream().limit(count).toList();
-    targets.forEach(peer -> ping(nowNanos, peer));
+    missing.stream().limit(count).forEach(peer -> ping(nowNanos, peer));
     long half = (isAlone() ? INTERVAL_ALONE : INTERVAL_WITH_PEERS).toNanos() / 2;
     swim.timers().at(nowNanos + half + random.nextLong(half), this::onTick);
-    return targets;
   }
 
   private void ping(long nowNanos, Peer peer) {
-    if (unaccounted.remove(peer)) {
-      unaccounted.add(peer);
-    }
     swim.pingFormer(
         nowNanos,
         peer.name(),
         peer.address(),
-        (result, now) -> {
-          if (result.acked()) {
-            serf.join(now, peer.address(), PushPullOutcome.IGNORED);
-            return;
-          }
-          firstTargets.remove(peer);
-          if (result.refused()) {
-            onRefused(now, peer);
-          } else if (mayRun(peer)) {
-            unaccounted.add(peer);
-          }
-        });
-  }
-
-  /**
-   * Records a refused connection and immediately pings the next peer, so that even a large cluster
-   * can be confirmed down within seconds.
-   */
-  private void onRefused(long nowNanos, Peer peer) {
-    unaccounted.remove(peer);
-    if (isAlone() && !unaccounted.isEmpty()) {
-      ping(nowNanos, unaccounted.iterator().next());
-    }
+        now -> serf.join(now, peer.address(), PushPullOutcome.IGNORED));
   }
 
   private boolean isAlone() {

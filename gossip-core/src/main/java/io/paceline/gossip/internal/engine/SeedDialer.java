@@ -1,16 +1,12 @@
 package io.paceline.gossip.internal.engine;
 
 import io.paceline.gossip.internal.message.PeerAddress;
-import io.paceline.gossip.internal.message.PushPullNode;
-import io.paceline.gossip.internal.message.SwimState;
 import io.paceline.gossip.internal.serf.SerfProtocol;
-import io.paceline.gossip.internal.serf.SerfProtocol.FormerMember;
 import io.paceline.gossip.internal.swim.StreamFailure;
 import io.paceline.gossip.internal.swim.SwimMember;
 import io.paceline.gossip.internal.swim.SwimProtocol;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -23,18 +19,8 @@ import org.jspecify.annotations.Nullable;
  * waits for an earlier one only if that one is transferring data. This lets the two sides merge
  * within ten seconds of the partition healing.
  *
- * <p>After a member fails or leaves, its address may be reassigned to a member of another cluster,
- * and a push/pull would then merge the two clusters. To prevent this, the dialer first pings the
- * former member by name. If there is no ack, it joins the new process at that address only if:
- *
- * <ul>
- *   <li>the seed is a host name or provider that still lists the address after the former member's
- *       record has expired from all DNS caches, or
- *   <li>the seed is an IP address, and the process either knows a member of this cluster or has no
- *       peers on two separate checks. Such a process is taken to be the former member's replacement
- *       under a new name. The check uses an empty push/pull, which gets a normal response without
- *       revealing any of our members.
- * </ul>
+ * <p>Whoever accepts this node's key and label at a seed's address belongs to its cluster (rule
+ * M12).
  */
 final class SeedDialer {
   /**
@@ -63,39 +49,7 @@ final class SeedDialer {
    */
   private static final Duration PAUSE_MIN = Duration.ofMillis(100);
 
-  /** How long DNS caches may keep returning a process's address after it is gone. */
-  private static final Duration DNS_CACHED_MAX = Duration.ofSeconds(30);
-
-  /**
-   * How long a process must have no peers before we assume that it does not belong to another
-   * cluster.
-   */
-  private static final Duration PAUSE_ALONE_MIN = Duration.ofSeconds(2);
-
   private static final int DIALS_AT_ONCE_MAX = 8;
-
-  /** The result of the last completed dial to an address. */
-  enum Finding {
-    /**
-     * The address has not been dialed yet or did not respond. This includes a proxy that closes the
-     * connection because it has no backend.
-     */
-    SILENCE,
-    /** The connection was refused, so no member is running at the address. */
-    VACANCY,
-    /**
-     * The remote member list contains only this node, meaning that we dialed ourselves through a
-     * NAT or proxy.
-     */
-    LOCAL,
-    /**
-     * The process sent an error or an unreadable response, for example because it uses a different
-     * key.
-     */
-    REJECTION,
-    /** The join succeeded. */
-    PEER
-  }
 
   /** The dial state for a single address. */
   private static final class Target {
@@ -113,18 +67,16 @@ final class SeedDialer {
     boolean dialed;
     long dialedNanos;
     int failures;
-    Finding finding = Finding.SILENCE;
+
+    /**
+     * Whether the process there sent an error or an unreadable response, for example because it
+     * uses a different key. A closed connection does not count, because a proxy without a backend
+     * closes connections too.
+     */
+    boolean rejects;
 
     /** Whether a join through this address succeeded even though no member advertises it. */
     boolean reached;
-
-    /**
-     * The name of the process seen at this address with no peers, and when it was first seen that
-     * way.
-     */
-    String foundAlone = "";
-
-    long foundAloneNanos;
 
     Target(PeerAddress address) {
       this.address = address;
@@ -147,10 +99,7 @@ final class SeedDialer {
     this.tried = tried;
   }
 
-  /**
-   * Returns whether this is a loopback address. Such an address is cheap to dial often and cannot
-   * be reassigned to another cluster.
-   */
+  /** Returns whether this is a loopback address. Such an address is cheap to dial often. */
   static boolean isOnThisHost(PeerAddress address) {
     return address.ip().isLoopbackAddress();
   }
@@ -194,9 +143,10 @@ final class SeedDialer {
     return target != null && target.failures > 0;
   }
 
-  Finding finding(PeerAddress address) {
+  /** Returns whether the process at the address rejects this node. */
+  boolean rejects(PeerAddress address) {
     Target target = targets.get(address);
-    return target == null ? Finding.SILENCE : target.finding;
+    return target != null && target.rejects;
   }
 
   /** Removes the addresses that are no longer listed by any seed. */
@@ -207,12 +157,10 @@ final class SeedDialer {
   /**
    * Dials an address, unless it was dialed too recently or has too many dials in progress.
    *
-   * @param isIpAddress whether the seed is an IP address rather than a host name
    * @param urgent true if no peer is currently reachable through the seed
    * @param first true to skip this dial if another is in progress and may still get a response
    */
-  void dial(
-      long nowNanos, PeerAddress address, boolean isIpAddress, boolean urgent, boolean first) {
+  void dial(long nowNanos, PeerAddress address, boolean urgent, boolean first) {
     Target target = targets.computeIfAbsent(address, Target::new);
     if (target.inProgress >= (first ? 1 : DIALS_AT_ONCE_MAX)
         || swim.isTransferring(address)
@@ -223,12 +171,7 @@ final class SeedDialer {
     target.inProgress++;
     target.dialed = true;
     target.dialedNanos = nowNanos;
-    FormerMember former = serf.formerMemberAt(address);
-    if (former == null || isOnThisHost(address)) {
-      join(nowNanos, target);
-    } else {
-      verify(nowNanos, target, former, isIpAddress);
-    }
+    serf.join(nowNanos, address, (now, failure) -> onPushPullDone(target, failure));
   }
 
   private static long pauseNanos(Target target, boolean urgent) {
@@ -239,102 +182,26 @@ final class SeedDialer {
     return urgent ? PAUSE_MIN.toNanos() : PAUSE.toNanos() << doublings;
   }
 
-  private void join(long nowNanos, Target target) {
-    serf.join(nowNanos, target.address, (now, failure) -> onPushPullDone(target, failure));
-  }
-
-  // ---- addresses of former members ----
-
-  private void verify(long nowNanos, Target target, FormerMember former, boolean isIpAddress) {
-    boolean pinged =
-        swim.pingFormer(
-            nowNanos,
-            former.name(),
-            target.address,
-            (result, now) -> {
-              if (result.acked()) {
-                swim.pushPull(
-                    now, target.address, true, (then, failure) -> onPushPullDone(target, failure));
-              } else if (!isIpAddress && isListedSince(now, former)) {
-                join(now, target);
-              } else if (isIpAddress) {
-                swim.inspect(
-                    target.address,
-                    (state, then) -> onInspected(then, target, state.nodes()),
-                    (failure, then) -> onFailed(target, failure));
-              } else {
-                Finding finding = result.refused() ? Finding.VACANCY : Finding.SILENCE;
-                fail(target, finding, former.name() + " no longer responds at this address");
-              }
-            });
-    // A ping to this member is already in progress, so skip this dial and let the next one retry.
-    if (!pinged) {
-      target.inProgress--;
-    }
-  }
-
-  private static boolean isListedSince(long nowNanos, FormerMember former) {
-    return nowNanos - former.departedAtNanos() >= DNS_CACHED_MAX.toNanos();
-  }
-
-  /** Decides whether to join the process at a former member's address, based on its member list. */
-  private void onInspected(long nowNanos, Target target, List<PushPullNode> nodes) {
-    List<String> alive =
-        nodes.stream()
-            .filter(node -> node.state() == SwimState.ALIVE)
-            .map(PushPullNode::name)
-            .toList();
-    boolean alone = alive.size() == 1;
-    if (!alone || !alive.get(0).equals(target.foundAlone)) {
-      target.foundAlone = alone ? alive.get(0) : "";
-      target.foundAloneNanos = nowNanos;
-    }
-    if (nodes.stream().anyMatch(node -> serf.isMemberAt(node.name(), node.address()))
-        || (alone && nowNanos - target.foundAloneNanos >= PAUSE_ALONE_MIN.toNanos())) {
-      join(nowNanos, target);
-      return;
-    }
-    fail(
-        target,
-        Finding.REJECTION,
-        alone
-            ? "a process with another name has this address now"
-            : "a cluster of " + alive.size() + " other members has this address now");
-  }
-
-  // ---- outcomes ----
-
   private void onPushPullDone(Target target, Optional<StreamFailure> failure) {
-    if (failure.isPresent()) {
-      onFailed(target, failure.get());
-    } else if (serf.membersUp() <= 1) {
-      fail(target, Finding.LOCAL, "no other member was found there");
-    } else {
-      finish(target, Finding.PEER, Optional.empty());
+    Optional<String> error = failure.map(StreamFailure::text);
+    if (error.isEmpty() && serf.membersUp() <= 1) {
+      // The address leads back to this node, through a NAT or proxy.
+      error = Optional.of("no other member was found there");
     }
-  }
-
-  private void onFailed(Target target, StreamFailure failure) {
-    Finding finding =
-        switch (failure.reason()) {
-          case REFUSED -> Finding.VACANCY;
-          case MALFORMED, TOO_LARGE -> Finding.REJECTION;
-          // A timeout does not clear an earlier rejection.
-          default -> target.finding == Finding.REJECTION ? Finding.REJECTION : Finding.SILENCE;
-        };
-    fail(target, finding, failure.text());
-  }
-
-  private void fail(Target target, Finding finding, String error) {
-    finish(target, finding, Optional.of(error));
-  }
-
-  private void finish(Target target, Finding finding, Optional<String> error) {
-    target.finding = finding;
-    target.reached = finding == Finding.PEER && memberAt(target.address) == null;
+    target.rejects = failure.isPresent() && isRejection(target, failure.get());
+    target.reached = error.isEmpty() && memberAt(target.address) == null;
     target.inProgress--;
     target.awaited = false;
     target.failures = error.isEmpty() ? 0 : target.failures + 1;
     tried.accept(target.address, error);
+  }
+
+  private static boolean isRejection(Target target, StreamFailure failure) {
+    return switch (failure.reason()) {
+      case MALFORMED, TOO_LARGE -> true;
+      case REFUSED -> false;
+      // A timeout does not clear an earlier rejection.
+      default -> target.rejects;
+    };
   }
 }

@@ -2,7 +2,6 @@ package io.paceline.gossip.internal.engine;
 
 import io.paceline.common.internal.ratelimit.Backoff;
 import io.paceline.common.internal.validation.DisplayText;
-import io.paceline.gossip.internal.engine.SeedDialer.Finding;
 import io.paceline.gossip.internal.message.PeerAddress;
 import io.paceline.gossip.internal.serf.SerfProtocol;
 import io.paceline.gossip.internal.swim.DeadlineQueue;
@@ -139,45 +138,29 @@ final class SeedJoiner {
   }
 
   /**
-   * Returns true if there is at least one seed and every seed lists this node as the cluster's only
-   * member.
+   * Returns whether the seeds show that this node has no peer to wait for, as on a laptop. Each
+   * seed must list only this node, and either be confined to this host or list every member. It is
+   * not enough to be the only seed, because other members may be about to dial this one.
    */
-  boolean listOnlyLocal() {
-    return !seeds.isEmpty() && seeds.values().stream().allMatch(this::listsOnlyLocal);
-  }
-
-  /** Returns whether any seed points to this node, directly or through another address. */
-  boolean includeLocal() {
-    return seeds.values().stream().anyMatch(this::listsLocal);
+  boolean ruleOutPeers() {
+    boolean onLoopback = SeedDialer.isOnThisHost(swim.local().address());
+    return seeds.values().stream()
+        .allMatch(
+            seed ->
+                listsOnlyLocal(seed)
+                    && (onLoopback
+                        || seed.kind == SeedKind.LOOPBACK
+                        || seed.kind == SeedKind.SHARED_LIST));
   }
 
   /** Returns the number of seed addresses that reject this node. */
   long rejections() {
-    return seeds.values().stream()
-        .flatMap(this::findings)
-        .filter(Finding.REJECTION::equals)
-        .count();
+    return seeds.values().stream().flatMap(this::rejecting).count();
   }
 
-  /** Returns whether every seed address other than our own is known to have no member running. */
-  boolean areOthersVacant() {
-    return seeds.values().stream()
-        .allMatch(
-            seed ->
-                !seed.addresses.isEmpty()
-                    && findings(seed)
-                        .allMatch(found -> found == Finding.VACANCY || found == Finding.LOCAL));
-  }
-
-  private boolean listsLocal(Seed seed) {
-    return seed.addresses.contains(swim.local().address())
-        || findings(seed).anyMatch(Finding.LOCAL::equals);
-  }
-
-  private Stream<Finding> findings(Seed seed) {
+  private Stream<PeerAddress> rejecting(Seed seed) {
     return withoutLocal(seed.addresses).stream()
-        .filter(address -> !isForeign(seed, address))
-        .map(dialer::finding);
+        .filter(address -> dialer.rejects(address) && !isForeign(seed, address));
   }
 
   private boolean listsOnlyLocal(Seed seed) {
@@ -207,7 +190,7 @@ final class SeedJoiner {
     boolean awaitsProcessOnThisHost =
         !seed.addresses.isEmpty()
             && seed.addresses.stream().allMatch(SeedDialer::isOnThisHost)
-            && findings(seed).noneMatch(Finding.REJECTION::equals);
+            && rejecting(seed).findAny().isEmpty();
     return awaitsProcessOnThisHost ? RETRY_ON_THIS_HOST : RETRY;
   }
 
@@ -216,7 +199,7 @@ final class SeedJoiner {
       return;
     }
     boolean settled = isSettled(nowNanos, seed);
-    boolean isDue = !settled || (seed.refresh != null && seed.kind != SeedKind.ADDRESS);
+    boolean isDue = !settled || (seed.refresh != null && seed.kind.isList());
     if (isDue && (!seed.resolving || nowNanos - seed.askedNanos >= LOOKUP_MAX.toNanos())) {
       resolve(nowNanos, name, seed);
     }
@@ -307,7 +290,7 @@ final class SeedJoiner {
     boolean early = !seed.backoff.hasReachedLongest();
     for (PeerAddress address : chosen(seed, others)) {
       boolean urgent = peer.isEmpty() && !isForeign(seed, address);
-      dialer.dial(nowNanos, address, seed.kind == SeedKind.ADDRESS, urgent, early);
+      dialer.dial(nowNanos, address, urgent, early);
     }
   }
 
@@ -337,8 +320,7 @@ final class SeedJoiner {
             seed.trying &= pending > 0;
             // Don't let other errors overwrite a rejection, because a rejection needs operator
             // action.
-            if (dialer.finding(address) == Finding.REJECTION
-                || findings(seed).noneMatch(Finding.REJECTION::equals)) {
+            if (dialer.rejects(address) || rejecting(seed).findAny().isEmpty()) {
               seed.failure =
                   error.map(text -> "could not join " + address + ": " + DisplayText.excerpt(text));
             }

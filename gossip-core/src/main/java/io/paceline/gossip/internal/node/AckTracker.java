@@ -21,10 +21,10 @@ import java.util.stream.Collectors;
  */
 final class AckTracker {
   /**
-   * The result reported when this node is partitioned or has not found its cluster, and therefore
+   * The result reported when this node has not loaded the catalog of its cluster, and therefore
    * cannot tell which members failed to ack.
    */
-  private static final Acknowledgements ISOLATED =
+  private static final Acknowledgements OUT_OF_REACH =
       Acknowledgements.of(0, List.of("members that are out of reach"));
 
   private final NettyDriver driver;
@@ -57,7 +57,7 @@ final class AckTracker {
     CompletableFuture<Acknowledgements> ofPeers = waiting.get(token);
     if (ofPeers != null) {
       boolean knowsMembers = catalog.snapshot().sourceFreshness().isCurrent();
-      ofPeers.complete(knowsMembers ? outcome : outcome.and(ISOLATED));
+      ofPeers.complete(knowsMembers ? outcome : outcome.and(OUT_OF_REACH));
     }
   }
 

@@ -89,11 +89,8 @@ public final class NodeEvents implements EngineOwner {
       catalog.publish(newState.catalog());
       freshnessLog.onPublished(newState.catalog().freshness());
     }
-    boolean current = newState.catalog().freshness().isCurrent();
-    if (last == null
-        || last.members() != newState.members()
-        || last.catalog().freshness().isCurrent() != current) {
-      store.keepPeers(newState.members(), current);
+    if (last == null || last.members() != newState.members()) {
+      store.keepPeers(newState.members());
     }
     coordinates.publish(newState.membersWithCoordinate());
   }

@@ -32,15 +32,9 @@ public final class NodeProblems {
 
   private NodeProblems() {}
 
-  /**
-   * Returns one message for each problem. Seed errors are reported only while the catalog is not
-   * current. Call this method on the engine's thread.
-   */
-  public static List<String> of(GossipEngine engine, SeedLog seeds, HeapBudget heap) {
+  /** Returns one message for each problem. Call this method on the engine's thread. */
+  public static List<String> of(GossipEngine engine, HeapBudget heap) {
     List<String> problems = new ArrayList<>();
-    if (!engine.catalog().freshness().isCurrent()) {
-      seeds.failures().stream().limit(EXAMPLES_MAX).forEach(problems::add);
-    }
     for (Transport transport : Transport.values()) {
       List<String> peers = engine.blockedPeers(transport);
       if (!peers.isEmpty()) {
@@ -60,11 +54,12 @@ public final class NodeProblems {
   }
 
   /**
-   * Returns a warning for each kind of configuration mismatch that recently caused this node to
-   * reject gossip.
+   * Returns a warning for each failing seed, and for each kind of configuration mismatch that
+   * recently caused this node to reject gossip. Call this method on the engine's thread.
    */
-  public static List<String> warnings(NettyDriver driver) {
+  public static List<String> warnings(SeedLog seeds, NettyDriver driver) {
     List<String> warnings = new ArrayList<>();
+    seeds.failures().stream().limit(EXAMPLES_MAX).forEach(warnings::add);
     for (Map.Entry<Reason, String> mismatch : MISMATCHES) {
       driver
           .rejectedSender(mismatch.getKey())

@@ -126,7 +126,7 @@ public final class CatalogProtocol {
     peers = new PeerTable(random);
     CatalogTransmitter transmitter = new CatalogTransmitter(outbox, counters);
 
-    view = new CatalogView(peers);
+    view = new CatalogView(peers, timers);
     refusedMembers = new RefusedMembers(view, timers);
     replicas = new Replicas(config, peers, view, counters, heap);
     refused = new RefusedLogs(replicas, view, outbox);
@@ -223,6 +223,26 @@ public final class CatalogProtocol {
     refused.forget(name);
     returned.forget(name);
     ackResponder.forget(name);
+  }
+
+  /**
+   * Like {@link #onMemberDown}, for a member that has failed. Without evidence of a crash, it may
+   * still be running, so the services that only it had become unknown for a while (rule F4).
+   *
+   * @param suspectedNanos when the member became suspect
+   */
+  public void onMemberFailed(long nowNanos, String name, long suspectedNanos) {
+    CatalogPeer peer = peers.up(name);
+    OwnerLog log = replicas.log(name);
+    onMemberDown(nowNanos, name);
+    if (peer != null && peer.crashedNanos() == null && log != null) {
+      view.showSilent(suspectedNanos, name, log.instances());
+    }
+  }
+
+  /** Called when a failed member is known to be gone, because it was forced out or replaced. */
+  public void onMemberGone(String name) {
+    view.endSilent(name);
   }
 
   /** Records that a member was rejected because of a limit, so its services are missing. */
@@ -335,11 +355,6 @@ public final class CatalogProtocol {
     catchUp.knowsMembers(value);
   }
 
-  /** Records that this node has found members that its existing peers do not know about yet. */
-  public void onClusterFoundLate(long nowNanos) {
-    catchUp.onClusterFoundLate(nowNanos);
-  }
-
   /** Sets the freshness that readers see. */
   public void freshness(Freshness value) {
     view.freshness(value);
@@ -352,9 +367,9 @@ public final class CatalogProtocol {
     return catchUp.isRunning();
   }
 
-  /** Returns whether the catch-up has made no progress for a long time. */
-  public boolean isCatchUpStalled(long nowNanos) {
-    return catchUp.isStalled(nowNanos);
+  /** Returns when the latest catch-up began, or last received a page. */
+  public long catchUpProgressNanos() {
+    return catchUp.progressNanos();
   }
 
   /** Returns whether any alive or suspect peer supports the catalog protocol. */
@@ -445,7 +460,7 @@ public final class CatalogProtocol {
     } else if (message instanceof Digest digest && digest.asks()) {
       Completeness own =
           local.isPublished()
-              ? catchUp.completeness(nowNanos, returned.isWaitingForOwners(nowNanos))
+              ? catchUp.completeness(returned.isWaitingForOwners(nowNanos))
               : Completeness.UNSTATED;
       antiEntropy.onAskingDigest(sender, digest, own);
     } else if (message instanceof Digest digest && !isLoading()) {

@@ -8,6 +8,7 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.internal.snapshot.NodeRecord;
 import io.paceline.catalog.internal.snapshot.Origin;
 import io.paceline.catalog.internal.snapshot.SnapshotBuilder;
+import io.paceline.gossip.internal.swim.DeadlineQueue;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +24,7 @@ final class CatalogView {
   private final SnapshotBuilder builder = new SnapshotBuilder();
   private final ShownNodes nodes = new ShownNodes(builder, name -> up(name) != null);
   private final ExternalNodes external = new ExternalNodes(builder, nodes::has);
-  private final IncompleteServices incomplete = new IncompleteServices(builder);
+  private final IncompleteServices incomplete;
 
   /**
    * The local member, or null if it is neither alive nor suspect. Stored here because the peer
@@ -35,8 +36,9 @@ final class CatalogView {
   private Freshness limited = Freshness.CURRENT;
   private Freshness members = Freshness.CURRENT;
 
-  CatalogView(PeerTable peers) {
+  CatalogView(PeerTable peers, DeadlineQueue timers) {
     this.peers = peers;
+    this.incomplete = new IncompleteServices(builder, timers);
   }
 
   /** Adds or updates the local member and its services. */
@@ -49,6 +51,7 @@ final class CatalogView {
   void show(CatalogPeer peer, List<ServiceInstance> instances) {
     nodes.put(peer.node());
     external.onMember(peer.name());
+    incomplete.endSilent(peer.name());
     incomplete.onTags(peer.name(), peer.isCapable() ? peer.node().meta() : Map.of());
     for (ServiceInstance instance : instances) {
       put(peer, instance);
@@ -97,6 +100,16 @@ final class CatalogView {
   /** Clears the stale marks set by {@link #showUnconfirmed}. */
   void endUnconfirmed(String member) {
     incomplete.endUnconfirmed(member);
+  }
+
+  /** Marks the services whose last instances were in {@code hidden} as unknown for a while. */
+  void showSilent(long sinceNanos, String member, List<ServiceInstance> hidden) {
+    incomplete.onSilent(sinceNanos, member, hidden);
+  }
+
+  /** Clears the marks set by {@link #showSilent} before they expire. */
+  void endSilent(String member) {
+    incomplete.endSilent(member);
   }
 
   /** Sets the catalog's freshness, excluding any staleness caused by exceeding a limit. */
@@ -153,11 +166,13 @@ final class CatalogView {
     } else if (instance.externalNode().isPresent()) {
       NodeEntry node = instance.externalNode().get();
       external.put(owner.name(), ServiceEntry.of(instance, node, owner.suspicion()));
+      incomplete.onInstance(instance.service());
     } else if (crashedNanos != null && !Origin.Kind.MDNS.marks(instance)) {
       remove(owner.name(), instance);
       incomplete.onCrash(crashedNanos, owner.name(), instance.service());
     } else {
       builder.put(ServiceEntry.of(instance, owner.node(), owner.suspicion()));
+      incomplete.onInstance(instance.service());
     }
   }
 

@@ -17,8 +17,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Determines when this node has received every log in the cluster after a join, a partition or a
- * pause.
+ * Determines when this node has received every log in the cluster after a join or a pause.
  *
  * <p>The node asks a random peer for its log states, then waits for {@link AntiEntropy} to bring
  * the local replicas up to those states. Waiting for matching digests would not work, because
@@ -44,12 +43,6 @@ final class CatchUp {
    * it.
    */
   private static final long OWNER_WAIT_NANOS = TimeUnit.SECONDS.toNanos(40);
-
-  /**
-   * How long a member waits for a page at startup before it starts serving an incomplete catalog
-   * (rule F3).
-   */
-  private static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(20);
 
   private enum State {
     /** The catalog is complete. */
@@ -81,9 +74,6 @@ final class CatchUp {
   private boolean knowsMembers = true;
   private long progressNanos;
 
-  /** The time until which catalog completeness is not reported to peers. */
-  private long unstatedUntilNanos;
-
   private @Nullable Target target;
   private @Nullable Long firstResponseNanos;
   private @Nullable Timer timer;
@@ -99,8 +89,9 @@ final class CatchUp {
     return state != State.DONE;
   }
 
-  boolean isStalled(long nowNanos) {
-    return isRunning() && nowNanos - progressNanos >= STALL_NANOS;
+  /** Returns when the catch-up began, or last received a page. */
+  long progressNanos() {
+    return progressNanos;
   }
 
   boolean isFetching() {
@@ -126,20 +117,11 @@ final class CatchUp {
    *
    * @param awaitsOwners see {@link ReturnedOwners#isWaitingForOwners}
    */
-  Completeness completeness(long nowNanos, boolean awaitsOwners) {
-    if (!knowsMembers || (isRunning() && nowNanos - unstatedUntilNanos < 0)) {
+  Completeness completeness(boolean awaitsOwners) {
+    if (!knowsMembers) {
       return Completeness.UNSTATED;
     }
     return isRunning() || awaitsOwners ? Completeness.PARTIAL : Completeness.COMPLETE;
-  }
-
-  /**
-   * Briefly stops reporting catalog completeness while this node catches up. Otherwise, a peer that
-   * joined through this node and doesn't know the other members yet would assume that the partial
-   * catalog covers the whole cluster.
-   */
-  void onClusterFoundLate(long nowNanos) {
-    unstatedUntilNanos = nowNanos + RETRY.toNanos();
   }
 
   /** See {@link CatalogProtocol#knowsMembers}. */
@@ -158,7 +140,6 @@ final class CatchUp {
     end();
     state = State.ASKING;
     progressNanos = nowNanos;
-    unstatedUntilNanos = nowNanos;
     onPeerAvailable(nowNanos);
   }
 

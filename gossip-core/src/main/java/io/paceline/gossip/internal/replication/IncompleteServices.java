@@ -3,14 +3,18 @@ package io.paceline.gossip.internal.replication;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
+import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.internal.snapshot.Cause;
 import io.paceline.catalog.internal.snapshot.NodeRecord;
 import io.paceline.catalog.internal.snapshot.SnapshotBuilder;
 import io.paceline.common.internal.validation.Names;
+import io.paceline.gossip.internal.swim.DeadlineQueue;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -23,16 +27,20 @@ import java.util.stream.Stream;
  * Tracks services that may be missing instances from a particular member. A service's freshness is
  * unknown while a member reports that its imports are incomplete (rule F5). The service is stale
  * while the member has crashed but is not yet declared dead (rule S1), while its log is still
- * hidden after it comes back up ({@link ReturnedOwners}), or while its changes are being rejected
- * ({@link RefusedLogs}). The number of services tracked per member is bounded by the tag and log
- * size limits.
+ * hidden after it comes back up ({@link ReturnedOwners}), while its changes are being rejected
+ * ({@link RefusedLogs}), or after it has gone silent with the last instance (rule F4). The number
+ * of services tracked per member is bounded by the tag and log size limits.
  */
 final class IncompleteServices {
+  /** How long a service is unknown, counted from when its last owner became suspect. */
+  static final Duration SILENT_FOR = Duration.ofMinutes(1);
+
   /** The reasons why a service may be incomplete, most severe first. */
   private enum Kind {
     ANNOUNCED,
     UNCONFIRMED,
     CRASHED,
+    SILENT,
     REFUSED
   }
 
@@ -41,13 +49,16 @@ final class IncompleteServices {
   }
 
   private final SnapshotBuilder builder;
+  private final DeadlineQueue timers;
+  private final Map<String, DeadlineQueue.Timer> silentUntil = new HashMap<>();
   private final Map<Key, Set<String>> byCause = new TreeMap<>(Key.ORDER);
   private final Map<String, NavigableMap<Key, Freshness>> byService = new TreeMap<>();
 
   private Freshness catalog = Freshness.CURRENT;
 
-  IncompleteServices(SnapshotBuilder builder) {
+  IncompleteServices(SnapshotBuilder builder, DeadlineQueue timers) {
     this.builder = builder;
+    this.timers = timers;
   }
 
   /**
@@ -62,7 +73,7 @@ final class IncompleteServices {
       add(
           cause,
           Stream.of(tag.split(",")).filter(Names::isValid),
-          Cause.INCOMPLETE.unknown(
+          Cause.UNAVAILABLE.unknown(
               member + " cannot read the source of some instances (pods or mDNS)"));
     }
   }
@@ -70,10 +81,8 @@ final class IncompleteServices {
   void onUnconfirmed(long nowNanos, String member, List<ServiceInstance> hidden) {
     add(
         new Key(Kind.UNCONFIRMED, member),
-        hidden.stream()
-            .filter(record -> !NodeRecord.isOfMember(record))
-            .map(ServiceInstance::service),
-        Cause.INCOMPLETE.partial(
+        servicesOf(hidden),
+        Cause.LOADING.partial(
             nowNanos, "loading the services of " + member + ", which has returned"));
   }
 
@@ -94,6 +103,43 @@ final class IncompleteServices {
 
   void endCrash(String member) {
     remove(new Key(Kind.CRASHED, member));
+  }
+
+  /** Marks the services that have no instance left, now that a silent member's are hidden. */
+  void onSilent(long sinceNanos, String member, List<ServiceInstance> hidden) {
+    CatalogSnapshot remaining = builder.snapshot();
+    List<String> lost = servicesOf(hidden).filter(s -> remaining.service(s).isEmpty()).toList();
+    if (!lost.isEmpty()) {
+      add(
+          new Key(Kind.SILENT, member),
+          lost.stream(),
+          Cause.UNAVAILABLE.partial(sinceNanos, member + " has stopped responding"));
+      silentUntil.put(
+          member, timers.at(sinceNanos + SILENT_FOR.toNanos(), now -> endSilent(member)));
+    }
+  }
+
+  void endSilent(String member) {
+    DeadlineQueue.Timer expiry = silentUntil.remove(member);
+    if (expiry != null) {
+      expiry.cancel();
+      remove(new Key(Kind.SILENT, member));
+    }
+  }
+
+  /** Records that a service has a visible instance, so silent members no longer affect it. */
+  void onInstance(String name) {
+    if (silentUntil.isEmpty()) {
+      return;
+    }
+    String service = Names.lowerCase(name);
+    NavigableMap<Key, Freshness> causes = byService.get(service);
+    for (Key cause : causes == null ? List.<Key>of() : List.copyOf(causes.keySet())) {
+      if (cause.kind() == Kind.SILENT) {
+        requireNonNull(byCause.get(cause)).remove(service);
+        unmark(service, cause);
+      }
+    }
   }
 
   /** Replaces the set of services that are affected by a member's rejected changes. */
@@ -126,16 +172,26 @@ final class IncompleteServices {
     }
   }
 
+  private static Stream<String> servicesOf(List<ServiceInstance> records) {
+    return records.stream()
+        .filter(record -> !NodeRecord.isOfMember(record))
+        .map(ServiceInstance::service);
+  }
+
   private void remove(Key cause) {
     for (String service : requireNonNullElse(byCause.remove(cause), Set.<String>of())) {
-      NavigableMap<Key, Freshness> causes = requireNonNull(byService.get(service));
-      causes.remove(cause);
-      if (causes.isEmpty()) {
-        byService.remove(service);
-        builder.resetFreshness(service);
-      } else {
-        show(service, causes);
-      }
+      unmark(service, cause);
+    }
+  }
+
+  private void unmark(String service, Key cause) {
+    NavigableMap<Key, Freshness> causes = requireNonNull(byService.get(service));
+    causes.remove(cause);
+    if (causes.isEmpty()) {
+      byService.remove(service);
+      builder.resetFreshness(service);
+    } else {
+      show(service, causes);
     }
   }
 

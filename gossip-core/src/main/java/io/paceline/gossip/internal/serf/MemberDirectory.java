@@ -5,7 +5,6 @@ import io.paceline.common.internal.memory.HeapAccount;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.internal.message.PeerAddress;
-import io.paceline.gossip.internal.serf.SerfProtocol.FormerMember;
 import io.paceline.gossip.internal.swim.MemberSize;
 import io.paceline.gossip.internal.swim.SwimMember;
 import java.util.Collections;
@@ -13,9 +12,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -150,16 +151,21 @@ final class MemberDirectory {
     return view;
   }
 
-  /** Returns the most recently departed member with the given address, or null if there is none. */
-  @Nullable FormerMember formerMemberAt(PeerAddress address) {
-    if (up() == size()) {
-      return null;
+  boolean hasFailedAt(PeerAddress address) {
+    return failed.stream().anyMatch(entry -> entry.swim().address().equals(address));
+  }
+
+  /** Returns the failed members whose address now belongs to an alive or leaving member. */
+  List<MemberEntry> replaced() {
+    if (failed.isEmpty()) {
+      return List.of();
     }
-    return Stream.concat(failed.stream(), left.stream())
-        .filter(entry -> entry.swim().address().equals(address))
-        .max(BY_DEPARTURE)
-        .map(entry -> new FormerMember(entry.name(), entry.departedAtNanos()))
-        .orElse(null);
+    Set<PeerAddress> taken =
+        entries().stream()
+            .filter(entry -> !entry.isFailedOrLeft())
+            .map(entry -> entry.swim().address())
+            .collect(Collectors.toSet());
+    return failed.stream().filter(entry -> taken.contains(entry.swim().address())).toList();
   }
 
   boolean anyLiveExcept(String name) {

@@ -83,10 +83,6 @@ final class Reconnects {
         nowNanos,
         failed.name(),
         failed.address(),
-        (result, now) -> {
-          if (result.acked()) {
-            swim.pushPull(now, failed.address(), true, PushPullOutcome.IGNORED);
-          }
-        });
+        now -> swim.pushPull(now, failed.address(), true, PushPullOutcome.IGNORED));
   }
 }

@@ -34,6 +34,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -168,9 +169,14 @@ public final class SerfProtocol {
 
   /**
    * Joins the cluster through a seed. Unlike a reconnect, a join does not replay earlier user
-   * events.
+   * events. If the seed has the address of a failed member, this is a reconnect, so that the events
+   * missed during a partition are delivered.
    */
   public void join(long nowNanos, PeerAddress seed, PushPullOutcome outcome) {
+    if (directory.hasFailedAt(seed)) {
+      swim.pushPull(nowNanos, seed, true, outcome);
+      return;
+    }
     joining.add(seed);
     swim.pushPull(
         nowNanos,
@@ -267,17 +273,6 @@ public final class SerfProtocol {
   /** Returns the number of alive or leaving members, including this one. */
   public int membersUp() {
     return directory.up();
-  }
-
-  /** Returns whether a member with the given name and address is known, in any status. */
-  public boolean isMemberAt(String name, PeerAddress address) {
-    MemberEntry entry = directory.get(name);
-    return entry != null && entry.swim().address().equals(address);
-  }
-
-  /** Returns the most recently departed member with the given address, or null if there is none. */
-  public @Nullable FormerMember formerMemberAt(PeerAddress address) {
-    return directory.formerMemberAt(address);
   }
 
   /** Decodes a member's tags. The result is empty if they are malformed. */
@@ -461,6 +456,14 @@ public final class SerfProtocol {
     states.onDown(nowNanos, member);
   }
 
+  /** Returns when the member became suspect, if it is suspect. */
+  public OptionalLong suspectedNanos(String name) {
+    MemberEntry entry = directory.get(name);
+    return entry != null && entry.view().suspect()
+        ? OptionalLong.of(entry.swim().stateSinceNanos())
+        : OptionalLong.empty();
+  }
+
   public boolean isRememberedDead(String name) {
     MemberEntry entry = directory.get(name);
     return entry != null && entry.status() == MemberStatus.FAILED;
@@ -469,10 +472,12 @@ public final class SerfProtocol {
   // ---- reaping ----
 
   // Failed and left members are removed after their timeouts, as are intents about unknown members.
+  // A failed member is removed early if it has restarted under another name.
 
   private void reap(long nowNanos) {
     intents.expireLeaving(nowNanos);
     recent.expire(nowNanos - INTENT_TIMEOUT.toNanos());
+    directory.replaced().forEach(states::forget);
     reap(directory.failed(), nowNanos - config.reconnectTimeout().toNanos());
     reap(directory.left(), nowNanos - config.tombstoneTimeout().toNanos());
     swim.timers().at(nowNanos + REAP_INTERVAL.toNanos(), this::reap);
@@ -486,12 +491,4 @@ public final class SerfProtocol {
             .toList();
     overdue.forEach(states::forget);
   }
-
-  /**
-   * A member that failed or left.
-   *
-   * @param departedAtNanos the engine time at which the member was declared dead or announced its
-   *     leave
-   */
-  public record FormerMember(String name, long departedAtNanos) {}
 }

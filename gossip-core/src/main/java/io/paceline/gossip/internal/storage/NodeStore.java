@@ -32,8 +32,6 @@ public final class NodeStore implements AutoCloseable {
   private static final long PEERS_DELAY_MILLIS_PER_MEMBER = 5;
   private static final long IDLE_SECONDS = 5;
 
-  private record ClusterView(List<Member> members, boolean current) {}
-
   private final String nodeName;
   private final boolean agent;
   private final @Nullable DataDirectory directory;
@@ -43,7 +41,7 @@ public final class NodeStore implements AutoCloseable {
   private final LatestWriter epochWriter;
 
   private volatile long epoch;
-  private volatile ClusterView cluster = new ClusterView(List.of(), false);
+  private volatile List<Member> members = List.of();
   private volatile boolean gossiping;
   private volatile int membersWritten;
   private volatile boolean left;
@@ -98,7 +96,7 @@ public final class NodeStore implements AutoCloseable {
    */
   public PreviousRun previousRun() throws IOException {
     if (directory == null) {
-      return PreviousRun.UNKNOWN;
+      return PreviousRun.NONE;
     }
     synchronized (peers) {
       return peers.load(directory.peers(), Instant.now());
@@ -181,12 +179,9 @@ public final class NodeStore implements AutoCloseable {
         "could not write to the data directory; nothing was changed: " + reason, e);
   }
 
-  /**
-   * Persists the member list in the background. {@code current} indicates whether the catalog is up
-   * to date.
-   */
-  public void keepPeers(List<Member> members, boolean current) {
-    cluster = new ClusterView(members, current);
+  /** Persists the member list in the background. */
+  public void keepPeers(List<Member> latest) {
+    members = latest;
     touchPeers();
   }
 
@@ -225,11 +220,11 @@ public final class NodeStore implements AutoCloseable {
   private void writePeers() throws IOException {
     if (directory != null) {
       synchronized (peers) {
-        ClusterView latest = cluster;
+        List<Member> latest = members;
         List<Member> others =
-            latest.members.stream().filter(member -> !member.name().equals(nodeName)).toList();
-        membersWritten = latest.members.size();
-        directory.writePeers(peers.remember(others, latest.current, left, Instant.now()));
+            latest.stream().filter(member -> !member.name().equals(nodeName)).toList();
+        membersWritten = latest.size();
+        directory.writePeers(peers.remember(others, left, Instant.now()));
       }
     }
   }

@@ -17,16 +17,10 @@ import java.util.Optional;
  *
  * @param name the peer's name
  * @param address its last known address
- * @param lastSeen when the peer was last alive, to the second, or empty if it may still be running.
- *     It is also empty for a peer that failed while this node was partitioned, or had not found its
- *     cluster
+ * @param lastSeen when the peer was last alive, to the second, or empty if it still is
  */
 record RememberedPeer(String name, PeerAddress address, Optional<Instant> lastSeen) {
   private static final String UP = "up";
-
-  boolean mayRun() {
-    return lastSeen.isEmpty();
-  }
 
   RememberedPeer lastSeenAt(Instant time) {
     return new RememberedPeer(name, address, Optional.of(time));

@@ -3,7 +3,6 @@ package io.paceline.gossip.internal.storage;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.internal.engine.PreviousRun;
-import io.paceline.gossip.internal.engine.PreviousRun.Kind;
 import io.paceline.gossip.internal.message.PeerAddress;
 import java.time.Duration;
 import java.time.Instant;
@@ -34,8 +33,6 @@ final class RememberedPeers {
   /** The time at which each member failed during this run, keyed by member name. */
   private final Map<String, Instant> failedSince = new LinkedHashMap<>();
 
-  private boolean hadPeer;
-
   /** Whether the unseen peers belong to a cluster that the node has left. */
   private boolean left;
 
@@ -47,11 +44,10 @@ final class RememberedPeers {
       }
     }
     left = stored.left();
-    hadPeer = stored.last() || unseen.values().stream().anyMatch(RememberedPeer::mayRun);
     return new PreviousRun(
-        !hadPeer ? Kind.UNKNOWN : left ? Kind.LEFT : Kind.MEMBER,
+        left,
         unseen.values().stream()
-            .map(peer -> new PreviousRun.Peer(peer.name(), peer.address(), peer.mayRun()))
+            .map(peer -> new PreviousRun.Peer(peer.name(), peer.address()))
             .toList());
   }
 
@@ -59,27 +55,21 @@ final class RememberedPeers {
    * Returns the peers to store, most recently seen first.
    *
    * @param peers all members except the local one
-   * @param current whether the node's catalog is current; unreachable peers are recorded as failed
-   *     only if it is
    * @param hasLeft whether the node has left the cluster during this run
    */
-  StoredPeers remember(List<Member> peers, boolean current, boolean hasLeft, Instant now) {
-    hadPeer |= !peers.isEmpty();
-    if (left && current && !peers.isEmpty()) {
+  StoredPeers remember(List<Member> peers, boolean hasLeft, Instant now) {
+    if (left && !peers.isEmpty()) {
       // Forget the old peers. The node may have moved to another cluster, and contacting them would
       // merge the two clusters.
       unseen.clear();
       left = false;
     }
-    if (current) {
-      unseen.replaceAll((name, peer) -> peer.mayRun() ? peer.lastSeenAt(now) : peer);
-    }
+    unseen.replaceAll((name, peer) -> peer.lastSeen().isEmpty() ? peer.lastSeenAt(now) : peer);
     List<RememberedPeer> all = new ArrayList<>();
     Map<String, Instant> failed = new LinkedHashMap<>();
     for (Member peer : peers) {
       unseen.remove(peer.name());
-      if (peer.status() == MemberStatus.FAILED
-          && (current || failedSince.containsKey(peer.name()))) {
+      if (peer.status() == MemberStatus.FAILED) {
         failed.put(peer.name(), failedSince.getOrDefault(peer.name(), now));
       }
       if (peer.status().isUp() || peer.status() == MemberStatus.FAILED) {
@@ -94,8 +84,6 @@ final class RememberedPeers {
         Comparator.comparing(
             peer -> peer.lastSeen().orElse(Instant.MAX), Comparator.reverseOrder()));
     return new StoredPeers(
-        List.copyOf(all.subList(0, Math.min(PEERS_MAX, all.size()))),
-        hadPeer && all.stream().noneMatch(RememberedPeer::mayRun),
-        left || hasLeft);
+        List.copyOf(all.subList(0, Math.min(PEERS_MAX, all.size()))), left || hasLeft);
   }
 }

@@ -4,6 +4,7 @@ import io.paceline.gossip.internal.message.Message.Ack;
 import io.paceline.gossip.internal.message.PeerAddress;
 import io.paceline.gossip.internal.swim.PendingPings.PendingPing;
 import java.util.HashSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,7 @@ final class AddressChallenges {
    *
    * @param tcp whether to also ping over TCP, in case the datagram is lost
    * @param waitNanos how long to wait for the ack; extended if the round-trip time is high
+   * @param outcome receives the ack, or nothing if none arrived in time
    * @return false if no ping was sent
    */
   boolean begin(
@@ -41,7 +43,7 @@ final class AddressChallenges {
       PeerAddress address,
       boolean tcp,
       long waitNanos,
-      ObjLongConsumer<PingResult> outcome) {
+      ObjLongConsumer<Optional<Ack>> outcome) {
     if (challenged.size() >= CHALLENGES_MAX || !challenged.add(name)) {
       return false;
     }
@@ -58,9 +60,9 @@ final class AddressChallenges {
   }
 
   private void end(
-      long nowNanos, PendingPing ping, @Nullable Ack ack, ObjLongConsumer<PingResult> outcome) {
+      long nowNanos, PendingPing ping, @Nullable Ack ack, ObjLongConsumer<Optional<Ack>> outcome) {
     ping.end();
     challenged.remove(ping.message().node());
-    outcome.accept(new PingResult(ack, ping.wasRefused()), nowNanos);
+    outcome.accept(Optional.ofNullable(ack), nowNanos);
   }
 }

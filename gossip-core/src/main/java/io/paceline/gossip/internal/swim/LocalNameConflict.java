@@ -9,6 +9,7 @@ import io.paceline.gossip.internal.message.SwimState;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -116,12 +117,11 @@ final class LocalNameConflict {
           nowNanos,
           claim.node(),
           claim.address(),
-          (result, now) -> {
-            Ack ack = result.ack();
-            if (ack == null) {
+          (ack, now) -> {
+            if (ack.isEmpty()) {
               local.raiseIncarnationAbove(claim.incarnation());
             } else {
-              askMembers(now, claim, ack);
+              askMembers(now, claim, ack.get());
             }
           });
     }
@@ -132,7 +132,7 @@ final class LocalNameConflict {
    * progress.
    */
   private boolean ping(
-      long nowNanos, String name, PeerAddress other, ObjLongConsumer<PingResult> outcome) {
+      long nowNanos, String name, PeerAddress other, ObjLongConsumer<Optional<Ack>> outcome) {
     long waitNanos = core.config.probe().interval().toNanos();
     return challenges.begin(nowNanos, name, other, true, waitNanos, outcome);
   }
@@ -237,8 +237,8 @@ final class LocalNameConflict {
             nowNanos,
             vote.otherName,
             vote.other,
-            (result, now) -> {
-              if (!result.acked()) {
+            (ack, now) -> {
+              if (ack.isEmpty()) {
                 end(now);
               } else {
                 giveUp(now, vote);

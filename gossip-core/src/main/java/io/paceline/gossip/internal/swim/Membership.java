@@ -375,7 +375,7 @@ final class Membership {
         known.address(),
         known.versions().protocolMax() >= Versions.TCP_PING,
         challengeNanos(known.state()),
-        (result, now) -> onOldAddressPinged(now, known, alive, result.acked()));
+        (ack, now) -> onOldAddressPinged(now, known, alive, ack.isPresent()));
   }
 
   /**

@@ -117,7 +117,6 @@ final class PendingPings {
     private DeadlineQueue.@Nullable Timer timer;
     private @Nullable StreamId stream;
     private int nacks;
-    private boolean refused;
     private boolean ended;
 
     private PendingPing(Ping message, PeerAddress to) {
@@ -137,11 +136,6 @@ final class PendingPings {
 
     int nacks() {
       return nacks;
-    }
-
-    /** Returns whether the last connection attempt was refused. */
-    boolean wasRefused() {
-      return refused;
     }
 
     void whenAcked(AckHandler handler) {
@@ -181,7 +175,6 @@ final class PendingPings {
 
     private void onStreamEnded(StreamFailure failure, long nowNanos) {
       stream = null;
-      refused = failure.reason() == CloseReason.REFUSED;
       streamEnded.run(nowNanos);
     }
 

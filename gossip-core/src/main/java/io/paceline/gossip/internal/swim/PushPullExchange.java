@@ -102,7 +102,7 @@ final class PushPullExchange {
     return new Dead(node.incarnation(), node.name(), node.name());
   }
 
-  void open(long nowNanos, PeerAddress peer) {
+  private void open(long nowNanos, PeerAddress peer) {
     open(nowNanos, peer, false, PushPullOutcome.IGNORED);
   }
 

@@ -35,7 +35,6 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link ProbeCycle} detects failures, and {@link Suspicions} runs the suspicion timers.
  *   <li>{@link CrashWatches}, {@link AcceptedWatches} and {@link CrashReports} speed up crash
  *       detection.
- *   <li>{@link MajorityCheck} detects when the local member is isolated.
  *   <li>{@link Dissemination} and {@link BroadcastQueue} spread broadcasts.
  *   <li>{@link PushPullExchange} exchanges full state with peers.
  *   <li>{@link PendingPings} tracks outgoing pings, and {@link PingResponder} answers incoming
@@ -67,7 +66,6 @@ public final class SwimProtocol implements SwimView {
   private final CrashWatches watches;
   private final AcceptedWatches acceptedWatches;
   private final CrashReports crashes;
-  private final MajorityCheck majority;
 
   public SwimProtocol(
       String localName,
@@ -106,7 +104,6 @@ public final class SwimProtocol implements SwimView {
     watches = new CrashWatches(core, pings, this::onWatchBroken);
     acceptedWatches = new AcceptedWatches(core, watches);
     crashes = new CrashReports(core, membership, pings, watches::ring);
-    majority = new MajorityCheck(core, pings, pushPulls);
     core.table.onPut(this::onMember);
   }
 
@@ -246,21 +243,16 @@ public final class SwimProtocol implements SwimView {
   }
 
   @Override
-  public boolean pingFormer(
-      long nowNanos, String name, PeerAddress address, ObjLongConsumer<PingResult> outcome) {
+  public void pingFormer(
+      long nowNanos, String name, PeerAddress address, DeadlineQueue.Action onAck) {
     long timeoutNanos = core.config.probe().interval().toNanos();
-    return formerMembers.begin(nowNanos, name, address, true, timeoutNanos, outcome);
-  }
-
-  /**
-   * Fetches a remote node's member list without revealing the local one. Sends an empty push/pull
-   * and does not merge the response.
-   */
-  public void inspect(
-      PeerAddress address,
-      ObjLongConsumer<PushPull> onState,
-      ObjLongConsumer<StreamFailure> onFailure) {
-    streams.request(address, PushPullExchange.INSPECTION, PushPull.class, onState, onFailure);
+    formerMembers.begin(
+        nowNanos,
+        name,
+        address,
+        true,
+        timeoutNanos,
+        (ack, now) -> ack.ifPresent(received -> onAck.run(now)));
   }
 
   /**
@@ -412,8 +404,9 @@ public final class SwimProtocol implements SwimView {
     return core.suspicionHistory.of(member);
   }
 
-  public MajorityCheck majority() {
-    return majority;
+  /** Returns whether no peer has answered the latest probe, with either an ack or a nack. */
+  public boolean seemsIsolated() {
+    return core.health.seemsIsolated();
   }
 
   public Counters<SwimCounter> counters() {

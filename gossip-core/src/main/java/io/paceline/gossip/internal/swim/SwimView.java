@@ -3,7 +3,6 @@ package io.paceline.gossip.internal.swim;
 import io.paceline.catalog.Bytes;
 import io.paceline.gossip.internal.message.PeerAddress;
 import java.util.Optional;
-import java.util.function.ObjLongConsumer;
 
 /** The part of {@link SwimProtocol} that the Serf layer uses. */
 public interface SwimView {
@@ -16,12 +15,9 @@ public interface SwimView {
   /**
    * Pings a former member by name at its last known address, over both UDP and TCP. If a different
    * process now has that address, it will not ack, and the ping tells it nothing about other
-   * members.
-   *
-   * @return false if no ping was sent because another ping for that name is in progress
+   * members. No ping is sent if another one for that name is in progress.
    */
-  boolean pingFormer(
-      long nowNanos, String name, PeerAddress address, ObjLongConsumer<PingResult> outcome);
+  void pingFormer(long nowNanos, String name, PeerAddress address, DeadlineQueue.Action onAck);
 
   /** Returns whether a push/pull is in progress or a new member is still being verified. */
   boolean isJoinPending();

@@ -187,15 +187,17 @@ final class EngineLoop {
     Member local = owned.localMember();
     CatalogSnapshot catalog = owned.catalog();
     Set<String> withCoordinate = owned.membersWithCoordinate();
+    boolean isolated = owned.seemsIsolated();
     NodeState last = published;
     boolean same =
         last != null
             && last.members() == members
             && last.localMember() == local
             && last.catalog() == catalog
-            && last.membersWithCoordinate() == withCoordinate;
+            && last.membersWithCoordinate() == withCoordinate
+            && last.seemsIsolated() == isolated;
     if (!same) {
-      NodeState state = new NodeState(members, local, catalog, withCoordinate);
+      NodeState state = new NodeState(members, local, catalog, withCoordinate, isolated);
       published = state;
       owner.onState(state);
     }

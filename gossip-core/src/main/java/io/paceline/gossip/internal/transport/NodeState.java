@@ -12,9 +12,11 @@ import java.util.Set;
  * @param localMember the local member
  * @param catalog the visible services
  * @param membersWithCoordinate the members whose network coordinate is known
+ * @param seemsIsolated whether no peer has answered the latest probe
  */
 public record NodeState(
     List<Member> members,
     Member localMember,
     CatalogSnapshot catalog,
-    Set<String> membersWithCoordinate) {}
+    Set<String> membersWithCoordinate,
+    boolean seemsIsolated) {}

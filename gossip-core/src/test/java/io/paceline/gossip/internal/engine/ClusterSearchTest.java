@@ -4,7 +4,6 @@ import static io.paceline.gossip.internal.engine.DialingEngine.address;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.internal.snapshot.Cause;
-import io.paceline.gossip.internal.engine.PreviousRun.Kind;
 import io.paceline.gossip.internal.engine.PreviousRun.Peer;
 import io.paceline.gossip.internal.message.PeerAddress;
 import io.paceline.testing.Promise;
@@ -16,22 +15,20 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ClusterSearchTest {
   private static final PeerAddress SEED = address(2);
 
   @Test
-  void the_catalog_is_expected_from_the_start_until_the_seeds_have_failed() {
-    DialingEngine a = new DialingEngine(1);
-    a.dns.put("seed", List.of(SEED));
-    a.refuses(SEED);
-    a.command(new Command.ExpectCluster(true, PreviousRun.UNKNOWN));
-    assertThat(Cause.LOADING.explains(a.freshness())).isTrue();
+  void lookups_wait_for_the_catalog_until_the_node_is_ready() {
+    DialingEngine a = start(PreviousRun.NONE, "refusing");
+    a.pass(CatalogFreshness.READY_AFTER.minusSeconds(1));
+    assertThat(a.freshness()).matches(Cause.LOADING::explains);
 
-    a.command(new Command.Join(List.of("seed")));
-    a.pass(Duration.ofMillis(10));
-    assertThat(Cause.LOADING.explains(a.freshness())).isFalse();
+    a.pass(Duration.ofSeconds(3));
+    assertThat(a.freshness()).matches(Cause.UNAVAILABLE::explains);
+    assertThat(a.freshness().reason()).contains("could not join " + SEED);
   }
 
   @Test
@@ -39,7 +36,7 @@ class ClusterSearchTest {
     DialingEngine a = new DialingEngine(1);
     a.dns.put("seed", List.of(SEED));
     a.refuses(SEED);
-    a.command(new Command.ExpectCluster(true, PreviousRun.UNKNOWN));
+    a.command(new Command.ExpectCluster(true, PreviousRun.NONE));
     a.command(new Command.Join(List.of("seed")));
     a.pass(Duration.ofMillis(10));
 
@@ -56,52 +53,58 @@ class ClusterSearchTest {
   // ---- a lone node ----
 
   @ParameterizedTest
-  @CsvSource({
-    // The node is itself a seed, so any other members would connect to it.
-    "UNKNOWN, local refusing, true",
-    "UNKNOWN, nat, true",
-    "UNKNOWN, nat refusing, true",
-    "UNKNOWN, local+refusing, true",
-    // The node may have restarted during a network partition.
-    "UNKNOWN, local silent, false",
-    "UNKNOWN, local unresolved, false",
-    "UNKNOWN, local+silent, false",
-    "UNKNOWN, local proxy, false",
-    // The cluster may be running without its seed, and its members would not connect to this node.
-    "UNKNOWN, refusing, false",
-    "UNKNOWN, unresolved, false",
-    // The node was the cluster's last member in its previous run.
-    "MEMBER, silent, true",
-    "LEFT, unresolved, true",
-  })
+  @ValueSource(
+      strings = {
+        "local",
+        "nat",
+        "refusing",
+        "silent",
+        "unresolved",
+        "proxy",
+        "local refusing",
+        "local+silent",
+        "local unresolved"
+      })
   @Promise("F3")
-  void a_lone_node_is_ready_after_the_timeout_but_current_only_with_evidence(
-      Kind previous, String seeds, boolean isCluster) {
-    DialingEngine a = start(new PreviousRun(previous, List.of()), seeds);
-    a.pass(ClusterSearch.TIMEOUT.minusSeconds(1));
-    assertThat(a.freshness().isUnknown()).as("members that start together get time").isTrue();
-
-    a.pass(Duration.ofSeconds(3));
-    assertThat(a.freshness().isUnknown()).isFalse();
-    a.pass(Duration.ofSeconds(isCluster ? 0 : 600));
-    assertThat(a.freshness().isCurrent()).isEqualTo(isCluster);
-    assertThat(Cause.wasNeverComplete(a.freshness())).isEqualTo(!isCluster);
-    assertThat(Cause.UNAVAILABLE.explains(a.freshness())).isEqualTo(!isCluster);
+  void a_lone_node_is_ready_after_ten_seconds_and_current_after_thirty(String seeds) {
+    assertFollowsTheTimers(start(PreviousRun.NONE, seeds));
   }
 
   @ParameterizedTest
-  @CsvSource({"UNKNOWN, local other-key", "UNKNOWN, local+silent+other-key", "MEMBER, other-key"})
+  @ValueSource(strings = {"localhost", "localhost:7946", "127.0.0.1", "[::1]:7946"})
   @Promise("F3")
-  void a_rejected_node_stays_unready(Kind previous, String seeds) {
-    DialingEngine a = start(new PreviousRun(previous, List.of()), seeds);
+  void a_node_that_is_its_own_seed_on_loopback_is_current_at_once(String seed) {
+    DialingEngine a = new DialingEngine(1);
+    a.dns.put(seed, List.of(address(1)));
+    a.command(new Command.ExpectCluster(true, PreviousRun.NONE));
+    a.command(new Command.Join(List.of(seed)));
+    a.pass(Duration.ofMillis(1));
+    assertThat(a.freshness().isCurrent()).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"local", "local silent", "local unresolved"})
+  @Promise("F3")
+  void the_first_peer_ends_the_search_even_if_it_joined_through_this_node(String seeds) {
+    DialingEngine a = start(PreviousRun.NONE, seeds);
+    a.pass(Duration.ofSeconds(1));
+    a.isJoinedBy(1);
+    assertThat(a.freshness().isCurrent()).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"local other-key", "local+silent+other-key", "other-key"})
+  @Promise("F3")
+  void a_rejected_node_stays_unready(String seeds) {
+    DialingEngine a = start(new PreviousRun(false, formerPeers(2)), seeds);
     a.pass(Duration.ofMinutes(10));
     assertThat(a.freshness().isUnknown()).isTrue();
-    assertThat(a.freshness().reason()).contains("same key").doesNotContain("bootstrap");
+    assertThat(a.freshness().reason()).contains("same key");
   }
 
   @Test
   void a_peer_with_the_same_wrong_key_does_not_outweigh_the_members_that_reject_both() {
-    DialingEngine a = start(PreviousRun.UNKNOWN, "other-key+refusing+silent");
+    DialingEngine a = start(PreviousRun.NONE, "other-key+refusing+silent");
     a.hasOtherKey(address(3));
     a.pass(Duration.ofSeconds(1));
     a.appears("twin", address(2));
@@ -112,67 +115,28 @@ class ClusterSearchTest {
 
   @Test
   @Promise("F3")
-  void a_node_is_the_cluster_when_the_hosts_of_all_former_peers_refuse_connections() {
-    DialingEngine a = start(new PreviousRun(Kind.MEMBER, formerPeers(100)), "silent");
-    // Simulate a network that takes a minute to come up.
-    a.pass(Duration.ofMinutes(1));
-    formerPeers(100).forEach(peer -> a.refuses(peer.address()));
-    a.pass(Duration.ofSeconds(45));
-    assertThat(a.freshness().isCurrent()).isTrue();
-  }
-
-  @Test
-  @Promise("F3")
-  void one_unresponsive_former_peer_keeps_a_seed_stale_until_the_command_that_the_reason_names() {
-    DialingEngine a = start(new PreviousRun(Kind.MEMBER, formerPeers(2)), "local refusing");
-    a.refuses(formerPeers(2).get(0).address());
-    a.pass(Duration.ofMinutes(10));
-    assertThat(a.freshness().isStale()).isTrue();
-    assertThat(a.freshness().reason()).contains("paceline bootstrap", "GossipNode.bootstrap()");
-
-    a.command(new Command.Bootstrap());
-    assertThat(a.freshness().isCurrent()).isTrue();
-  }
-
-  @Test
-  void a_former_peer_is_not_awaited_if_it_had_failed_or_this_node_has_its_address() {
-    List<Peer> former =
-        List.of(new Peer("failed", address(20), false), new Peer("old-name", address(1), true));
-    DialingEngine a = start(new PreviousRun(Kind.MEMBER, former), "silent");
-    a.pass(Duration.ofSeconds(25));
-    assertThat(a.freshness().isCurrent()).isTrue();
-  }
-
-  @Test
-  @Promise("F3")
-  void the_search_for_former_peers_does_not_expire_before_gossip_has_started() {
+  void former_peers_count_as_seeds_from_the_time_that_gossip_starts() {
     DialingEngine a = new DialingEngine(1);
-    a.command(new Command.ExpectCluster(false, new PreviousRun(Kind.MEMBER, formerPeers(2))));
+    a.command(new Command.ExpectCluster(false, new PreviousRun(false, formerPeers(2))));
     a.pass(Duration.ofMinutes(1));
 
     a.command(new Command.Rejoin());
-    a.pass(ClusterSearch.TIMEOUT.dividedBy(2));
+    assertFollowsTheTimers(a);
+  }
+
+  private static void assertFollowsTheTimers(DialingEngine a) {
+    a.pass(Duration.ofSeconds(9));
     assertThat(a.freshness().isUnknown()).isTrue();
-
-    a.pass(ClusterSearch.TIMEOUT);
+    a.pass(Duration.ofSeconds(3));
     assertThat(a.freshness().isStale()).isTrue();
-  }
-
-  @Test
-  void a_node_is_loading_until_the_first_pings_of_its_former_peers_have_failed() {
-    DialingEngine a = new DialingEngine(1);
-    a.command(new Command.ExpectCluster(false, new PreviousRun(Kind.MEMBER, formerPeers(2))));
-    a.command(new Command.Rejoin());
-    assertThat(a.freshness().reason()).isEqualTo("joining the cluster");
-
-    a.pass(Rejoiner.INTERVAL_ALONE);
-    assertThat(a.freshness().reason()).contains("paceline bootstrap", "GossipNode.bootstrap()");
+    a.pass(Duration.ofSeconds(17));
+    assertThat(a.freshness().isStale()).isTrue();
+    a.pass(Duration.ofSeconds(3));
+    assertThat(a.freshness().isCurrent()).isTrue();
   }
 
   private static List<Peer> formerPeers(int count) {
-    return IntStream.range(0, count)
-        .mapToObj(i -> new Peer("p" + i, address(20 + i), true))
-        .toList();
+    return IntStream.range(0, count).mapToObj(i -> new Peer("p" + i, address(20 + i))).toList();
   }
 
   /**

@@ -147,12 +147,6 @@ final class DialingEngine implements Outbox {
     failing.put(address, CloseReason.CLOSED_BY_PEER);
   }
 
-  /** Simulates a process at this address that reports one other member. */
-  void shows(PeerAddress address, String name, String other, PeerAddress otherAddress) {
-    up.put(address, name);
-    shown.put(address, List.of(node(name, address), node(other, otherAddress)));
-  }
-
   /** Makes the process at this address start a push/pull with its member list. */
   void pushesFrom(PeerAddress address) {
     PushPull state = new PushPull(true, shown.getOrDefault(address, List.of()), Bytes.EMPTY);
@@ -195,19 +189,6 @@ final class DialingEngine implements Outbox {
             Duration.ofMillis(1),
             () -> engine.onStreamClosed(time.now(), stream, CloseReason.REFUSED));
       }
-      return;
-    }
-    if (first instanceof PushPull state && state.nodes().isEmpty()) {
-      List<PushPullNode> nodes = up.containsKey(to) ? shown.get(to) : null;
-      time.after(
-          nodes == null ? HANGS : Duration.ofMillis(1),
-          () -> {
-            if (nodes == null) {
-              engine.onStreamClosed(time.now(), stream, CloseReason.TIMED_OUT);
-            } else {
-              engine.onStream(time.now(), stream, new PushPull(false, nodes, Bytes.EMPTY));
-            }
-          });
       return;
     }
     if (!(first instanceof PushPull state && state.join())) {

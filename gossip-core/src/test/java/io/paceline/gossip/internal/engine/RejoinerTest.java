@@ -4,7 +4,6 @@ import static io.paceline.gossip.internal.engine.DialingEngine.address;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.gossip.internal.engine.DialingEngine.Dial;
-import io.paceline.gossip.internal.engine.PreviousRun.Kind;
 import io.paceline.gossip.internal.engine.PreviousRun.Peer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,8 +19,8 @@ class RejoinerTest {
   private static DialingEngine remembering(long seed, int peers) {
     DialingEngine a = new DialingEngine(seed);
     List<Peer> former =
-        IntStream.range(0, peers).mapToObj(i -> new Peer("p" + i, address(10 + i), true)).toList();
-    a.command(new Command.ExpectCluster(false, new PreviousRun(Kind.MEMBER, former)));
+        IntStream.range(0, peers).mapToObj(i -> new Peer("p" + i, address(10 + i))).toList();
+    a.command(new Command.ExpectCluster(false, new PreviousRun(false, former)));
     a.command(new Command.Rejoin());
     return a;
   }
@@ -116,8 +115,8 @@ class RejoinerTest {
       a.appears("other-cluster", address(2));
     }
     a.appears("former", address(10));
-    List<Peer> former = List.of(new Peer("former", address(10), true));
-    a.command(new Command.ExpectCluster(true, new PreviousRun(Kind.LEFT, former)));
+    List<Peer> former = List.of(new Peer("former", address(10)));
+    a.command(new Command.ExpectCluster(true, new PreviousRun(true, former)));
     a.command(new Command.Join(List.of("seed")));
     a.command(new Command.Rejoin());
 

@@ -208,9 +208,9 @@ class SeedJoinerTest {
   void a_node_that_a_provider_listed_alone_is_ready_and_later_merges_with_the_other_half() {
     DialingEngine a = new DialingEngine(1);
     a.dns.put("exec:list", List.of(address(1)));
-    a.command(new Command.ExpectCluster(true, PreviousRun.UNKNOWN));
+    a.command(new Command.ExpectCluster(true, PreviousRun.NONE));
     a.command(new Command.Join(Map.of("exec:list", SeedKind.LIST)));
-    a.pass(Duration.ofSeconds(1));
+    a.pass(ClusterSearch.TIMEOUT.plusSeconds(2));
     assertThat(a.freshness().isCurrent()).isTrue();
 
     a.appears("b", SEED, "c");
@@ -225,7 +225,7 @@ class SeedJoinerTest {
     List<PeerAddress> foreign = IntStream.range(2, 42).mapToObj(DialingEngine::address).toList();
     foreign.forEach(a::refuses);
     a.dns.put("mdns", foreign);
-    a.command(new Command.ExpectCluster(true, PreviousRun.UNKNOWN));
+    a.command(new Command.ExpectCluster(true, PreviousRun.NONE));
     a.command(new Command.Join(Map.of("mdns", SeedKind.SHARED_LIST)));
     a.pass(Duration.ofMillis(100));
     assertThat(a.freshness().isUnknown()).isTrue();
@@ -266,50 +266,23 @@ class SeedJoinerTest {
     }
   }
 
-  @Test
-  void a_member_of_another_cluster_at_the_ip_address_of_a_seed_is_not_joined() {
-    DialingEngine a = lost(SEED.toString());
-    int dialed = a.dials.size();
-    a.appears("y3", SEED, "y1", "y2");
-    a.pass(Duration.ofHours(1));
-    assertThat(a.dials).hasSize(dialed);
-    assertThat(a.knows("y3") || a.knows("y1")).isFalse();
-    assertThat(a.emitted)
-        .contains(
-            new SeedTried(
-                SEED.toString(),
-                SEED,
-                Optional.of("a cluster of 3 other members has this address now"),
-                0));
-  }
-
-  @Test
-  void the_successor_of_a_seed_under_another_name_is_joined_if_it_stays_alone() {
-    DialingEngine a = lost(SEED.toString());
-    a.appears("successor", SEED);
-    a.pass(Duration.ofSeconds(15));
-    assertThat(a.knows("successor")).isTrue();
-  }
-
-  @Test
-  void a_process_that_shares_a_member_with_this_cluster_is_joined() {
-    DialingEngine a = lost(SEED.toString());
-    a.appears("c", address(3));
-    a.command(new Command.Join(List.of("other")));
-    a.dns.put("other", List.of(address(3)));
-    a.pass(Duration.ofSeconds(5));
-    assertThat(a.knows("c")).isTrue();
-    a.shows(SEED, "successor", "c", address(3));
-    a.pass(Duration.ofSeconds(10));
-    assertThat(a.knows("successor")).isTrue();
-  }
-
-  @Test
+  @ParameterizedTest
+  @ValueSource(strings = {"seed", "10.0.0.2:7946"})
   @Promise("M12")
-  void a_host_name_that_still_lists_the_address_is_trusted_after_dns_caches_expire() {
+  void whoever_accepts_this_node_at_the_address_of_a_failed_seed_is_joined(String seed) {
+    DialingEngine a = lost(seed);
+    a.appears("successor", SEED, "other");
+    a.pass(Duration.ofSeconds(5).plusMillis(10));
+    assertThat(a.knows("successor")).isTrue();
+  }
+
+  @Test
+  void a_failed_member_is_forgotten_once_another_member_has_its_address() {
     DialingEngine a = lost("seed");
-    a.appears("successor", SEED, "others");
-    a.pass(Duration.ofSeconds(10));
+    assertThat(a.knows("b")).isTrue();
+    a.appears("successor", SEED);
+    a.pass(Duration.ofSeconds(21));
+    assertThat(a.knows("b")).isFalse();
     assertThat(a.knows("successor")).isTrue();
   }
 

@@ -6,6 +6,7 @@ import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.Suspicion;
 import io.paceline.gossip.internal.replication.VirtualCatalogs.Node;
 import io.paceline.testing.Promise;
+import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -29,6 +30,62 @@ class IncompleteServicesTest {
   void a_member_without_a_catalog_cannot_make_a_service_unknown() {
     announce("serf", 0, "ipp");
     assertThat(reader.snapshot().service("ipp").isAbsent()).isTrue();
+  }
+
+  @Test
+  @Promise("F4")
+  void a_service_whose_last_owner_went_silent_is_unknown_for_a_minute_and_then_absent() {
+    owner("a", "only", "shared");
+    owner("b", "shared");
+    fail("a");
+    cluster.runFor(IncompleteServices.SILENT_FOR.minusSeconds(1));
+    assertThat(reader.snapshot().service("only").isUnknown()).isTrue();
+    assertThat(reader.snapshot().service("shared").freshness().isCurrent()).isTrue();
+    assertThat(reader.snapshot().service("typo").isAbsent()).isTrue();
+    assertThat(reader.snapshot().freshness().isCurrent()).isTrue();
+
+    cluster.runFor(Duration.ofSeconds(2));
+    assertThat(reader.snapshot().service("only").isAbsent()).isTrue();
+  }
+
+  @Test
+  @Promise("F4")
+  void a_new_instance_makes_the_service_of_a_silent_owner_current_again() {
+    owner("a", "web", "db");
+    fail("a");
+    owner("b", "WEB");
+    assertThat(reader.snapshot().service("web").freshness().isCurrent()).isTrue();
+    assertThat(reader.snapshot().service("db").isUnknown()).isTrue();
+  }
+
+  @Test
+  void the_services_of_a_silent_owner_are_absent_once_it_is_known_to_be_gone() {
+    owner("a", "web");
+    fail("a");
+    reader.catalog.onMemberGone("a");
+    assertThat(reader.snapshot().service("web").isAbsent()).isTrue();
+  }
+
+  @Test
+  void a_silent_owner_that_returns_without_its_service_makes_it_absent() {
+    owner("a", "web");
+    fail("a");
+    owner("a");
+    assertThat(reader.snapshot().service("web").isAbsent()).isTrue();
+  }
+
+  private void owner(String name, String... services) {
+    Node owner = cluster.start(name, 0);
+    for (String service : services) {
+      owner.register(service, service);
+    }
+    cluster.announce(owner);
+    cluster.runFor(Duration.ofSeconds(10));
+  }
+
+  private void fail(String name) {
+    cluster.kill(cluster.node(name));
+    reader.catalog.onMemberFailed(cluster.now(), name, cluster.now());
   }
 
   private void announce(String name, int protocol, String incomplete) {

@@ -1,12 +1,10 @@
 package io.paceline.gossip.internal.serf;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.gossip.internal.message.Message.Ack;
 import io.paceline.gossip.internal.message.PeerAddress;
 import io.paceline.gossip.internal.message.SwimState;
 import io.paceline.gossip.internal.message.Versions;
 import io.paceline.gossip.internal.swim.DeadlineQueue;
-import io.paceline.gossip.internal.swim.PingResult;
 import io.paceline.gossip.internal.swim.SwimMember;
 import io.paceline.gossip.internal.swim.SwimView;
 import java.util.ArrayList;
@@ -16,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -127,12 +124,12 @@ final class FakeSwim implements SwimView {
   }
 
   @Override
-  public boolean pingFormer(
-      long nowNanos, String name, PeerAddress address, ObjLongConsumer<PingResult> outcome) {
+  public void pingFormer(
+      long nowNanos, String name, PeerAddress address, DeadlineQueue.Action onAck) {
     pinged.add(name + " at " + address);
-    outcome.accept(
-        new PingResult(silent.contains(name) ? null : new Ack(1, Bytes.EMPTY), false), nowNanos);
-    return true;
+    if (!silent.contains(name)) {
+      onAck.run(nowNanos);
+    }
   }
 
   @Override

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 final class DataDirectoryTest {
-  private static final StoredPeers NO_PEERS = new StoredPeers(List.of(), false, false);
+  private static final StoredPeers NO_PEERS = new StoredPeers(List.of(), false);
 
   @TempDir private Path parent;
 
@@ -95,14 +95,14 @@ final class DataDirectoryTest {
     try (DataDirectory written = DataDirectory.open(path())) {
       written.writeEpoch(17);
       written.writeRegistrations(List.of(kept(full), instance("two")));
-      written.writePeers(new StoredPeers(peers, true, true));
+      written.writePeers(new StoredPeers(peers, true));
       written.writeKeyring(ring, "1234");
     }
 
     try (DataDirectory read = DataDirectory.open(path())) {
       assertThat(read.epoch()).isEqualTo(17);
       assertThat(registrations(read)).containsExactly(kept(full), instance("two"));
-      assertThat(read.peers()).isEqualTo(new StoredPeers(peers, true, true));
+      assertThat(read.peers()).isEqualTo(new StoredPeers(peers, true));
       assertThat(read.keyring().map(Keyring::keys)).isEqualTo(Optional.of(ring.keys()));
       assertThat(read.configuredKeysHash()).isEqualTo("1234");
     }

@@ -33,7 +33,6 @@ class ReleasedDataDirectoryTest {
           List.of(
               peer("n2", "10.0.0.2"),
               peer("n3", "2001:db8::3").lastSeenAt(Instant.ofEpochSecond(1_800_000_000))),
-          true,
           false);
   private static final List<HealthCheck> CHECKS =
       List.of(

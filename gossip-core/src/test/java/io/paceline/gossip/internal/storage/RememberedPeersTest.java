@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
-import io.paceline.gossip.internal.engine.PreviousRun.Kind;
 import io.paceline.gossip.internal.message.PeerAddress;
 import io.paceline.gossip.internal.message.Versions;
 import io.paceline.gossip.internal.serf.Members;
@@ -47,19 +46,15 @@ final class RememberedPeersTest {
   }
 
   private List<RememberedPeer> remember(Member... members) {
-    return store(true, members).peers();
+    return store(members).peers();
   }
 
-  private StoredPeers store(boolean current, Member... members) {
-    return memory.remember(List.of(members), current, false, now);
+  private StoredPeers store(Member... members) {
+    return memory.remember(List.of(members), false, now);
   }
 
   private void load(List<RememberedPeer> peers) {
-    memory.load(new StoredPeers(peers, false, false), now);
-  }
-
-  private Kind kindOfNextRun(StoredPeers stored) {
-    return new RememberedPeers().load(stored, now).kind();
+    memory.load(new StoredPeers(peers, false), now);
   }
 
   private void pass(Duration time) {
@@ -119,29 +114,11 @@ final class RememberedPeersTest {
   }
 
   @Test
-  void a_peer_that_is_lost_while_the_catalog_is_not_current_may_still_run() {
-    load(List.of(up("b")));
-    StoredPeers isolated = store(false, member("c", MemberStatus.FAILED));
-    assertThat(isolated.peers()).containsExactly(up("c"), up("b"));
-    assertThat(isolated.last()).isFalse();
-
-    assertThat(store(true, member("c", MemberStatus.FAILED)).last()).isTrue();
-    assertThat(store(false, member("c", MemberStatus.FAILED)).last()).as("at its stop").isTrue();
-  }
-
-  @Test
-  void the_last_member_of_a_cluster_is_distinguished_from_a_node_that_never_had_a_peer() {
-    assertThat(kindOfNextRun(store(true))).isEqualTo(Kind.UNKNOWN);
-    store(true, member("b", MemberStatus.LEFT));
-    assertThat(kindOfNextRun(store(true))).isEqualTo(Kind.MEMBER);
-  }
-
-  @Test
   void the_peers_from_before_a_leave_are_kept_only_until_the_node_has_joined_a_cluster() {
-    memory.load(new StoredPeers(List.of(up("b")), false, true), now);
-    assertThat(store(false)).isEqualTo(new StoredPeers(List.of(up("b")), false, true));
-    assertThat(store(true, member("c", MemberStatus.ALIVE)))
-        .isEqualTo(new StoredPeers(List.of(up("c")), false, false));
+    memory.load(new StoredPeers(List.of(up("b")), true), now);
+    assertThat(store()).isEqualTo(new StoredPeers(List.of(seen("b", START)), true));
+    assertThat(store(member("c", MemberStatus.ALIVE)))
+        .isEqualTo(new StoredPeers(List.of(up("c")), false));
   }
 
   @Test

@@ -120,6 +120,11 @@ final class RecordingEngine implements GossipEngine {
   }
 
   @Override
+  public boolean seemsIsolated() {
+    return false;
+  }
+
+  @Override
   public List<String> blockedPeers(Transport transport) {
     return List.of();
   }

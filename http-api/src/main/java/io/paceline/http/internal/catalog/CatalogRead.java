@@ -62,19 +62,6 @@ public final class CatalogRead {
   }
 
   /**
-   * Starts a read that lists a whole datacenter. Proxies drop their routes to anything that such a
-   * list omits, so a catalog that has never been complete is listed only for stale reads.
-   */
-  public static CatalogRead ofListing(HttpCall call, LocalAgent agent) {
-    CatalogRead read = new CatalogRead(call, agent);
-    boolean acceptsStale = call.has("stale") || call.has("max_stale");
-    if (Cause.wasNeverComplete(read.catalog.freshness()) && !acceptsStale) {
-      requireCurrent(read.catalog.freshness());
-    }
-    return read;
-  }
-
-  /**
    * Returns the state that a service's cached response depends on. Any change invalidates the
    * response.
    */

@@ -39,7 +39,6 @@ public final class ClusterApi {
   public void addTo(Router.Builder routes) {
     routes
         .write("/v1/agent/force-leave/", Permission.OPERATE, this::forceLeave)
-        .write("/v1/paceline/bootstrap", Permission.OPERATE, call -> bootstrap())
         .get("/v1/paceline/members", Permission.READ, this::members)
         .get("/v1/paceline/why/", Permission.READ, this::why)
         .get("/v1/paceline/rtt/", Permission.READ, this::rtt)
@@ -52,10 +51,6 @@ public final class ClusterApi {
       throw new HttpProblem(500, "agent: No node found with name '" + call.rest() + "'");
     }
     return node.forceLeave(call.rest(), call.has("prune")).thenApply(left -> HttpReply.empty());
-  }
-
-  private CompletionStage<HttpReply> bootstrap() {
-    return node.bootstrap().thenApply(done -> HttpReply.empty());
   }
 
   /**

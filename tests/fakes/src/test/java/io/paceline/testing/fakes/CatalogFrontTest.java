@@ -52,7 +52,7 @@ final class CatalogFrontTest {
 
   @Test
   void a_listing_waits_for_all_services_of_an_application_catalog() {
-    source.freshness(Cause.NOT_LOADED.unknown("not read yet"));
+    source.freshness(Cause.LOADING.unknown("not read yet"));
     CompletableFuture<Void> loaded = CatalogFront.of(wrapper).loadAll(Duration.ofHours(1));
     assertThat(loaded).isNotDone();
 

@@ -1,7 +1,5 @@
 package io.paceline.simulator.swarm;
 
-import io.paceline.catalog.internal.snapshot.Cause;
-import io.paceline.gossip.internal.swim.MajorityCheck;
 import io.paceline.gossip.internal.swim.SwimConfig;
 import io.paceline.gossip.internal.swim.SwimMath;
 import io.paceline.simulator.InvariantViolation;
@@ -120,7 +118,6 @@ public final class Swarm {
     Agreement agreement = new Agreement(simulation);
     Duration repairedAt = simulation.now();
     Duration bound = livenessBound(plan.options().swim(), nodes);
-    Duration freshnessBound = bound;
     Duration agreedAt = repairedAt;
     boolean agrees = false;
     while (simulation.now().compareTo(duration) < 0 || !agrees) {
@@ -128,29 +125,12 @@ public final class Swarm {
       agrees = agreement.holds();
       if (!agrees) {
         Duration elapsed = simulation.now().minus(repairedAt);
-        if (isLoneSeedWaiting(simulation) && elapsed.compareTo(MajorityCheck.HOLD) <= 0) {
-          freshnessBound = elapsed.plus(bound);
-        }
-        requireWithin(
-            agreement.holdsIgnoringFreshness() ? freshnessBound : bound, elapsed, agreement);
+        requireWithin(bound, elapsed, agreement);
         agreedAt = simulation.now().plus(STEP);
       }
       simulation.run(STEP);
     }
     return agreedAt.minus(repairedAt);
-  }
-
-  /**
-   * Returns whether only one seed node is running and it has not had a complete catalog since it
-   * started. It can't rule out a partition, so it waits for up to {@link MajorityCheck#HOLD}. Nodes
-   * that depend on its catalog may stay stale during that wait.
-   */
-  private static boolean isLoneSeedWaiting(Simulation simulation) {
-    List<VirtualNode> running =
-        simulation.nodes().stream()
-            .filter(node -> node.isUp() && SEEDS.contains(node.name()))
-            .toList();
-    return running.size() == 1 && Cause.wasNeverComplete(running.get(0).catalog().freshness());
   }
 
   private static void requireWithin(Duration bound, Duration elapsed, Agreement agreement) {

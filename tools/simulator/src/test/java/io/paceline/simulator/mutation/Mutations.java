@@ -61,11 +61,6 @@ final class Mutations {
         new Mutation(
             "services of a dead owner stay", CATALOG + "Replicas", "onDown", doesNothing()),
         new Mutation(
-            "an isolated member stays current",
-            SWIM + "MajorityCheck$Round",
-            "hasMajority",
-            returns(1)),
-        new Mutation(
             "an ack does not disprove a crash",
             SWIM + "CrashReports$Check",
             "onAck",

@@ -8,11 +8,9 @@ import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Transport;
-import io.paceline.catalog.internal.snapshot.Cause;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.internal.engine.Command;
 import io.paceline.gossip.internal.engine.PreviousRun;
-import io.paceline.gossip.internal.engine.PreviousRun.Kind;
 import io.paceline.gossip.internal.engine.PreviousRun.Peer;
 import io.paceline.simulator.Checker;
 import io.paceline.simulator.Simulation;
@@ -119,7 +117,7 @@ class CatalogFreshnessTest {
     VirtualNode seed = add("seed");
     VirtualNode joiner = start("joiner", "seed");
     simulation.run(ofMinutes(1));
-    assertThat(freshness(joiner)).matches(Cause::wasNeverComplete);
+    assertThat(freshness(joiner)).matches(Freshness::isStale);
     forbidFalseNegatives(List.of(joiner), List.of(start(seed)));
     awaitCurrent(List.of(joiner), ofMinutes(1));
     assertThat(joiner.catalog().service("seed").entries()).hasSize(1);
@@ -390,21 +388,6 @@ class CatalogFreshnessTest {
   }
 
   @Test
-  @Promise("F6")
-  void a_member_that_joins_a_sole_survivor_is_stale_with_it_until_the_bootstrap() {
-    List<VirtualNode> all = cluster(3);
-    all.subList(1, 3).forEach(node -> node.crash(false));
-    simulation.run(ofSeconds(40));
-    VirtualNode joiner = start("joiner", "n0");
-    await(() -> freshness(joiner).isStale(), ofSeconds(25));
-    assertThat(joiner.catalog().service("n0").entries()).hasSize(1);
-    assertThat(freshness(all.get(0)).reason()).contains("paceline bootstrap");
-
-    all.get(0).command(new Command.Bootstrap());
-    awaitCurrent(List.of(all.get(0), joiner), ofSeconds(3));
-  }
-
-  @Test
   @Promise("F4")
   void a_process_that_was_paused_is_stale_until_it_has_caught_up() {
     VirtualNode paused = cluster(3).get(2);
@@ -445,8 +428,8 @@ class CatalogFreshnessTest {
 
   private static void restartRemembering(VirtualNode node, List<VirtualNode> peers) {
     start(node);
-    List<Peer> former = peers.stream().map(p -> new Peer(p.name(), p.address(), true)).toList();
-    node.command(new Command.ExpectCluster(false, new PreviousRun(Kind.MEMBER, former)));
+    List<Peer> former = peers.stream().map(p -> new Peer(p.name(), p.address())).toList();
+    node.command(new Command.ExpectCluster(false, new PreviousRun(false, former)));
     node.command(new Command.Rejoin());
   }
 
