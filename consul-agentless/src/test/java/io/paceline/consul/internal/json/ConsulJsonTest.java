@@ -22,7 +22,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests the JSON binding rules. The consul-http tests cover individual requests and compare the
+ * Tests the JSON binding rules. The http-api tests cover individual requests and compare the
  * responses with Consul's.
  */
 class ConsulJsonTest {
