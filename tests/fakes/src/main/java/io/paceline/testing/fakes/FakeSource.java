@@ -28,6 +28,7 @@ public final class FakeSource implements CatalogSource {
   private final SnapshotBuilder builder = new SnapshotBuilder();
   private final MemorySource published = new MemorySource();
   private final Set<String> probed = ConcurrentHashMap.newKeySet();
+  private final Set<String> pendingServices = ConcurrentHashMap.newKeySet();
   private final CatalogFront front = CatalogFront.open(this);
 
   private volatile boolean pending;
@@ -93,6 +94,16 @@ public final class FakeSource implements CatalogSource {
     published.notifyListeners();
   }
 
+  /** Sets whether one service is still loading. While it is, only loads of that service wait. */
+  public void pending(String service, boolean value) {
+    if (value) {
+      pendingServices.add(service);
+    } else {
+      pendingServices.remove(service);
+    }
+    published.notifyListeners();
+  }
+
   /** Returns whether any service has been looked up or loaded. */
   public boolean wasRequested() {
     return requested;
@@ -121,7 +132,7 @@ public final class FakeSource implements CatalogSource {
   @Override
   public boolean request(String service) {
     requested = true;
-    return pending;
+    return pending || pendingServices.contains(service);
   }
 
   @Override
