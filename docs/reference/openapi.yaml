@@ -70,6 +70,7 @@ paths:
       description: |
         Returns the eligible instances in the order to try them. The agent shuffles them by weight
         for each response, so a client can take the first. Critical instances are never returned.
+        An instance whose owner is suspected by two members is returned only if there is no other.
       security: [{bearer: [read]}, {header: [read]}, {query: [read]}]
       parameters:
         - name: service

@@ -1,5 +1,6 @@
 package io.paceline;
 
+import io.paceline.catalog.internal.front.CatalogFront;
 import io.paceline.common.internal.memory.HeapBudget;
 import io.paceline.gossip.internal.transport.Faults;
 import io.paceline.http.internal.HttpApi;
@@ -17,6 +18,7 @@ import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 
 /**
  * A member that also runs the agent's HTTP server. A token's secret is simply the list of
@@ -29,9 +31,19 @@ final class EmbeddedAgent implements AutoCloseable {
   private final AtomicInteger renewals = new AtomicInteger();
 
   EmbeddedAgent(String... seeds) throws IOException {
+    this(PacelineRuntime::catalog, seeds);
+  }
+
+  /** Starts an agent that serves the given catalog instead of the member's. */
+  EmbeddedAgent(CatalogFront catalog) throws IOException {
+    this(runtime -> catalog);
+  }
+
+  private EmbeddedAgent(Function<PacelineRuntime, CatalogFront> catalog, String... seeds)
+      throws IOException {
     member = Paceline.builder().bind("127.0.0.1:0").join(seeds).start();
     PacelineRuntime runtime = PacelineInternals.runtime(member);
-    api = HttpApi.builder(runtime.catalog(), runtime.registry(), member.name()).build();
+    api = HttpApi.builder(catalog.apply(runtime), runtime.registry(), member.name()).build();
     HttpSecurity tokens =
         new HttpSecurity(
             secret -> Optional.of(Identity.ofToken("application", Permissions.parse(secret))),

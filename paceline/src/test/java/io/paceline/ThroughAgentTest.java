@@ -6,12 +6,18 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.ServiceView;
+import io.paceline.catalog.Suspicion;
 import io.paceline.catalog.Transport;
 import io.paceline.catalog.Weights;
+import io.paceline.catalog.balancer.ServiceChooser;
+import io.paceline.catalog.internal.front.CatalogFront;
+import io.paceline.catalog.internal.snapshot.SnapshotBuilder;
+import io.paceline.catalog.internal.source.MemorySource;
 import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.internal.wiring.PacelineInternals;
@@ -107,6 +113,38 @@ final class ThroughAgentTest {
     assertThat(seen.id()).isEqualTo("orders@shop-1");
     assertThat(seen.address()).contains("10.0.0.7");
     assertThat(seen.health()).isEqualTo(HealthStatus.PASSING);
+  }
+
+  @Test
+  @Promise("B1")
+  void an_application_skips_an_instance_while_its_agent_has_a_confirmed_suspicion()
+      throws IOException {
+    MemorySource source = new MemorySource();
+    source.publish(twoOrders(Suspicion.NONE));
+    EmbeddedAgent agent = parts.add(new EmbeddedAgent(parts.add(CatalogFront.open(source))));
+    Paceline reader = application("read", agent);
+    ServiceChooser chooser = reader.service("orders");
+    eventually(() -> chooser.selection().entries().size() == 2);
+
+    source.publish(twoOrders(Suspicion.CONFIRMED));
+    eventually(() -> chooser.selection().entries().size() == 1);
+    assertThat(chooser.choose().orElseThrow().node().name()).isEqualTo("a");
+    assertThat(orders(reader)).hasSize(2);
+
+    source.publish(twoOrders(Suspicion.NONE));
+    eventually(() -> chooser.selection().entries().size() == 2);
+  }
+
+  private static CatalogSnapshot twoOrders(Suspicion ofSecond) {
+    ServiceInstance orders = ServiceInstance.builder("orders").port(80).build();
+    NodeEntry a = NodeEntry.builder("a", "10.0.0.1", "dc1").build();
+    NodeEntry b = NodeEntry.builder("b", "10.0.0.2", "dc1").build();
+    SnapshotBuilder catalog = new SnapshotBuilder();
+    catalog.putNode(a);
+    catalog.putNode(b);
+    catalog.put(ServiceEntry.of(orders, a));
+    catalog.put(ServiceEntry.of(orders, b, ofSecond));
+    return catalog.snapshot();
   }
 
   @Test

@@ -9,6 +9,9 @@ public enum Suspicion {
   NONE,
   /** One member suspects the owner. That member may itself be the faulty one. */
   SUSPECTED,
-  /** A second member has independently confirmed the suspicion. */
+  /**
+   * A second member has independently confirmed the suspicion. The instance is chosen only if there
+   * is no other.
+   */
   CONFIRMED
 }

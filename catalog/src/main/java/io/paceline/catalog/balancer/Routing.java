@@ -69,7 +69,7 @@ public final class Routing {
 
   /**
    * Sends the call to an instance that matches, or to any other instance if all matching ones are
-   * unhealthy, draining or ejected.
+   * unhealthy, draining, ejected or confirmed suspects.
    */
   public static Routing prefer(Predicate<? super ServiceEntry> filter) {
     return new Routing("", null, narrow(filter));

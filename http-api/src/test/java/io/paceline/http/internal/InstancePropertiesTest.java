@@ -201,7 +201,7 @@ final class InstancePropertiesTest {
         List.copyOf(node.entries(List.of(instance)).services().values()).get(0);
     var json =
         new HealthEntryJson(
-            NodeJson.of(entry(instance).node()), node.service(written), node.checks(written));
+            NodeJson.of(entry(instance).node()), node.service(written), node.checks(written), null);
     return HealthResponse.parse(ConsulJson.write(List.of(json))).get(0).instance();
   }
 

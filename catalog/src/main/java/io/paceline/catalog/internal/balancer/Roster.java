@@ -8,6 +8,7 @@ import io.paceline.catalog.internal.balancer.InstanceLoad.Identity;
 import io.paceline.catalog.internal.eligibility.SelectionContext;
 import io.paceline.catalog.internal.eligibility.Selector;
 import io.paceline.catalog.internal.eligibility.Shares;
+import io.paceline.catalog.internal.eligibility.Suspects;
 import io.paceline.catalog.internal.source.RoundTrips;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -189,14 +190,18 @@ final class Roster {
     Predicate<ServiceEntry> allowed = filters.required.orElse(entry -> true).and(settings.filter());
     if (filters.preferred.isPresent()) {
       Candidates preferred = select(allowed.and(filters.preferred.get()));
-      // Use the preferred instances unless they are all ejected or draining. The selector returns
-      // such instances only as a last resort.
-      if (preferred.selection().entries().stream()
-          .anyMatch(it -> !isEjected(it) && it.instance().drainingUntil().isEmpty())) {
+      if (!preferred.selection().entries().stream().allMatch(this::isLastResort)) {
         return preferred;
       }
     }
     return select(allowed);
+  }
+
+  /** Returns whether the selector returns this instance only if it has no better one. */
+  private boolean isLastResort(ServiceEntry entry) {
+    return isEjected(entry)
+        || entry.instance().drainingUntil().isPresent()
+        || Suspects.isConfirmed(entry);
   }
 
   private Candidates select(Predicate<? super ServiceEntry> filter) {

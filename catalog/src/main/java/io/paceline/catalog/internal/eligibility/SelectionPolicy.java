@@ -33,7 +33,6 @@ public abstract class SelectionPolicy {
   public static Builder builder() {
     return new AutoValue_SelectionPolicy.Builder()
         .worstHealth(HealthStatus.WARNING)
-        .suspectsEjected(true)
         .locality(Locality.ANYWHERE);
   }
 
@@ -42,9 +41,6 @@ public abstract class SelectionPolicy {
 
   /** See {@link Builder#worstHealth}. */
   public abstract HealthStatus worstHealth();
-
-  /** See {@link Builder#suspectsEjected}. */
-  public abstract boolean suspectsEjected();
 
   /** See {@link Builder#locality}. */
   public abstract Locality locality();
@@ -62,12 +58,6 @@ public abstract class SelectionPolicy {
      * Default: warning. Instances in the warning state use their warning weight.
      */
     public abstract Builder worstHealth(HealthStatus value);
-
-    /**
-     * Sets whether to exclude instances whose owner is suspected by two members, provided those
-     * instances make up less than half of the service. Default: true.
-     */
-    public abstract Builder suspectsEjected(boolean value);
 
     /** Sets which instances count as near. Default: {@link Locality#ANYWHERE}. */
     public abstract Builder locality(Locality value);

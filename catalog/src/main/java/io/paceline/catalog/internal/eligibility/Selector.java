@@ -4,7 +4,6 @@ import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceFilter;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.Suspicion;
 import io.paceline.catalog.internal.eligibility.SelectionPolicy.Locality;
 import io.paceline.common.internal.hash.StableHash;
 import java.time.Instant;
@@ -24,9 +23,8 @@ import java.util.stream.IntStream;
  *   <li><em>Health</em>: instances in worse health than the policy allows are excluded.
  *   <li><em>Drain</em>: draining instances are excluded unless all are draining. An instance that
  *       has finished draining is always excluded.
- *   <li><em>Suspicion</em>: instances whose owner is suspected by two members are excluded, unless
- *       they make up at least half of the remaining instances. In that case the fault is probably
- *       local, and excluding them would overload the rest.
+ *   <li><em>Suspicion</em>: instances whose owner is suspected by two members are excluded unless
+ *       no other instance remains; see {@link Suspects}.
  *   <li><em>Weight</em>: each instance uses its passing or warning weight, scaled by its warm-up
  *       progress. Instances with weight 0 are excluded unless all have weight 0.
  *   <li><em>Locality</em>: near instances receive all traffic as long as enough of them, by weight,
@@ -124,12 +122,8 @@ public final class Selector {
     return filter(entries, e -> e.instance().drainingUntil().orElseThrow().toEpochMilli() > now);
   }
 
-  private List<ServiceEntry> withoutSuspects(List<ServiceEntry> entries) {
-    if (!policy.suspectsEjected()) {
-      return entries;
-    }
-    List<ServiceEntry> trusted = filter(entries, e -> e.suspicion() != Suspicion.CONFIRMED);
-    return 2 * trusted.size() > entries.size() ? trusted : entries;
+  private static List<ServiceEntry> withoutSuspects(List<ServiceEntry> entries) {
+    return filter(entries, Suspects.keptAmong(entries));
   }
 
   private List<ServiceEntry> withoutZeroWeight(List<ServiceEntry> entries) {

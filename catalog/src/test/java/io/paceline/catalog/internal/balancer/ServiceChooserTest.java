@@ -15,6 +15,7 @@ import io.paceline.catalog.Freshness;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceFilter;
+import io.paceline.catalog.Suspicion;
 import io.paceline.catalog.balancer.CallOutcome;
 import io.paceline.catalog.balancer.ChooserListener;
 import io.paceline.catalog.balancer.NoInstanceException;
@@ -918,6 +919,15 @@ class ServiceChooserTest {
 
     Balancer.of(chooser).choose(required).orElseThrow().begin().end(CallOutcome.SUCCESS);
     assertThat(chosenNodes(chooser, preferred)).containsExactly("a", "b");
+  }
+
+  @Test
+  void a_confirmed_suspect_is_left_even_if_it_is_preferred_and_used_if_it_is_required() {
+    ServiceChooser chooser = chooserOf("a", "b");
+    catalog.put(Instances.suspect(Suspicion.CONFIRMED, "a"));
+    assertThat(chosenNodes(chooser, Routing.DEFAULT)).containsExactly("b");
+    assertThat(chosenNodes(chooser, Routing.prefer(onNodes("a")))).containsExactly("b");
+    assertThat(chosenNodes(chooser, Routing.only(onNodes("a")))).containsExactly("a");
   }
 
   private static Predicate<ServiceEntry> onNodes(String... nodes) {

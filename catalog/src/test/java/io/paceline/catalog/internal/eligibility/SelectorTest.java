@@ -78,7 +78,7 @@ class SelectorTest {
 
   @Test
   @Promise("B1")
-  void suspects_are_never_ejected_below_half_of_a_service() {
+  void confirmed_suspects_are_skipped_unless_no_other_instance_remains() {
     for (int instances = 1; instances <= 8; instances++) {
       for (int suspects = 0; suspects <= instances; suspects++) {
         List<ServiceEntry> entries = new ArrayList<>(many(instances - suspects));
@@ -89,20 +89,20 @@ class SelectorTest {
             Selector.select(entries, DEFAULT, SelectionContext.at(Instant.ofEpochMilli(NOW)))
                 .size();
         String which = suspects + " suspects of " + instances;
-        assertThat(2 * selected).as(which).isGreaterThan(instances);
-        boolean ejected = 2 * suspects < instances;
-        assertThat(selected).as(which).isEqualTo(ejected ? instances - suspects : instances);
+        assertThat(selected)
+            .as(which)
+            .isEqualTo(suspects < instances ? instances - suspects : instances);
       }
     }
   }
 
   @Test
-  void a_policy_may_leave_suspects_in() {
-    List<ServiceEntry> entries = List.of(on("a"), on("b"), suspect(Suspicion.CONFIRMED, "c"));
-    SelectionPolicy policy = SelectionPolicy.builder().suspectsEjected(false).build();
-    assertThat(
-            Selector.select(entries, policy, SelectionContext.at(Instant.ofEpochMilli(NOW))).size())
-        .isEqualTo(3);
+  @Promise("B1")
+  void a_suspect_is_not_skipped_for_an_instance_that_cannot_be_used() {
+    ServiceEntry suspect = suspect(Suspicion.CONFIRMED, "s");
+    ServiceEntry drained = on("a", b -> b.drainingUntil(Instant.ofEpochMilli(NOW)));
+    assertThat(nodes(select(drained, in(HealthStatus.CRITICAL, "b"), suspect)))
+        .containsExactly("s");
   }
 
   // Drain.

@@ -112,7 +112,7 @@ public final class HealthResponse {
   private static ServiceEntry entry(HealthEntryJson json, ServiceInstance.Builder described) {
     NodeEntry node = json.node().toEntry();
     List<CheckReport> checks = json.checks().stream().map(CheckJson::toReport).toList();
-    return entry(described, checks, node);
+    return ServiceEntry.of(entry(described, checks, node).instance(), node, json.suspicion());
   }
 
   /**

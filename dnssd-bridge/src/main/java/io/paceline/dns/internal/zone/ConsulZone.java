@@ -39,8 +39,7 @@ final class ConsulZone implements Zone {
     this.origin = origin;
     this.hosts = hosts;
     this.settings = config;
-    // Keep instances on suspect members, as Consul does.
-    this.policy = DnsResponder.selection(config).toBuilder().suspectsEjected(false).build();
+    this.policy = DnsResponder.selection(config);
     this.browsing = new BrowsingNames(hosts, config, policy);
   }
 

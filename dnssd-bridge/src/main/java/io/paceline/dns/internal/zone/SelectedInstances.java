@@ -7,9 +7,12 @@ import io.paceline.catalog.internal.eligibility.SelectionContext;
 import io.paceline.catalog.internal.eligibility.SelectionPolicy;
 import io.paceline.catalog.internal.eligibility.Selector;
 import io.paceline.catalog.internal.eligibility.Shares;
+import io.paceline.catalog.internal.eligibility.Suspects;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The instances selected for a response, with their SRV weights (RFC 2782). Configured weights are
@@ -42,14 +45,18 @@ record SelectedInstances(
         weightless.isEmpty() ? all : all.stream().filter(e -> configuredWeight(e) > 0).toList();
     Shares first = Selector.select(weighted, policy, context);
     Shares last = Selector.select(weightless, policy, context);
+    // A suspect that is the last of its group is still skipped if the other group has an instance.
+    Predicate<ServiceEntry> isKept =
+        Suspects.keptAmong(
+            Stream.concat(first.entries().stream(), last.entries().stream()).toList());
     List<Integer> selectedWeights = weights(first);
     List<ServiceEntry> entries = new ArrayList<>();
     List<Integer> weights = new ArrayList<>();
-    for (int i : order(first.entries())) {
+    for (int i : order(first.entries(), isKept)) {
       entries.add(first.entries().get(i));
       weights.add(selectedWeights.get(i));
     }
-    for (int i : order(last.entries())) {
+    for (int i : order(last.entries(), isKept)) {
       entries.add(last.entries().get(i));
       weights.add(0);
     }
@@ -61,9 +68,13 @@ record SelectedInstances(
     return entries.isEmpty();
   }
 
-  /** Returns the indexes sorted by hash. Each sort key packs the hash and index into a long. */
-  private static int[] order(List<ServiceEntry> entries) {
+  /**
+   * Returns the indexes of the kept entries, sorted by hash. Each sort key packs the hash and index
+   * into a long.
+   */
+  private static int[] order(List<ServiceEntry> entries, Predicate<ServiceEntry> isKept) {
     return IntStream.range(0, entries.size())
+        .filter(i -> isKept.test(entries.get(i)))
         .mapToLong(i -> (long) hash(entries.get(i)) << Integer.SIZE | i)
         .sorted()
         .mapToInt(key -> (int) key)

@@ -7,6 +7,7 @@ import io.paceline.catalog.Suspicion;
 import io.paceline.catalog.Weights;
 import io.paceline.dns.DnsConfig;
 import io.paceline.dns.internal.query.WireExchange;
+import io.paceline.testing.Promise;
 import io.paceline.testing.fakes.FakeSource;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -99,17 +100,40 @@ class SelectionTest {
   }
 
   @Test
-  void suspect_is_not_listed_in_a_browsing_domain_but_found_by_its_name_and_by_consuls() {
-    catalog.instance(web(1)).instance(web(2)).instance(web(3), Suspicion.CONFIRMED);
+  @Promise("B1")
+  void confirmed_suspect_is_skipped_until_it_refutes_and_is_still_found_by_its_name() {
+    catalog.instance(web(1)).instance(web(2), Suspicion.SUSPECTED);
+    // These responses are cached, so the next ones also show that the cache notices the change.
+    assertThat(ports()).containsExactly(1, 2);
     assertThat(listed()).isEqualTo(2);
-    assertThat(ports(resolve("i3@n3." + BROWSED, Type.SRV))).containsExactly(3);
-    assertThat(ports()).containsExactly(1, 2, 3);
+
+    catalog.instance(web(2), Suspicion.CONFIRMED);
+    assertThat(ports()).containsExactly(1);
+    assertThat(listed()).isEqualTo(1);
+    assertThat(ports(resolve("i2@n2." + BROWSED, Type.SRV))).containsExactly(2);
+
+    catalog.instance(web(2));
+    assertThat(ports()).containsExactly(1, 2);
+    assertThat(listed()).isEqualTo(2);
   }
 
   @Test
-  void suspects_stay_listed_where_they_are_half_of_the_service() {
-    catalog.instance(web(1)).instance(web(2), Suspicion.CONFIRMED);
-    assertThat(listed()).isEqualTo(2);
+  void suspect_is_returned_if_it_is_the_last_instance_that_matches_the_name() {
+    catalog.instance(web(2).tags("v2"), Suspicion.CONFIRMED);
+    assertThat(ports()).containsExactly(2);
+    assertThat(listed()).isEqualTo(1);
+
+    catalog.instance(web(1));
+    assertThat(ports(resolve("v2." + CONSUL, Type.SRV))).containsExactly(2);
+  }
+
+  @Test
+  void suspect_is_skipped_whether_it_or_the_other_instance_has_weight_zero() {
+    catalog.instance(web(1)).instance(web(2).weights(Weights.of(0, 0)), Suspicion.CONFIRMED);
+    assertThat(ports()).containsExactly(1);
+
+    catalog.instance(web(1), Suspicion.CONFIRMED).instance(web(2).weights(Weights.of(0, 0)));
+    assertThat(ports()).containsExactly(2);
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.paceline.http.internal.health;
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.internal.eligibility.Suspects;
 import io.paceline.catalog.internal.snapshot.ChangeToken;
 import io.paceline.catalog.internal.snapshot.DrainCheck;
 import io.paceline.consul.internal.json.CheckJson;
@@ -96,11 +97,15 @@ public final class HealthApi {
     return current;
   }
 
-  /** Lists a service's instances. */
+  /**
+   * Lists a service's instances. A client that asks for {@code ?passing} is about to call one of
+   * them, so confirmed suspects are skipped as in any other choice.
+   */
   HttpReply service(HttpCall call) {
     call.requireRest("service name");
     CatalogRead read = new CatalogRead(call, agent);
-    HealthStatus worst = CatalogRead.passing(call) ? HealthStatus.PASSING : HealthStatus.CRITICAL;
+    boolean passing = CatalogRead.passing(call);
+    HealthStatus worst = passing ? HealthStatus.PASSING : HealthStatus.CRITICAL;
     Predicate<ServiceEntry> healthy =
         entry -> DrainCheck.addedTo(entry.instance()).health().compareTo(worst) <= 0;
     Predicate<HealthEntry> filter = ConsulFilters.of(call, ConsulFilters.HEALTH);
@@ -111,9 +116,14 @@ public final class HealthApi {
             .map(entry -> new HealthEntry(entry, shown.of(entry)))
             .filter(filter)
             .toList();
+    Predicate<ServiceEntry> isKept =
+        passing
+            ? Suspects.keptAmong(entries.stream().map(HealthEntry::entry).toList())
+            : entry -> true;
     return read.replyOfService(
         call.rest(),
         entries.stream()
+            .filter(health -> isKept.test(health.entry()))
             .map(health -> HealthEntryJson.of(health.entry(), health.checks()))
             .toList());
   }

@@ -7,9 +7,11 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.Suspicion;
 import io.paceline.http.internal.ConsulFixture;
 import io.paceline.http.internal.TestAgent;
 import io.paceline.http.internal.routing.HttpReply;
+import io.paceline.testing.Promise;
 import io.paceline.testing.fakes.FakeSource;
 import java.time.Duration;
 import java.time.Instant;
@@ -72,6 +74,32 @@ class ChoiceApiTest {
     assertThat(ask("").status()).isEqualTo(400);
     assertThat(ask("web?max=0").body().utf8()).contains("?max").contains("\"0\"");
     assertThat(ask("web?near=_agent&zone=eu-1").status()).isEqualTo(400);
+  }
+
+  @Test
+  @Promise("B1")
+  void choose_and_passing_skip_a_confirmed_suspect_unless_it_is_the_last_that_matches() {
+    place("eu-1", "a", "b");
+    catalog.instance(at("eu-1", "b"), Suspicion.SUSPECTED);
+    assertThat(chosen("db")).containsExactlyInAnyOrder("a", "b");
+    assertThat(listed("db?passing")).containsExactly("a", "b");
+
+    catalog.instance(at("eu-1", "b"), Suspicion.CONFIRMED);
+    assertThat(chosen("db")).containsExactly("a");
+    assertThat(listed("db?passing")).containsExactly("a");
+    assertThat(listed("db?passing&filter=Service.ID==b")).containsExactly("b");
+    assertThat(listed("db")).containsExactly("a", "b");
+
+    catalog.instance(at("eu-1", "a"), Suspicion.CONFIRMED);
+    assertThat(chosen("db")).containsExactlyInAnyOrder("a", "b");
+    assertThat(listed("db?passing")).containsExactly("a", "b");
+  }
+
+  private List<String> listed(String nameAndQuery) {
+    String body = agent.get("/v1/health/service/" + nameAndQuery).body().utf8();
+    return JsonParser.parseString(body).getAsJsonArray().asList().stream()
+        .map(entry -> entry.getAsJsonObject().getAsJsonObject("Service").get("ID").getAsString())
+        .toList();
   }
 
   private void place(String zone, String... nodes) {
