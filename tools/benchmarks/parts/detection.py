@@ -2,13 +2,12 @@
 
 All clusters run at once, because they mostly wait for timers. No process starts while a detection is being timed.
 """
-import os
 import time
 from pathlib import Path
 
 from harness.cluster import new_cluster
+from harness.hosts import Host
 from harness.results import Metric
-from harness.trial import await_true, ip
 
 MINUTES = 14
 SECTION = 'benchmarks.md#failure-detection'
@@ -20,27 +19,6 @@ METRICS = {
 CHART = list(METRICS)
 
 
-class Host:
-    """A network namespace for one member. The namespace of the benchmark routes between the hosts."""
-
-    def __init__(self, trial, subnet):
-        self.address = f'{subnet}.2'
-        self.member = f'{self.address}:7946'
-        holder = trial.start('hosts', ['unshare', '--net', 'cat'])
-        namespace = f'/proc/{holder.pid}/ns/net'
-        await_true('a new namespace', lambda: os.readlink(namespace) != os.readlink('/proc/self/ns/net'))
-        self._enter = 'nsenter', f'--net={namespace}'
-        ip(f'link add v{subnet} up type veth peer name eth0 netns {holder.pid}', f'address add {subnet}.1/24 dev v{subnet}')
-        ip('link set lo up', 'link set eth0 up', f'address add {self.address}/24 dev eth0', f'route add default via {subnet}.1', prefix=self._enter)
-
-    def start_member(self, cluster, seeds):
-        cluster.start([self.member], self.address, seeds, self._enter, ['-Xmx128m', '-Dscalecube.suspicionMult=1'])
-
-    def drop_packets(self, enabled):
-        """Controls whether the router drops the packets of this host, which it does without an ICMP error."""
-        ip(*(f'rule {"add" if enabled else "del"} {direction} {self.address} blackhole' for direction in ('from', 'to')))
-
-
 def start_missing_members(clusters, limit=None):
     for cluster, hosts in clusters.items():
         seeds = list(cluster.processes) or [hosts[0].member]
@@ -49,7 +27,7 @@ def start_missing_members(clusters, limit=None):
             seeds = [host.member for host in hosts]
         for host in hosts[:limit]:
             if host.member not in cluster.processes:
-                host.start_member(cluster, seeds)
+                cluster.start([host.member], host.address, seeds, host.enter, ['-Xmx128m', '-Dscalecube.suspicionMult=1'])
     for cluster in clusters:
         cluster.await_agreement()
 
