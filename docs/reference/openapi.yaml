@@ -415,19 +415,6 @@ paths:
         '403': {$ref: '#/components/responses/Forbidden'}
         default: {$ref: '#/components/responses/Error'}
 
-  /v1/paceline/bootstrap:
-    put:
-      operationId: bootstrap
-      tags: [Agent]
-      summary: Treat the currently reachable members as the whole cluster
-      description: The agent stops waiting for seeds and peers that do not respond, and reports that their services do not exist.
-      security: [{bearer: [operate]}, {header: [operate]}, {query: [operate]}]
-      responses:
-        '200':
-          description: The agent no longer waits. The body is empty.
-        '403': {$ref: '#/components/responses/Forbidden'}
-        default: {$ref: '#/components/responses/Error'}
-
   /v1/paceline/overview:
     get:
       operationId: getOverview
@@ -676,7 +663,7 @@ components:
           items: {type: string}
         Warnings:
           type: array
-          description: Gossip that was rejected in the last two minutes, because its sender has a different key or cluster name. Any host can cause a warning. The wording may change.
+          description: Seeds that could not be joined, and gossip that was rejected in the last two minutes because its sender has a different key or cluster name. Any host can cause a warning. The wording may change.
           items: {type: string}
         Failed:
           type: array

@@ -76,18 +76,17 @@ class EntryPointTest {
   }
 
   @Test
-  void a_timeout_names_a_wrong_key_and_does_not_suggest_a_bootstrap() throws IOException {
+  void a_timeout_names_a_wrong_key() throws IOException {
     String key = "A".repeat(32);
     try (Paceline plain = member().start();
         Paceline encrypted = member().key(key).start()) {
       String plainSeed = "127.0.0.1:" + plain.gossip().orElseThrow().address().getPort();
       String encryptedSeed = "127.0.0.1:" + encrypted.gossip().orElseThrow().address().getPort();
-      String cause = "same key(?!.*bootstrap)";
+      String cause = "same key";
       assertTimeoutSays(member().join(plainSeed).key(key), cause);
       assertTimeoutSays(member().join(encryptedSeed), cause);
       assertTimeoutSays(member().join(encryptedSeed).key("B".repeat(32)), cause);
-      assertTimeoutSays(
-          member().join(plainSeed).cluster("other"), "cluster names differ(?!.*bootstrap)");
+      assertTimeoutSays(member().join(plainSeed).cluster("other"), "cluster names differ");
     }
   }
 

@@ -89,12 +89,11 @@ class RegionsIT {
   private void isolateAndMerge() throws IOException {
     List<String> partition = RoutedNetwork.silence(ap.host);
     network.add(partition);
+    withLocalTrafficUntil(() -> ap.dig("billing").contains("SERVFAIL"));
     withLocalTrafficUntil(
-        () -> {
-          assertThat(ap.dig("billing")).doesNotContain("NXDOMAIN");
-          return eu.aliveMembers() == 6 && us.aliveMembers() == 6 && ap.aliveMembers() == 3;
-        });
-    assertThat(ap.dig("nothing")).contains("SERVFAIL");
+        () -> eu.aliveMembers() == 6 && us.aliveMembers() == 6 && ap.aliveMembers() == 3);
+    assertThat(ap.dig("nothing")).contains("NXDOMAIN");
+    withLocalTrafficUntil(() -> ap.dig("billing").contains("NXDOMAIN"));
     eu.register("mail");
     ap.register("search");
     withLocalTrafficUntil(
@@ -108,7 +107,7 @@ class RegionsIT {
               region.aliveMembers() == MEMBERS
                   && region.addresses("mail").contains(eu.address())
                   && region.addresses("search").contains(ap.address())
-                  && region.dig("nothing").contains("NXDOMAIN"));
+                  && region.addresses("billing").contains(eu.address()));
     }
   }
 

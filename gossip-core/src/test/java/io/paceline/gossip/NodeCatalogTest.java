@@ -233,7 +233,7 @@ final class NodeCatalogTest {
   }
 
   @Test
-  void load_waits_while_a_seed_is_tried_and_not_after_it_has_failed() throws IOException {
+  void load_waits_for_the_cluster_only_until_the_node_is_ready() throws IOException {
     ServiceCatalog catalog;
     try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       String seed = "127.0.0.1:" + silent.getLocalPort();

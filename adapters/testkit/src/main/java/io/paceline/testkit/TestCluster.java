@@ -305,8 +305,8 @@ public final class TestCluster implements AutoCloseable {
    * </ul>
    *
    * <p>Lookups and choosers reflect this state when the method returns, but listeners may be
-   * notified slightly later. As in production, a node that has lost most of its peers hides their
-   * instances and reports its catalog as stale.
+   * notified slightly later. As in production, a service whose last instance was on a paused or
+   * partitioned node is unknown for a minute, during which choosers keep trying that instance.
    *
    * @throws AssertionError if the timeout expires or the thread is interrupted. The message lists
    *     the remaining differences

@@ -62,7 +62,7 @@ class TestClusterTest {
     orders.pause();
     try (Socket waiting = request(stub)) {
       cluster.awaitConverged();
-      assertThat(owners(shop)).isEmpty();
+      assertThat(shop.paceline().catalog().lookup("orders").isUnknown()).isTrue();
       assertThat(count(shop, "watches_broken")).isZero();
       assertThat(status(orders, shop)).as("its timers stand still").isEqualTo(MemberStatus.ALIVE);
       waiting.setSoTimeout(1);
@@ -90,7 +90,7 @@ class TestClusterTest {
     cluster.awaitConverged();
     assertThat(owners(shop)).containsExactly("orders-1");
     assertThat(status(isolated, shop)).isEqualTo(MemberStatus.FAILED);
-    assertThat(isolated.paceline().catalog().snapshot().freshness().isStale()).isTrue();
+    assertThat(owners(isolated)).containsExactly("orders-2");
     assertThat(response(request(stubOf(isolated)))).endsWith("orders-2");
     isolated.paceline().register("billing", 8080);
 

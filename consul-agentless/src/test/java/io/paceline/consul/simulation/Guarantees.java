@@ -180,7 +180,6 @@ final class Guarantees {
     Duration ofPath = alive(truth).isEmpty() ? EMPTY_ANSWER_BOUND : ANSWER_BOUND;
     return viewer.isSoundFor(ofPath)
         && world.consulDown.isOverFor(ofPath)
-        && world.noMajority.isOverFor(ANSWER_BOUND)
         && world.dataLoss.isOverFor(REPAIR_BOUND)
         && world.serverFault.isUnchangedFor(ANSWER_BOUND)
         && truth.stream().allMatch(endpoint -> endpoint.dead.isUnchangedFor(IN_FLIGHT))

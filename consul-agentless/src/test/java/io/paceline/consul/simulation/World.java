@@ -49,9 +49,6 @@ final class World {
   /** Records when an individual server last failed or recovered. */
   final ConsulOutage serverFault = new ConsulOutage(time);
 
-  /** Tracks when fewer than a majority of the members can gossip with each other. */
-  final ConsulOutage noMajority = new ConsulOutage(time);
-
   private final List<String> history = new ArrayList<>();
 
   World(long seed, Bug bug) {
@@ -87,15 +84,9 @@ final class World {
     recordOutages();
   }
 
-  /**
-   * Updates the outages caused indirectly by faults: loss of the leader and loss of the gossip
-   * majority.
-   */
+  /** Updates the outage that faults cause indirectly, which is the loss of the leader. */
   void recordOutages() {
     consulDown.set(consul.leader().isEmpty());
-    noMajority.set(
-        gossip.isPresent()
-            && hosts.stream().filter(host -> host.gossipsFor(Duration.ZERO)).count() <= HOSTS / 2);
   }
 
   void every(Duration interval, Runnable action) {

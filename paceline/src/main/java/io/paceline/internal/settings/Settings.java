@@ -131,7 +131,7 @@ public final class Settings {
               "how long the member remembers peers that have failed or left")
           .details(
               "A member that is partitioned for longer than this timeout forgets its peers, and"
-                  + " then reports that their services do not exist.")
+                  + " then finds them again only through a seed.")
           .byDefault("24h")
           .sets((to, time) -> to.gossip.reconnectTimeout(time));
 
@@ -234,7 +234,7 @@ public final class Settings {
   public static final Setting<Boolean> DNS_ALLOW_STALE =
       dns("dns-allow-stale", BOOLEAN, "whether the DNS server may answer from a stale catalog")
           .details(
-              "A catalog is stale while the member is partitioned from its peers or from"
+              "A catalog is stale while the member is still loading it or cannot reach"
                   + " Consul. With 'false', the server responds with SERVFAIL"
                   + " while the catalog is stale. The default is 'false' if --catalog-source is"
                   + " 'consul' and --consul-consistency is not 'stale'.")

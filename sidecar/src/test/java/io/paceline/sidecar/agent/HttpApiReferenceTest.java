@@ -122,7 +122,6 @@ class HttpApiReferenceTest {
     call(200, "PUT /tags", "", "{\"Set\": {\"role\": \"db\"}, \"Delete\": [\"old\"]}");
     call(200, "PUT /query/{name}", "uptime?timeout=50ms", "payload");
     call(200, "GET /rtt/{member}", "a", "");
-    call(200, "PUT /bootstrap", "", "");
     call(200, "GET /owner-token", "", "");
     try (Agent peer = Agents.start("b", "--join 127.0.0.1:" + agent.gossipAddress().getPort())) {
       Agents.put(peer, "service/register", "{'Name':'db','Port':5432}");

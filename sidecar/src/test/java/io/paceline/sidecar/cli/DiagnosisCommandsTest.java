@@ -62,15 +62,25 @@ class DiagnosisCommandsTest {
   @Test
   void status_and_reload_fail_with_the_problems_of_the_agent() throws Exception {
     Files.writeString(directory.resolve("web.yaml"), "service: {name: web, prot: 80}");
-    try (Agent agent = Agents.start("a", "--join 127.0.0.1:1 --service-dir " + directory)) {
+    try (Agent agent = Agents.start("a", "--service-dir " + directory)) {
       Result reload = run(agent, "reload");
       assertThat(reload.status()).isEqualTo(6);
       assertThat(reload.out()).isEqualTo("read the service files\n");
       Result status = run(agent, "status");
       assertThat(status.status()).isEqualTo(11);
       assertThat(status.out()).contains("a is not healthy:", "web.yaml:1:");
-      await().until(() -> run(agent, "status").out().contains("- could not join 127.0.0.1:1: "));
       assertThat(run(agent, "why a").out()).startsWith("This agent reports:").contains("web.yaml");
+    }
+  }
+
+  @Test
+  void status_warns_of_a_failing_seed_even_if_the_catalog_is_current() throws Exception {
+    try (Agent a = Agents.start("a", "");
+        Agent b =
+            Agents.start("b", "--join 127.0.0.1:1,127.0.0.1:" + a.gossipAddress().getPort())) {
+      await().until(() -> run(b, "status").status() == 0);
+      String warning = "Warning: +could not join 127.0.0.1:1: ";
+      await().untilAsserted(() -> assertThat(run(b, "status").out()).containsPattern(warning));
     }
   }
 
@@ -81,8 +91,10 @@ class DiagnosisCommandsTest {
       await().until(() -> run(agent, "services web").out().contains("web"));
       assertThat(run(agent, "services web").err()).contains("may be incomplete");
 
-      run(agent, "bootstrap");
-      await().until(() -> !run(agent, "services web").err().contains("may be incomplete"));
+      try (Agent peer = Agents.start("b", "--join 127.0.0.1:" + agent.gossipAddress().getPort())) {
+        await().until(() -> run(agent, "members").out().contains("\n" + peer.name() + " "));
+        await().until(() -> !run(agent, "services web").err().contains("may be incomplete"));
+      }
     }
   }
 

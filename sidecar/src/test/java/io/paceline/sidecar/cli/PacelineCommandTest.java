@@ -57,7 +57,6 @@ class PacelineCommandTest {
         "tags",
         "rtt",
         "why",
-        "bootstrap",
         "force-leave",
         "validate",
         "version"

@@ -42,8 +42,8 @@ sealed interface CatalogMessage {
   /** Indicates whether a summary's sender considers its own catalog complete. */
   enum Completeness {
     /**
-     * Completeness is not reported, because the sender has not found its cluster, is partitioned
-     * from it, or has not published its own log yet.
+     * Completeness is not reported, because the sender has not found its cluster, has stopped, or
+     * has not published its own log yet.
      */
     UNSTATED,
     /**

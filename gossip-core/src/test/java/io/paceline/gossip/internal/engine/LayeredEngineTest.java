@@ -8,11 +8,10 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Suspicion;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
-import io.paceline.gossip.internal.message.Message;
+import io.paceline.testing.Promise;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Tests the user-visible behavior of a cluster of three complete engines. */
@@ -31,17 +30,19 @@ class LayeredEngineTest {
   }
 
   @Test
-  void a_death_that_a_peer_reports_is_no_proof_of_a_majority() {
-    EngineNet.Node a = net.start("a");
-    List<EngineNet.Node> peers =
-        IntStream.range(0, 8).mapToObj(i -> net.start("n" + i, "a")).toList();
-    net.run(10);
-    peers.forEach(net::crash);
+  @Promise("F4")
+  void a_sole_survivor_stays_current_and_denies_the_services_of_its_peers_after_a_minute() {
+    awaitCluster();
+    b.command(new Command.Register(web()));
+    net.until(() -> allNodesSee(List.of("b/web")), 5);
+    net.crash(b);
+    net.crash(c);
 
-    a.receive(peers.get(0).address, new Message.Dead(9, "n1", "n0"));
-
-    net.until(() -> a.sees("n1") == MemberStatus.FAILED, 2);
-    assertThat(a.engine.catalog().freshness().isStale()).isTrue();
+    net.until(() -> a.sees("b") == MemberStatus.FAILED, 40);
+    assertThat(a.engine.seemsIsolated()).isTrue();
+    assertThat(a.engine.catalog().service("web").isUnknown()).isTrue();
+    assertThat(a.engine.catalog().service("typo").isAbsent()).isTrue();
+    net.until(() -> a.engine.catalog().service("web").isAbsent(), 60);
   }
 
   @Test

@@ -49,7 +49,7 @@ class ChartFeaturesIT {
 
   /**
    * Verifies that a wrong gossip key stalls the rollout. An agent that simply finds no peers
-   * becomes ready after 20 s, but an agent rejected by its peers must never become ready.
+   * becomes ready after 10 s, but an agent rejected by its peers must never become ready.
    */
   private void stopRolloutWithWrongKey() {
     cluster.shell(
