@@ -15,7 +15,10 @@ tests:
       - {series: 'paceline_service_instances{job="east", instance="gone", service="mail", status="passing"}', values: 1 stale}
       - {series: 'paceline_service_instances{job="east", instance="gone", service="mail", status="warning"}', values: 0 stale}
       - {series: 'paceline_service_instances{job="east", instance="isolated", service="mail", status="passing"}', values: 1x8}
-      - {series: 'paceline_catalog_freshness{job="east", instance="isolated", state="stale"}', values: 0 1x7}
+      - {series: 'paceline_gossip_members{job="east", instance="isolated", status="alive"}', values: 4 1x7}
+      - {series: 'paceline_gossip_members{job="east", instance="a", status="alive"}', values: 4 2x7}
+      - {series: 'paceline_service_instances{job="east", instance="loading", service="mail", status="passing"}', values: 1x8}
+      - {series: 'paceline_catalog_freshness{job="east", instance="loading", state="stale"}', values: 0 1x7}
       - {series: 'paceline_catalog_freshness{job="east", instance="a", state="stale"}', values: 0x8}
     alert_rule_test:
       - {alertname: PacelineServiceDown, eval_time: 2m, exp_alerts: []}
@@ -55,16 +58,16 @@ tests:
   - name: a zone is lost with its targets, but not a single host, a scale-down or an isolated agent
     interval: 1m
     input_series:
-      - {series: 'paceline_gossip_members{job="east", instance="a", status="alive"}', values: 30 20x7}
-      - {series: 'paceline_gossip_members{job="east", instance="a", status="failed"}', values: 0 10x7}
+      - {series: 'paceline_gossip_members{job="east", instance="a", status="alive"}', values: 30 20x62}
+      - {series: 'paceline_gossip_members{job="east", instance="a", status="failed"}', values: 0 10x62}
       - {series: 'paceline_gossip_members{job="east", instance="lost", status="alive"}', values: 30 stale}
       - {series: 'paceline_gossip_members{job="east", instance="lost", status="failed"}', values: 0 stale}
       - {series: 'paceline_gossip_members{job="west", instance="a", status="alive"}', values: 29x8}
-      - {series: 'paceline_gossip_members{job="west", instance="a", status="failed"}', values: 1x8}
+      - {series: 'paceline_gossip_members{job="west", instance="a", status="failed"}', values: 0 1x7}
       - {series: 'paceline_gossip_members{job="west", instance="b", status="alive"}', values: 29x8}
-      - {series: 'paceline_gossip_members{job="west", instance="b", status="failed"}', values: 1x8}
+      - {series: 'paceline_gossip_members{job="west", instance="b", status="failed"}', values: 0 1x7}
       - {series: 'paceline_gossip_members{job="west", instance="isolated", status="alive"}', values: 1x8}
-      - {series: 'paceline_gossip_members{job="west", instance="isolated", status="failed"}', values: 29x8}
+      - {series: 'paceline_gossip_members{job="west", instance="isolated", status="failed"}', values: 0 29x7}
       - {series: 'paceline_gossip_members{job="north", instance="a", status="alive"}', values: 30 10x7}
       - {series: 'paceline_gossip_members{job="north", instance="a", status="failed"}', values: 0x8}
     alert_rule_test:
@@ -76,6 +79,7 @@ tests:
             exp_annotations:
               summary: 33.33% of the members in east have failed.
               runbook_url: docs/how-to/troubleshoot.md#pacelinemanymembersfailed
+      - {alertname: PacelineManyMembersFailed, eval_time: 62m, exp_alerts: []}
 
   - name: a file stays invalid, and another is corrected at once
     interval: 1m
@@ -214,17 +218,17 @@ tests:
               summary: c has hit a bug in Paceline since it started.
               runbook_url: docs/how-to/troubleshoot.md#pacelineinternalerror
 
-  - name: a failed member is one alert for its cluster, and one that left is none
+  - name: a failed member is one alert for its cluster, and one that left or failed long ago is none
     interval: 1m
     input_series:
-      - {series: 'paceline_gossip_members{node="a", job="east", status="failed"}', values: 1x12 0}
-      - {series: 'paceline_gossip_members{node="b", job="east", status="failed"}', values: 1x12 0}
-      - {series: 'paceline_gossip_members{node="c", job="west", status="failed"}', values: 0x13}
+      - {series: 'paceline_gossip_members{node="a", job="east", status="failed"}', values: 0 1x11 0}
+      - {series: 'paceline_gossip_members{node="b", job="east", status="failed"}', values: 0 1x11 0}
+      - {series: 'paceline_gossip_members{node="c", job="west", status="failed"}', values: 3x13}
       - {series: 'paceline_gossip_members{node="c", job="west", status="left"}', values: 2x13}
     alert_rule_test:
-      - {alertname: PacelineMembersFailed, eval_time: 9m, exp_alerts: []}
+      - {alertname: PacelineMembersFailed, eval_time: 10m, exp_alerts: []}
       - alertname: PacelineMembersFailed
-        eval_time: 10m
+        eval_time: 11m
         exp_alerts:
           - exp_labels: {severity: warning, job: east}
             exp_annotations:

@@ -7,12 +7,14 @@ groups:
     rules:
       # Several agents report each service. Instances that were deregistered, that are in maintenance, or whose member has left
       # are ignored, so a deployment or scale-down does not fire this alert. An isolated agent still counts its own instances,
-      # which no other host can discover, so only agents with an up-to-date catalog are considered.
+      # which no other host can discover, so agents that see at most half as many members as another agent are ignored.
       - alert: PacelineServiceDown
         expr: |
           max by (job, service) (
             sum by (job, instance, service) (paceline_service_instances{status=~"passing|warning"})
               unless on (job, instance) paceline_catalog_freshness{state!="current"} == 1
+              unless on (job, instance) 2 * paceline_gossip_members{status="alive"}
+                <= on (job) group_left max by (job) (paceline_gossip_members{status="alive"})
           ) == 0
           and max by (job, service) (paceline_service_instances{status=~"critical|lost"}) > 0
         for: 2m
@@ -91,8 +93,9 @@ groups:
 
   - name: paceline-gossip
     rules:
+      # A failed member stays listed for a day unless another member takes its address, so these two alerts count only recent failures.
       - alert: PacelineMembersFailed
-        expr: max by (job) (paceline_gossip_members{status="failed"}) > 0
+        expr: max by (job) (paceline_gossip_members{status="failed"} - min_over_time(paceline_gossip_members{status="failed"}[1h])) > 0
         for: 10m
         labels: {severity: warning}
         annotations:
@@ -103,8 +106,8 @@ groups:
       - alert: PacelineManyMembersFailed
         expr: |
           quantile by (job) (0.5,
-              sum by (job, instance) (paceline_gossip_members{status="failed"})
-            / sum by (job, instance) (paceline_gossip_members{status=~"alive|failed"})
+              (sum by (job, instance) (paceline_gossip_members{status="failed"}) - sum by (job, instance) (min_over_time(paceline_gossip_members{status="failed"}[1h])))
+            / (sum by (job, instance) (paceline_gossip_members{status=~"alive|failed"}) - sum by (job, instance) (min_over_time(paceline_gossip_members{status="failed"}[1h])))
           ) >= 0.2
         for: 3m
         labels: {severity: critical}
