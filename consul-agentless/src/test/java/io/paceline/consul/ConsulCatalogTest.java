@@ -32,16 +32,19 @@ final class ConsulCatalogTest {
   @BeforeEach
   void start() throws IOException {
     server = new ScriptedServer(ScriptedServer.always(200, ONE, "X-Consul-Index: 5"));
-    servers =
-        ConsulConnection.of(
-            LoadedConfig.builder(
-                    ConsulConfig.builder(server.address().toString()).maxStale(SHORT).build())
-                .connectTimeout(SHORT)
-                .requestTimeout(SHORT)
-                .blockingQueryWait(SHORT)
-                .bodyBytesMax(64 * 1024)
-                .build());
+    servers = connect(SHORT);
     catalog = servers.startCatalog();
+  }
+
+  private ConsulConnection connect(Duration maxStale) throws IOException {
+    return ConsulConnection.of(
+        LoadedConfig.builder(
+                ConsulConfig.builder(server.address().toString()).maxStale(maxStale).build())
+            .connectTimeout(SHORT)
+            .requestTimeout(SHORT)
+            .blockingQueryWait(SHORT)
+            .bodyBytesMax(64 * 1024)
+            .build());
   }
 
   @AfterEach
@@ -146,7 +149,9 @@ final class ConsulCatalogTest {
         (request, out) ->
             ScriptedServer.write(
                 out, 200, request.path().contains("datacenters") ? "[\"dc1\"]" : dump));
-    try (CatalogFront all = servers.startFullCatalog()) {
+    // Once the dump is stale, the service gets a query of its own, for which "[]" is valid.
+    try (ConsulConnection patient = connect(Duration.ofSeconds(30));
+        CatalogFront all = patient.startFullCatalog()) {
       ServiceView web = current(all, "web");
       assertThat(web.entries()).as("neither the invalid nor the imported instance").hasSize(1);
       for (String invalid : List.of("[]", "{}", dump.substring(0, 60))) {
