@@ -7,14 +7,11 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.consul.internal.client.ConsulToken;
 import io.paceline.consul.internal.client.LoadedConfig;
-import io.paceline.consul.internal.proxy.ForwardedRequest;
 import io.paceline.consul.internal.register.NodeDescription;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Map;
-import java.util.Optional;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,11 +26,6 @@ final class ConsulConfigTest {
     rejects("maxWatches (65)", () -> ConsulConfig.builder("a").maxWatches(65));
     rejects("server", ConsulConfig::of);
     rejects("keyFile", ConsulConfig.builder("a").certFile(Path.of("client.pem"))::build);
-    rejects(
-        "/v1/",
-        () ->
-            ForwardedRequest.of(
-                "GET", "/ui", Map.of(), name -> Optional.empty(), ConsulToken.NONE, Duration.ZERO));
   }
 
   @Test

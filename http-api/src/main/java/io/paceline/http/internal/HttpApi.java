@@ -15,7 +15,6 @@ import io.paceline.http.internal.blocking.BlockingQueries;
 import io.paceline.http.internal.blocking.RequestPool;
 import io.paceline.http.internal.blocking.Watchers;
 import io.paceline.http.internal.catalog.CatalogApi;
-import io.paceline.http.internal.catalog.FederatedReads;
 import io.paceline.http.internal.catalog.PacelineApi;
 import io.paceline.http.internal.changes.ChangesApi;
 import io.paceline.http.internal.checks.CheckTargets;
@@ -47,6 +46,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
@@ -135,6 +135,7 @@ public final class HttpApi implements HttpHandler {
     private Optional<DefaultGossipNode> gossip = Optional.empty();
     private Optional<PassThrough> passThrough = Optional.empty();
 
+    private Optional<Supplier<CompletionStage<Void>>> writtenToConsul = Optional.empty();
     private Optional<ConsulAcls> acls = Optional.empty();
 
     private Builder(CatalogFront catalog, ManagedRegistry registry, String node) {
@@ -183,11 +184,22 @@ public final class HttpApi implements HttpHandler {
     }
 
     /**
-     * Forwards key/value, session, transaction and prepared query requests to the Consul servers.
-     * By default, these endpoints return 501.
+     * Forwards the requests for Consul's API that the agent does not serve to the Consul servers.
+     * By default, they return 501.
      */
     public Builder passThrough(PassThrough value) {
       passThrough = Optional.of(value);
+      return this;
+    }
+
+    /**
+     * Leaves all of Consul's API except {@code /v1/agent/} to the {@link #passThrough}. By default,
+     * the catalog, health, status, event, coordinate and keyring endpoints are served locally.
+     *
+     * @param written waits until the servers have the changes made to the registry so far
+     */
+    public Builder catalogInConsul(Supplier<CompletionStage<Void>> written) {
+      writtenToConsul = Optional.of(written);
       return this;
     }
 
@@ -219,13 +231,14 @@ public final class HttpApi implements HttpHandler {
       agent.watch(blocking::onChange);
 
       LeaseApi leases = new LeaseApi(agent, acls.isPresent());
-      Router.Builder routes = Router.builder().afterWrite(catalog.source()::caughtUp);
+      Router.Builder routes = Router.builder().afterWrite(this::visibleToReads);
       if (passThrough.isPresent()) {
         passThrough.get().addTo(routes); // the servers enforce ACLs on these routes
       } else {
         new MissingStoreApi().addTo(routes);
+        UnsupportedApi.addServerRoutes(routes);
       }
-      UnsupportedApi.addTo(routes);
+      UnsupportedApi.addAgentRoutes(routes);
       if (acls.isPresent()) {
         ConsulAcls consul = acls.get();
         routes.wrapped(
@@ -237,39 +250,50 @@ public final class HttpApi implements HttpHandler {
       return new HttpApi(routes.build(), leases, acls);
     }
 
+    private CompletionStage<Void> visibleToReads() {
+      CompletionStage<Void> local = catalog.source().caughtUp();
+      return writtenToConsul
+          .map(written -> local.thenCompose(shown -> written.get()))
+          .orElse(local);
+    }
+
     /** Adds the endpoints that the agent serves locally instead of forwarding. */
     private void addOwnRoutes(
         Router.Builder routes, LocalAgent agent, BlockingQueries blocking, LeaseApi leases) {
       new RegistryApi(registry, node, datacenter, checkTargets, acls.isPresent()).addTo(routes);
       leases.addTo(routes);
       new AgentServiceApi(agent, blocking).addTo(routes);
-      UnaryOperator<HttpHandler> federated =
-          passThrough.isPresent()
-              ? new FederatedReads(agent, passThrough.get()::forward)
-              : UnaryOperator.identity();
-      routes.wrapped(
-          (path, permission, read) -> federated.apply(read),
-          new CatalogApi(agent, blocking)::addTo);
+      new PacelineApi(agent, blocking).addTo(routes);
       Watchers watchers = new Watchers(Watchers.PATIENCE);
       catalog.addReceiver(watchers::caughtUp);
-      routes.wrapped(
-          (path, permission, read) -> federated.apply(read),
-          new HealthApi(agent, blocking, watchers)::addTo);
-      new PacelineApi(agent, blocking).addTo(routes);
-
-      if (passThrough.isEmpty() || !passThrough.get().takesCatalogWrites()) {
+      HealthApi health = new HealthApi(agent, blocking, watchers);
+      health.addOwnRoutes(routes);
+      boolean replacesServers = writtenToConsul.isEmpty();
+      if (replacesServers) {
+        health.addTo(routes);
+        new CatalogApi(agent, blocking).addTo(routes);
         new CatalogWriteApi(agent).addTo(routes);
       }
       if (gossip.isPresent()) {
         DefaultGossipNode member = gossip.get();
         ConsulMemberView members = new ConsulMemberView(agent, /* server= */ passThrough.isEmpty());
         new SelfApi(agent, member, members, version, clientAddress).addTo(routes);
-        new MembersApi(agent, member, members).addTo(routes);
         new ClusterApi(member, datacenter).addTo(routes);
-        new KeyringApi(member, datacenter).addTo(routes);
-        new CoordinateApi(agent, member, blocking).addTo(routes);
-        new EventApi(agent, member, blocking).addTo(routes);
         new ChangesApi(member, catalog, RequestPool.EXECUTOR).addTo(routes);
+        MembersApi membership = new MembersApi(agent, member, members);
+        KeyringApi keyring = new KeyringApi(member, datacenter);
+        CoordinateApi coordinates = new CoordinateApi(agent, member, blocking);
+        EventApi events = new EventApi(agent, member, blocking);
+        membership.addTo(routes);
+        keyring.addOwnRoutes(routes);
+        coordinates.addOwnRoutes(routes);
+        events.addOwnRoutes(routes);
+        if (replacesServers) {
+          membership.addStatusRoutes(routes);
+          keyring.addTo(routes);
+          coordinates.addTo(routes);
+          events.addTo(routes);
+        }
       }
       moreRoutes.forEach(adder -> adder.accept(routes));
     }

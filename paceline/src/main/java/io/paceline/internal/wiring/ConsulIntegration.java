@@ -4,6 +4,7 @@ import io.paceline.catalog.internal.front.CatalogFront;
 import io.paceline.catalog.internal.source.CatalogSource;
 import io.paceline.catalog.internal.source.SourceListener;
 import io.paceline.catalog.registry.Acknowledgements;
+import io.paceline.common.internal.concurrent.Futures;
 import io.paceline.common.internal.concurrent.SharedThreads;
 import io.paceline.consul.internal.client.ConsulConnection;
 import io.paceline.consul.internal.client.DatacenterCheck;
@@ -44,6 +45,8 @@ public final class ConsulIntegration {
    * up to 30 services.
    */
   private static final Duration READ_DELAY = Duration.ofSeconds(2);
+
+  private static final Duration WRITE_PATIENCE = Duration.ofSeconds(1);
 
   private final ConsulRole config;
   private final Cluster members;
@@ -164,6 +167,17 @@ public final class ConsulIntegration {
     return sync.orElseThrow(
             () -> new IllegalStateException("this member does not register in Consul"))
         .accepted(id);
+  }
+
+  /**
+   * Waits briefly for the servers to store the local changes made so far. As with a Consul agent, a
+   * client can then read its registration back, but an outage does not fail it.
+   */
+  public CompletableFuture<Void> written() {
+    return sync.filter(running -> !ended)
+        .map(running -> running.acknowledged().thenAccept(outcome -> {}))
+        .map(written -> SharedThreads.completeAfter(WRITE_PATIENCE, written, null))
+        .orElse(Futures.DONE);
   }
 
   /** Replaces the metadata of this member's node in Consul, in the background. */

@@ -16,9 +16,9 @@ import io.paceline.gossip.internal.message.PeerAddress;
 import io.paceline.gossip.internal.transport.Faults;
 import io.paceline.http.internal.HttpApi;
 import io.paceline.http.internal.access.Permission;
+import io.paceline.http.internal.proxy.AgentNode;
 import io.paceline.http.internal.proxy.ConsulAcls;
 import io.paceline.http.internal.proxy.PassThrough;
-import io.paceline.http.internal.proxy.SessionNode;
 import io.paceline.http.internal.routing.Router;
 import io.paceline.http.internal.server.HttpSecurity;
 import io.paceline.http.internal.server.HttpServer;
@@ -261,8 +261,7 @@ public final class Agent implements AutoCloseable {
     }
     paceline
         .consul()
-        .ifPresent(
-            consul -> api.passThrough(passThrough(consul, checked)).acls(acls(consul, checked)));
+        .ifPresent(consul -> forward(api.acls(acls(consul, checked)), consul, checked));
     return api.build();
   }
 
@@ -274,20 +273,14 @@ public final class Agent implements AutoCloseable {
         new ConsulAcls(consul.servers(), checked.defaultToken(), config.showsConsul(), node));
   }
 
-  /**
-   * Creates the proxy to Consul. Catalog writes are forwarded only if this agent serves Consul's
-   * catalog.
-   */
-  private PassThrough passThrough(ConsulIntegration consul, CheckedOptions checked) {
-    ConsulRole config = checked.member().consul().orElseThrow();
-    Optional<SessionNode> sessionNode = consul.ownNode().map(SessionNode::new);
-    sessionNode.ifPresent(own -> consul.registerNode().thenRun(LoggedTask.of(own::onRegistered)));
-    boolean catalogWrites = config.showsConsul();
-    PassThrough passThrough =
-        parts.add(
-            new PassThrough(consul.servers(), checked.defaultToken(), catalogWrites, sessionNode));
-    passThrough.warmUp();
-    return passThrough;
+  private static void forward(
+      HttpApi.Builder api, ConsulIntegration consul, CheckedOptions checked) {
+    Optional<AgentNode> node = consul.ownNode().map(AgentNode::new);
+    node.ifPresent(own -> consul.registerNode().thenRun(LoggedTask.of(own::onRegistered)));
+    api.passThrough(new PassThrough(consul.servers(), checked.defaultToken(), node));
+    if (consul.catalog().isPresent()) {
+      api.catalogInConsul(consul::written);
+    }
   }
 
   private List<Metric> otherMetrics() {

@@ -23,7 +23,7 @@ final class EventCommand implements Runnable {
 
   @Override
   public void run() {
-    String path = "/v1/event/fire/" + AgentClient.encode(name);
+    String path = "/v1/paceline/event/" + AgentClient.encode(name);
     String json = agent.client().put(path, payload);
     agent.print(json, answer -> "sent " + name);
   }

@@ -66,7 +66,7 @@ final class KeysCommand implements Runnable {
   @Override
   public void run() {
     if (action.equals("list")) {
-      agent.print(agent.client().get("/v1/operator/keyring?reveal=" + reveal), KeysCommand::table);
+      agent.print(agent.client().get("/v1/paceline/keyring?reveal=" + reveal), KeysCommand::table);
       warnOfFailedMembers();
       return;
     }
@@ -78,7 +78,7 @@ final class KeysCommand implements Runnable {
     for (Bytes key : keys()) {
       JsonObject body = new JsonObject();
       body.addProperty("Key", Base64.getEncoder().encodeToString(key.toByteArray()));
-      agent.client().request(method, "/v1/operator/keyring", body.toString());
+      agent.client().request(method, "/v1/paceline/keyring", body.toString());
       if (!agent.json()) {
         System.out.println("done: " + action + " key " + KeyFingerprint.of(key));
       }

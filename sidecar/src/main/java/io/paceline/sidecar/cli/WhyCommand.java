@@ -49,7 +49,7 @@ final class WhyCommand implements Runnable {
       return;
     }
     ServiceDiagnosis diagnosis =
-        ServiceDiagnosis.of(name, overview, () -> client.get("/v1/health/service/" + encoded));
+        ServiceDiagnosis.of(name, overview, () -> client.get("/v1/paceline/health/" + encoded));
     agent.print(diagnosis.toJson(), json -> ofAgent(overview) + diagnosis.toText());
   }
 

@@ -49,7 +49,7 @@ export class Seen {
   }
 
   coordinates() {
-    const all = this.read('/v1/coordinate/nodes', period());
+    const all = this.read('/v1/paceline/coordinates', period());
     return new Map(Array.isArray(all) ? all.map(({ Node: name, Coord }) => [name, Coord]) : []);
   }
 
@@ -247,7 +247,7 @@ export function service(seen, { name }) {
   if (found.status === 'down') {
     return [title, el('p', { class: 'sums' }, 'No instances left: ', lastSeen(found)), names];
   }
-  const health = seen.readNow(`/v1/health/service/${encodeURIComponent(name)}`);
+  const health = seen.readNow(`/v1/paceline/health/${encodeURIComponent(name)}`);
   const entry = ({ node, name: id }) => health.find(({ Node: { Node: at }, Service: { ID } }) => at === node && ID === id);
   const weights = (one) => {
     const { Passing = 1, Warning = 1 } = entry(one)?.Service.Weights ?? {};

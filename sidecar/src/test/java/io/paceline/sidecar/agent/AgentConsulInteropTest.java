@@ -55,9 +55,18 @@ class AgentConsulInteropTest {
     return get(agent, "/metrics");
   }
 
-  /** Returns the HTTP API's view of a service. */
+  /** Returns what Consul's API says about a service, without the indentation of a dev server. */
   private static String curl(Agent agent, String service) throws Exception {
-    return get(agent, "/v1/health/service/" + service);
+    return compact(agent, "/v1/health/service/" + service);
+  }
+
+  private static String compact(Agent agent, String path) throws Exception {
+    return get(agent, path).replaceAll("\\n\\s*|(?<=\":) ", "");
+  }
+
+  /** Returns the agent's own view of a service. */
+  private static String view(Agent agent, String service) throws Exception {
+    return get(agent, "/v1/paceline/health/" + service);
   }
 
   private static String get(Agent agent, String path) throws Exception {
@@ -177,6 +186,7 @@ class AgentConsulInteropTest {
       consul.put("/v1/catalog/deregister", "{\"Node\":\"brief\"}");
 
       awaitTrue(() -> curl(agent, "brief?passing").equals("[]"));
+      awaitTrue(() -> view(agent, "brief?passing").equals("[]"));
       assertThat(dig(agent, "+comments", "brief.service.consul", "A")).contains("NXDOMAIN");
     }
   }
@@ -210,12 +220,12 @@ class AgentConsulInteropTest {
       assertHealthFollowsCalls(agent);
 
       put(agent, "service/register", web.formatted(",'Drain':'1h'"));
-      assertThat(curl(agent, "web")).contains("DrainingUntil");
+      assertThat(view(agent, "web")).contains("DrainingUntil");
       put(agent, "service/deregister/web", "");
-      assertThat(curl(agent, "web")).isEqualTo("[]");
+      assertThat(view(agent, "web")).isEqualTo("[]");
 
       put(agent, "service/register", "{'ID':'web','Name':'later','Port':666}");
-      assertThat(curl(agent, "later") + curl(agent, "web"))
+      assertThat(view(agent, "later") + view(agent, "web"))
           .as("Consul has not authorized it")
           .doesNotContain("\"Port\":666");
     }
@@ -233,7 +243,7 @@ class AgentConsulInteropTest {
   private static void assertHealthAfter(Agent agent, String call, boolean passing)
       throws Exception {
     put(agent, call, "");
-    assertThat(curl(agent, "web?passing").contains("\"Port\":85"))
+    assertThat(view(agent, "web?passing").contains("\"Port\":85"))
         .as("HTTP after %s", call)
         .isEqualTo(passing);
     assertThat(dig(agent, "web").lines()).as("DNS after %s", call).hasSize(passing ? 1 : 0);
@@ -245,10 +255,10 @@ class AgentConsulInteropTest {
     try (Agent agent = Agents.start(name, "--consul " + consul.http())) {
       register(agent, name, 87);
       awaitTrue(() -> get(agent, "/v1/catalog/nodes").contains("paceline-" + name));
-      assertThat(get(agent, "/v1/catalog/nodes")).doesNotContain("\"Node\":\"" + name);
+      assertThat(compact(agent, "/v1/catalog/nodes")).doesNotContain("\"Node\":\"" + name);
       for (String node : List.of(name, "paceline-" + name)) {
-        awaitTrue(() -> get(agent, "/v1/catalog/node/" + node).contains("\"Port\":87"));
-        assertThat(get(agent, "/v1/health/node/" + node)).contains("\"CheckID\":\"serfHealth\"");
+        awaitTrue(() -> compact(agent, "/v1/catalog/node/" + node).contains("\"Port\":87"));
+        assertThat(get(agent, "/v1/health/node/" + node)).contains(name + ":liveness");
       }
     }
   }
@@ -263,7 +273,7 @@ class AgentConsulInteropTest {
         """);
     try (Agent agent = Agents.start("lister", "--consul " + consul.http())) {
       awaitTrue(() -> get(agent, "/v1/catalog/nodes").contains("bastion"));
-      assertThat(get(agent, "/v1/health/state/critical"))
+      assertThat(compact(agent, "/v1/health/state/critical"))
           .contains("\"Node\":\"bastion\",\"CheckID\":\"disk\"", "disk full");
     }
   }
@@ -294,7 +304,7 @@ class AgentConsulInteropTest {
       far.put(
           "/v1/catalog/register",
           "{\"Node\":\"f\",\"Address\":\"10.2.0.1\",\"Service\":{\"Service\":\"far\",\"Port\":72}}");
-      awaitTrue(() -> get(agent, "/v1/catalog/datacenters").equals("[\"dc1\",\"dc2\"]"));
+      awaitTrue(() -> compact(agent, "/v1/catalog/datacenters").equals("[\"dc1\",\"dc2\"]"));
       awaitTrue(() -> curl(agent, "far?dc=dc2").contains("10.2.0.1"));
       awaitTrue(
           () -> dig(agent, "+short", "far.service.dc2.consul", "SRV").contains("72 f.node.dc2."));

@@ -19,7 +19,6 @@ import io.paceline.testing.Secrets;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -30,7 +29,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -96,7 +94,7 @@ class PassThroughInteropTest {
   }
 
   @Test
-  void own_responses_state_the_servers_policy_and_hide_filtering_from_anonymous_callers() {
+  void responses_state_the_servers_policy_and_hide_filtering_from_anonymous_callers() {
     String path = "health/service/consul";
     await().until(() -> asRoot("GET", path, "").body().contains("\"Service\""));
     HttpResponse<String> anonymous = send(request(agent, "GET", path, ""));
@@ -107,7 +105,7 @@ class PassThroughInteropTest {
   }
 
   @Test
-  void large_binary_value_is_streamed_unchanged() {
+  void large_binary_value_is_relayed_unchanged() {
     StringBuilder value = new StringBuilder();
     IntStream.range(0, 500_000).forEach(i -> value.append((char) (i % 251)));
     String key = "kv/a%20b/%C3%A4+%3F";
@@ -115,7 +113,6 @@ class PassThroughInteropTest {
 
     HttpResponse<String> read = asRoot("GET", key + "?raw", "");
     assertThat(read.body()).isEqualTo(value.toString());
-    assertThat(read.headers().allValues("Transfer-Encoding")).containsExactly("chunked");
     assertThat(read.headers().allValues("X-Consul-Default-Acl-Policy")).containsExactly("deny");
 
     asRoot("DELETE", key, "");
@@ -363,14 +360,18 @@ class PassThroughInteropTest {
     breaking.createContext(
         "/v1/kv/",
         exchange -> {
-          exchange.sendResponseHeaders(200, 200_000);
-          exchange.getResponseBody().write(new byte[100_000]);
+          boolean streamed = exchange.getRequestURI().getPath().endsWith("huge");
+          exchange.sendResponseHeaders(200, 100 << 20);
+          for (int i = 0; i < (streamed ? 700 : 1); i++) {
+            exchange.getResponseBody().write(new byte[100_000]);
+          }
           throw new IOException("closes the connection");
         });
     breaking.start();
     try (Agent relay =
         Agents.start("relay", "--consul 127.0.0.1:" + breaking.getAddress().getPort())) {
-      assertThatThrownBy(() -> send(request(relay, "GET", "kv/k?raw", "")))
+      assertThat(send(request(relay, "GET", "kv/k?raw", "")).statusCode()).isEqualTo(500);
+      assertThatThrownBy(() -> send(request(relay, "GET", "kv/huge?raw", "")))
           .hasCauseInstanceOf(IOException.class);
     } finally {
       breaking.stop(0);
@@ -378,28 +379,62 @@ class PassThroughInteropTest {
   }
 
   @Test
-  void clients_that_disconnect_free_their_blocking_queries() throws IOException {
-    String watch = "kv/never?index=999999&token=" + ROOT;
-    Callable<Integer> status = () -> asRoot("GET", watch + "&wait=1ms", "").statusCode();
-    List<Socket> clients = new ArrayList<>();
-    await()
-        .pollInterval(Duration.ofMillis(1))
-        .until(
-            () -> {
-              Socket client =
-                  new Socket(agent.httpAddress().getAddress(), agent.httpAddress().getPort());
-              clients.add(client);
-              client
-                  .getOutputStream()
-                  .write(
-                      ("GET /v1/" + watch + " HTTP/1.1\r\nHost: localhost\r\n\r\n")
-                          .getBytes(ISO_8859_1));
-              return clients.size() > 150 && status.call() == 429;
-            });
-    for (Socket client : clients) {
-      client.close();
+  @Promise("A9")
+  void more_blocking_queries_than_a_server_has_connections_all_see_their_change() {
+    IntStream.range(0, 250).forEach(i -> asRoot("PUT", "kv/many/" + i, "old"));
+    String index =
+        asRoot("GET", "kv/many/249", "").headers().firstValue("X-Consul-Index").orElseThrow();
+    List<CompletableFuture<HttpResponse<String>>> watchers = new ArrayList<>();
+    for (int i = 0; i < 250; i++) {
+      String watch = "kv/many/%d?raw&index=%s&token=%s".formatted(i, index, ROOT);
+      watchers.add(
+          Http.CLIENT.sendAsync(
+              request(agent, "GET", watch, "").build(), HttpResponse.BodyHandlers.ofString()));
     }
-    await().until(() -> status.call() == 404);
+
+    for (int i = 0; i < watchers.size(); i++) {
+      assertThat(asRoot("PUT", "kv/many/" + i, "new").body()).startsWith("true");
+    }
+
+    assertThat(watchers).allSatisfy(one -> assertThat(one.join().body()).isEqualTo("new"));
+  }
+
+  @Test
+  void status_and_operator_endpoints_are_those_of_the_servers() throws Exception {
+    for (String path : List.of("status/leader", "status/peers", "operator/raft/configuration")) {
+      assertThat(asRoot("GET", path, "").body()).isEqualTo(consul.get("/v1/" + path));
+    }
+    assertThat(asRoot("GET", "acl/token/self", "").body()).contains(ROOT);
+    assertThat(
+            asRoot("GET", "catalog/nodes?consistent", "")
+                .headers()
+                .firstValue("X-Consul-Effective-Consistency"))
+        .contains("consistent");
+    assertThat(
+            asRoot("GET", "catalog/nodes", "")
+                .headers()
+                .firstValue("X-Consul-Effective-Consistency"))
+        .contains("stale");
+  }
+
+  @Test
+  @Promise("A9")
+  void last_response_is_served_while_the_servers_are_down() throws Exception {
+    ConsulProcess server = ConsulProcess.startDev();
+    try (Agent cached = Agents.start("cached", "--consul " + server.http())) {
+      HttpRequest.Builder read = request(cached, "GET", "catalog/service/consul", "");
+      String body = send(read).body();
+
+      server.close();
+
+      HttpResponse<String> stale = send(read);
+      assertThat(stale.body()).isEqualTo(body).contains("ServicePort");
+      assertThat(stale.headers().firstValue("X-Paceline-Stale")).contains("true");
+      assertThat(send(request(cached, "GET", "catalog/service/consul?consistent", "")).statusCode())
+          .isEqualTo(500);
+    } finally {
+      server.close();
+    }
   }
 
   @Test
@@ -424,14 +459,15 @@ class PassThroughInteropTest {
   }
 
   @Test
-  void own_instance_in_consuls_catalog_shows_its_newest_output() {
+  void own_instance_is_found_under_the_agents_name_and_its_own_view_has_the_newest_output() {
     asRoot(
         "PUT",
         "agent/service/register",
         "{'Name':'web','Check':{'CheckID':'c','TTL':'1h','Status':'passing'}}".replace('\'', '"'));
-    await().until(() -> asRoot("GET", "health/checks/web", "").body().contains("paceline-full"));
+    await().until(() -> asRoot("GET", "catalog/node/full", "").body().contains("\"web\""));
+    await().until(() -> asRoot("GET", "paceline/health/web", "").body().contains("paceline-full"));
     asRoot("PUT", "agent/check/pass/c?note=newest", "");
-    assertThat(asRoot("GET", "health/checks/web", "").body()).contains("newest");
+    assertThat(asRoot("GET", "paceline/health/web", "").body()).contains("newest");
   }
 
   @Test

@@ -12,7 +12,8 @@ import java.io.IOException;
  * the agent API are managed in this process, which runs the checks and updates the servers' catalog
  * in the background. All other requests go to the servers, with failover and TLS. Catalog and
  * health reads use stale mode unless they specify {@code CONSISTENT}, so they work even when Consul
- * has no leader.
+ * has no leader. If the servers fail, such a read returns its last result, with {@code
+ * isConsulKnownLeader()} false and its age in {@code getConsulLastContact()}.
  *
  * <p>Thread-safe. As in the Ecwid library, calls block and throw {@code OperationException} on an
  * error status or {@code TransportException} if no server responds.

@@ -6,6 +6,7 @@ import io.paceline.catalog.Bytes;
 import io.paceline.catalog.internal.registry.LocalRegistry;
 import io.paceline.consul.internal.client.ConsulConnection;
 import io.paceline.consul.internal.client.LoadedConfig;
+import io.paceline.consul.internal.client.RelayedResponse;
 import io.paceline.consul.internal.register.NodeDescription;
 import io.paceline.http.internal.HttpApi;
 import io.paceline.http.internal.access.Permission;
@@ -30,7 +31,6 @@ final class InProcessAgent implements AutoCloseable {
 
   private static final int SERF_ALIVE = 1;
 
-  private final LoadedConfig config;
   private final ConsulConnection servers;
   private final PassThrough proxy;
   private final CatalogNode node;
@@ -38,9 +38,8 @@ final class InProcessAgent implements AutoCloseable {
   private final Router local;
 
   InProcessAgent(LoadedConfig config, Function<String, NodeDescription> nodeForService) {
-    this.config = config;
     servers = ConsulConnection.of(config);
-    proxy = new PassThrough(servers, config.token(), true, Optional.empty());
+    proxy = new PassThrough(servers, config.token(), Optional.empty());
     node = new CatalogNode(servers, nodeForService);
     registry = LocalRegistry.of(LOCAL, node, new NettyProber(LOCAL, CheckTargets.ANYWHERE::admits));
     node.useTokensOf(registry);
@@ -57,39 +56,28 @@ final class InProcessAgent implements AutoCloseable {
             .build();
   }
 
+  int bodyBytesMax() {
+    return servers.group().config().bodyBytesMax();
+  }
+
   /** Handles a request. Canceling the future aborts the request if it was forwarded. */
-  CompletableFuture<HttpReply> handle(HttpCall call) {
-    return switch (call.path()) {
-      case "/v1/agent/members" -> forward(call);
-      case "/v1/agent/self" -> forward(call).thenApply(this::self);
-      default ->
-          call.path().startsWith("/v1/agent/")
-              ? local.handle(call).toCompletableFuture()
-              : forward(preferStale(call));
-    };
-  }
-
-  private CompletableFuture<HttpReply> forward(HttpCall call) {
-    return proxy.fetch(call, config.bodyBytesMax());
-  }
-
-  /**
-   * Adds {@code ?stale} to catalog and health reads so that they work without a leader (Consul:
-   * {@code discovery_max_stale}). Other reads are left alone, because locks need up-to-date data.
-   */
-  private static HttpCall preferStale(HttpCall call) {
-    boolean discovery =
-        call.path().startsWith("/v1/catalog/") || call.path().startsWith("/v1/health/");
-    if (!discovery || !call.method().equals("GET")) {
-      return call;
+  CompletableFuture<RelayedResponse> handle(HttpCall call) {
+    if (call.path().equals("/v1/agent/self")) {
+      return proxy.send(call).thenApply(this::self);
+    }
+    if (call.path().startsWith("/v1/agent/") && !call.path().equals("/v1/agent/members")) {
+      return local.handle(call).thenApply(InProcessAgent::response).toCompletableFuture();
     }
     // Ecwid lowercases the mode in the default locale, which produces a dotless i in Turkish.
-    boolean consistent = call.has("consistent") || call.has("consıstent");
-    return call.withParameter(consistent ? "consistent" : "stale", "");
+    return proxy.send(call.has("consıstent") ? call.withParameter("consistent", "") : call);
+  }
+
+  private static RelayedResponse response(HttpReply reply) {
+    return new RelayedResponse(reply.status(), reply.headers(), reply.body(), Optional.empty());
   }
 
   /** Combines a server's datacenter and version with the local node's name and address. */
-  private HttpReply self(HttpReply ofServer) {
+  private RelayedResponse self(RelayedResponse ofServer) {
     if (ofServer.status() != 200) {
       return ofServer;
     }
@@ -107,14 +95,13 @@ final class InProcessAgent implements AutoCloseable {
                     "NodeName",
                     own.node()),
             "Member", Map.of("Name", own.node(), "Addr", own.address(), "Status", SERF_ALIVE));
-    return HttpReply.json(Bytes.utf8(GsonFactory.getGson().toJson(self)));
+    return response(HttpReply.json(Bytes.utf8(GsonFactory.getGson().toJson(self))));
   }
 
   @Override
   public void close() {
     registry.close();
     node.close();
-    proxy.close();
     servers.close();
   }
 }

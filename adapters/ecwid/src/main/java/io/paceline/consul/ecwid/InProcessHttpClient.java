@@ -3,8 +3,10 @@ package io.paceline.consul.ecwid;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.paceline.catalog.Bytes;
+import io.paceline.consul.internal.client.RelayedResponse;
+import io.paceline.consul.internal.client.RelayedResponse.BodyStream;
 import io.paceline.http.internal.routing.HttpCall;
-import io.paceline.http.internal.routing.HttpReply;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.URI;
@@ -46,9 +48,9 @@ final class InProcessHttpClient extends CloseableHttpClient {
   @Override
   protected CloseableHttpResponse doExecute(
       HttpHost target, HttpRequest request, HttpContext context) throws IOException {
-    CompletableFuture<HttpReply> reply = agent.handle(call(request));
+    CompletableFuture<RelayedResponse> reply = agent.handle(call(request));
     try {
-      return new Response(reply.get());
+      return new Response(reply.get(), body(reply.get()));
     } catch (ExecutionException e) {
       throw new IOException(e.getCause());
     } catch (InterruptedException e) {
@@ -56,6 +58,28 @@ final class InProcessHttpClient extends CloseableHttpClient {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("interrupted while waiting for Consul");
     }
+  }
+
+  private byte[] body(RelayedResponse response)
+      throws IOException, ExecutionException, InterruptedException {
+    if (response.stream().isEmpty()) {
+      return response.body().toByteArray();
+    }
+    int bodyBytesMax = agent.bodyBytesMax();
+    BodyStream stream = response.stream().get();
+    ByteArrayOutputStream body = new ByteArrayOutputStream();
+    try {
+      for (Bytes part = stream.next().get(); !part.isEmpty(); part = stream.next().get()) {
+        if (part.size() > bodyBytesMax - body.size()) {
+          throw new IOException(
+              "the response of Consul exceeds the limit of " + bodyBytesMax + " bytes");
+        }
+        body.writeBytes(part.toByteArray());
+      }
+    } finally {
+      stream.cancel();
+    }
+    return body.toByteArray();
   }
 
   private static HttpCall call(HttpRequest request) throws IOException {
@@ -94,13 +118,13 @@ final class InProcessHttpClient extends CloseableHttpClient {
 
   /** An in-memory response. */
   private static final class Response extends BasicHttpResponse implements CloseableHttpResponse {
-    Response(HttpReply reply) {
+    Response(RelayedResponse reply, byte[] body) {
       super(
           HttpVersion.HTTP_1_1,
           reply.status(),
           EnglishReasonPhraseCatalog.INSTANCE.getReason(reply.status(), Locale.ROOT));
       reply.headers().forEach(this::addHeader);
-      setEntity(new ByteArrayEntity(reply.body().toByteArray()));
+      setEntity(new ByteArrayEntity(body));
     }
 
     @Override

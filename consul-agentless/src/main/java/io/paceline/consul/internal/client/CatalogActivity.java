@@ -27,7 +27,7 @@ public final class CatalogActivity {
   private long index; // 0 if unknown
   private long changedAt;
 
-  CatalogActivity(ServerGroup servers, Runnable onChange) {
+  public CatalogActivity(ServerGroup servers, Runnable onChange) {
     this.servers = servers;
     this.onChange = onChange;
   }
@@ -52,7 +52,7 @@ public final class CatalogActivity {
   }
 
   /** Reads the index or waits for it to change, unless such a request is already in flight. */
-  void poll(ConsulAddress server) {
+  public void poll(ConsulAddress server) {
     if (quiet && !blocking.isOpen()) {
       block(server);
     } else if (!quiet && !request.isOpen()) {
@@ -116,7 +116,8 @@ public final class CatalogActivity {
     index = 0;
   }
 
-  void abort() {
+  /** Like {@link #reset}, but also aborts the blocking query. */
+  public void abort() {
     reset();
     blocking.cancel();
   }

@@ -152,16 +152,15 @@ public record ConsulRequest(
     if (isBlocking()) {
       return Pool.WATCHES;
     }
-    // Lease renewals are long polls too. They can borrow the FORWARDED pool, because only
-    // non-agents renew leases and they have no other use for that pool.
-    return query.containsKey("wait") ? Pool.FORWARDED : Pool.CONTROL;
+    // Only lease renewals wait without an index.
+    return query.containsKey("wait") ? Pool.LEASES : Pool.CONTROL;
   }
 
   public WireRequest toWire() {
     return new WireRequest(
         method.name(),
         target(),
-        Map.of(),
+        Map.of("Accept-Encoding", "gzip"),
         Optional.of(token).filter(ConsulToken::isPresent),
         Bytes.utf8(body),
         deadline,

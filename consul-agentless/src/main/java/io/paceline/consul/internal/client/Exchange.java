@@ -64,7 +64,7 @@ final class Exchange {
             });
   }
 
-  String timeoutMessage() {
+  private String timeoutMessage() {
     return server + ": no response within " + DisplayText.of(request.deadline());
   }
 

@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,6 +65,7 @@ public final class HttpTransport implements AutoCloseable {
   // Confined to the event loop.
   private final Map<Route, ConnectionPool> pools = new HashMap<>();
   private final AtomicBoolean pipelining = new AtomicBoolean(true);
+  private final AtomicLong relayedBytes = new AtomicLong();
   private final Set<Exchange> exchanges = new LinkedHashSet<>();
 
   /** Creates the client. Its thread starts with the first request. */
@@ -89,22 +91,17 @@ public final class HttpTransport implements AutoCloseable {
    */
   public CompletableFuture<ConsulResponse> fetch(ConsulAddress server, ConsulRequest request) {
     Buffer buffer = new Buffer();
-    Exchange exchange = newExchange(server, request.toWire(), buffer);
-    buffer.response.whenComplete(
-        (response, failure) -> {
-          if (buffer.response.isCancelled()) {
-            onLoop(exchange::cancel);
-          }
-        });
-    start(exchange);
-    return buffer.response;
+    return start(new Exchange(loop, server, request.toWire(), buffer), buffer.response);
   }
 
-  /** Sends a request and streams the response. */
-  StreamedResponse open(ConsulAddress server, WireRequest request) {
-    StreamedResponse response = new StreamedResponse(this, server, request);
-    start(response.exchange());
-    return response;
+  /** Like {@link #fetch}, but for a forwarded request, whose response may have any length. */
+  CompletableFuture<RelayedResponse> relay(ConsulAddress server, WireRequest request) {
+    RelayReceiver receiver = new RelayReceiver(this, relayedBytes);
+    return start(new Exchange(loop, server, request, receiver), receiver.response);
+  }
+
+  Duration requestTimeout() {
+    return config.requestTimeout();
   }
 
   /** Looks up the addresses of a host, without blocking. */
@@ -120,14 +117,17 @@ public final class HttpTransport implements AutoCloseable {
     return e.getCause() instanceof Exchange.NotSentException;
   }
 
-  Exchange newExchange(ConsulAddress server, WireRequest request, Exchange.Receiver receiver) {
-    return new Exchange(loop, server, request, receiver);
-  }
-
-  private void start(Exchange exchange) {
+  private <T> CompletableFuture<T> start(Exchange exchange, CompletableFuture<T> response) {
+    response.whenComplete(
+        (received, failure) -> {
+          if (response.isCancelled()) {
+            onLoop(exchange::cancel);
+          }
+        });
     if (!onLoop(() -> dispatch(exchange))) {
       exchange.receiver.onFailure(new ConsulException(Kind.CANCELLED, "closed"));
     }
+    return response;
   }
 
   /**

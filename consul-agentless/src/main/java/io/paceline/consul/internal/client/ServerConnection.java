@@ -20,7 +20,6 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.paceline.consul.ConsulException;
 import io.paceline.consul.ConsulException.Kind;
-import io.paceline.consul.internal.client.WireRequest.Pool;
 import io.paceline.consul.internal.client.WireRequest.Reuse;
 import java.io.IOException;
 import java.time.Duration;
@@ -145,10 +144,6 @@ final class ServerConnection extends SimpleChannelInboundHandler<HttpObject> {
     HttpHeaders headers = message.headers();
     headers.set("Host", exchange.server.hostHeader());
     headers.set("User-Agent", "paceline");
-    if (request.pool() != Pool.FORWARDED) {
-      // Forwarded requests skip gzip: their responses are usually tiny, so it only adds latency.
-      headers.set("Accept-Encoding", "gzip");
-    }
     request.headers().forEach(headers::set);
     exchange.server.authorization().ifPresent(value -> headers.set("Authorization", value));
     String secret = request.token().orElse(config.token()).secret();

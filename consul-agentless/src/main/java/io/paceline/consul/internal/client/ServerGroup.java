@@ -47,6 +47,8 @@ public final class ServerGroup implements AutoCloseable {
 
   private static final Pattern UNKNOWN_FIELD = Pattern.compile("unknown field \"([^\"]{1,64})\"");
 
+  private static final String TOO_MANY_CONNECTIONS = "too many concurrent connections";
+
   private final ServerKind kind;
   private final LoadedConfig config;
   // Only needed to forward requests, so it is null in simulations.
@@ -250,7 +252,7 @@ public final class ServerGroup implements AutoCloseable {
   }
 
   /** Returns the server that {@link #send} tries first. Call it on the driver thread. */
-  ConsulAddress current() {
+  public ConsulAddress current() {
     List<ConsulAddress> available = order(null);
     if (lastUsed == null || !available.contains(lastUsed)) {
       use(available.get(0));
@@ -392,35 +394,30 @@ public final class ServerGroup implements AutoCloseable {
   }
 
   /**
-   * Forwards a request to the given server without failover and blocks until {@code reader} has
-   * consumed the response. The reader is called for any status code.
-   *
-   * @param cancellation aborts the request when completed
+   * Forwards a request to this server only. Any response is a success, except the one with which a
+   * server rejects a connection without reading the request. Call it on the driver thread.
    */
-  public <T> T stream(
-      ConsulAddress server,
-      WireRequest request,
-      CompletableFuture<?> cancellation,
-      ResponseReader<T> reader)
-      throws ConsulException {
+  public Pending<RelayedResponse> relay(ConsulAddress server, WireRequest request) {
     requests.increment();
-    driver.execute(() -> refreshNames(false));
-    StreamedResponse response = requireNonNull(transport).open(route(server), request);
-    cancellation.whenComplete((value, failure) -> response.close());
-    try {
-      return response.read(
-          (status, headers, body) -> {
-            onSuccess(server);
-            return reader.read(status, headers, body);
-          });
-    } catch (ConsulException e) {
-      // Don't blame the server once the headers have arrived, because the reader may have caused
-      // the failure.
-      if (!response.hasHead() && isServersFault(e)) {
-        onFailure(server, e);
-      }
-      throw e;
-    }
+    refreshNames(false);
+    return ThreadDriver.onDriver(driver, requireNonNull(transport).relay(route(server), request))
+        .map(
+            response -> {
+              if (response.status() == 429
+                  && response.body().utf8().contains(TOO_MANY_CONNECTIONS)) {
+                throw new ConsulException(Kind.RATE_LIMITED, server + ": " + TOO_MANY_CONNECTIONS);
+              }
+              onSuccess(server);
+              return response;
+            })
+        .recover(
+            e -> {
+              if (isServersFault(e)) {
+                onFailure(server, e);
+              }
+              watches.onFailure(e);
+              throw e;
+            });
   }
 
   public static ConsulException refusal(

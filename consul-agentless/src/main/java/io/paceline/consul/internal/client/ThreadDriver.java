@@ -57,16 +57,20 @@ final class ThreadDriver implements ConsulDriver {
 
   @Override
   public Pending<ConsulResponse> send(ConsulAddress server, ConsulRequest request) {
-    Pending<ConsulResponse> result = new Pending<>();
-    CompletableFuture<ConsulResponse> response = transport.fetch(server, request);
+    return onDriver(this, transport.fetch(server, request));
+  }
+
+  /** Adapts a response from the transport, so that it arrives on the driver thread. */
+  static <T> Pending<T> onDriver(ConsulDriver driver, CompletableFuture<T> response) {
+    Pending<T> result = new Pending<>();
     result.onCancel(() -> response.cancel(false));
     response.whenComplete(
         (received, failure) -> {
           if (failure == null) {
-            execute(() -> result.complete(received));
+            driver.execute(() -> result.complete(received));
             // Any other exception means that the request was canceled.
           } else if (failure instanceof ConsulException e) {
-            execute(() -> result.fail(e));
+            driver.execute(() -> result.fail(e));
           }
         });
     return result;

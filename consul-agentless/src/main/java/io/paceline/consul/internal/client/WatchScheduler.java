@@ -8,6 +8,7 @@ import java.util.EnumMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -72,6 +73,7 @@ public final class WatchScheduler {
    */
   private final Map<Reuse, Lane> lanes = new EnumMap<>(Reuse.class);
 
+  private int lent; // the number of watches that forwarded queries are using
   private long displacedAt;
   private @Nullable ConsulAddress probed;
   private Duration round = Duration.ofSeconds(10);
@@ -162,7 +164,7 @@ public final class WatchScheduler {
     read.result.onCancel(() -> withdraw(read));
     if (request.index() == 0) {
       enqueue(read);
-    } else if (held.size() < budget.watches()) {
+    } else if (held.size() < slots()) {
       hold(read);
     } else {
       park(read);
@@ -184,7 +186,7 @@ public final class WatchScheduler {
     probed = server;
     round = interval;
     activity.onProbe(index);
-    if (!held.isEmpty() || !parked.isEmpty()) {
+    if (!held.isEmpty() || !parked.isEmpty() || lent > 0) {
       budget.refresh(server);
     }
   }
@@ -194,7 +196,35 @@ public final class WatchScheduler {
    * clients could use.
    */
   public boolean holdsMany() {
-    return !agents && held.size() > 3;
+    return !agents && held.size() + lent > 3;
+  }
+
+  /** Returns the server that was in contact with a leader when it was last probed. */
+  public Optional<ConsulAddress> probed() {
+    return Optional.ofNullable(probed);
+  }
+
+  /** Lends a spare watch to a forwarded query, and returns false if there is none. */
+  public boolean lend() {
+    budget.refresh(probed().orElseGet(servers::current));
+    boolean spare = held.size() < slots();
+    lent += spare ? 1 : 0;
+    return spare;
+  }
+
+  /** Takes back a watch. This process's own parked queries have the first claim to it. */
+  public void takeBack() {
+    lent--;
+    applyBudget();
+  }
+
+  /** Returns how long a server may hold a forwarded query. */
+  public Duration waitMax() {
+    return budget.isOnTrial() ? TRIAL_WAIT : servers.blockingWait();
+  }
+
+  private int slots() {
+    return Math.max(0, budget.watches() - lent);
   }
 
   /** Polls the parked query for this path ahead of its turn, unless a poll is already running. */
@@ -217,10 +247,10 @@ public final class WatchScheduler {
   }
 
   private void applyBudget() {
-    while (held.size() > budget.watches()) {
+    while (held.size() > slots()) {
       park(first(held));
     }
-    while (held.size() < budget.watches() && !parked.isEmpty()) {
+    while (held.size() < slots() && !parked.isEmpty()) {
       hold(first(parked));
     }
   }
@@ -230,13 +260,11 @@ public final class WatchScheduler {
    * least recently active query.
    */
   private boolean makeRoom() {
-    if (!held.isEmpty()
-        && held.size() == budget.watches()
-        && now() - displacedAt >= DISPLACE_NANOS) {
+    if (!held.isEmpty() && held.size() == slots() && now() - displacedAt >= DISPLACE_NANOS) {
       displacedAt = now();
       park(first(held));
     }
-    return held.size() < budget.watches();
+    return held.size() < slots();
   }
 
   private void hold(Read read) {

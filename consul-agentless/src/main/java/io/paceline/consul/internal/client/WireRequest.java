@@ -11,8 +11,7 @@ import java.util.Optional;
  *
  * @param target the escaped path and query
  * @param token the ACL token, or empty to use this process's token
- * @param deadline the timeout for the whole exchange. For {@link Pool#FORWARDED}, it applies
- *     separately to the response headers and to each body read
+ * @param deadline the timeout for the whole exchange, or until the response begins to be streamed
  */
 public record WireRequest(
     String method,
@@ -38,13 +37,17 @@ public record WireRequest(
   }
 
   /**
-   * The connection pools, one per kind of request so that they cannot starve each other. Their
-   * combined size stays within Consul's default {@code http_max_conns_per_client} of 200.
+   * The connection pools, one per kind of request so that they cannot starve each other. Those for
+   * Consul stay well within its default {@code http_max_conns_per_client} of 200, so that a
+   * registration can always connect.
    */
   public enum Pool {
     CONTROL(12),
     WATCHES(72),
-    FORWARDED(116);
+    FORWARDED(32),
+    /** Forwarded stale reads, which must not queue behind requests that wait for a leader. */
+    FORWARDED_STALE(16),
+    LEASES(116);
 
     private final int connections;
 

@@ -1,150 +1,131 @@
 package io.paceline.consul.internal.proxy;
 
-import io.paceline.common.internal.concurrent.OwnedThreads;
+import io.paceline.catalog.Subscription;
 import io.paceline.consul.ConsulException;
-import io.paceline.consul.ConsulException.Kind;
 import io.paceline.consul.internal.client.ConsulAddress;
+import io.paceline.consul.internal.client.ConsulRequest;
 import io.paceline.consul.internal.client.HttpTransport;
-import io.paceline.consul.internal.client.ResponseReader;
+import io.paceline.consul.internal.client.Pending;
+import io.paceline.consul.internal.client.RelayedResponse;
 import io.paceline.consul.internal.client.ServerGroup;
 import io.paceline.consul.internal.client.WireRequest;
-import java.io.IOException;
+import io.paceline.consul.internal.client.WireRequest.Pool;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Iterator;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 
 /**
- * Forwards requests from Consul clients to the servers, as a Consul agent does. A read fails over
- * to the next server. A write fails over only if it cannot have been executed, because a retried
- * compare-and-set would report a false conflict.
+ * Forwards requests from Consul clients to the servers, as a Consul agent does (rule A9). A read
+ * fails over to the next server, and a catalog or health read then falls back to its last response.
+ * A write fails over only if it cannot have been executed, because a retried compare-and-set would
+ * report a false conflict.
  *
- * <p>Thread-safe; no method blocks. Each request in progress takes a thread and a connection.
+ * <p>{@link #send} is thread-safe and does not block. Everything else runs on the driver thread.
  */
-public final class ConsulProxy implements AutoCloseable {
+public final class ConsulProxy {
+  /** Marks a response that may be out of date. */
+  public static final String STALE_HEADER = "X-Paceline-Stale";
+
   /**
-   * The limit on concurrent blocking queries. They have their own limit, so that they cannot delay
-   * session renewals.
+   * How long a read waits for a server if it could fall back to its last response. The request
+   * continues afterward, so that it updates the cache or detects that the server has hung.
    */
-  static final int BLOCKING_MAX = 100;
-
-  /** The limit on concurrent non-blocking requests. Excess requests are queued. */
-  static final int RUNNING_MAX = WireRequest.Pool.FORWARDED.connections() - BLOCKING_MAX;
-
-  static final int QUEUED_MAX = 1_024;
+  private static final Duration PATIENCE = Duration.ofSeconds(2);
 
   private final ServerGroup servers;
-  private final ThreadPoolExecutor blocking;
-  private final ThreadPoolExecutor others;
+  private final LastResponses last = new LastResponses();
+  private final SharedQueries queries;
 
-  /** Creates a proxy to the given servers. Close it before closing the Consul client. */
+  /** Creates a proxy to the given servers. Closing them ends all of its requests. */
   public ConsulProxy(ServerGroup servers) {
     this.servers = servers;
-    ThreadFactory threads = new OwnedThreads("paceline-consul-proxy");
-    blocking =
-        new ThreadPoolExecutor(
-            0, BLOCKING_MAX, 10, TimeUnit.SECONDS, new SynchronousQueue<>(), threads);
-    others =
-        new ThreadPoolExecutor(
-            RUNNING_MAX,
-            RUNNING_MAX,
-            10,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(QUEUED_MAX),
-            threads);
-    others.allowCoreThreadTimeOut(true);
+    this.queries = new SharedQueries(servers, this);
   }
 
   /**
    * Sends a request. Canceling the future aborts it.
    *
-   * @param reader reads the response; called at most once, on a proxy thread
-   * @return a future for the reader's result. It fails with {@link ConsulException} if no complete
-   *     response is received. The exception's kind is {@code RATE_LIMITED} if the limit of 100
-   *     blocking queries or 1,024 queued requests is exceeded
+   * @param wait how long a blocking query may be held, or zero for any other request
+   * @return a future that fails with {@link ConsulException} if there is no response
    */
-  public <T> CompletableFuture<T> send(ForwardedRequest request, ResponseReader<T> reader) {
-    Forwarding<T> forwarding = new Forwarding<>(request, reader);
-    try {
-      (request.isBlocking() ? blocking : others).execute(forwarding);
-      // Dequeue the request if it is canceled, to release its body and its queue slot.
-      forwarding.result.whenComplete((value, failure) -> others.remove(forwarding));
-      return forwarding.result;
-    } catch (RejectedExecutionException e) {
-      return CompletableFuture.failedFuture(
-          others.isShutdown()
-              ? new ConsulException(Kind.CANCELLED, "closed")
-              : new ConsulException(Kind.RATE_LIMITED, "too many concurrent requests to Consul"));
-    }
+  public CompletableFuture<RelayedResponse> send(ForwardedRequest request, Duration wait) {
+    return servers.submit(() -> wait.isZero() ? relay(request) : queries.join(request, wait));
   }
 
-  /**
-   * Stops accepting new requests. In-flight requests are aborted only when the server group is
-   * closed.
-   */
-  @Override
-  public void close() {
-    others.shutdown();
-    blocking.shutdown();
+  /** Relays a request that does not block. */
+  Pending<RelayedResponse> relay(ForwardedRequest request) {
+    Pool pool = request.acceptsStale() ? Pool.FORWARDED_STALE : Pool.FORWARDED;
+    WireRequest wire = request.toWire(servers.requestDeadline(), pool);
+    Pending<RelayedResponse> fresh =
+        failOver(request, wire, order().iterator()).map(response -> recorded(request, response));
+    return last.contains(request) ? staleOnError(request, fresh) : fresh;
   }
 
-  /** Forwards a single request, trying each server in turn until one handles it. */
-  private final class Forwarding<T> implements Runnable {
-    private final ForwardedRequest request;
-    private final ResponseReader<T> reader;
-    private final CompletableFuture<T> result = new CompletableFuture<>();
-    private boolean relayed;
+  /** Lets one server hold a blocking query. */
+  Pending<RelayedResponse> hold(ForwardedRequest query, Duration wait) {
+    Duration deadline = ConsulRequest.blockingDeadline(servers.requestDeadline(), wait);
+    WireRequest wire = query.with("wait", wait.toNanos() + "ns").toWire(deadline, Pool.WATCHES);
+    return servers.relay(order().get(0), wire).map(response -> recorded(query, response));
+  }
 
-    Forwarding(ForwardedRequest request, ResponseReader<T> reader) {
-      this.request = request;
-      this.reader = reader;
-    }
+  /** Returns the available servers, starting with the one that is known to have a leader. */
+  private List<ConsulAddress> order() {
+    List<ConsulAddress> order = new ArrayList<>(servers.order(null));
+    servers.watches().probed().filter(order::remove).ifPresent(probed -> order.add(0, probed));
+    return order;
+  }
 
-    @Override
-    public void run() {
-      try {
-        result.complete(failOver());
-      } catch (ConsulException | RuntimeException | Error e) {
-        result.completeExceptionally(e);
-      }
-    }
+  private Pending<RelayedResponse> failOver(
+      ForwardedRequest request, WireRequest wire, Iterator<ConsulAddress> remaining) {
+    return servers
+        .relay(remaining.next(), wire)
+        .handle(
+            response ->
+                response.status() >= 500 && request.isRetryable() && remaining.hasNext()
+                    ? failOver(request, wire, remaining)
+                    : Pending.of(response),
+            e ->
+                mayRetry(request, e) && remaining.hasNext()
+                    ? failOver(request, wire, remaining)
+                    : Pending.failed(e));
+  }
 
-    private T failOver() throws ConsulException {
-      WireRequest wire = request.toWire(servers.config());
-      Iterator<ConsulAddress> remaining = servers.order(null).iterator();
-      ResponseReader<T> relay =
-          (status, headers, body) -> {
-            if (remaining.hasNext()
-                && (status == 429 || (status >= 500 && request.isRetryable()))) {
-              throw new DeclinedException();
-            }
-            relayed = true;
-            return reader.read(status, headers, body);
-          };
-      while (true) {
-        try {
-          return servers.stream(remaining.next(), wire, result, relay);
-        } catch (ConsulException e) {
-          if (!remaining.hasNext() || !mayRetry(e)) {
-            throw e;
+  private static boolean mayRetry(ForwardedRequest request, ConsulException e) {
+    boolean notExecuted =
+        e.kind() == ConsulException.Kind.RATE_LIMITED || HttpTransport.wasNotSent(e);
+    return ServerGroup.mayWorkElsewhere(e) && (notExecuted || request.isRetryable());
+  }
+
+  private RelayedResponse recorded(ForwardedRequest request, RelayedResponse response) {
+    last.record(request, response, servers.nanoTime());
+    return response;
+  }
+
+  private Pending<RelayedResponse> staleOnError(
+      ForwardedRequest request, Pending<RelayedResponse> fresh) {
+    Pending<RelayedResponse> result = new Pending<>();
+    Runnable fallBack = () -> last.stale(request, servers.nanoTime()).ifPresent(result::complete);
+    Subscription timer = servers.driver().schedule(PATIENCE.toNanos(), fallBack);
+    result.onCancel(
+        () -> {
+          timer.close();
+          fresh.cancel();
+        });
+    fresh.onResult(
+        response -> {
+          timer.close();
+          if (response.status() >= 500) {
+            fallBack.run();
           }
-        }
-      }
-    }
-
-    private boolean mayRetry(ConsulException e) {
-      boolean notExecuted =
-          e.getCause() instanceof DeclinedException || HttpTransport.wasNotSent(e);
-      return !relayed && ServerGroup.mayWorkElsewhere(e) && (notExecuted || request.isRetryable());
-    }
-  }
-
-  /** Signals an error response that is worth retrying on another server. */
-  private static final class DeclinedException extends IOException {
-    private static final long serialVersionUID = 1L;
+          result.complete(response);
+        },
+        e -> {
+          timer.close();
+          fallBack.run();
+          result.fail(e);
+        });
+    return result;
   }
 }

@@ -5,41 +5,68 @@ import static io.paceline.consul.internal.client.ConsulRequest.escape;
 import io.paceline.catalog.Bytes;
 import io.paceline.consul.internal.client.ConsulRequest;
 import io.paceline.consul.internal.client.ConsulToken;
-import io.paceline.consul.internal.client.LoadedConfig;
 import io.paceline.consul.internal.client.WireRequest;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.StringJoiner;
+import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * A client's request to Consul's HTTP API, for {@link ConsulProxy}.
+ * A client's request to Consul's HTTP API, for {@link ConsulProxy}. Two requests are equal if a
+ * server cannot tell them apart.
  *
- * @param target the escaped path and query
- * @param token the client's token. If there is none, the request is anonymous; {@link
- *     LoadedConfig#token()} is never used
- * @param blockingFor how long the server may hold the request, or zero if it does not block
+ * @param path the unescaped path
+ * @param query the unescaped parameters
+ * @param secret the secret ID of the client's token. This process's own token is never used
  */
 public record ForwardedRequest(
     String method,
-    String target,
+    String path,
+    Map<String, List<String>> query,
     Map<String, String> headers,
-    ConsulToken token,
-    Bytes body,
-    Duration blockingFor) {
+    String secret,
+    Bytes body) {
+
   /** The request headers to forward, because they affect the result. */
   private static final List<String> HEADERS =
       List.of("Cache-Control", "X-Consul-Namespace", "X-Consul-Partition");
 
   /**
-   * Creates a request without a body, from an unescaped path and query. The {@code token} parameter
-   * is dropped, because URLs are logged.
+   * Matches the paths that may be forwarded. The first segment must be a plain word, because a
+   * server or a proxy could normalize any other spelling to the server's own agent API.
+   */
+  private static final Pattern FORWARDED =
+      Pattern.compile("/v1/(?!(agent|paceline)(/|$))[a-z-]+(/.*)?", Pattern.DOTALL);
+
+  private static final Pattern DOT_SEGMENT = Pattern.compile("[/\\\\]\\.{1,2}([/\\\\]|$)");
+
+  /**
+   * Validates the path.
    *
-   * @throws IllegalArgumentException if the path is not below {@code /v1/} or has a dot segment
+   * @throws IllegalArgumentException if it has a dot segment, which could lead to another API
+   */
+  public ForwardedRequest {
+    if (DOT_SEGMENT.matcher(path).find()) {
+      throw new IllegalArgumentException("the path must not have a . or .. segment");
+    }
+  }
+
+  /** Returns whether a path belongs to the servers, as opposed to an agent. */
+  public static boolean isOfServers(String path) {
+    return FORWARDED.matcher(path).matches();
+  }
+
+  /**
+   * Creates a request. The {@code token} parameter is dropped, because URLs are logged. A catalog
+   * or health read that names no consistency mode becomes a stale read, so that it needs no leader.
    */
   public static ForwardedRequest of(
       String method,
@@ -47,62 +74,78 @@ public record ForwardedRequest(
       Map<String, List<String>> query,
       Function<String, Optional<String>> header,
       ConsulToken token,
-      Duration blockingFor) {
-    StringJoiner parameters = new StringJoiner("&", "?", "").setEmptyValue("");
-    query.forEach(
-        (name, values) -> {
-          if (!name.equals("token")) {
-            values.forEach(value -> parameters.add(escape(name) + "=" + escape(value)));
-          }
-        });
+      Bytes body) {
+    Map<String, List<String>> parameters = new TreeMap<>(query);
+    parameters.remove("token");
     Map<String, String> headers = new HashMap<>();
     HEADERS.forEach(name -> header.apply(name).ifPresent(value -> headers.put(name, value)));
-    return new ForwardedRequest(
-        method, escapePath(path) + parameters, headers, token, Bytes.EMPTY, blockingFor);
-  }
-
-  private static String escapePath(String path) {
-    List<String> segments = List.of(path.split("/", -1));
-    // Reject dot segments. A proxy in front of the server could normalize them, giving the client
-    // access to APIs that we don't forward.
-    if (!path.startsWith("/v1/") || segments.contains(".") || segments.contains("..")) {
-      throw new IllegalArgumentException(
-          "the path must begin with /v1/ and have no . or .. segment");
+    if (acceptsStale(method, path, query) && !query.containsKey("max_stale")) {
+      parameters.putIfAbsent("stale", List.of(""));
     }
-    return segments.stream().map(ConsulRequest::escape).collect(Collectors.joining("/"));
+    String secret = (token.isPresent() ? token : ConsulToken.ANONYMOUS).secret();
+    return new ForwardedRequest(method, path, parameters, headers, secret, body);
   }
 
-  /** Returns a copy with the given body, which is sent unchanged. */
-  public ForwardedRequest withBody(Bytes value) {
-    return new ForwardedRequest(method, target, headers, token, value, blockingFor);
+  /** Returns whether this is a catalog or health read that does not insist on the leader. */
+  boolean acceptsStale() {
+    return acceptsStale(method, path, query);
   }
 
-  boolean isBlocking() {
-    return blockingFor.compareTo(Duration.ZERO) > 0;
+  private static boolean acceptsStale(String method, String path, Map<String, ?> query) {
+    return method.equals("GET")
+        && (path.startsWith("/v1/catalog/") || path.startsWith("/v1/health/"))
+        && !query.containsKey("consistent")
+        && !query.containsKey("leader");
   }
 
   /** Returns whether the request is safe to retry, even if a server has already executed it. */
   boolean isRetryable() {
-    return method.equals("GET") || target.startsWith("/v1/session/renew/");
+    return method.equals("GET") || path.startsWith("/v1/session/renew/");
   }
 
-  WireRequest toWire(LoadedConfig config) {
+  /** Returns the first value of a parameter, which is empty if the parameter is absent. */
+  String parameter(String name) {
+    return query.getOrDefault(name, List.of()).stream().findFirst().orElse("");
+  }
+
+  /** Returns a copy with the given body, which is sent unchanged. */
+  public ForwardedRequest withBody(Bytes value) {
+    return new ForwardedRequest(method, path, query, headers, secret, value);
+  }
+
+  ForwardedRequest with(String parameter, String value) {
+    Map<String, List<String>> more = new TreeMap<>(query);
+    more.put(parameter, List.of(value));
+    return new ForwardedRequest(method, path, more, headers, secret, body);
+  }
+
+  ForwardedRequest without(Set<String> parameters) {
+    Map<String, List<String>> fewer = new TreeMap<>(query);
+    fewer.keySet().removeAll(parameters);
+    return new ForwardedRequest(method, path, fewer, headers, secret, body);
+  }
+
+  /** Returns the escaped path and query. */
+  String target() {
+    StringJoiner parameters = new StringJoiner("&", "?", "").setEmptyValue("");
+    query.forEach(
+        (name, values) ->
+            values.forEach(value -> parameters.add(escape(name) + "=" + escape(value))));
+    return Arrays.stream(path.split("/", -1))
+            .map(ConsulRequest::escape)
+            .collect(Collectors.joining("/"))
+        + parameters;
+  }
+
+  WireRequest toWire(Duration deadline, WireRequest.Pool pool) {
+    Optional<ConsulToken> token = Optional.of(ConsulToken.of(secret));
     return new WireRequest(
-        method,
-        target,
-        headers,
-        Optional.of(token.isPresent() ? token : ConsulToken.ANONYMOUS),
-        body,
-        isBlocking()
-            ? ConsulRequest.blockingDeadline(config.requestTimeout(), blockingFor)
-            : config.requestTimeout(),
-        WireRequest.Pool.FORWARDED,
-        WireRequest.Reuse.IDLE);
+        method, target(), headers, token, body, deadline, pool, WireRequest.Reuse.IDLE);
   }
 
-  /** Returns the method and the target. The body is omitted, because it may hold secrets. */
+  /** Returns only the method, because every other part may hold a secret. */
   @Override
   public String toString() {
-    return method + " " + target;
+    return "forwarded " + method;
   }
 }

@@ -21,7 +21,7 @@ import java.util.List;
 record AgentPart(String name, String watcher, ServerGroup agents) implements CatalogPart {
   @Override
   public List<String> path() {
-    return isEverything() ? List.of("paceline", "health") : List.of("health", "service", name);
+    return isEverything() ? List.of("paceline", "health") : List.of("paceline", "health", name);
   }
 
   private boolean isEverything() {

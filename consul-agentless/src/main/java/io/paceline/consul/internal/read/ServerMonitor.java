@@ -265,7 +265,7 @@ public final class ServerMonitor {
     Duration timeout = Collections.min(List.of(interval, servers.requestDeadline()));
     ConsulRequest read =
         servers.kind() == ServerKind.AGENT
-            ? ConsulRequest.get(timeout, "health", "service", "_probe").with(ReadConsistency.STALE)
+            ? ConsulRequest.get(timeout, "paceline", "health", "_probe").with(ReadConsistency.STALE)
             : CatalogActivity.indexRequest(timeout);
     // If we hold many connections, probe on a new one to detect whether the server has hit its
     // connection limit. Existing connections keep working even at the limit.

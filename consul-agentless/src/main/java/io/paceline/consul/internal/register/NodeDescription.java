@@ -68,7 +68,7 @@ public abstract class NodeDescription {
   }
 
   /** Returns the name of the session that keeps the node alive. */
-  public String sessionName() {
+  String sessionName() {
     return NodeIdentity.sessionName(member());
   }
 

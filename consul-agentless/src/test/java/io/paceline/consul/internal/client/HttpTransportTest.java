@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.common.internal.concurrent.Futures;
+import io.paceline.consul.ConsulConfig;
 import io.paceline.consul.ConsulException;
 import io.paceline.consul.ConsulException.Kind;
 import io.paceline.consul.internal.client.ConsulRequest.Method;
@@ -391,8 +392,11 @@ final class HttpTransportTest {
   }
 
   @Test
-  void pools_stay_within_the_200_connections_that_consul_allows() {
-    assertThat(Stream.of(Pool.values()).mapToInt(Pool::connections).sum()).isLessThanOrEqualTo(200);
+  void pools_stay_well_within_the_200_connections_that_consul_allows() {
+    Stream<Pool> ofConsul = Stream.of(Pool.values()).filter(pool -> pool != Pool.LEASES);
+    // The server may still be counting one aborted query for each watch.
+    assertThat(ofConsul.mapToInt(Pool::connections).sum() + ConsulConfig.WATCHES_MAX)
+        .isLessThan(200);
   }
 
   @Test
@@ -406,14 +410,11 @@ final class HttpTransportTest {
   }
 
   @Test
-  void streamed_response_may_be_longer_than_a_buffered_one() throws ConsulException {
+  void relayed_response_may_be_longer_than_a_fetched_one() {
     server.script(ScriptedServer.always(200, "x".repeat(3_000_000)));
     for (int i = 0; i < 2; i++) {
-      byte[] body =
-          transport
-              .open(server.address(), READ.toWire())
-              .read((status, headers, in) -> in.readAllBytes());
-      assertThat(body.length).isEqualTo(3_000_000);
+      assertThat(transport.relay(server.address(), READ.toWire()).join().body().size())
+          .isEqualTo(3_000_000);
     }
     assertThat(server.connections()).isEqualTo(1);
   }

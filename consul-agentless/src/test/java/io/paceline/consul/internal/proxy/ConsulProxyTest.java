@@ -4,10 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.netty.handler.codec.http.QueryStringDecoder;
+import io.paceline.catalog.Bytes;
+import io.paceline.consul.ConsulConfig;
 import io.paceline.consul.ConsulException;
 import io.paceline.consul.internal.client.ConsulToken;
 import io.paceline.consul.internal.client.HttpTransport;
 import io.paceline.consul.internal.client.LoadedConfig;
+import io.paceline.consul.internal.client.RelayedResponse;
+import io.paceline.consul.internal.client.RelayedResponse.BodyStream;
 import io.paceline.consul.internal.client.ScriptedServer;
 import io.paceline.consul.internal.client.ServerGroup;
 import io.paceline.testing.Promise;
@@ -18,15 +23,26 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests failover and limits, with faults that cannot be injected into a real server. */
 @Timeout(120)
 final class ConsulProxyTest {
+  private static final int WATCHES = 2;
+  private static final String WEB = "/v1/health/service/web";
+  private static final Duration WAIT = Duration.ofMinutes(5);
+
+  private final AtomicLong elapsedNanos = new AtomicLong();
   private ScriptedServer first;
   private ScriptedServer second;
   private ServerGroup servers;
@@ -37,40 +53,76 @@ final class ConsulProxyTest {
     first = new ScriptedServer(ScriptedServer.always(200, ""));
     second = new ScriptedServer(ScriptedServer.always(200, ""));
     LoadedConfig config =
-        LoadedConfig.builder(first.address().toString(), second.address().toString())
+        LoadedConfig.builder(
+                ConsulConfig.builder(first.address().toString(), second.address().toString())
+                    .maxWatches(WATCHES)
+                    .build())
             .token(ConsulToken.of("own"))
             .build();
     RandomGenerator keepsOrder = () -> -1L;
-    servers = new ServerGroup(config, new HttpTransport(config), System::nanoTime, keepsOrder);
+    servers =
+        new ServerGroup(
+            config,
+            new HttpTransport(config),
+            () -> System.nanoTime() + elapsedNanos.get(),
+            keepsOrder);
     proxy = new ConsulProxy(servers);
   }
 
   @AfterEach
   void stop() throws IOException {
-    proxy.close();
     servers.close();
     first.close();
     second.close();
   }
 
-  private static ForwardedRequest key(String method) {
-    return key(method, Map.of(), Duration.ZERO);
+  private static ForwardedRequest request(String method, String url, ConsulToken token) {
+    QueryStringDecoder parts = new QueryStringDecoder(url);
+    return ForwardedRequest.of(
+        method, parts.path(), parts.parameters(), name -> Optional.empty(), token, Bytes.EMPTY);
   }
 
-  private static ForwardedRequest key(
-      String method, Map<String, List<String>> query, Duration wait) {
-    return ForwardedRequest.of(
-        method, "/v1/kv/a b+c/", query, name -> Optional.empty(), ConsulToken.NONE, wait);
+  private static ForwardedRequest key(String method) {
+    return request(method, "/v1/kv/k", ConsulToken.NONE);
   }
 
   private CompletableFuture<Integer> send(ForwardedRequest request) {
-    return proxy.send(request, (status, headers, body) -> status);
+    return proxy.send(request, Duration.ZERO).thenApply(RelayedResponse::status);
+  }
+
+  private RelayedResponse get(String url, String token) {
+    return proxy.send(request("GET", url, ConsulToken.of(token)), Duration.ZERO).join();
+  }
+
+  private CompletableFuture<RelayedResponse> watch(String url, String token) {
+    return proxy.send(request("GET", url, ConsulToken.of(token)), WAIT);
+  }
+
+  private void bothAnswer(int status, String body, String... headers) {
+    first.script(ScriptedServer.always(status, body, headers));
+    second.script(ScriptedServer.always(status, body, headers));
+  }
+
+  /** Makes the first server hold every blocking query, and answer other reads with index 1. */
+  private void holdQueriesUntil(CompletableFuture<Void> changed) {
+    first.script(
+        (request, out) -> {
+          if (request.path().contains("index=")) {
+            changed.join();
+          }
+          return ScriptedServer.write(
+              out, 200, "", "X-Consul-Index: " + (changed.isDone() ? 2 : 1));
+        });
+  }
+
+  private long heldQueries() {
+    return first.received().stream().filter(request -> request.path().contains("index=")).count();
   }
 
   @Test
   @Promise("C3")
   void sends_neither_its_own_token_nor_a_token_in_the_url() {
-    send(key("GET", Map.of("token", List.of("secret"), "keys", List.of("")), Duration.ZERO)).join();
+    send(request("GET", "/v1/kv/a%20b+c/?token=secret&keys", ConsulToken.NONE)).join();
     assertThat(first.received().get(0).path()).isEqualTo("/v1/kv/a%20b%2Bc/?keys=");
     assertThat(first.received().get(0).headers()).containsEntry("x-consul-token", "anonymous");
   }
@@ -103,38 +155,168 @@ final class ConsulProxyTest {
   }
 
   @Test
-  void blocking_queries_are_limited_delay_no_write_and_end_when_cancelled() {
-    first.script(
-        (request, out) -> request.line().startsWith("GET") || ScriptedServer.write(out, 200, ""));
-    ForwardedRequest watch = key("GET", Map.of(), Duration.ofMinutes(5));
-    List<CompletableFuture<Integer>> held = new ArrayList<>();
-    while (held.size() < ConsulProxy.BLOCKING_MAX) {
-      held.add(send(watch));
-      await()
-          .pollInterval(Duration.ofMillis(1))
-          .until(() -> first.received().size() == held.size());
-    }
-    assertThatThrownBy(send(watch)::join).hasMessageContaining("too many");
+  @Promise("A9")
+  void write_fails_over_if_the_server_rejects_the_connection_but_not_after_any_other_429() {
+    first.script(ScriptedServer.always(429, "rate limit exceeded"));
+    assertThat(send(key("PUT")).join()).isEqualTo(429);
+    first.script(ScriptedServer.always(429, "Your IP is issuing too many concurrent connections"));
     assertThat(send(key("PUT")).join()).isEqualTo(200);
+    assertThat(second.received()).hasSize(1);
+  }
 
-    held.forEach(query -> query.cancel(false));
-    await().until(() -> first.openConnections() <= 1);
-    assertThat(second.received()).isEmpty();
+  @ParameterizedTest
+  @CsvSource({
+    "/v1/health/service/web, /v1/health/service/web?stale=",
+    "/v1/catalog/nodes?consistent, /v1/catalog/nodes?consistent=",
+    "/v1/catalog/nodes?leader, /v1/catalog/nodes?leader=",
+    "/v1/catalog/nodes?max_stale=1s, /v1/catalog/nodes?max_stale=1s",
+    "/v1/kv/k, /v1/kv/k"
+  })
+  void only_catalog_and_health_reads_are_stale_by_default(String asked, String sent) {
+    get(asked, "a");
+    assertThat(first.received().get(0).path()).isEqualTo(sent);
   }
 
   @Test
-  void cancelled_requests_leave_the_queue() {
-    CompletableFuture<Integer> released = new CompletableFuture<>();
-    for (int i = 0; i < ConsulProxy.RUNNING_MAX; i++) {
-      proxy.send(key("GET"), (status, headers, body) -> released.join());
-    }
-    for (int i = 0; i < ConsulProxy.QUEUED_MAX; i++) {
-      send(key("PUT")).cancel(false);
-    }
+  @Promise("A9")
+  void last_response_replaces_an_error_only_for_the_same_url_and_token() throws IOException {
+    bothAnswer(200, "instances");
+    assertThat(get(WEB, "a").headers()).doesNotContainKey(ConsulProxy.STALE_HEADER);
+    get("/v1/kv/k", "a");
+    bothAnswer(500, "No cluster leader");
 
-    CompletableFuture<Integer> next = send(key("PUT"));
-    released.complete(200);
+    assertThat(get(WEB, "a").body().utf8()).isEqualTo("instances");
+    assertThat(get(WEB, "a").headers())
+        .containsEntry(ConsulProxy.STALE_HEADER, "true")
+        .containsEntry("X-Consul-KnownLeader", "false");
+    assertThat(get(WEB, "b").status()).isEqualTo(500);
+    for (String url : List.of(WEB + "?passing", WEB + "?consistent", WEB + "?leader", "/v1/kv/k")) {
+      assertThat(get(url, "a").status()).as(url).isEqualTo(500);
+    }
+    first.close();
+    second.close();
+    assertThat(get(WEB, "a").body().utf8()).isEqualTo("instances");
+  }
 
-    assertThat(next.join()).isEqualTo(200);
+  @Test
+  void last_response_replaces_the_response_of_a_hung_server() {
+    bothAnswer(200, "instances");
+    get(WEB, "a");
+    first.script((request, out) -> true);
+    assertThat(get(WEB, "a").headers()).containsKey(ConsulProxy.STALE_HEADER);
+  }
+
+  @Test
+  @Promise("A9")
+  void refusal_is_returned_and_a_later_outage_does_not_undo_it() {
+    bothAnswer(200, "instances");
+    get(WEB, "a");
+    bothAnswer(403, "ACL not found");
+    assertThat(get(WEB, "a").status()).isEqualTo(403);
+    bothAnswer(500, "");
+    assertThat(get(WEB, "a").status()).isEqualTo(500);
+  }
+
+  @Test
+  void age_includes_the_servers_lag_and_is_limited_by_the_caller() {
+    bothAnswer(200, "instances", "X-Consul-LastContact: 3600000");
+    get(WEB, "a");
+    bothAnswer(500, "");
+    elapsedNanos.set(Duration.ofHours(1).toNanos());
+
+    assertThat(get(WEB + "?max_stale=3h", "a").status()).isEqualTo(200);
+    assertThat(get(WEB + "?max_stale=90m", "a").status()).isEqualTo(500);
+    Function<String, Optional<String>> limited =
+        name -> Optional.of("stale-if-error=60").filter(value -> name.equals("Cache-Control"));
+    ConsulToken token = ConsulToken.of("a");
+    assertThat(send(ForwardedRequest.of("GET", WEB, Map.of(), limited, token, Bytes.EMPTY)).join())
+        .isEqualTo(500);
+  }
+
+  @Test
+  @Promise("A9")
+  void identical_queries_with_the_same_token_share_one_request() {
+    CompletableFuture<Void> changed = new CompletableFuture<>();
+    holdQueriesUntil(changed);
+    List<CompletableFuture<RelayedResponse>> watchers = new ArrayList<>();
+    for (int i = 0; i < 5_000; i++) {
+      watchers.add(watch(WEB + "?index=1", i == 0 ? "other" : "same"));
+    }
+    watchers.remove(1).cancel(false);
+    assertThat(send(key("PUT")).join()).isEqualTo(200);
+    await().until(() -> heldQueries() == 2);
+
+    changed.complete(null);
+
+    assertThat(watchers)
+        .allSatisfy(one -> assertThat(one.join().headers()).containsEntry("X-Consul-Index", "2"));
+    assertThat(heldQueries()).isEqualTo(2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"/v1/kv/", "/v1/health/service/"})
+  @Promise("A9")
+  void queries_beyond_the_budget_are_polled_until_they_change(String api) {
+    CompletableFuture<Void> changed = new CompletableFuture<>();
+    holdQueriesUntil(changed);
+    List<CompletableFuture<RelayedResponse>> watchers =
+        IntStream.range(0, 20).mapToObj(i -> watch(api + i + "?index=1", "a")).toList();
+    await().until(() -> first.received().size() > watchers.size());
+    assertThat(heldQueries()).isEqualTo(WATCHES);
+    assertThat(watchers).noneMatch(CompletableFuture::isDone);
+
+    first.script(ScriptedServer.always(200, "", "X-Consul-Index: 2"));
+
+    await()
+        .until(() -> watchers.stream().filter(CompletableFuture::isDone).count() == 20 - WATCHES);
+    changed.complete(null);
+    assertThat(watchers)
+        .allSatisfy(one -> assertThat(one.join().headers()).containsEntry("X-Consul-Index", "2"));
+  }
+
+  @Test
+  void abandoned_query_keeps_its_watch_because_the_server_keeps_its_connection() {
+    CompletableFuture<Void> changed = new CompletableFuture<>();
+    holdQueriesUntil(changed);
+    for (int i = 0; i < 10; i++) {
+      watch("/v1/kv/" + i + "?index=1", "a").cancel(false);
+    }
+    ForwardedRequest brief = request("GET", "/v1/kv/last?index=1", ConsulToken.NONE);
+
+    assertThat(proxy.send(brief, Duration.ofMillis(100)).join().headers())
+        .containsEntry("X-Consul-Index", "1");
+    await().until(() -> heldQueries() == WATCHES);
+    changed.complete(null);
+  }
+
+  @Test
+  void query_outlasts_an_outage_if_it_has_a_last_response_and_fails_otherwise() {
+    bothAnswer(200, "old", "X-Consul-Index: 1");
+    get(WEB, "a");
+    bothAnswer(500, "");
+    CompletableFuture<RelayedResponse> watcher = watch(WEB + "?index=1", "a");
+    assertThat(watch(WEB + "?index=1", "b").join().status()).isEqualTo(500);
+    ForwardedRequest brief = request("GET", WEB + "?index=1&wait=1ms", ConsulToken.of("a"));
+    assertThat(proxy.send(brief, Duration.ofMillis(1)).join().body().utf8()).isEqualTo("old");
+
+    bothAnswer(200, "new", "X-Consul-Index: 2");
+
+    assertThat(watcher.join().body().utf8()).isEqualTo("new");
+  }
+
+  @Test
+  void response_too_large_to_buffer_is_streamed_whole() {
+    int size = (int) RelayedResponse.BUFFER_BYTES_MAX + (1 << 20);
+    first.script(ScriptedServer.always(200, "x".repeat(size)));
+
+    BodyStream body = get("/v1/snapshot", "a").stream().orElseThrow();
+
+    long received = 0;
+    for (Bytes part = body.next().join(); !part.isEmpty(); part = body.next().join()) {
+      received += part.size();
+    }
+    assertThat(received).isEqualTo(size);
+    first.script(ScriptedServer.always(200, "x".repeat(1 << 20)));
+    assertThat(get("/v1/snapshot", "a").stream()).as("the memory is free again").isEmpty();
   }
 }

@@ -3,6 +3,7 @@ package io.paceline.http.internal.blocking;
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.internal.front.CatalogFront;
 import io.paceline.consul.internal.json.GoDuration;
+import io.paceline.consul.internal.proxy.ConsulProxy;
 import io.paceline.http.internal.blocking.HttpResponseCache.Response;
 import io.paceline.http.internal.routing.HttpCall;
 import io.paceline.http.internal.routing.HttpProblem;
@@ -36,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BlockingQueries {
   /** Marks a stale response. Such responses include their age, so they are not cached. */
-  public static final String STALE_HEADER = "X-Paceline-Stale";
+  public static final String STALE_HEADER = ConsulProxy.STALE_HEADER;
 
   static final Duration WAIT_DEFAULT = Duration.ofMinutes(5);
   public static final Duration WAIT_MAX = Duration.ofMinutes(10);

@@ -3,7 +3,6 @@ package io.paceline.http.internal.catalog;
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
-import io.paceline.catalog.internal.source.ForwardedLookups;
 import io.paceline.common.internal.validation.Names;
 import io.paceline.consul.internal.json.NodeJson;
 import io.paceline.consul.internal.json.NodeServicesJson;
@@ -14,11 +13,9 @@ import io.paceline.http.internal.access.Permission;
 import io.paceline.http.internal.blocking.BlockingQueries;
 import io.paceline.http.internal.blocking.LatestInput;
 import io.paceline.http.internal.filter.ConsulFilters;
-import io.paceline.http.internal.local.Datacenters;
 import io.paceline.http.internal.local.LocalAgent;
 import io.paceline.http.internal.routing.HttpCall;
 import io.paceline.http.internal.routing.HttpHandler;
-import io.paceline.http.internal.routing.HttpProblem;
 import io.paceline.http.internal.routing.HttpReply;
 import io.paceline.http.internal.routing.Router;
 import java.util.ArrayList;
@@ -49,7 +46,7 @@ public final class CatalogApi {
     routes.get(
         "/v1/catalog/datacenters",
         Permission.READ,
-        call -> federated().thenApply(federated -> datacenters(call, federated)));
+        call -> CompletableFuture.completedStage(datacenters(call)));
     getService(routes, "/v1/catalog/service/", this::service);
     routes.get(
         "/v1/catalog/nodes",
@@ -81,24 +78,8 @@ public final class CatalogApi {
         loading.ofAll(call -> blocking.answer(call, read, CatalogSnapshot::version)));
   }
 
-  private CompletableFuture<List<String>> federated() {
-    return agent
-        .services()
-        .source()
-        .forwardedLookups()
-        .map(ForwardedLookups::datacenters)
-        .orElse(CompletableFuture.completedFuture(List.of()))
-        .exceptionally(
-            failure -> {
-              throw new HttpProblem(500, "Consul's servers have not listed their datacenters");
-            });
-  }
-
-  /**
-   * Lists the datacenters in this order: the local datacenter, other datacenters in the gossip pool
-   * (by name), and datacenters known only to the Consul servers.
-   */
-  private HttpReply datacenters(HttpCall call, List<String> federated) {
+  /** Lists the local datacenter, and then the other datacenters in the gossip pool by name. */
+  private HttpReply datacenters(HttpCall call) {
     if (agent.catalog().sourceFreshness().isUnknown()) {
       CatalogRead.requireCurrent(agent.catalog().sourceFreshness());
     }
@@ -107,7 +88,6 @@ public final class CatalogApi {
     others.remove(agent.datacenter());
     List<String> ordered = new ArrayList<>(others);
     ordered.add(0, agent.datacenter());
-    federated.stream().filter(name -> !Datacenters.isKnown(name, agent)).forEach(ordered::add);
     return HttpReply.json(call, ordered);
   }
 

@@ -68,6 +68,12 @@ public final class CoordinateApi {
         .put("/v1/coordinate/update", Permission.OPERATE, this::update);
   }
 
+  /** Adds the endpoint that lists the members' coordinates, even if Consul's API is forwarded. */
+  public void addOwnRoutes(Router.Builder routes) {
+    routes.get(
+        "/v1/paceline/coordinates", Permission.READ, new LoadingReads(agent).ofAll(this::read));
+  }
+
   /**
    * Lists the network coordinates. Because coordinates change on every probe, the query index
    * tracks only which members have a coordinate.

@@ -39,6 +39,11 @@ public final class KeyringApi {
     routes.any("/v1/operator/keyring", Permission.KEYS, this::operate);
   }
 
+  /** Adds the endpoint that manages Paceline's keys, even if Consul's API is forwarded. */
+  public void addOwnRoutes(Router.Builder routes) {
+    routes.any("/v1/paceline/keyring", Permission.KEYS, this::operate);
+  }
+
   private CompletionStage<HttpReply> operate(HttpCall call) {
     if (call.method().equals("GET")) {
       return node.listKeys().handle((report, failure) -> listing(call, known(report, failure)));

@@ -33,7 +33,12 @@ public final class MembersApi {
   public void addTo(Router.Builder routes) {
     routes
         .get("/v1/agent/members", Permission.READ, this::members)
-        .write("/v1/agent/join/", Permission.OPERATE, this::join)
+        .write("/v1/agent/join/", Permission.OPERATE, this::join);
+  }
+
+  /** Adds the status endpoints, for an agent that takes the place of Consul's servers. */
+  public void addStatusRoutes(Router.Builder routes) {
+    routes
         .get(
             "/v1/status/leader",
             Permission.READ,

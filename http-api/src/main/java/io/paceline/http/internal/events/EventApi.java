@@ -45,6 +45,11 @@ public final class EventApi {
         .get("/v1/event/list", Permission.READ, this::list);
   }
 
+  /** Adds the endpoint that fires an event among the members, even if Consul's API is forwarded. */
+  public void addOwnRoutes(Router.Builder routes) {
+    routes.put("/v1/paceline/event/", Permission.OPERATE, this::fire);
+  }
+
   /** Fires an event and waits for local delivery, because its ID depends on the Lamport time. */
   private CompletionStage<HttpReply> fire(HttpCall call) {
     Datacenters.requireLocal(call, agent);

@@ -54,7 +54,13 @@ public final class HealthApi {
     routes.get("/v1/health/checks/", Permission.READ, loading.ofService(ofService(this::checks)));
     get(routes, "/v1/health/node/", this::node);
     get(routes, "/v1/health/state/", this::state);
+  }
+
+  /** Adds the endpoints that show the agent's own view, even if Consul's API is forwarded. */
+  public void addOwnRoutes(Router.Builder routes) {
     get(routes, "/v1/paceline/health", this::everything);
+    routes.get(
+        "/v1/paceline/health/", Permission.READ, loading.ofService(ofService(this::service)));
   }
 
   /** Returns a blocking query handler for a single-service read. */
@@ -131,7 +137,7 @@ public final class HealthApi {
   /**
    * Lists all instances in the format of {@link #service}. If an individual service is stale or
    * unknown, as opposed to the whole catalog, the list also includes a marker entry for it. A
-   * marker has no node, and is subject to the same ACLs as other entries.
+   * marker has no node.
    */
   private HttpReply everything(HttpCall call) {
     CatalogRead read = new CatalogRead(call, agent);

@@ -11,28 +11,41 @@ import java.io.IOException;
 import java.io.StringReader;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 
 /**
- * Checks the client's Paceline permissions before a write is forwarded to Consul. Consul's ACLs are
- * not enough, because Consul may see only the default token that all clients share.
+ * Checks the client's Paceline permissions before a request is forwarded to Consul. Consul's ACLs
+ * are not enough, because Consul may see only the default token that all clients share.
  */
 final class ForwardedPermissions {
+  /** The APIs that applications write to. Any other write administers Consul. */
+  private static final Pattern OF_APPLICATIONS =
+      Pattern.compile("/v1/(kv|session|txn|catalog)(/|$)");
+
+  /** The APIs whose responses contain tokens or gossip keys. */
+  private static final Pattern WITH_SECRETS =
+      Pattern.compile("/v1/(acl|operator/keyring|snapshot)(/|$)");
+
   private ForwardedPermissions() {}
 
   /**
    * Throws a 403 if the client lacks a required permission.
    *
    * @param deniesByDefault looks up whether Consul's default ACL policy is "deny"
-   * @return a future that fails with a 403 if the write requires a default-deny policy and Consul
+   * @return a future that fails with a 403 if the request requires a default-deny policy and Consul
    *     doesn't have one
    */
   static CompletableFuture<Void> require(
       HttpCall call, Supplier<CompletableFuture<Boolean>> deniesByDefault) {
-    if (call.isRead()) {
-      return Futures.DONE;
-    }
     String path = call.path();
-    call.require(path.startsWith("/v1/query") ? Permission.OPERATE : Permission.REGISTER);
+    if (call.isRead()) {
+      return WITH_SECRETS.matcher(path).lookingAt()
+              && !call.caller().identity().has(Permission.OPERATE)
+          ? requireOwnToken(call, "operate", deniesByDefault)
+          : Futures.DONE;
+    }
+    call.require(
+        OF_APPLICATIONS.matcher(path).lookingAt() ? Permission.REGISTER : Permission.OPERATE);
     if (call.caller().identity().permissions().coversAllServices()) {
       return Futures.DONE;
     }
@@ -41,11 +54,16 @@ final class ForwardedPermissions {
     if (path.startsWith("/v1/catalog/") || (path.equals("/v1/txn") && !hasOnlyKeys(call.body()))) {
       throw call.refuse("lacks the register:* permission");
     }
-    // Require the client's own token. The default token would let it modify other services' keys
-    // and sessions.
+    return requireOwnToken(call, "register:*", deniesByDefault);
+  }
+
+  /** Lets Consul decide on a request from a client that lacks the given Paceline permission. */
+  private static CompletableFuture<Void> requireOwnToken(
+      HttpCall call, String permission, Supplier<CompletableFuture<Boolean>> deniesByDefault) {
+    // The default token would give the client access to other clients' keys, sessions and secrets.
     if (call.aclToken().isEmpty()) {
       throw call.refuse(
-          "needs a Consul token of its own for this write, or the register:* permission");
+          "needs a Consul token of its own for this request, or the " + permission + " permission");
     }
     // Require a default-deny policy. Otherwise any token would work, and the client would be
     // unrestricted.
@@ -55,7 +73,9 @@ final class ForwardedPermissions {
             denies -> {
               if (!denies) {
                 throw call.refuse(
-                    "needs the register:* permission, because Consul's default ACL policy is allow");
+                    "needs the "
+                        + permission
+                        + " permission, because Consul's default ACL policy is allow");
               }
             });
   }

@@ -1,10 +1,8 @@
 package io.paceline.http.internal.routing;
 
 import io.paceline.catalog.Bytes;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +36,13 @@ public final class HttpStream {
     this.onClosed = onClosed;
   }
 
+  /** Creates a stream for a body that is incomplete unless {@link #end} is called. */
+  public static HttpStream finite(Consumer<HttpStream> onClosed) {
+    HttpStream stream = new HttpStream(onClosed);
+    stream.finite = true;
+    return stream;
+  }
+
   /**
    * Offers a part to the stream, and returns whether the part was accepted. An empty buffer accepts
    * a part of any size.
@@ -55,31 +60,6 @@ public final class HttpStream {
     }
     run(callback);
     return true;
-  }
-
-  /**
-   * Like {@link #offer}, but blocks while the buffer is full. Intended for finite bodies with a
-   * single writer thread.
-   *
-   * @return false if the client has disconnected or the buffer is still full after the timeout
-   */
-  public boolean put(Bytes part, Duration timeout) {
-    awaitRoom(part.size(), timeout);
-    return offer(part);
-  }
-
-  private synchronized void awaitRoom(int bytes, Duration timeout) {
-    finite = true;
-    long left = timeout.toNanos();
-    long deadline = System.nanoTime() + left;
-    try {
-      while (!closed && waiting + bytes > BYTES_MAX && left > 0) {
-        TimeUnit.NANOSECONDS.timedWait(this, left);
-        left = deadline - System.nanoTime();
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
   }
 
   /**
@@ -148,7 +128,7 @@ public final class HttpStream {
     synchronized (this) {
       part = parts.poll();
       waiting -= part == null ? 0 : part.size();
-      notifyAll();
+
       if (parts.isEmpty()) {
         drained = onDrained;
         onDrained = null;
@@ -179,7 +159,7 @@ public final class HttpStream {
       }
       closed = true;
       parts.clear();
-      notifyAll();
+
       onOffered = null;
       onDrained = null;
     }

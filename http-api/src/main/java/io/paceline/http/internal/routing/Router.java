@@ -25,6 +25,10 @@ import org.slf4j.LoggerFactory;
  * every change to the audit log.
  */
 public final class Router implements HttpHandler {
+  /** The response for a path that has no route. */
+  public static final HttpReply NOT_FOUND =
+      HttpReply.text(404, "Invalid URL path: not a recognized HTTP API endpoint\n");
+
   private static final Logger log = LoggerFactory.getLogger(Router.class);
 
   private static final String ANY = "*";
@@ -86,7 +90,7 @@ public final class Router implements HttpHandler {
     String key = longestRoute(call.path());
     Route route = key.isEmpty() ? null : routes.get(key);
     if (route == null) {
-      return done(HttpReply.text(404, "Invalid URL path: not a recognized HTTP API endpoint\n"));
+      return done(NOT_FOUND);
     }
     if (call.method().equals("OPTIONS")) {
       return done(HttpReply.empty().withHeader("Allow", allow(route)));

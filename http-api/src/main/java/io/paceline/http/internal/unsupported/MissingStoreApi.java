@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class MissingStoreApi {
   /** The paths of the APIs whose state is stored only on the Consul servers. */
-  public static final List<String> STORE_PATHS =
+  private static final List<String> STORE_PATHS =
       List.of("/v1/kv/", "/v1/session/", "/v1/txn", "/v1/query", "/v1/query/");
 
   private static final Logger log = LoggerFactory.getLogger(MissingStoreApi.class);

@@ -13,20 +13,22 @@ import java.util.concurrent.CompletionStage;
 public final class UnsupportedApi {
   private UnsupportedApi() {}
 
-  public static void addTo(Router.Builder routes) {
-
-    refuse(routes, "Paceline has no ACLs", "acl/", "agent/token/");
-    refuse(
-        routes,
-        "Paceline has no servers; send this request to Consul's servers, if you have any",
-        "operator/",
-        "snapshot");
-    refuse(routes, "Paceline has no WAN coordinates", "coordinate/datacenters");
+  /** Adds the endpoints below {@code /v1/agent/}. */
+  public static void addAgentRoutes(Router.Builder routes) {
+    refuse(routes, "Paceline reads its Consul tokens from files", "agent/token/");
+    refuse(routes, MESH, "agent/connect/");
     routes.get(
         "/v1/agent/metrics/stream",
         Permission.READ,
         call -> missing("Paceline does not stream metrics: read /metrics"));
-    refuse(routes, MESH, "connect/", "agent/connect/", "config", "config/", "discovery-chain/");
+  }
+
+  /** Adds the endpoints that only Consul's servers implement. */
+  public static void addServerRoutes(Router.Builder routes) {
+    refuse(routes, "Paceline has no ACLs", "acl/");
+    refuse(routes, "Paceline has no servers", "operator/", "snapshot");
+    refuse(routes, "Paceline has no WAN coordinates", "coordinate/datacenters");
+    refuse(routes, MESH, "connect/", "config", "config/", "discovery-chain/");
     refuse(routes, MESH, "catalog/gateway-services/", "peering/", "peerings", "exported-services");
   }
 

@@ -39,13 +39,19 @@ class ForwardedPermissionsTest {
           read,register:*   | PUT    | catalog/register   | {}                                       | 500
           read,register:*   | POST   | query              | {}                                       | 403
           operate           | POST   | query              | {}                                       | 500
+          read,register:*   | PUT    | acl/token          | {}                                       | 403
+          read,register:*   | PUT    | event/fire/deploy  | {}                                       | 403
+          read,register:*   | GET    | acl/token/self     | {}                                       | 403
+          read,register:*   | GET    | operator/keyring   | {}                                       | 403
+          read,register:*   | GET    | snapshot           | {}                                       | 403
+          read              | GET    | snapshot?token=own | {}                                       | 500
+          operate           | GET    | snapshot           | {}                                       | 500
           """)
   @Promise("T3")
-  void a_write_is_passed_through_only_if_it_cannot_reach_an_uncovered_service(
+  void a_request_is_passed_through_only_if_it_cannot_reach_a_secret_or_an_uncovered_service(
       String permissions, String method, String path, String body, int status) {
-    try (ConsulConnection servers = ConsulConnection.of(LoadedConfig.of("127.0.0.1:1"));
-        PassThrough passThrough =
-            new PassThrough(servers, ConsulToken.NONE, true, Optional.empty())) {
+    try (ConsulConnection servers = ConsulConnection.of(LoadedConfig.of("127.0.0.1:1"))) {
+      PassThrough passThrough = new PassThrough(servers, ConsulToken.NONE, Optional.empty());
       Router.Builder routes = Router.builder();
       passThrough.addTo(routes);
       HttpReply reply =

@@ -2,24 +2,28 @@ package io.paceline.http.internal.proxy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.consul.internal.client.ConsulConnection;
 import io.paceline.consul.internal.client.ConsulToken;
 import io.paceline.consul.internal.client.LoadedConfig;
 import io.paceline.http.internal.access.TestClient;
+import io.paceline.http.internal.routing.HttpCall;
 import io.paceline.http.internal.routing.Router;
 import io.paceline.testing.Promise;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class PassThroughTest {
   @Test
   @Promise("T7")
   void a_write_that_may_have_reached_consul_is_audited_without_its_session_but_a_renewal_is_not() {
     TestClient client = new TestClient("operate");
-    try (ConsulConnection unreachable = ConsulConnection.of(LoadedConfig.of("127.0.0.1:1"));
-        PassThrough passThrough =
-            new PassThrough(unreachable, ConsulToken.NONE, false, Optional.empty())) {
+    try (ConsulConnection unreachable = ConsulConnection.of(LoadedConfig.of("127.0.0.1:1"))) {
+      PassThrough passThrough = new PassThrough(unreachable, ConsulToken.NONE, Optional.empty());
       Router.Builder routes = Router.builder();
       passThrough.addTo(routes);
       for (String path : List.of("/v1/session/renew/secret", "/v1/session/destroy/secret")) {
@@ -28,6 +32,35 @@ class PassThroughTest {
     }
 
     assertThat(client.audited).containsExactly("PUT /v1/session/destroy/... (failed)");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "/v1/agent",
+        "/v1/agent/self",
+        "/v1//agent/self",
+        "/v1/./agent/self",
+        "/v1/AGENT/self",
+        "/v1/agent;x/self",
+        "/v1/%61gent/self",
+        "/v1/kv/../agent/self",
+        "/v1/kv/..\\agent/self",
+        "/v1/../debug/pprof/",
+        "/v1/kv/../../debug/pprof/",
+        "/debug/pprof/",
+        "/v1/paceline/unknown"
+      })
+  @Promise("A9")
+  void no_spelling_of_a_path_reaches_the_agent_api_of_a_server(String path) {
+    try (ConsulConnection servers = ConsulConnection.of(LoadedConfig.of("127.0.0.1:1"))) {
+      Router.Builder routes = Router.builder();
+      new PassThrough(servers, ConsulToken.NONE, Optional.empty()).addTo(routes);
+      HttpCall call = HttpCall.of("GET", path, "", Map.of(), Bytes.EMPTY);
+
+      assertThat(routes.build().handle(call).toCompletableFuture().join().status()).isIn(400, 404);
+      assertThat(servers.group().requests()).isZero();
+    }
   }
 
   @Test

@@ -127,7 +127,7 @@ final class AgentDaemon implements MemberDaemon {
 
   /** Installs (POST), uses (PUT) or removes (DELETE) a gossip key on all alive members. */
   void keyring(String method, String key) throws IOException {
-    asOwner().send(method, "/v1/operator/keyring", Map.of("Key", key)).ok();
+    asOwner().send(method, "/v1/paceline/keyring", Map.of("Key", key)).ok();
   }
 
   private LocalHttp asOwner() throws IOException {

@@ -3,21 +3,28 @@ package io.paceline.http.internal.proxy;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
 import io.paceline.catalog.Bytes;
 import io.paceline.common.internal.validation.Names;
 import io.paceline.consul.internal.json.ConsulJson;
 import io.paceline.consul.internal.json.Ignored;
-import io.paceline.consul.internal.json.SessionJson;
 import io.paceline.consul.internal.register.NodeDescription;
-import io.paceline.http.internal.routing.HttpReply;
+import io.paceline.http.internal.routing.HttpCall;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
-/** Attaches client-created sessions to the agent's node in Consul (rule A9). Thread-safe. */
-public final class SessionNode {
+/**
+ * Fills in the agent's node in forwarded requests, because a server cannot know which node a
+ * request comes from (rule A9). Thread-safe.
+ */
+public final class AgentNode {
+  private static final Pattern OF_NODE =
+      Pattern.compile("(/v1/(?:catalog|health|session|coordinate)/node(?:-services)?/)(.+)");
+
   private static final String SERF_HEALTH = "serfHealth";
 
   /**
@@ -32,7 +39,7 @@ public final class SessionNode {
   private volatile boolean registered;
 
   /** Creates a node that is not yet registered in Consul. */
-  public SessionNode(NodeDescription config) {
+  public AgentNode(NodeDescription config) {
     this.config = config;
   }
 
@@ -42,8 +49,18 @@ public final class SessionNode {
     started.complete(null);
   }
 
+  /** Replaces {@code ?near=_agent}, and the agent's name in a path, with the name of this node. */
+  HttpCall named(HttpCall call) {
+    Matcher ofNode = OF_NODE.matcher(call.path());
+    String path = ofNode.matches() ? ofNode.group(1) + nameInConsul(ofNode.group(2)) : call.path();
+    HttpCall named = HttpCall.of(call.method(), path, "", call.query(), call.body(), call.caller());
+    return call.parameter("near").equals(Optional.of("_agent"))
+        ? named.withParameter("near", config.node())
+        : named;
+  }
+
   /** Translates a client-supplied node name to its name in Consul. */
-  String nameInConsul(String node) {
+  private String nameInConsul(String node) {
     return Names.equal(node, config.member()) ? config.node() : node;
   }
 
@@ -63,25 +80,6 @@ public final class SessionNode {
     replaceSerfHealth(session, fields);
     Bytes assigned = Bytes.utf8(session.toString());
     return started.thenApply(over -> registered ? assigned : body);
-  }
-
-  /**
-   * Removes the agent's own session from a session list, because clients don't expect to see it.
-   * Streamed responses are not filtered.
-   */
-  HttpReply withoutOwnSession(HttpReply list) {
-    String json = list.body().utf8();
-    if (list.status() != 200 || !json.contains(config.sessionName())) {
-      return list;
-    }
-    JsonArray sessions = JsonParser.parseString(json).getAsJsonArray();
-    sessions.asList().removeIf(session -> isOwn(session.getAsJsonObject()));
-    return HttpReply.of(list.status(), list.headers(), Bytes.utf8(sessions.toString()));
-  }
-
-  private boolean isOwn(JsonObject session) {
-    SessionJson fields = ConsulJson.readResponse(session, SessionJson.class);
-    return fields.node().equals(config.node()) && fields.name().equals(config.sessionName());
   }
 
   private void replaceSerfHealth(JsonObject session, Fields fields) {

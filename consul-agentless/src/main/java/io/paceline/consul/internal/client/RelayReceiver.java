@@ -1,0 +1,164 @@
+package io.paceline.consul.internal.client;
+
+import static java.util.Objects.requireNonNull;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.handler.codec.http.HttpResponse;
+import io.paceline.catalog.Bytes;
+import io.paceline.consul.ConsulException;
+import io.paceline.consul.ConsulException.Kind;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Receives the response to a forwarded request. It buffers the body as long as the transport has
+ * memory to spare, and otherwise streams it with backpressure on the socket. Its state is confined
+ * to the transport's event loop.
+ */
+final class RelayReceiver implements Exchange.Receiver, RelayedResponse.BodyStream {
+  /** A body up to this size is always buffered. */
+  private static final int SMALL_BYTES = 64 << 10;
+
+  private static final List<String> HOP_HEADERS =
+      List.of("Connection", "Keep-Alive", "Transfer-Encoding", "Content-Length");
+
+  final CompletableFuture<RelayedResponse> response = new CompletableFuture<>();
+
+  private final HttpTransport transport;
+  private final AtomicLong allBufferedBytes;
+  private final Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+  private final Queue<byte[]> parts = new ArrayDeque<>();
+  private int status;
+  private int bufferedBytes;
+  private boolean ended;
+  private @Nullable ConsulException failure;
+
+  // These fields are set only once the body is streamed.
+  private @Nullable Exchange streaming;
+  private @Nullable Future<?> stall;
+  private @Nullable CompletableFuture<Bytes> wanted;
+
+  RelayReceiver(HttpTransport transport, AtomicLong allBufferedBytes) {
+    this.transport = transport;
+    this.allBufferedBytes = allBufferedBytes;
+  }
+
+  @Override
+  public void onHead(HttpResponse head, Exchange exchange) {
+    status = head.status().code();
+    head.headers().forEach(header -> headers.putIfAbsent(header.getKey(), header.getValue()));
+    HOP_HEADERS.forEach(headers::remove);
+  }
+
+  @Override
+  public void onContent(ByteBuf part, Exchange exchange) {
+    if (!part.isReadable()) {
+      return;
+    }
+    parts.add(ByteBufUtil.getBytes(part));
+    charge(part.readableBytes());
+    if (streaming != null) {
+      deliver();
+    } else if (bufferedBytes > SMALL_BYTES
+        && allBufferedBytes.get() > RelayedResponse.BUFFER_BYTES_MAX) {
+      streaming = exchange;
+      exchange.stopDeadline();
+      restartStallTimer();
+      deliver();
+      complete(Bytes.EMPTY, Optional.of(this));
+    }
+  }
+
+  @Override
+  public void onEnd() {
+    ended = true;
+    if (streaming != null) {
+      deliver();
+    } else {
+      ByteBuffer body = ByteBuffer.allocate(bufferedBytes);
+      parts.forEach(body::put);
+      discardParts();
+      complete(Bytes.wrap(body.array()), Optional.empty());
+    }
+  }
+
+  private void complete(Bytes body, Optional<RelayedResponse.BodyStream> stream) {
+    response.complete(
+        new RelayedResponse(status, Collections.unmodifiableMap(headers), body, stream));
+  }
+
+  @Override
+  public void onFailure(ConsulException cause) {
+    failure = cause;
+    discardParts();
+    response.completeExceptionally(cause);
+    if (wanted != null) {
+      wanted.completeExceptionally(cause);
+    }
+  }
+
+  @Override
+  public CompletableFuture<Bytes> next() {
+    CompletableFuture<Bytes> part = new CompletableFuture<>();
+    Runnable request =
+        () -> {
+          wanted = part;
+          restartStallTimer();
+          deliver();
+        };
+    return transport.onLoop(request)
+        ? part
+        : CompletableFuture.failedFuture(new ConsulException(Kind.CANCELLED, "closed"));
+  }
+
+  /** Gives the consumer the part that it is waiting for, and reads on only if none is queued. */
+  private void deliver() {
+    if (failure != null) {
+      onFailure(failure);
+    } else if (wanted != null && (ended || !parts.isEmpty())) {
+      byte[] part = parts.isEmpty() ? new byte[0] : parts.remove();
+      charge(-part.length);
+      wanted.complete(Bytes.wrap(part));
+      wanted = null;
+    }
+    requireNonNull(streaming).setReading(parts.isEmpty());
+  }
+
+  private void restartStallTimer() {
+    if (stall != null) {
+      stall.cancel(false);
+    }
+    stall = requireNonNull(streaming).after(transport.requestTimeout(), this::abort);
+  }
+
+  @Override
+  public void cancel() {
+    transport.onLoop(this::abort);
+  }
+
+  private void abort() {
+    requireNonNull(streaming).cancel();
+    onFailure(new ConsulException(Kind.CANCELLED, "the response was aborted"));
+  }
+
+  private void discardParts() {
+    parts.clear();
+    charge(-bufferedBytes);
+  }
+
+  private void charge(int bytes) {
+    bufferedBytes += bytes;
+    allBufferedBytes.addAndGet(bytes);
+  }
+}

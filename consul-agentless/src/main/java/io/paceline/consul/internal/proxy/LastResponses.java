@@ -1,0 +1,103 @@
+package io.paceline.consul.internal.proxy;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.paceline.catalog.Bytes;
+import io.paceline.consul.internal.client.ConsulResponse;
+import io.paceline.consul.internal.client.RelayedResponse;
+import io.paceline.consul.internal.json.GoDuration;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The last response to each catalog or health read, for each token. A response is served only in
+ * place of an error (RFC 5861, section 4). The caller supplies the time.
+ */
+final class LastResponses {
+  /** The parameters that affect when a response is sent, but not what it lists. */
+  private static final Set<String> TIMING = Set.of("index", "wait", "stale", "max_stale", "cached");
+
+  private static final Pattern STALE_IF_ERROR = Pattern.compile("(?i)stale-if-error=(\\d{1,9})\\b");
+
+  /** The estimated size of an entry's headers and other objects. */
+  private static final int ENTRY_BYTES = 2_500;
+
+  /** A response, and the time at which its data was last known to be current. */
+  private record Entry(RelayedResponse response, long currentAtNanos) {}
+
+  private final Cache<ForwardedRequest, Entry> entries =
+      Caffeine.newBuilder()
+          .executor(Runnable::run)
+          .maximumWeight(RelayedResponse.BUFFER_BYTES_MAX)
+          .weigher(LastResponses::bytes)
+          .build();
+
+  private static int bytes(ForwardedRequest key, Entry entry) {
+    int values = key.query().values().stream().mapToInt(all -> 200 + 50 * all.size()).sum();
+    int text = key.target().length() + key.secret().length() + key.headers().toString().length();
+    return ENTRY_BYTES + values + text + entry.response().body().size();
+  }
+
+  private static ForwardedRequest key(ForwardedRequest read) {
+    Map<String, String> headers = new TreeMap<>(read.headers());
+    headers.remove("Cache-Control");
+    return new ForwardedRequest(
+        read.method(),
+        read.path(),
+        read.without(TIMING).query(),
+        headers,
+        read.secret(),
+        Bytes.EMPTY);
+  }
+
+  /** Stores a successful response. A refusal removes the stored one, so no outage can undo it. */
+  void record(ForwardedRequest request, RelayedResponse response, long nowNanos) {
+    if (!request.acceptsStale() || response.status() >= 500) {
+      return;
+    }
+    if (response.status() == 200 && response.stream().isEmpty()) {
+      long lag =
+          ConsulResponse.Headers.parse(response.headers()::get).lastContactMillis().orElse(0);
+      entries.put(key(request), new Entry(response, nowNanos - lag * 1_000_000));
+    } else {
+      entries.invalidate(key(request));
+    }
+  }
+
+  boolean contains(ForwardedRequest request) {
+    return request.acceptsStale() && entries.asMap().containsKey(key(request));
+  }
+
+  /** Returns the stored response, marked as stale, unless it is older than the request allows. */
+  Optional<RelayedResponse> stale(ForwardedRequest request, long nowNanos) {
+    Entry entry = request.acceptsStale() ? entries.getIfPresent(key(request)) : null;
+    if (entry == null) {
+      return Optional.empty();
+    }
+    Duration age = Duration.ofNanos(nowNanos - entry.currentAtNanos());
+    if (maxStale(request).filter(limit -> age.compareTo(limit) > 0).isPresent()) {
+      return Optional.empty();
+    }
+    Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    headers.putAll(entry.response().headers());
+    headers.put(ConsulProxy.STALE_HEADER, "true");
+    headers.put("Age", Long.toString(age.toSeconds()));
+    headers.put("X-Consul-Knownleader", "false");
+    headers.put("X-Consul-Lastcontact", Long.toString(age.toMillis()));
+    return Optional.of(
+        new RelayedResponse(200, headers, entry.response().body(), Optional.empty()));
+  }
+
+  /** Returns the caller's limit on the age. As in Consul, {@code ?max_stale=0s} is no limit. */
+  private static Optional<Duration> maxStale(ForwardedRequest request) {
+    Matcher directive = STALE_IF_ERROR.matcher(request.headers().getOrDefault("Cache-Control", ""));
+    return directive.find()
+        ? Optional.of(Duration.ofSeconds(Long.parseLong(directive.group(1))))
+        : GoDuration.parse(request.parameter("max_stale")).filter(limit -> !limit.isZero());
+  }
+}
