@@ -226,6 +226,30 @@ paths:
         '500': {$ref: '#/components/responses/NotCurrent'}
         default: {$ref: '#/components/responses/Error'}
 
+  /v1/paceline/health/{service}:
+    get:
+      operationId: getHealth
+      tags: [Services]
+      summary: List the instances of one service with their nodes and checks
+      description: Takes the parameters of Consul's `/v1/health/service/{service}`, but is never forwarded to Consul.
+      security: [{bearer: [read]}, {header: [read]}, {query: [read]}]
+      parameters:
+        - name: service
+          in: path
+          required: true
+          description: The name of the service.
+          schema: {type: string}
+      responses:
+        '200':
+          description: The instances, in Consul's format.
+          content:
+            application/json:
+              schema: {type: array, items: {type: object}}
+        '400': {$ref: '#/components/responses/Invalid'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '500': {$ref: '#/components/responses/NotCurrent'}
+        default: {$ref: '#/components/responses/Error'}
+
   /v1/paceline/lease:
     put:
       operationId: registerLease
@@ -394,6 +418,50 @@ paths:
               schema: {$ref: '#/components/schemas/QueryResult'}
         '400': {$ref: '#/components/responses/Invalid'}
         '403': {$ref: '#/components/responses/Forbidden'}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/paceline/event/{name}:
+    put:
+      operationId: fireEvent
+      tags: [Members]
+      summary: Send an event to all members
+      description: Takes the parameters of Consul's `/v1/event/fire/{name}`, but is never forwarded to Consul.
+      security: [{bearer: [operate]}, {header: [operate]}, {query: [operate]}]
+      parameters:
+        - name: name
+          in: path
+          required: true
+          description: The name of the event.
+          schema: {type: string}
+      requestBody:
+        description: The payload of the event.
+        content:
+          application/octet-stream: {}
+      responses:
+        '200':
+          description: The event, in Consul's format.
+          content:
+            application/json:
+              schema: {type: object}
+        '400': {$ref: '#/components/responses/Invalid'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/paceline/coordinates:
+    get:
+      operationId: listCoordinates
+      tags: [Members]
+      summary: List the network coordinates of the members in the catalog
+      security: [{bearer: [read]}, {header: [read]}, {query: [read]}]
+      responses:
+        '200':
+          description: The coordinates, in the format of Consul's `/v1/coordinate/nodes`.
+          content:
+            application/json:
+              schema: {type: array, items: {type: object}}
+        '400': {$ref: '#/components/responses/Invalid'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '500': {$ref: '#/components/responses/NotCurrent'}
         default: {$ref: '#/components/responses/Error'}
 
   /v1/paceline/tags:

@@ -80,7 +80,7 @@ const tests = {
 
   async npm_session_of_the_agents_node_holds_a_lock() {
     const [first, second] = [(await session.create({ lockdelay: '0s' })).ID, (await session.create()).ID];
-    deepEqual((await session.node('node1')).map(({ ID }) => ID).sort(), [first, second].sort());
+    deepEqual((await session.node('node1')).filter(({ Name }) => !Name).map(({ ID }) => ID).sort(), [first, second].sort());
     ok(await kv.set('lock', '', { acquire: first }));
     ok(!(await kv.set('lock', '', { acquire: second })));
     await session.destroy(first);

@@ -378,7 +378,7 @@ public final class Settings {
       consul(
               "consul-consistency",
               choice(ReadConsistency.values()),
-              "consistency mode for Consul catalog reads")
+              "consistency mode for the Consul catalog reads behind DNS and Java lookups")
           .details(
               "'stale' corresponds to Consul's 'allow_stale'. Stale reads work even when"
                   + " the servers have no leader.")
@@ -397,7 +397,7 @@ public final class Settings {
       consul(
               "consul-max-watches",
               COUNT,
-              "maximum number of blocking queries on the catalog, up to 64")
+              "maximum number of blocking queries at the Consul servers, up to 64")
           .details(
               "Once the limit is reached, the member watches any additional services by polling."
                   + " The default is 64. If the servers are behind a proxy or load balancer, the"

@@ -76,7 +76,8 @@ class HttpApiReferenceTest {
   @Test
   void the_description_has_exactly_the_routers_own_routes_with_their_permissions() {
     Map<String, Permission> routed = new TreeMap<>(agent.routePermissions());
-    routed.keySet().removeIf(route -> !route.contains(OWN));
+    // The keyring takes any method, which OpenAPI cannot describe, so the page lists it instead.
+    routed.keySet().removeIf(route -> !route.contains(OWN) || route.endsWith("/keyring"));
     assertThat(describedRoutes()).containsExactlyInAnyOrderEntriesOf(routed);
   }
 
@@ -119,6 +120,9 @@ class HttpApiReferenceTest {
     call(200, "PUT /lease/{id}", "cart?wait=1ms", "");
     call(200, "PUT /acknowledged", "", "");
     assertThat(call(200, "GET /health", "", "")).contains("_lease:cart");
+    assertThat(call(200, "GET /health/{service}", "cart", "")).contains("_lease:cart");
+    call(200, "PUT /event/{name}", "deploy", "payload");
+    call(200, "GET /coordinates", "", "");
     call(200, "PUT /tags", "", "{\"Set\": {\"role\": \"db\"}, \"Delete\": [\"old\"]}");
     call(200, "PUT /query/{name}", "uptime?timeout=50ms", "payload");
     call(200, "GET /rtt/{member}", "a", "");

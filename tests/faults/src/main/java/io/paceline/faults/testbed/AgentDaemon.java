@@ -60,7 +60,7 @@ final class AgentDaemon implements MemberDaemon {
    */
   @Override
   public void touch(String service) throws IOException {
-    http.get("/v1/health/service/" + service + "?tag=none");
+    http.get("/v1/paceline/health/" + service + "?tag=none");
   }
 
   @Override

@@ -10,8 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Queries the Consul HTTP API for passing instances. The server may be a Paceline agent or Consul
- * itself.
+ * Queries an agent's own view for passing instances, or Consul itself. Both use the same format.
  */
 record HealthQuery(LocalHttp http) implements Lookup {
   @Override
@@ -24,12 +23,16 @@ record HealthQuery(LocalHttp http) implements Lookup {
    * its log.
    */
   Reply findConsistent(String service) throws IOException {
-    return reply(http.get(path(service) + "&consistent"));
+    return reply(http.get("/v1/health/service/" + query(service) + "&consistent"));
   }
 
   static String path(String service) {
+    return "/v1/paceline/health/" + query(service);
+  }
+
+  private static String query(String service) {
     String tag = Lookup.tagOf(service).map(one -> "&tag=" + one).orElse("");
-    return "/v1/health/service/" + service + "?passing" + tag;
+    return service + "?passing" + tag;
   }
 
   static Reply reply(LocalHttp.Response response) throws IOException {
