@@ -551,7 +551,10 @@ public final class Paceline implements AutoCloseable {
       return set(Settings.CATALOG_SOURCE, source);
     }
 
-    /** Sets the consistency mode for Consul catalog reads. Default: {@code STALE}. */
+    /**
+     * Sets the consistency mode for the Consul catalog reads behind DNS and Java lookups. Default:
+     * {@code STALE}.
+     */
     public Builder consulConsistency(ReadConsistency mode) {
       return set(Settings.CONSUL_CONSISTENCY, mode);
     }

@@ -75,7 +75,7 @@ public abstract class ConsulConfig {
   /** Returns the TTL of this process's liveness session. */
   public abstract Duration sessionTtl();
 
-  /** Returns the maximum number of blocking queries on the catalog, if it is set. */
+  /** Returns the maximum number of blocking queries at the Consul servers, if it is set. */
   public abstract Optional<Integer> maxWatches();
 
   @Override
