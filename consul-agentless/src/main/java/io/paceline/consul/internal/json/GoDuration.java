@@ -1,8 +1,10 @@
 package io.paceline.consul.internal.json;
 
 import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -10,24 +12,42 @@ import java.util.regex.Pattern;
  * Parses Go-style durations such as {@code 1m30s}, as used by the Consul API and the command line.
  */
 public final class GoDuration {
-  private static final int LENGTH_MAX = 32;
-  private static final Pattern PART = Pattern.compile("\\G(\\d{1,9})(?:\\.(\\d{1,3}))?(ms|s|m|h)");
+  /** The longest text that is parsed. Go never prints more than 25 characters. */
+  private static final int LENGTH_MAX = 128;
+
+  // Go accepts both the micro sign and the Greek letter mu.
+  private static final Pattern PART =
+      Pattern.compile("\\G(\\d+\\.?\\d*|\\.\\d+)(ns|[uµμ]s|ms|s|m|h)");
 
   private GoDuration() {}
 
   /** Parses a duration. The result is empty if the text is invalid or negative. */
   public static Optional<Duration> parse(String text) {
-    if (text.equals("0")) {
+    return parseSigned(text).filter(duration -> !duration.isNegative());
+  }
+
+  /**
+   * Parses a duration as Go's {@code time.ParseDuration} does. The result is empty if the text is
+   * invalid, or if the duration does not fit in 64 bits of nanoseconds (about 292 years).
+   */
+  public static Optional<Duration> parseSigned(String text) {
+    boolean negative = text.startsWith("-");
+    String parts = negative || text.startsWith("+") ? text.substring(1) : text;
+    if (parts.equals("0")) {
       return Optional.of(Duration.ZERO);
     }
-    Matcher part = PART.matcher(text);
-    Duration sum = Duration.ZERO;
+    Matcher part = PART.matcher(parts);
+    BigInteger sum = BigInteger.ZERO;
     int end = 0;
-    while (text.length() <= LENGTH_MAX && part.find()) {
-      sum = sum.plus(duration(part));
+    while (parts.length() <= LENGTH_MAX && part.find()) {
+      BigDecimal unitNanos = BigDecimal.valueOf(unit(part.group(2)).toNanos(1));
+      sum = sum.add(new BigDecimal(part.group(1)).multiply(unitNanos).toBigInteger());
       end = part.end();
     }
-    return end == 0 || end < text.length() ? Optional.empty() : Optional.of(sum);
+    BigInteger nanos = negative ? sum.negate() : sum;
+    return end == 0 || end < parts.length() || nanos.bitLength() >= Long.SIZE
+        ? Optional.empty()
+        : Optional.of(Duration.ofNanos(nanos.longValue()));
   }
 
   /**
@@ -54,20 +74,14 @@ public final class GoDuration {
         .toPlainString();
   }
 
-  private static Duration duration(Matcher part) {
-    Duration unit =
-        switch (part.group(3)) {
-          case "h" -> Duration.ofHours(1);
-          case "m" -> Duration.ofMinutes(1);
-          case "s" -> Duration.ofSeconds(1);
-          default -> Duration.ofMillis(1);
-        };
-    Duration whole = unit.multipliedBy(Long.parseLong(part.group(1)));
-    String fraction = part.group(2);
-    if (fraction == null) {
-      return whole;
-    }
-    long thousandths = Long.parseLong((fraction + "00").substring(0, 3));
-    return whole.plus(unit.multipliedBy(thousandths).dividedBy(1_000));
+  private static TimeUnit unit(String symbol) {
+    return switch (symbol) {
+      case "h" -> TimeUnit.HOURS;
+      case "m" -> TimeUnit.MINUTES;
+      case "s" -> TimeUnit.SECONDS;
+      case "ms" -> TimeUnit.MILLISECONDS;
+      case "ns" -> TimeUnit.NANOSECONDS;
+      default -> TimeUnit.MICROSECONDS;
+    };
   }
 }

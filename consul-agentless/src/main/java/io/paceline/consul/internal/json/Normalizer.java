@@ -150,7 +150,7 @@ final class Normalizer {
     String text = string(name, value);
     return text.isEmpty()
         ? Duration.ZERO
-        : GoDuration.parse(text)
+        : GoDuration.parseSigned(text)
             .orElseThrow(() -> invalid("time: invalid duration \"" + text + '"'));
   }
 

@@ -250,8 +250,8 @@ public final class BlockingQueries {
       return WAIT_DEFAULT;
     }
     Duration wait =
-        GoDuration.parse(text).orElseThrow(() -> new HttpProblem(400, "Invalid wait time"));
-    if (wait.isZero()) {
+        GoDuration.parseSigned(text).orElseThrow(() -> new HttpProblem(400, "Invalid wait time"));
+    if (wait.isZero() || wait.isNegative()) {
       return WAIT_DEFAULT; // as in Consul
     }
     return wait.compareTo(WAIT_MAX) > 0 ? WAIT_MAX : wait;

@@ -6,7 +6,6 @@ import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.consul.internal.json.GoDuration;
 import io.paceline.http.internal.ConsulFixture;
 import io.paceline.http.internal.TestAgent;
 import io.paceline.http.internal.catalog.CatalogApi;
@@ -167,7 +166,7 @@ class BlockingQueriesTest {
   @ParameterizedTest
   @CsvSource({
     "zork,1s,Invalid index", "-3,1s,Invalid index", "1,5,Invalid wait time",
-    "1,zork,Invalid wait time", "1,-1s,Invalid wait time", "1,1s5,Invalid wait time"
+    "1,zork,Invalid wait time", "1,--1s,Invalid wait time", "1,1s5,Invalid wait time"
   })
   void invalid_parameters_are_rejected(String index, String wait, String reason) {
     assertThat(get(WEB + "&index=" + index + "&wait=" + wait))
@@ -175,9 +174,10 @@ class BlockingQueriesTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"1s,1000", "1m30s,90000", "500ms,500", "1.5h,5400000", "0,0", "10m0s,600000"})
-  void durations_are_read_as_go_writes_them(String text, long millis) {
-    assertThat(GoDuration.parse(text)).contains(Duration.ofMillis(millis));
+  @CsvSource({"29.999871s,PT29.999871S", "0,PT5M", "-1.5ms,PT5M", "1h,PT10M"})
+  void wait_has_the_default_and_the_maximum_of_consul(String text, Duration wait) {
+    assertThat(BlockingQueries.wait(TestAgent.call("GET", WEB + "&wait=" + text, "")))
+        .isEqualTo(wait);
   }
 
   private void changeWeb() {
