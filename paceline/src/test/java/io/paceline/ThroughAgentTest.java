@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceCatalog;
@@ -102,6 +103,7 @@ final class ThroughAgentTest {
             .transport(Transport.UDP)
             .zone("a")
             .warmUp(Duration.ofMinutes(1))
+            .putCheck(CheckReport.builder("disk", HealthStatus.PASSING).type("http").build())
             .build());
 
     eventually(() -> !orders(reader).isEmpty());
@@ -112,6 +114,7 @@ final class ThroughAgentTest {
         .isEqualTo(owner.registry().registrations().get(0));
     assertThat(seen.id()).isEqualTo("orders@shop-1");
     assertThat(seen.address()).contains("10.0.0.7");
+    assertThat(seen.check("disk@shop-1").map(CheckReport::type)).contains("http");
     assertThat(seen.health()).isEqualTo(HealthStatus.PASSING);
   }
 

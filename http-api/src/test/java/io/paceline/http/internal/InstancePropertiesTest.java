@@ -267,6 +267,7 @@ final class InstancePropertiesTest {
           List.of(
               CheckReport.builder("disk", HealthStatus.WARNING)
                   .name("Disk")
+                  .type("ttl")
                   .notes("notes")
                   .output("90 % full")
                   .build());

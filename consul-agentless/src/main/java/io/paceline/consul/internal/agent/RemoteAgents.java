@@ -102,6 +102,7 @@ public final class RemoteAgents implements AutoCloseable {
                 check ->
                     CheckReport.builder(check.id() + suffix, check.status())
                         .name(check.name())
+                        .type(check.type())
                         .notes(check.notes())
                         .output(check.output())
                         .build())

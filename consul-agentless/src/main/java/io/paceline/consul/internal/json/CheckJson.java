@@ -37,7 +37,6 @@ import org.jspecify.annotations.Nullable;
   "Node",
   "ServiceName",
   "ServiceTags",
-  "Type",
   "Interval",
   "Timeout",
   "ExposedPort",
@@ -366,10 +365,10 @@ public record CheckJson(
 
     private static JsonElement duration(String name, JsonElement value) {
       Duration duration = Normalizer.duration(name, value);
-      if (duration.isNegative() || duration.compareTo(Duration.ofNanos(Long.MAX_VALUE)) > 0) {
+      if (duration.isNegative()) {
         throw new IllegalArgumentException(name + " (" + value + ") must be 0 to 292 years");
       }
-      return new JsonPrimitive(GoDuration.text(Duration.ofMillis(duration.toMillis())));
+      return new JsonPrimitive(GoDuration.text(duration));
     }
   }
 }

@@ -1,5 +1,7 @@
 package io.paceline.consul.internal.json;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.ServiceInstance;
 import java.util.List;
@@ -25,7 +27,17 @@ public record LeaseJson(ServiceJson service, List<CheckJson> checks) {
    *     value
    */
   public ServiceInstance toInstance() {
-    List<CheckReport> results = checks.stream().map(CheckJson::toRegisteredReport).toList();
+    List<CheckReport> results = checks.stream().map(LeaseJson::toReport).toList();
     return service.toInstanceWithExtras().checks(results).build();
+  }
+
+  /**
+   * Converts a check, keeping its type unless the agent would act on it. Otherwise, an application
+   * could add checks to the agent's node, and its maintenance would outlast its next registration.
+   */
+  private static CheckReport toReport(CheckJson json) {
+    CheckReport untyped = json.toRegisteredReport();
+    CheckReport typed = untyped.toBuilder().type(requireNonNullElse(json.type(), "")).build();
+    return typed.isNodeCheck() || typed.isMaintenance() ? untyped : typed;
   }
 }

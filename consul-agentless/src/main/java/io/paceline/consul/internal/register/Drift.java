@@ -7,6 +7,7 @@ import io.paceline.catalog.Weights;
 import io.paceline.consul.internal.json.CheckJson;
 import io.paceline.consul.internal.json.NodeJson;
 import io.paceline.consul.internal.json.NodeServicesJson;
+import io.paceline.consul.internal.json.ServiceAddressJson;
 import io.paceline.consul.internal.json.ServiceJson;
 import io.paceline.consul.internal.json.WeightsJson;
 import java.util.ArrayList;
@@ -147,8 +148,13 @@ record Drift(
         && overridable == Boolean.TRUE.equals(theirs.enableTagOverride())
         && (overridable || theirs.tags().equals(ours.tags()))
         && theirs.meta().equals(ours.meta())
+        && taggedAddresses(theirs).equals(taggedAddresses(ours))
         && (ours.weights() == null
             || requireNonNullElse(theirs.weights(), WeightsJson.of(Weights.DEFAULT))
                 .equals(ours.weights()));
+  }
+
+  private static Map<String, ServiceAddressJson> taggedAddresses(ServiceJson service) {
+    return requireNonNullElse(service.taggedAddresses(), Map.of());
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.HostAndPort;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.internal.snapshot.NodeChecks;
 import io.paceline.catalog.internal.snapshot.NodeRecord;
@@ -448,6 +449,24 @@ final class RegistrationEngineTest {
     run(Duration.ofSeconds(40));
     assertThat(consul.services(NODE)).containsExactly("a", "b");
     assertThat(consul.status(NODE, LIVENESS)).isEqualTo("passing");
+  }
+
+  @Test
+  @Promise("A7")
+  void externally_changed_tagged_address_is_repaired() {
+    want(
+        service("a").toBuilder().taggedAddresses(Map.of("wan", HostAndPort.of("ours", 1))).build());
+    run(Duration.ofSeconds(2));
+    consul.put(
+        "catalog/register",
+        """
+        {"Node":"%s","SkipNodeUpdate":true,"Service":{"ID":"a","Service":"web","Port":80,
+         "TaggedAddresses":{"wan":{"Address":"theirs","Port":1}}}}\
+        """
+            .formatted(NODE));
+    int changed = consul.raftEntries();
+    run(Duration.ofMinutes(5));
+    assertThat(consul.raftEntries()).as("repaired once").isEqualTo(changed + 1);
   }
 
   @Test
