@@ -312,7 +312,12 @@ public final class Agent implements AutoCloseable {
         .flatMap(ConsulIntegration::registration)
         .map(registration -> registration.state())
         .filter(state -> !state.registered())
-        .map(state -> state.problem().orElse("the registration is still in progress"))
+        // The problem may quote a server's response, which anonymous clients must not see.
+        .map(
+            state ->
+                state.problem().isPresent()
+                    ? "a write has failed; the agent's log has the reason"
+                    : "the registration is still in progress")
         .ifPresent(cause -> problems.add("this agent is not fully registered in Consul: " + cause));
     return problems;
   }

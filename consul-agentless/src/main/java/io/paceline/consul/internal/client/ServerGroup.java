@@ -452,7 +452,7 @@ public final class ServerGroup implements AutoCloseable {
    * Returns whether the failure is specific to one server, rather than caused by the cluster or the
    * request.
    */
-  private static boolean isServersFault(ConsulException e) {
+  public static boolean isServersFault(ConsulException e) {
     return e.kind() == Kind.UNREACHABLE
         || e.kind() == Kind.BAD_RESPONSE
         || e.kind() == Kind.RATE_LIMITED;

@@ -105,7 +105,6 @@ final class BlockingQuery {
   private boolean unconfirmed;
   private @Nullable LeaderContact lastProbe;
   private @Nullable Kind failure;
-  private String lastError = "";
   // Whether the agent has reported that it doesn't know the answer. Reset by the next result.
   private boolean unknownToAgent;
   private OptionalLong dataLostAt = OptionalLong.empty();
@@ -263,7 +262,6 @@ final class BlockingQuery {
    */
   long onFailure(ConsulException e) {
     failure = e.kind();
-    lastError = ServerMonitor.detail(e);
     unknownToAgent |= isUnknownToAgent(failure);
     if (e.kind() != Kind.OVERLOADED || needsConfirmation) {
       // Reset the index, because the retry may go to another server or follow a backup restore.
@@ -328,7 +326,7 @@ final class BlockingQuery {
   Freshness freshness(long nowNanos) {
     String reason = failureReason();
     if (contact == null) {
-      return Cause.UNAVAILABLE.unknown(reason + lastError);
+      return Cause.UNAVAILABLE.unknown(reason);
     }
     Freshness freshness = contact.freshness(nowNanos, maxStale, kind, reason);
     if (unknownToAgent) {

@@ -337,7 +337,7 @@ final class ReadEngine {
     ServerKind kind = servers.kind();
     if (contact == null || !started) {
       Cause cause = monitor.isOutage() ? Cause.UNAVAILABLE : Cause.LOADING;
-      publisher.publish(cause.unknown(monitor.detailedFailureReason()));
+      publisher.publish(cause.unknown(monitor.failureReason()));
     } else {
       publisher.publish(
           monitor.corrected(

@@ -2,7 +2,6 @@ package io.paceline.consul.internal.read;
 
 import io.paceline.catalog.Freshness;
 import io.paceline.common.internal.ratelimit.Backoff;
-import io.paceline.common.internal.validation.DisplayText;
 import io.paceline.consul.ConsulException;
 import io.paceline.consul.ReadConsistency;
 import io.paceline.consul.internal.client.Alarm;
@@ -24,6 +23,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Selects and probes the server used for all of a catalog's blocking queries (rule A4). When a
@@ -66,7 +66,7 @@ public final class ServerMonitor {
   private boolean denied;
   private int failures;
   private String failureReason;
-  private String lastError = "";
+  private boolean warned;
 
   /**
    * Creates a monitor and selects an initial server. The listener is called after each probe round.
@@ -123,25 +123,11 @@ public final class ServerMonitor {
 
   /**
    * Returns the reason to report when no server is known to be up to date: either the servers did
-   * not respond, or they denied the probe because the token is invalid.
+   * not respond, or they denied the probe because the token is invalid. Anonymous clients see the
+   * reason, so it never includes what a server or a proxy has sent.
    */
   String failureReason() {
     return failureReason;
-  }
-
-  /** Like {@link #failureReason}, but appends the last probe's error during an outage. */
-  String detailedFailureReason() {
-    return outage ? failureReason + lastError : failureReason;
-  }
-
-  /**
-   * Formats an error as a suffix for a freshness reason. ACL errors are omitted, because the reason
-   * is visible to DNS clients and would leak details about the token.
-   */
-  static String detail(ConsulException e) {
-    return e.kind() == ConsulException.Kind.DENIED
-        ? ""
-        : ": " + DisplayText.excerpt(String.valueOf(e.getMessage()));
   }
 
   Epoch epoch() {
@@ -280,18 +266,26 @@ public final class ServerMonitor {
         .map(
             response -> {
               failing.clear();
+              warned = false;
               return Optional.of(
                   LeaderContact.of(server, sentAt, response.headers(), ReadConsistency.STALE));
             })
         .recover(
             e -> {
               failing.add(server);
-              lastError = detail(e);
               denied |= e.kind() == ConsulException.Kind.DENIED;
-              log.debug(
-                  "could not probe {} {}: {}", servers.kind().server(), server, e.getMessage());
+              logFailure(server, e);
               return Pending.of(Optional.empty());
             });
+  }
+
+  private void logFailure(ConsulAddress server, ConsulException e) {
+    // The server group logs the failures that are a server's fault.
+    boolean unreported =
+        !ServerGroup.isServersFault(e) && e.kind() != ConsulException.Kind.CANCELLED;
+    log.atLevel(unreported && !warned ? Level.WARN : Level.DEBUG)
+        .log("could not probe {} {}: {}", servers.kind().server(), server, e.getMessage());
+    warned |= unreported;
   }
 
   /** Stops probing. */

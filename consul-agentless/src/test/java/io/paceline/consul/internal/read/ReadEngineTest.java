@@ -61,6 +61,20 @@ final class ReadEngineTest {
     return names;
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"/v1/", "/v1/health/service/web"})
+  void reason_does_not_repeat_a_response_because_anonymous_clients_see_it(String failingPath) {
+    reader = new ReadingProcess(consul, ConsulToken.of("secret"));
+    reader.driver.refusal =
+        request ->
+            Optional.of(VirtualDriver.error(502, "X-Consul-Token: secret"))
+                .filter(response -> request.toString().contains(failingPath));
+    reader.catalog.retain("web");
+    reader.pass(5);
+    assertThat(reader.catalog.lookup("web").freshness().reason())
+        .isEqualTo("no response from Consul");
+  }
+
   @Test
   void invalid_token_is_not_reported_as_a_missing_response() {
     consul.setToken("valid", "");
