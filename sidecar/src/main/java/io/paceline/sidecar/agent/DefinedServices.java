@@ -37,7 +37,8 @@ import org.slf4j.LoggerFactory;
  * to those services.
  *
  * <p>The directory is read on {@link #reload} and also polled every {@value #POLL_SECONDS} s,
- * because polling works on every file system. All work runs on one dedicated thread.
+ * because polling works on every file system. Polling never starts a new or changed script, so
+ * writing a file is not enough to run a program. All work runs on one dedicated thread.
  */
 final class DefinedServices implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(DefinedServices.class);
@@ -102,15 +103,15 @@ final class DefinedServices implements AutoCloseable {
     return CompletableFuture.supplyAsync(() -> poll(true), thread);
   }
 
-  private List<String> poll(boolean force) {
+  private List<String> poll(boolean isReload) {
     try {
       String now = directory.fingerprint();
       boolean retry = !problems.isEmpty() && System.nanoTime() - retryAtNanos >= 0;
-      if (force || retry || !now.equals(seen)) {
+      if (isReload || retry || !now.equals(seen)) {
         seen = now;
         retryAtNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(RETRY_SECONDS);
         List<String> mistakes = new ArrayList<>();
-        Definitions defined = directory.reread(mistakes);
+        Definitions defined = directory.reread(mistakes, isReload || !started);
         logNew(mistakes, "keeping the previous services of this file");
         apply(defined, mistakes.isEmpty());
         mistakes.addAll(failures);

@@ -25,10 +25,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -62,6 +64,15 @@ final class DefinitionFile {
   record Content(
       List<Registration> services, List<RegisteredCheck> checks, List<String> ignoredKeys) {
     static final Content EMPTY = new Content(List.of(), List.of(), List.of());
+
+    /** Returns the checks that run a program. */
+    Set<HealthCheck> scripts() {
+      return Stream.concat(
+              services.stream().flatMap(service -> service.checks().stream()),
+              checks.stream().map(RegisteredCheck::check))
+          .filter(check -> check.type().equals("script"))
+          .collect(Collectors.toSet());
+    }
   }
 
   private final SourceFile file;
@@ -244,10 +255,6 @@ final class DefinitionFile {
   }
 
   private JsonElement value(String path, Node node) {
-    // This is how SnakeYAML flags a recursive alias.
-    if (node.isTwoStepsConstruction()) {
-      throw file.invalid(node, "a value must not contain an alias of itself");
-    }
     if (node instanceof MappingNode mapping) {
       return object(path + ".", mapping);
     }

@@ -67,7 +67,7 @@ final class ServiceDirectory {
    */
   Definitions read() {
     List<String> mistakes = new ArrayList<>();
-    Definitions all = reread(mistakes);
+    Definitions all = reread(mistakes, /* acceptsScripts= */ true);
     if (!mistakes.isEmpty()) {
       throw new IllegalArgumentException(mistakes.get(0));
     }
@@ -78,14 +78,20 @@ final class ServiceDirectory {
    * Returns the current definitions. If a file is invalid, its previous definitions are used.
    *
    * @param mistakes receives each error
+   * @param acceptsScripts whether a file may have new or changed script checks
    */
-  Definitions reread(List<String> mistakes) {
+  Definitions reread(List<String> mistakes, boolean acceptsScripts) {
     Map<Path, Content> now = new LinkedHashMap<>();
     Map<String, Registration> services = new LinkedHashMap<>();
     for (Path file : files()) {
       Content content = byFile.getOrDefault(file, Content.EMPTY);
       try {
-        content = readFile(file, content, services.keySet());
+        Content next = readFile(file, content, services.keySet());
+        if (acceptsScripts || content.scripts().containsAll(next.scripts())) {
+          content = next;
+        } else {
+          mistakes.add(file + " has a new or changed script check, which needs a reload");
+        }
       } catch (IllegalArgumentException e) {
         mistakes.add(String.valueOf(e.getMessage()));
       }

@@ -31,7 +31,7 @@ final class HclParser {
   private static final Pattern HEX_OR_OCTAL =
       Pattern.compile("-?0([xX]\\p{XDigit}{1,15}|[0-7]{1,20})\\b");
   private static final Pattern DECIMAL =
-      Pattern.compile("-?(\\d+\\.?\\d*|\\.\\d+)([eE][-+]?\\d{1,3})?");
+      Pattern.compile("-?(\\d{1,40}(\\.\\d{0,40})?|\\.\\d{1,40})([eE][-+]?\\d{1,2})?(?![\\d.eE])");
   private static final Pattern HEREDOC = Pattern.compile("(?ms)<<(-?)(\\w+)\n(.*?)^([ \t]*)\\2$");
   private static final Pattern ESCAPE =
       Pattern.compile(
@@ -44,6 +44,7 @@ final class HclParser {
   private int position;
   private int line;
   private int lineStart;
+  private int nodes;
 
   HclParser(SourceFile file, String text) {
     this.file = file;
@@ -54,7 +55,7 @@ final class HclParser {
   /** Returns the file's top-level object. As in Consul, an HCL file may also contain JSON. */
   Node parse() {
     isJson = peek() == '{';
-    Node root = isJson ? value(0) : members(mark(), 0);
+    Node root = isJson ? value(0) : members(startNode(), 0);
     if (peek() >= 0) {
       throw expected("the end of the file");
     }
@@ -82,9 +83,14 @@ final class HclParser {
     if (isJson || second.getValueNode() instanceof ScalarNode) {
       return second;
     }
-    List<Node> all = new ArrayList<>(SourceFile.elements(first.getValueNode()));
-    all.addAll(SourceFile.elements(second.getValueNode()));
-    return new NodeTuple(first.getKeyNode(), sequence(first.getValueNode().getStartMark(), all));
+    // Append in place, because copying the list for each repetition would take quadratic time.
+    Node earlier = first.getValueNode();
+    SequenceNode all =
+        earlier instanceof SequenceNode list
+            ? list
+            : sequence(earlier.getStartMark(), new ArrayList<>(SourceFile.elements(earlier)));
+    all.getValue().addAll(SourceFile.elements(second.getValueNode()));
+    return new NodeTuple(first.getKeyNode(), all);
   }
 
   /** Parses the labels and the body of a block. Each label adds a level of nesting. */
@@ -98,11 +104,11 @@ final class HclParser {
     if (peek() != '"' && !Character.isLetter(peek())) {
       throw expected("'=' or '{'");
     }
-    return mapping(mark(), List.of(new NodeTuple(key(), block(depth + 1))));
+    return mapping(startNode(), List.of(new NodeTuple(key(), block(depth + 1))));
   }
 
   private ScalarNode key() {
-    Mark start = mark();
+    Mark start = startNode();
     if (accept('"')) {
       return scalar(start, Tag.STR, string());
     } else if (accept(NAME)) {
@@ -112,7 +118,7 @@ final class HclParser {
   }
 
   private Node value(int depth) {
-    Mark start = mark();
+    Mark start = startNode();
     if (depth > SourceFile.NESTING_MAX) {
       throw expected("at most " + SourceFile.NESTING_MAX + " levels of nesting");
     } else if (accept('{')) {
@@ -217,10 +223,12 @@ final class HclParser {
     }
   }
 
-  /** Returns the location of the next token. */
-  private Mark mark() {
+  /** Counts a node that begins at the next token, and returns its location. */
+  private Mark startNode() {
     peek();
-    return here();
+    Mark start = here();
+    file.requireNodeCount(++nodes, start);
+    return start;
   }
 
   private Mark here() {
@@ -235,7 +243,7 @@ final class HclParser {
     return new ScalarNode(type, value, at, at, ScalarStyle.PLAIN);
   }
 
-  private static Node sequence(Mark at, List<Node> elements) {
+  private static SequenceNode sequence(Mark at, List<Node> elements) {
     return new SequenceNode(Tag.SEQ, true, elements, at, at, FlowStyle.FLOW);
   }
 

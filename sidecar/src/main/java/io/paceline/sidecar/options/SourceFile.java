@@ -17,6 +17,9 @@ import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.error.Mark;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
+import org.yaml.snakeyaml.events.AliasEvent;
+import org.yaml.snakeyaml.events.Event;
+import org.yaml.snakeyaml.events.NodeEvent;
 import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.NodeTuple;
 import org.yaml.snakeyaml.nodes.ScalarNode;
@@ -25,7 +28,8 @@ import org.yaml.snakeyaml.nodes.Tag;
 
 /**
  * A YAML, JSON or HCL file, parsed into a node tree so that errors can include line and column
- * numbers. File size and nesting depth are limited, and nodes are never deserialized into objects.
+ * numbers. The file size, the number of nodes and the nesting depth are limited, and nodes are
+ * never deserialized into objects.
  */
 public final class SourceFile {
   /** Matches the names of files in Consul's formats. */
@@ -33,6 +37,9 @@ public final class SourceFile {
 
   private static final int BYTES_MAX = 1 << 20;
   static final int NESTING_MAX = 16;
+
+  /** The maximum number of keys and values. A node takes about 200 bytes, however short it is. */
+  private static final int NODES_MAX = 100_000;
 
   private final Path path;
 
@@ -47,12 +54,10 @@ public final class SourceFile {
    * @throws IllegalArgumentException if the file cannot be read or parsed
    */
   public @Nullable Node read(String kind) {
-    LoaderOptions limits = new LoaderOptions();
-    limits.setNestingDepthLimit(NESTING_MAX);
     try {
       return OF_CONSUL.matcher(path.toString()).matches()
           ? new HclParser(this, text()).parse()
-          : new Yaml(limits).compose(new StringReader(text()));
+          : parseYaml(text());
     } catch (IOException e) {
       throw new IllegalArgumentException(
           "could not read " + kind + " " + path + ": " + FileProblem.describe(path, e), e);
@@ -60,6 +65,28 @@ public final class SourceFile {
       throw invalidAt(e.getProblemMark(), String.valueOf(e.getProblem()));
     } catch (YAMLException e) {
       throw new IllegalArgumentException(path + ": " + e.getMessage(), e);
+    }
+  }
+
+  private @Nullable Node parseYaml(String text) {
+    LoaderOptions limits = new LoaderOptions();
+    limits.setNestingDepthLimit(NESTING_MAX);
+    Yaml yaml = new Yaml(limits);
+    int nodes = 0;
+    for (Event event : yaml.parse(new StringReader(text))) {
+      if (event instanceof AliasEvent) {
+        // Nested aliases let a few hundred bytes stand for gigabytes.
+        throw invalidAt(event.getStartMark(), "aliases are not supported; repeat the value");
+      } else if (event instanceof NodeEvent) {
+        requireNodeCount(++nodes, event.getStartMark());
+      }
+    }
+    return yaml.compose(new StringReader(text));
+  }
+
+  void requireNodeCount(int nodes, Mark at) {
+    if (nodes > NODES_MAX) {
+      throw invalidAt(at, "the file has more than " + NODES_MAX + " keys and values");
     }
   }
 

@@ -1,6 +1,7 @@
 package io.paceline.sidecar.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.ServiceInstance;
@@ -149,6 +150,42 @@ class DefinedServicesTest {
     reload();
 
     assertThat(registry.checks()).isEmpty();
+  }
+
+  @Test
+  void a_new_or_changed_script_starts_only_at_a_reload() throws IOException {
+    String script = "check: {id: run, args: [%s], interval: 1h}";
+    Path file = Files.writeString(files.resolve("script.yaml"), script.formatted("at-start"));
+    defined.close();
+    defined =
+        DefinedServices.start(
+            ServiceDirectory.of(
+                    Agents.options("--enable-local-script-checks --service-dir " + files))
+                .orElseThrow(),
+            registry,
+            Optional.empty());
+    await().until(defined::hasStarted);
+    RegisteredCheck first = Objects.requireNonNull(registry.checks().get("run"));
+
+    Files.writeString(file, script.formatted("changed"));
+    Files.writeString(
+        files.resolve("dropped.yaml"),
+        "service: {name: api, check: {id: new, args: [dropped], interval: 1h}}");
+    await()
+        .untilAsserted(
+            () ->
+                assertThat(defined.problems())
+                    .hasSize(2)
+                    .allMatch(problem -> problem.endsWith("needs a reload")));
+    assertThat(registry.checks()).containsOnlyKeys("up", "run").containsEntry("run", first);
+
+    reload();
+    assertThat(registry.checks()).containsOnlyKeys("up", "run", "new").doesNotContainValue(first);
+
+    // Unchanged scripts do not hold up other changes.
+    Files.writeString(files.resolve("db.yaml"), "service: {name: db}");
+    await().until(() -> registry.registrations().size() == 3);
+    assertThat(defined.problems()).isEmpty();
   }
 
   private void restart(Path data) {

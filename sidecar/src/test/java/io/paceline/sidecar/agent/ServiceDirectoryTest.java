@@ -99,7 +99,7 @@ class ServiceDirectoryTest {
         "{service: {name: web, port: x}}             | :1:23: port must be a number",
         "{service: {name: w, tags: [yes]}}           | :1:28: \"yes\" is ambiguous",
         "{service: {name: w, enable_tag_override: on}} | \"on\" is ambiguous",
-        "{service: &a {name: w, meta: *a}}           | an alias of itself",
+        "{service: &a {name: w, meta: *a}}           | :1:30: aliases are not supported",
         "{service: {port: 1}}                        | :1:11: Missing service name",
         "{service: {name: web, port: 99999}}         | port (99999)",
         "{service: {name: web}                       | :1:",
@@ -118,6 +118,26 @@ class ServiceDirectoryTest {
         .hasMessageContaining(message);
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "a.yaml | {a: &a [x], b: [ | *a,      | aliases are not supported",
+        "a.yaml | {a: &a x, b: [   | *a,      | aliases are not supported",
+        "a.yaml | a: [             | 1,       | more than 100000 keys and values",
+        "a.hcl  | a = [            | 1,       | more than 100000 keys and values",
+        "a.hcl  | a{}              | a{}      | more than 100000 keys and values",
+        "a.hcl  | a = [            | 1e999,   | expected a value",
+        "a.hcl  | a = 1            | 0        | expected a value",
+        "a.json | '{\"a\":'        | [        | levels of nesting",
+        "a.hcl  | a                | ' \"b\"' | levels of nesting"
+      })
+  void a_file_cannot_exhaust_the_heap_or_the_stack(
+      String name, String start, String repeated, String message) throws IOException {
+    write(name, start + repeated.repeat(150_000));
+    assertThatThrownBy(directory::read).hasMessageContaining(message);
+  }
+
   @Test
   void invalid_file_keeps_its_definitions_and_other_files_are_read() throws IOException {
     write("a.yaml", "service: {name: web, port: 80}");
@@ -129,13 +149,13 @@ class ServiceDirectoryTest {
     assertThat(directory.fingerprint()).isNotEqualTo(before);
 
     List<String> mistakes = new ArrayList<>();
-    Map<String, Registration> now = directory.reread(mistakes).services();
+    Map<String, Registration> now = directory.reread(mistakes, false).services();
     assertThat(mistakes).singleElement().asString().contains("a.yaml:");
     assertThat(service(now, "web").instance().port()).isEqualTo(80);
     assertThat(service(now, "api").instance().port()).isEqualTo(82);
 
     Files.delete(files.resolve("a.yaml"));
-    assertThat(directory.reread(mistakes).services().keySet()).containsExactly("api");
+    assertThat(directory.reread(mistakes, false).services().keySet()).containsExactly("api");
   }
 
   @Test
@@ -143,7 +163,7 @@ class ServiceDirectoryTest {
     write("a.yaml", "service: {name: web, port: 80}");
     write("b.yaml", "service: {name: web, port: 81}");
     List<String> mistakes = new ArrayList<>();
-    assertThat(service(directory.reread(mistakes).services(), "web").instance().port())
+    assertThat(service(directory.reread(mistakes, false).services(), "web").instance().port())
         .isEqualTo(80);
     assertThat(mistakes)
         .singleElement()

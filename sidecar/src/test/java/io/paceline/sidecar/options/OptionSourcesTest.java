@@ -141,6 +141,9 @@ class OptionSourcesTest {
 
   @Test
   void file_that_grows_by_aliases_or_depth_is_rejected() throws IOException {
+    Path aliased = file("node: &a x\njoin: [*a]");
+    assertThatThrownBy(() -> gossip(Map.of(), "--config", aliased.toString()))
+        .hasMessageEndingWith(":2:8: aliases are not supported; repeat the value");
     Path deep = file("join: " + "[".repeat(5_000));
     assertThatThrownBy(() -> gossip(Map.of(), "--config", deep.toString()))
         .isInstanceOf(IllegalArgumentException.class);
