@@ -24,7 +24,7 @@ spec:
         {{- include "paceline.memberLabel" . | nindent 8 }}
         {{- include "paceline.podMetadata" . | replace "\n" "\n      " }}
     spec:
-      {{- if $agent.pods.enabled }}
+      {{- if $agent.pods.allow }}
       serviceAccountName: {{ quote (include "paceline.name" .) }}
       {{- else }}
       automountServiceAccountToken: false
@@ -60,7 +60,7 @@ spec:
             {{- range $agent.podNetworks }}
             - --check-allow={{ . }}
             {{- end }}
-            {{- if $agent.pods.enabled }}
+            {{- if $agent.pods.allow }}
             - --kubernetes-node=$(NODE_NAME)
             - {{ print "--kubernetes-allow=" (join "," $agent.pods.allow) | quote }}
             {{- end }}

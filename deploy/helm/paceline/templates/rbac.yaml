@@ -1,4 +1,4 @@
-{{- if and .Values.agent.enabled .Values.agent.pods.enabled }}
+{{- if and .Values.agent.enabled .Values.agent.pods.allow }}
 {{- $name := print .Release.Namespace ":" (include "paceline.name" .) }}
 apiVersion: v1
 kind: ServiceAccount

@@ -74,7 +74,11 @@ class ChartFeaturesIT {
   }
 
   private void stopRolloutAtGate() {
-    cluster.shell(UPGRADE + " --set agent.pods.readinessGates=true");
+    // The same upgrade allows the pod of the next step.
+    cluster.shell(
+        UPGRADE
+            + " --set agent.pods.readinessGates=true"
+            + " --set 'agent.pods.allow={default:*,staging:web-staging}'");
     cluster.shell(
         """
         kubectl patch deployment web -p 'spec: {template: {spec: {readinessGates: [{conditionType: paceline.io/registered}]}}}'
