@@ -2,9 +2,8 @@ package io.paceline.catalog;
 
 import com.google.auto.value.AutoValue;
 import io.paceline.common.internal.validation.Arguments;
+import io.paceline.common.internal.validation.Hosts;
 import io.paceline.common.internal.validation.Names;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.util.regex.Pattern;
 
 /**
@@ -26,12 +25,7 @@ import java.util.regex.Pattern;
 public abstract class HostAndPort {
   private static final int PORT_MAX = 65_535;
 
-  private static final String OCTET = "(25[0-5]|2[0-4]\\d|1?\\d?\\d)";
-  private static final Pattern IPV4 = Pattern.compile("(" + OCTET + "\\.){3}" + OCTET);
-  private static final Pattern NUMBERS = Pattern.compile("[0-9.]+");
-  private static final Pattern IPV6 = Pattern.compile("([0-9a-fA-F:.]+)(%[\\w.-]+)?");
   private static final Pattern PORT = Pattern.compile("\\d{1,5}");
-  private static final Pattern NAME = Pattern.compile("\\w[\\w.-]{0,252}");
 
   HostAndPort() {}
 
@@ -92,7 +86,7 @@ public abstract class HostAndPort {
     if (text.startsWith("[")) {
       end = text.indexOf(']') + 1;
       boolean ipv6 = colon >= 0 && colon < end;
-      if (!ipv6 && (end == 0 || !IPV4.matcher(text.substring(1, end - 1)).matches())) {
+      if (!ipv6 && (end == 0 || !Hosts.isIpv4(text.substring(1, end - 1)))) {
         throw invalid(text, "only an IP address is written in brackets");
       }
     } else if (colon >= 0 && colon == text.lastIndexOf(':')) {
@@ -118,28 +112,17 @@ public abstract class HostAndPort {
   }
 
   private static void requireHost(String text, String host) {
+    if (Hosts.isIpv4(host) || Hosts.isName(host) || Hosts.isIpv6(host)) {
+      return;
+    }
     if (host.indexOf(':') >= 0) {
-      requireIpv6(text, host);
-    } else if (NUMBERS.matcher(host).matches() && !IPV4.matcher(host).matches()) {
+      throw invalid(text, "it is not an IPv6 address");
+    }
+    if (Hosts.isNumeric(host)) {
       boolean port = host.equals(text) && host.indexOf('.') < 0;
       throw invalid(text, port ? "a port alone is written :" + host : "it is not an IPv4 address");
-    } else if (!NAME.matcher(host).matches()) {
-      throw invalid(text, "it must be HOST or HOST:PORT");
     }
-  }
-
-  private static void requireIpv6(String text, String host) {
-    var address = IPV6.matcher(host);
-    try {
-      if (address.matches()) {
-        // The brackets prevent a DNS lookup, even if the literal is malformed.
-        InetAddress unused = InetAddress.getByName("[" + address.group(1) + "]");
-        return;
-      }
-    } catch (UnknownHostException e) {
-      // Fall through to the error below.
-    }
-    throw invalid(text, "it is not an IPv6 address");
+    throw invalid(text, "it must be HOST or HOST:PORT");
   }
 
   private static IllegalArgumentException invalid(String text, String what) {
@@ -154,7 +137,7 @@ public abstract class HostAndPort {
 
   /** Returns whether the host is a literal IP address rather than a host name. */
   public boolean isIpAddress() {
-    return host().indexOf(':') >= 0 || IPV4.matcher(host()).matches();
+    return host().indexOf(':') >= 0 || Hosts.isIpv4(host());
   }
 
   /** Returns the address in a form such as {@code db-1:7946} or {@code [2001:db8::1]:7946}. */

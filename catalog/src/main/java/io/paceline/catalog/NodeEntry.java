@@ -3,6 +3,7 @@ package io.paceline.catalog;
 import com.google.auto.value.AutoValue;
 import io.paceline.common.internal.collect.OrderedMap;
 import io.paceline.common.internal.validation.Arguments;
+import io.paceline.common.internal.validation.Hosts;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,7 +38,10 @@ public abstract class NodeEntry {
   /** Returns the Consul node ID, a UUID. Empty for gossip members, which are identified by name. */
   public abstract Optional<String> id();
 
-  /** Returns the IP address or host name. */
+  /**
+   * Returns the IP address or host name. It is empty for a node whose address in Consul's catalog
+   * is neither.
+   */
   public abstract String address();
 
   /** Returns the node's datacenter. For a member, this is its {@code dc} tag. */
@@ -83,7 +87,7 @@ public abstract class NodeEntry {
     /** Sets the metadata. Default: none. */
     public abstract Builder meta(Map<String, String> value);
 
-    /** Sets the additional addresses, keyed by tag. Default: none. */
+    /** Sets the additional IP addresses or host names, keyed by tag. Default: none. */
     public abstract Builder taggedAddresses(Map<String, String> value);
 
     /** Sets {@link NodeEntry#crashed()}. Default: false. */
@@ -92,8 +96,16 @@ public abstract class NodeEntry {
     /** Sets the node-level checks. Default: none. */
     public abstract Builder checks(List<CheckReport> value);
 
-    /** Builds the immutable node, with copies of the maps and the list. */
+    /**
+     * Builds the immutable node, with copies of the maps and the list.
+     *
+     * @throws IllegalArgumentException if an address is neither an IP address nor a host name
+     */
     public NodeEntry build() {
+      if (!address().isEmpty()) {
+        Hosts.require("node address", address());
+      }
+      taggedAddresses().forEach((tag, host) -> Hosts.require("tagged address " + tag, host));
       return meta(OrderedMap.copyOf(meta()))
           .taggedAddresses(OrderedMap.copyOf(taggedAddresses()))
           .checks(List.copyOf(checks()))
@@ -105,6 +117,8 @@ public abstract class NodeEntry {
     abstract Builder id(Optional<String> value);
 
     abstract Builder datacenter(String value);
+
+    abstract String address();
 
     abstract Map<String, String> meta();
 

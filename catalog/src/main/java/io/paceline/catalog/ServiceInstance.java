@@ -3,6 +3,7 @@ package io.paceline.catalog;
 import com.google.auto.value.AutoValue;
 import io.paceline.common.internal.collect.OrderedMap;
 import io.paceline.common.internal.validation.Arguments;
+import io.paceline.common.internal.validation.Hosts;
 import io.paceline.common.internal.validation.Names;
 import java.time.Duration;
 import java.time.Instant;
@@ -181,19 +182,21 @@ public abstract class ServiceInstance {
 
     /**
      * Places the instance on a node that is not a cluster member. The node is also added to the
-     * catalog.
+     * catalog, and must have an address.
      */
     public Builder externalNode(NodeEntry value) {
       Names.require("node name", value.name());
+      Hosts.require("node address", value.address());
       return setExternalNode(Optional.of(value));
     }
 
     /**
-     * Sets the IP address or host name. An empty string restores the default, which is the node's
-     * address.
+     * Sets the IP address or host name, without a scheme, port or path. An empty string restores
+     * the default, which is the node's address.
      */
     public Builder address(String value) {
-      return setAddress(Arguments.unlessEmpty("address", value));
+      return setAddress(
+          Arguments.unlessEmpty("address", value).map(host -> Hosts.require("address", host)));
     }
 
     /** Sets the port, from 0 to 65535. It is required, so use 0 for a service without a port. */
@@ -201,8 +204,12 @@ public abstract class ServiceInstance {
       return setPort(Arguments.uint16("port", value));
     }
 
-    /** Sets additional addresses, keyed by tag. Default: none. */
+    /**
+     * Sets additional addresses, keyed by tag. Each host must be an IP address or a host name.
+     * Default: none.
+     */
     public Builder taggedAddresses(Map<String, HostAndPort> value) {
+      value.forEach((tag, at) -> Hosts.require("tagged address " + tag, at.host()));
       return setTaggedAddresses(OrderedMap.copyOf(value));
     }
 

@@ -13,7 +13,10 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ServiceValuesTest {
   private static final Instant TIME = Instant.parse("2026-01-02T03:04:05.006Z");
@@ -53,6 +56,75 @@ class ServiceValuesTest {
     assertThatIllegalArgumentException().isThrownBy(() -> builder.drainingUntil(Instant.MAX));
     assertThatNullPointerException().isThrownBy(() -> builder.weights(null));
     assertThat(builder.build()).isEqualTo(web().build());
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "10.0.0.1",
+        "db",
+        "db.example.net.",
+        "my_host",
+        "_db",
+        "4f2a9c",
+        "2001:db8::1",
+        "[2001:db8::1]",
+        "fe80::1%eth0",
+        "::ffff:10.0.0.1"
+      })
+  void an_address_is_an_ip_address_or_a_host_name(String address) {
+    NodeEntry node =
+        NodeEntry.builder("n", address, "dc1").taggedAddresses(Map.of("wan", address)).build();
+    ServiceInstance web =
+        web()
+            .address(address)
+            .taggedAddresses(Map.of("wan", HostAndPort.of(address, 80)))
+            .externalNode(node)
+            .build();
+    assertThat(web.address()).hasValue(address);
+    assertThat(ServiceEntry.of(web, node).uri("http")).hasPath("/").hasNoQuery();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "127.0.0.1/admin?x=",
+        "user@db",
+        "db#",
+        "db\\x",
+        "two words",
+        "db\n",
+        "db:80",
+        "db%2f",
+        "http://db",
+        "10.0.0.256",
+        "2130706433",
+        "[db]",
+        "[::1]:80",
+        "::1]/x",
+        "::1%a/b",
+        ":",
+        "-x"
+      })
+  void any_other_address_is_rejected(String address) {
+    NodeEntry.Builder node = NodeEntry.builder("n", "10.0.0.1", "dc1");
+    List<ThrowingCallable> attempts =
+        List.of(
+            () -> web().address(address),
+            () -> web().taggedAddresses(Map.of("wan", HostAndPort.of(address, 80))),
+            () -> NodeEntry.builder("n", address, "dc1").build(),
+            () -> node.taggedAddresses(Map.of("wan", address)).build());
+    for (ThrowingCallable attempt : attempts) {
+      assertThatIllegalArgumentException()
+          .isThrownBy(attempt)
+          .withMessageEndingWith("must be an IP address or a host name");
+    }
+  }
+
+  @Test
+  void an_external_node_needs_an_address() {
+    NodeEntry node = NodeEntry.builder("n", "", "dc1").build();
+    assertThatIllegalArgumentException().isThrownBy(() -> web().externalNode(node));
   }
 
   @Test

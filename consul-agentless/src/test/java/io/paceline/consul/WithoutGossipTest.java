@@ -49,7 +49,8 @@ final class WithoutGossipTest {
   public static final class Reading implements Executable {
     @Override
     public void execute() throws Exception {
-      String web = "[{\"Node\":{\"Node\":\"n\"},\"Service\":{\"ID\":\"w\",\"Service\":\"web\"}}]";
+      String web =
+          "[{\"Node\":{\"Node\":\"n\",\"Address\":\"a\"},\"Service\":{\"ID\":\"w\",\"Service\":\"web\"}}]";
       try (ScriptedServer server = new ScriptedServer(ScriptedServer.always(200, web));
           ConsulServers servers = ConsulServers.of(ConsulConfig.of(server.address().toString()))) {
         await()

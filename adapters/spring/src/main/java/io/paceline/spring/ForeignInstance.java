@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNullElse;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.common.internal.validation.Hosts;
 import io.paceline.common.internal.validation.Names;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -41,7 +42,7 @@ record ForeignInstance(ServiceEntry entry, String serviceId, Set<String> endpoin
             .zone(meta.getOrDefault(PacelineServiceInstance.ZONE, ""))
             .meta(meta)
             .build();
-    NodeEntry node = NodeEntry.builder(host, host, datacenter).build();
+    NodeEntry node = NodeEntry.builder(host, Hosts.require("host", host), datacenter).build();
     return new ForeignInstance(
         ServiceEntry.of(instance, node),
         requireNonNullElse(listed.getServiceId(), service),

@@ -16,6 +16,7 @@ import static io.paceline.internal.settings.ValueType.text;
 
 import io.paceline.ServiceSource;
 import io.paceline.common.internal.validation.Arguments;
+import io.paceline.common.internal.validation.Hosts;
 import io.paceline.consul.ReadConsistency;
 import io.paceline.consul.internal.client.ConsulToken;
 import io.paceline.dns.DnsConfig;
@@ -433,7 +434,7 @@ public final class Settings {
   public static final Setting<Map<String, String>> CONSUL_TAGGED_ADDRESS =
       consul(
               "consul-tagged-address",
-              pairs("TAG=ADDRESS", "", value -> value),
+              pairs("TAG=ADDRESS", "", value -> Hosts.require("address", value)),
               "tagged address for this member's Consul node")
           .details(
               "As in Consul, 'lan_ipv4', 'wan_ipv6' and so on are derived from 'lan' and 'wan'.")

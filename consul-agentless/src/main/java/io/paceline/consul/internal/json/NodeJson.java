@@ -4,6 +4,8 @@ import com.google.gson.annotations.JsonAdapter;
 import com.google.gson.annotations.SerializedName;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.internal.snapshot.MemberNode;
+import io.paceline.common.internal.validation.Hosts;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -58,15 +60,16 @@ public record NodeJson(
   }
 
   /**
-   * Converts a node from a server response.
-   *
-   * @throws IllegalArgumentException if the catalog model rejects it
+   * Converts a node from a server response. Consul accepts any text as an address. Invalid
+   * addresses are left out, so that they do not hide instances that have an address of their own.
    */
   public NodeEntry toEntry() {
-    return NodeEntry.builder(node, address, datacenter)
+    Map<String, String> usable = new LinkedHashMap<>(taggedAddresses);
+    usable.values().removeIf(host -> !Hosts.isValid(host));
+    return NodeEntry.builder(node, Hosts.isValid(address) ? address : "", datacenter)
         .id(id)
         .meta(meta)
-        .taggedAddresses(taggedAddresses)
+        .taggedAddresses(usable)
         .build();
   }
 }

@@ -2,6 +2,7 @@ package io.paceline.consul.internal.json;
 
 import io.paceline.catalog.HostAndPort;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.common.internal.validation.Hosts;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
@@ -36,12 +37,12 @@ public record ServiceAddressJson(String address, int port) {
     return all.isEmpty() ? null : all;
   }
 
-  /** Converts the tagged addresses in a response, skipping any whose port is invalid. */
+  /** Converts the tagged addresses in a response, skipping any whose host or port is invalid. */
   static Map<String, HostAndPort> usable(Map<String, ServiceAddressJson> json) {
     Map<String, HostAndPort> all = new LinkedHashMap<>();
     json.forEach(
         (tag, at) -> {
-          if (at.port >= 0 && at.port <= PORT_MAX) {
+          if (Hosts.isValid(at.address) && at.port >= 0 && at.port <= PORT_MAX) {
             all.put(tag, HostAndPort.of(at.address, at.port));
           }
         });

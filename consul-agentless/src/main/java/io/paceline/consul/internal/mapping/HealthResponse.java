@@ -119,11 +119,16 @@ public final class HealthResponse {
    * Combines a Consul instance with its checks and node. The instance's {@link Origin} is kept only
    * if a member registered the node, because on other nodes any client of the Consul agent could
    * forge that metadata.
+   *
+   * @throws IllegalArgumentException if neither the instance nor its node has an address
    */
   public static ServiceEntry entry(
       ServiceInstance.Builder described, List<CheckReport> checks, NodeEntry node) {
     ServiceInstance instance =
         DrainCheck.removedFrom(described.node(node.name()).checks(checks).build());
+    if (instance.address().isEmpty() && node.address().isEmpty()) {
+      throw new IllegalArgumentException(instance + " has no valid address");
+    }
     boolean trusted = MemberNode.registrant(node).isPresent();
     return ServiceEntry.of(trusted ? instance : Origin.unmarked(instance), node);
   }

@@ -1,6 +1,7 @@
 package io.paceline.consul.internal.register;
 
 import com.google.auto.value.AutoValue;
+import io.paceline.common.internal.validation.Hosts;
 import io.paceline.consul.internal.mapping.NodeIdentity;
 import io.paceline.consul.internal.mapping.ServiceMeta;
 import java.util.List;
@@ -131,7 +132,7 @@ public abstract class NodeDescription {
       if (address.equals("0.0.0.0") || address.equals("::")) {
         throw new IllegalArgumentException("address (" + address + ") must not be a wildcard");
       }
-
+      Hosts.require("address", address);
       return config;
     }
   }

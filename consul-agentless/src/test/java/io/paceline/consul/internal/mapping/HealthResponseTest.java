@@ -47,7 +47,7 @@ final class HealthResponseTest {
   void an_origin_counts_only_on_the_node_of_a_member() throws ConsulException {
     String entry =
         """
-        [{"Node":{"Node":"n","Meta":%s},
+        [{"Node":{"Node":"n","Address":"a","Meta":%s},
           "Service":{"ID":"i","Service":"s","Meta":{"paceline-origin":"pod"}}}]\
         """;
     String ofMember = "{\"agentless\":\"paceline\",\"member\":\"a\"}";
@@ -60,7 +60,7 @@ final class HealthResponseTest {
   void nulls_and_missing_parts_are_empty() throws ConsulException {
     ServiceEntry entry =
         parse(
-                "[{\"Node\":{\"Node\":\"n\"},\"Service\":{\"ID\":\"i\",\"Service\":\"s\",\"Tags\":null}}]")
+                "[{\"Node\":{\"Node\":\"n\",\"Address\":\"a\"},\"Service\":{\"ID\":\"i\",\"Service\":\"s\",\"Tags\":null}}]")
             .get(0);
     assertThat(entry.instance().tags()).isEmpty();
     assertThat(entry.instance().weights()).isEqualTo(Weights.DEFAULT);
@@ -70,17 +70,36 @@ final class HealthResponseTest {
   @Test
   void one_nonsensical_instance_does_not_hide_the_others() throws ConsulException {
     String bad =
-        "{\"Node\":{\"Node\":\"n\"},\"Service\":{\"ID\":\"i\",\"Service\":\"s\",\"Port\":70000}}";
+        "{\"Node\":{\"Node\":\"n\",\"Address\":\"a\"},\"Service\":{\"ID\":\"i\",\"Service\":\"s\",\"Port\":70000}}";
     String good =
-        "{\"Node\":{\"Node\":\"n\"},\"Service\":{\"ID\":\"j\",\"Service\":\"s\",\"Weights\":{\"Passing\":-4}}}";
+        "{\"Node\":{\"Node\":\"n\",\"Address\":\"a\"},\"Service\":{\"ID\":\"j\",\"Service\":\"s\",\"Weights\":{\"Passing\":-4}}}";
     List<ServiceEntry> entries = parse("[" + bad + ",7,null," + good + "]");
     assertThat(entries).hasSize(1);
     assertThat(entries.get(0).instance().weights().passing()).isZero();
   }
 
   @Test
+  void an_invalid_address_hides_only_the_instances_that_need_it() throws ConsulException {
+    List<ServiceEntry> entries =
+        parse(
+            """
+            [{"Node":{"Node":"n","Address":"a"},"Service":{"ID":"1","Service":"s","Address":"b/x?"}},
+             {"Node":{"Node":"m","Address":"a/x?"},"Service":{"ID":"2","Service":"s"}},
+             {"Node":{"Node":"m","Address":"a/x?","TaggedAddresses":{"lan":"a/x?","wan":"w"}},
+              "Service":{"ID":"3","Service":"s","Address":"my_host.",
+               "TaggedAddresses":{"lan":{"Address":"b/x?"},"wan":{"Address":"::1"}}}}]\
+            """);
+
+    assertThat(entries).extracting(ServiceEntry::address).containsExactly("my_host.");
+    assertThat(entries.get(0).instance().taggedAddresses()).containsOnlyKeys("wan");
+    assertThat(entries.get(0).node().taggedAddresses()).containsOnlyKeys("wan");
+    assertThat(entries.get(0).node().address()).isEmpty();
+  }
+
+  @Test
   void number_beyond_32_bits_is_too_large_and_not_absent() throws ConsulException {
-    String entry = "[{\"Node\":{\"Node\":\"n\"},\"Service\":{\"ID\":\"i\",\"Service\":\"s\",%s}}]";
+    String entry =
+        "[{\"Node\":{\"Node\":\"n\",\"Address\":\"a\"},\"Service\":{\"ID\":\"i\",\"Service\":\"s\",%s}}]";
 
     assertThat(parse(entry.formatted("\"Port\":5000000000"))).isEmpty();
     assertThat(
@@ -95,7 +114,7 @@ final class HealthResponseTest {
   void unknown_status_is_critical() throws ConsulException {
     ServiceEntry entry =
         parse(
-                "[{\"Node\":{\"Node\":\"n\"},\"Service\":{\"ID\":\"i\",\"Service\":\"s\"},"
+                "[{\"Node\":{\"Node\":\"n\",\"Address\":\"a\"},\"Service\":{\"ID\":\"i\",\"Service\":\"s\"},"
                     + "\"Checks\":[{\"CheckID\":\"c\",\"Status\":\"maintenance\"}]}]")
             .get(0);
     assertThat(entry.instance().health()).isEqualTo(HealthStatus.CRITICAL);

@@ -1,6 +1,7 @@
 package io.paceline.gossip.internal.replication;
 
 import static io.paceline.gossip.internal.replication.DecodedMessages.withRecords;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -42,6 +43,17 @@ class CatalogCodecTest {
     assertThatThrownBy(() -> RecordCodec.decode("n1", "id", emptyMap))
         .isInstanceOf(WireFormatException.class)
         .hasMessageContaining("without a service");
+  }
+
+  @Test
+  void a_record_whose_address_carries_a_path_is_rejected() {
+    Bytes valid =
+        RecordCodec.encode(ServiceInstance.builder("web").port(80).address("db.x").build());
+    String text = new String(valid.toByteArray(), ISO_8859_1);
+    Bytes forged = Bytes.wrap(text.replace("db.x", "db/x").getBytes(ISO_8859_1));
+    assertThatThrownBy(() -> RecordCodec.decode("n1", "id", forged))
+        .isInstanceOf(WireFormatException.class)
+        .hasMessageContaining("invalid field");
   }
 
   @Test

@@ -29,9 +29,9 @@ final class RandomServices {
     ServiceInstance.Builder service = ServiceInstance.builder(text(1)).port(0);
     if (random.nextInt(4) == 0) {
       service.externalNode(
-          NodeEntry.builder(text(1), text(0), text(0))
+          NodeEntry.builder(text(1), host(), text(0))
               .meta(meta())
-              .taggedAddresses(meta())
+              .taggedAddresses(random.nextBoolean() ? Map.of() : Map.of(text(1), host()))
               .build());
     }
     if (random.nextInt(3) == 0) {
@@ -43,7 +43,7 @@ final class RandomServices {
     return service
         .node(node)
         .id(id)
-        .address(random.nextBoolean() ? "" : text(1))
+        .address(random.nextBoolean() ? "" : host())
         .port(random.nextInt(65_536))
         .transport(random.nextBoolean() ? Transport.TCP : Transport.UDP)
         .tags(texts())
@@ -54,6 +54,14 @@ final class RandomServices {
         .warmUp(Duration.ofMillis(random.nextInt(3) * 70_000L))
         .checks(checks())
         .build();
+  }
+
+  private String host() {
+    return switch (random.nextInt(3)) {
+      case 0 -> "10.0.0." + random.nextInt(256);
+      case 1 -> "fd00::" + random.nextInt(10_000);
+      default -> "h".repeat(1 + random.nextInt(60)) + ".example";
+    };
   }
 
   private List<String> texts() {

@@ -153,6 +153,11 @@ class AgentRegistrationTest {
     rejected(
         "agent/service/register", "{'Name':'db','Check':{'ID':'c','TTL':'1s'}}", "already used");
     rejected("agent/check/register", "{'Name':'n','TTL':'2000000h'}", "150 years");
+    rejected("agent/service/register", "{'Name':'web','Address':'db/admin?x='}", "host name");
+    rejected(
+        "catalog/register",
+        "{'Node':'n','Address':'db/x','Service':{'Service':'db'}}",
+        "host name");
     rejected("agent/check/update/c", "{'Output':'no status'}", "Invalid check status");
     rejected("agent/maintenance?enable=true&reason=" + huge, "", "at most 32768");
     rejected("paceline/tags", "{'Set':{'a':'b','c':'" + "x".repeat(600) + "'}}", "512");

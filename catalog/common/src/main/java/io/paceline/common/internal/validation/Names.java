@@ -143,6 +143,6 @@ public final class Names {
 
   /** Formats a host for use in a URL or before a port, enclosing IPv6 addresses in brackets. */
   public static String urlHost(String host) {
-    return host.indexOf(':') < 0 ? host : "[" + host + "]";
+    return host.indexOf(':') < 0 || host.startsWith("[") ? host : "[" + host + "]";
   }
 }
