@@ -29,6 +29,7 @@ final class ProbeCycle {
   private final Dissemination gossip;
   private final PendingPings pings;
   private final EarlyProbes early;
+  private final ProbeSweep sweep;
   private final PeerPaths paths;
   private final UnreachableAddress unreachable;
 
@@ -52,6 +53,7 @@ final class ProbeCycle {
     this.gossip = gossip;
     this.pings = pings;
     this.early = early;
+    this.sweep = new ProbeSweep(core, membership, pings);
     this.paths = paths;
     this.unreachable = new UnreachableAddress(core);
     this.intervalNanos = core.config.probe().interval().toNanos();
@@ -198,6 +200,10 @@ final class ProbeCycle {
     if (of.ping.nacks() > 0) {
       core.health.onProbeAnswered();
     } else {
+      if (of.nacksExpected > 0 && core.health.seemsIsolated()) {
+        // This is the second probe in a row to which neither the target nor a helper responded.
+        sweep.begin(nowNanos, member -> isProbed(nowNanos, member));
+      }
       core.health.onProbeUnanswered(of.nacksExpected > 0);
     }
     core.counters.increment(SwimCounter.PROBES_FAILED);

@@ -16,6 +16,7 @@ import io.paceline.gossip.internal.message.Message.Suspect;
 import io.paceline.gossip.internal.message.PeerAddress;
 import io.paceline.gossip.internal.message.SwimState;
 import io.paceline.testing.Promise;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Tests the failure detector's probe cycle (wire reference, section 6.3) with LAN timing. */
@@ -103,6 +104,31 @@ class ProbeCycleTest {
     assertThat(a.stateOf(ping.node())).isEqualTo(SwimState.SUSPECT);
     assertThat(a.swim.suspicionHistory(ping.node()).get(0).detail())
         .contains("no direct ack", "none over TCP", "nacks 0 of 1");
+  }
+
+  @Test
+  @Promise("M3")
+  void all_peers_are_probed_at_once_when_two_probes_get_no_response() {
+    String[] peers = "bcdefghijklmnop".split("");
+    a.knows(peers);
+
+    a.pass(15_000);
+
+    assertThat(peers).noneMatch(peer -> a.stateOf(peer) == SwimState.ALIVE);
+  }
+
+  @Test
+  void a_sweep_suspects_no_peer_that_acks_late() {
+    String[] peers = "bcdefghijklmnop".split("");
+    a.knows(peers);
+    a.pass(10_000);
+    List<Ping> pings = a.out.messages(Ping.class);
+    assertThat(pings).extracting(Ping::node).contains(peers);
+
+    pings.forEach(a::ack);
+    a.passAcking(6_000);
+
+    assertThat(peers).filteredOn(peer -> a.stateOf(peer) != SwimState.ALIVE).hasSize(2);
   }
 
   @Test

@@ -44,6 +44,8 @@ public enum Mechanism {
   JOIN_BURSTS,
   /** Rule M3: the member that has been silent longest is probed next. */
   LONGEST_SILENT_FIRST,
+  /** Rule M3: a member that gets no response at all probes many peers at once. */
+  PROBE_SWEEPS,
   /** Rule M13: peers are checked for a blocked protocol. */
   PATH_CHECKS,
   /** Rule M12: a suspect or dead member is sent only gossip about itself. */
@@ -97,6 +99,7 @@ public enum Mechanism {
               in("Dissemination", "gossipRounds", redirects("inTurn", "random")));
       case LONGEST_SILENT_FIRST ->
           List.of(in("PingResponder", "onPing", redirects("recordContact", "at")));
+      case PROBE_SWEEPS -> List.of(in("ProbeSweep", "begin", doesNothing()));
       case PATH_CHECKS -> List.of(in("PeerPaths", "check", doesNothing()));
       case ADDRESS_REUSE_GUARD ->
           List.of(

@@ -1,0 +1,74 @@
+package io.paceline.gossip.internal.swim;
+
+import io.paceline.gossip.internal.swim.PendingPings.PendingPing;
+import io.paceline.gossip.internal.swim.SuspicionEvent.Kind;
+import java.util.function.Predicate;
+
+/**
+ * Probes many peers at once, after the regular probes have stopped getting any response (rule M3).
+ * SWIM detects a failure quickly because every member probes. If most of them vanish together, the
+ * survivors would need minutes to probe the lost peers one by one.
+ *
+ * <p>The cause may also be that this member is slow. Each peer therefore gets as long to ack as in
+ * the longest regular probe, and is pinged again in every probe interval.
+ */
+final class ProbeSweep {
+  /** The maximum number of peers in a sweep, which limits the number of its connections. */
+  private static final int PEERS_MAX = 128;
+
+  private final SwimCore core;
+  private final Membership membership;
+  private final PendingPings pings;
+  private int pending;
+
+  ProbeSweep(SwimCore core, Membership membership, PendingPings pings) {
+    this.core = core;
+    this.membership = membership;
+    this.pings = pings;
+  }
+
+  /** Begins a sweep of the peers that match the filter, unless one is in progress. */
+  void begin(long nowNanos, Predicate<SwimMember> filter) {
+    if (pending > 0) {
+      return;
+    }
+    for (SwimMember target : core.table.random(PEERS_MAX, filter)) {
+      PendingPing ping = pings.add(target.name(), target.address());
+      ping.whenAcked((now, from, ack) -> onAck(ping));
+      pending++;
+      step(nowNanos, target, ping, 0);
+    }
+  }
+
+  /** Each step is scheduled when the previous one ends, so a local pause costs only one step. */
+  private void step(long nowNanos, SwimMember target, PendingPing ping, int sent) {
+    SwimConfig.Probe probe = core.config.probe();
+    if (sent == probe.healthMultiplierMax()) {
+      end(ping);
+      core.note(
+          nowNanos,
+          target.name(),
+          Kind.PROBE_FAILED,
+          target.incarnation(),
+          "",
+          "no ack in a sweep");
+      membership.onProbeFailed(nowNanos, target);
+      return;
+    }
+    ping.sendUdp();
+    if (sent == probe.healthMultiplierMax() / 2) {
+      ping.sendTcp();
+    }
+    ping.timeoutAt(nowNanos + probe.interval().toNanos(), now -> step(now, target, ping, sent + 1));
+  }
+
+  private void onAck(PendingPing ping) {
+    core.health.onProbeAnswered();
+    end(ping);
+  }
+
+  private void end(PendingPing ping) {
+    ping.end();
+    pending--;
+  }
+}
