@@ -1,5 +1,6 @@
 package io.paceline.simulator;
 
+import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
@@ -73,6 +74,11 @@ public final class SeededRandom implements RandomGenerator {
   @Override
   public boolean nextBoolean() {
     return nextLong() < 0;
+  }
+
+  /** Returns a random element of a list that is not empty. */
+  public <T> T pick(List<T> from) {
+    return from.get(nextInt(from.size()));
   }
 
   /**

@@ -56,6 +56,7 @@ public final class Simulation {
   private final List<Checker> checkers = new ArrayList<>();
 
   private @Nullable Forger forger;
+  private int addresses;
   private long nowNanos;
   private long events;
   private long changes;
@@ -142,7 +143,7 @@ public final class Simulation {
 
   /** Adds a node, which is down until it is started. */
   public VirtualNode addNode(String name) {
-    return addNode(name, address(nodes.size()));
+    return addNode(name, newAddress());
   }
 
   /** Adds a node that reuses the address of a permanently stopped node. */
@@ -153,7 +154,8 @@ public final class Simulation {
     return addNode(name, former.address());
   }
 
-  private VirtualNode addNode(String name, PeerAddress address) {
+  /** Adds a node at an address that no running node uses. */
+  public VirtualNode addNode(String name, PeerAddress address) {
     if (byName.containsKey(name)) {
       throw new IllegalArgumentException("node " + name + " already exists");
     }
@@ -165,6 +167,27 @@ public final class Simulation {
     byName.put(name, node);
     network.attach(node);
     return node;
+  }
+
+  /** Returns an address that no node has had. */
+  public PeerAddress newAddress() {
+    int host = ++addresses;
+    byte[] ip = {10, (byte) (host >> 16), (byte) (host >> 8), (byte) host};
+    try {
+      return new PeerAddress(InetAddress.getByAddress(ip), PORT);
+    } catch (UnknownHostException e) {
+      throw new IllegalStateException("could not create an IPv4 address", e);
+    }
+  }
+
+  /** Gives a stopped node another address. Its former address becomes unreachable. */
+  public void move(VirtualNode node, PeerAddress address) {
+    if (node.isUp()) {
+      throw new IllegalStateException(node + " is still running and using its address");
+    }
+    network.detach(node);
+    node.address(address);
+    network.attach(node);
   }
 
   /**
@@ -407,15 +430,5 @@ public final class Simulation {
 
   private static List<Integer> indexes(List<VirtualNode> group) {
     return group.stream().map(VirtualNode::index).toList();
-  }
-
-  private static PeerAddress address(int index) {
-    int host = index + 1;
-    byte[] ip = {10, (byte) (host >> 16), (byte) (host >> 8), (byte) host};
-    try {
-      return new PeerAddress(InetAddress.getByAddress(ip), PORT);
-    } catch (UnknownHostException e) {
-      throw new IllegalStateException("could not create an IPv4 address", e);
-    }
   }
 }

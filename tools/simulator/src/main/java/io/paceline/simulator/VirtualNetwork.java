@@ -76,6 +76,11 @@ final class VirtualNetwork {
     byAddress.put(node.address(), node);
   }
 
+  /** Disconnects a node, unless another node has already taken its address. */
+  void detach(VirtualNode node) {
+    byAddress.remove(node.address(), node);
+  }
+
   /** Sends one packet, which may be delayed, duplicated or lost. */
   void send(VirtualNode from, PeerAddress address, List<Message> parts, boolean checksum) {
     meters.forEach(meter -> meter.onPacket(from, parts));

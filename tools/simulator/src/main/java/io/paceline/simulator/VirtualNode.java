@@ -46,12 +46,12 @@ public final class VirtualNode {
   private final Simulation simulation;
   private final int index;
   private final String name;
-  private final PeerAddress address;
   private final SeededRandom random;
   private final VirtualClock clock;
   private final Wakeup wakeup = new Wakeup();
   private final ArrayDeque<Runnable> inbox = new ArrayDeque<>();
 
+  private PeerAddress address;
   private RunState runState = RunState.DOWN;
   private @Nullable VirtualProcess process;
   private long starts;
@@ -292,6 +292,10 @@ public final class VirtualNode {
   public void command(Command command) {
     simulation.note(name + " is told: " + command);
     process().command(command);
+  }
+
+  void address(PeerAddress value) {
+    address = value;
   }
 
   void markLeaveRequested() {

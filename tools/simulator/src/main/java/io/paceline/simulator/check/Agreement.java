@@ -19,8 +19,7 @@ import java.util.Set;
 /**
  * Checks that the cluster has converged. Every running node must see all running nodes, and no
  * others, as alive, with their current incarnations, tags and registered services. Its catalog must
- * also be current. This last check is skipped if at least half of the nodes are down, because the
- * survivors may then assume that their own network has failed.
+ * also be current.
  */
 public final class Agreement {
   private static final Comparator<ServiceInstance> BY_OWNER_AND_ID =
@@ -40,11 +39,6 @@ public final class Agreement {
   /** Describes the first difference found, or returns empty if all nodes agree. */
   public Optional<String> difference() {
     return differenceInContent().or(this::differenceInFreshness);
-  }
-
-  /** Returns whether all nodes list the right members and services, even if some are stale. */
-  public boolean holdsIgnoringFreshness() {
-    return differenceInContent().isEmpty();
   }
 
   private Optional<String> differenceInContent() {
@@ -87,12 +81,8 @@ public final class Agreement {
   }
 
   private Optional<String> differenceInFreshness() {
-    List<VirtualNode> up = simulation.nodes().stream().filter(VirtualNode::isUp).toList();
-    if (2 * up.size() <= simulation.nodes().size()) {
-      return Optional.empty();
-    }
-    return up.stream()
-        .filter(node -> !node.catalog().freshness().isCurrent())
+    return simulation.nodes().stream()
+        .filter(node -> node.isUp() && !node.catalog().freshness().isCurrent())
         .findFirst()
         .map(node -> "the catalog of " + node.name() + " is " + node.catalog().freshness());
   }

@@ -17,7 +17,8 @@ public final class Checkers {
         new PacketsFit(simulation),
         new EventsMatchMembers(simulation),
         new ServicesNeverRegress(simulation),
-        new IsolatedIsNotCurrent(simulation),
+        new AloneIsNotCurrent(simulation),
+        new SilenceIsNotAbsence(simulation),
         new ReachableIsNotHidden(simulation),
         new TrafficIsBounded(simulation),
         new UserEventsArriveOnce(simulation));

@@ -5,6 +5,7 @@ import io.paceline.simulator.lifeguard.LifeguardReport;
 import io.paceline.simulator.scale.CrashRun;
 import io.paceline.simulator.scale.ScaleReport;
 import io.paceline.simulator.scale.SteadyStateRun;
+import io.paceline.simulator.swarm.OrdinaryLife;
 import io.paceline.simulator.swarm.SeedRange;
 import io.paceline.simulator.swarm.Swarm;
 import io.paceline.simulator.swarm.SwarmReport;
@@ -16,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.LongFunction;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -109,8 +111,25 @@ public final class SimulatorMain implements Callable<Integer> {
     } else if (seeds.first() == seeds.last()) {
       passed = runSeed();
     } else {
-      passed = runRange();
+      passed = runRange(seeds, seed -> new Swarm(seed, nodes, duration, null).run());
     }
+    return passed ? ExitCode.OK : FAILED;
+  }
+
+  @Command(description = "Scales, restarts and replaces 1 to 100 members, as an orchestrator does.")
+  int life(
+      @Option(
+              names = {"--seed", "--seeds"},
+              paramLabel = "N|A..B",
+              defaultValue = "1..100",
+              description = "one deployment for each seed (default: 1..100)")
+          Seeds deployments,
+      @Option(names = "--trace", description = "print every event with its virtual time and node")
+          boolean printsEvents) {
+    requireOptionsAfterCommand();
+    boolean passed =
+        runRange(
+            deployments, seed -> new OrdinaryLife(seed, printsEvents ? out::println : null).run());
     return passed ? ExitCode.OK : FAILED;
   }
 
@@ -201,11 +220,9 @@ public final class SimulatorMain implements Callable<Integer> {
     return report.passed();
   }
 
-  private boolean runRange() {
-    SeedRange range =
-        new SeedRange(
-            seeds.first(), seeds.last(), seed -> new Swarm(seed, nodes, duration, null).run());
-    SeedRange.Outcome outcome = range.run(threads, this::printIfFailed);
+  private boolean runRange(Seeds range, LongFunction<SwarmReport> run) {
+    SeedRange.Outcome outcome =
+        new SeedRange(range.first(), range.last(), run).run(threads, this::printIfFailed);
     out.println(outcome.text());
     return outcome.failed() == 0;
   }
@@ -217,7 +234,7 @@ public final class SimulatorMain implements Callable<Integer> {
   }
 
   private int runExperiment(ExperimentRun experiment, Charts charts) {
-    require(parser.getParseResult().matchedOptions().isEmpty(), "options must follow the command");
+    requireOptionsAfterCommand();
     try {
       experiment.run();
       return ExitCode.OK;
@@ -225,6 +242,10 @@ public final class SimulatorMain implements Callable<Integer> {
       err.println("could not write charts to " + charts.folder + ": " + e);
       return FAILED;
     }
+  }
+
+  private void requireOptionsAfterCommand() {
+    require(parser.getParseResult().matchedOptions().isEmpty(), "options must follow the command");
   }
 
   private void require(boolean condition, String message) {

@@ -66,6 +66,14 @@ record Mutation(String effect, String className, String method, Consumer<MethodN
         });
   }
 
+  /** Replaces the boolean result of each call to the named method with true. */
+  static Consumer<MethodNode> getsTrueFrom(String called) {
+    return atCallsOf(
+        called,
+        (code, call) ->
+            code.insert(call, code(new InsnNode(Opcodes.POP), new InsnNode(Opcodes.ICONST_1))));
+  }
+
   /** Redirects calls to another method in the same class with the same signature. */
   static Consumer<MethodNode> redirects(String called, String replacement) {
     return atCallsOf(called, (code, call) -> call.name = replacement);

@@ -95,12 +95,12 @@ final class FaultInjector {
       case LOSS_BURST -> lossBurst();
       case LEAVE -> leave();
       case RESET -> reset();
-      case NAT_TIMEOUT -> pick(up()).forgetWatches();
+      case NAT_TIMEOUT -> random.pick(up()).forgetWatches();
     }
   }
 
   private void crash(boolean systemAnswers) {
-    VirtualNode node = pick(up());
+    VirtualNode node = random.pick(up());
     node.crash(systemAnswers);
     maybeRestart(node);
   }
@@ -108,7 +108,7 @@ final class FaultInjector {
   private void leave() {
     List<VirtualNode> running = nodes(node -> node.isUp() && !node.isPaused());
     if (running.size() > UP_MIN) {
-      VirtualNode node = pick(running);
+      VirtualNode node = random.pick(running);
       node.command(new Command.Leave());
       maybeRestart(node);
     }
@@ -127,7 +127,7 @@ final class FaultInjector {
   }
 
   private void reset() {
-    VirtualNode node = pick(up());
+    VirtualNode node = random.pick(up());
     node.resetWatches();
     if (random.nextBoolean()) {
       node.rejectStreams(true);
@@ -136,13 +136,13 @@ final class FaultInjector {
   }
 
   private void pause() {
-    VirtualNode node = pick(up());
+    VirtualNode node = random.pick(up());
     node.pause();
     later(Duration.ofSeconds(3), node::resume);
   }
 
   private void lag() {
-    VirtualNode node = pick(up());
+    VirtualNode node = random.pick(up());
     node.lag(random.nextLong(1_000_000, 800_000_000));
     later(Duration.ofSeconds(5), () -> node.lag(0));
   }
@@ -171,7 +171,7 @@ final class FaultInjector {
   }
 
   private void oneWay() {
-    VirtualNode node = pick(simulation.nodes());
+    VirtualNode node = random.pick(simulation.nodes());
     boolean mute = random.nextBoolean();
     partition(
         () -> {
@@ -193,8 +193,8 @@ final class FaultInjector {
     int links = random.nextInt(1, 2 * simulation.nodes().size());
     for (int i = 0; i < links; i++) {
       simulation.clog(
-          pick(simulation.nodes()),
-          pick(simulation.nodes()),
+          random.pick(simulation.nodes()),
+          random.pick(simulation.nodes()),
           Duration.ofMillis(random.nextLong(50, 5_000)));
     }
   }
@@ -210,10 +210,6 @@ final class FaultInjector {
 
   private List<VirtualNode> nodes(Predicate<VirtualNode> filter) {
     return simulation.nodes().stream().filter(filter).toList();
-  }
-
-  private <T> T pick(List<T> from) {
-    return from.get(random.nextInt(from.size()));
   }
 
   private List<VirtualNode> shuffled() {

@@ -61,8 +61,13 @@ public final class Swarm {
     }
     return new SwarmReport(
         seed,
-        nodes,
-        duration,
+        "--seed "
+            + seed
+            + " --nodes "
+            + nodes
+            + " --duration "
+            + duration.toSeconds()
+            + "s --trace-hash",
         plan.toString(),
         simulation.now(),
         agreedAfter,
@@ -124,8 +129,7 @@ public final class Swarm {
       faults.keepSeedUp();
       agrees = agreement.holds();
       if (!agrees) {
-        Duration elapsed = simulation.now().minus(repairedAt);
-        requireWithin(bound, elapsed, agreement);
+        requireWithin(bound, simulation.now().minus(repairedAt), agreement);
         agreedAt = simulation.now().plus(STEP);
       }
       simulation.run(STEP);

@@ -9,17 +9,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * The result of running one seed.
  *
- * @param nodes the number of nodes
- * @param duration the requested virtual time
+ * @param arguments the command-line arguments that replay the run
  * @param plan the generated settings and faults
  * @param virtualTime the virtual time that actually elapsed
- * @param agreedAfter the time from the repair to convergence
+ * @param agreedAfter the time from the last fault or change to convergence
  * @param failure the violated invariant, or null
  */
 public record SwarmReport(
     long seed,
-    int nodes,
-    Duration duration,
+    String arguments,
     String plan,
     Duration virtualTime,
     Duration agreedAfter,
@@ -33,13 +31,7 @@ public record SwarmReport(
 
   /** The command that replays this run. */
   public String replayCommand() {
-    return "java -jar tools/simulator/target/simulator.jar --seed "
-        + seed
-        + " --nodes "
-        + nodes
-        + " --duration "
-        + duration.toSeconds()
-        + "s --trace-hash";
+    return "java -jar tools/simulator/target/simulator.jar " + arguments;
   }
 
   /** The human-readable report. */
@@ -47,7 +39,7 @@ public record SwarmReport(
     if (failure == null) {
       return String.format(
           Locale.ROOT,
-          "seed %d passed: %d events in %d virtual seconds, agreement %.1f s after the repair",
+          "seed %d passed: %d events in %d virtual seconds, agreement %.1f s after the last change",
           seed,
           events,
           virtualTime.toSeconds(),

@@ -51,6 +51,13 @@ class SimulatorMainTest {
   }
 
   @Test
+  void life_prints_how_many_deployments_passed_and_failed() {
+    assertThat(run("life", "--seeds", "1..2")).isZero();
+
+    assertThat(out.toString(UTF_8)).startsWith("2 passed, 0 failed");
+  }
+
+  @Test
   void a_calm_run_has_the_given_size_and_duration() {
     assertThat(run("--calm", "--seed", "1", "--nodes", "7", "--duration", "5m")).isZero();
     assertThat(out.toString(UTF_8))

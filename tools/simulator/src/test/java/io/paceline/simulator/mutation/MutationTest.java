@@ -2,10 +2,12 @@ package io.paceline.simulator.mutation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.simulator.swarm.OrdinaryLife;
 import io.paceline.simulator.swarm.Swarm;
 import io.paceline.testing.Extended;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,16 +42,31 @@ class MutationTest {
     }
   }
 
-  static List<Mutation> mutations() {
-    return Mutations.all();
+  /** Like {@link Failure}, for ordinary life. */
+  private record LifeFailure(long seed) implements Supplier<String> {
+    @Override
+    public String get() {
+      var report = new OrdinaryLife(seed, null).run();
+      return report.passed() ? "" : report.text();
+    }
   }
 
   @ParameterizedTest
-  @MethodSource("mutations")
-  void a_bug_is_found(Mutation mutation) {
+  @MethodSource("io.paceline.simulator.mutation.Mutations#ofSwarm")
+  void a_swarm_finds_a_bug(Mutation mutation) {
+    requireFound(mutation, Failure::new);
+  }
+
+  @ParameterizedTest
+  @MethodSource("io.paceline.simulator.mutation.Mutations#ofOrdinaryLife")
+  void ordinary_life_finds_a_bug(Mutation mutation) {
+    requireFound(mutation, LifeFailure::new);
+  }
+
+  private static void requireFound(Mutation mutation, LongFunction<Supplier<String>> run) {
     MutantLoader mutant = new MutantLoader(List.of(mutation));
     for (long seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
-      String failure = mutant.run(new Failure(seed));
+      String failure = mutant.run(run.apply(seed));
       if (!failure.isEmpty()) {
         System.out.println(mutation + ": found by " + failure.lines().findFirst().orElse(""));
         return;
@@ -63,6 +80,7 @@ class MutationTest {
     MutantLoader sound = new MutantLoader(List.of());
     for (long seed = FIRST_SEED; seed < FIRST_SEED + SOUND_SEEDS; seed++) {
       assertThat(sound.run(new Failure(seed))).isEmpty();
+      assertThat(sound.run(new LifeFailure(seed))).isEmpty();
     }
   }
 }

@@ -2,6 +2,7 @@ package io.paceline.simulator.mutation;
 
 import static io.paceline.simulator.mutation.Mutation.dividesResultOf;
 import static io.paceline.simulator.mutation.Mutation.doesNothing;
+import static io.paceline.simulator.mutation.Mutation.getsTrueFrom;
 import static io.paceline.simulator.mutation.Mutation.getsZeroFrom;
 import static io.paceline.simulator.mutation.Mutation.parameterIs;
 import static io.paceline.simulator.mutation.Mutation.returns;
@@ -12,11 +13,43 @@ import java.util.List;
 final class Mutations {
   private static final String SWIM = "io.paceline.gossip.internal.swim.";
   private static final String SERF = "io.paceline.gossip.internal.serf.";
+  private static final String ENGINE = "io.paceline.gossip.internal.engine.";
   private static final String CATALOG = "io.paceline.gossip.internal.replication.";
 
   private Mutations() {}
 
-  static List<Mutation> all() {
+  /** Returns the bugs that keep a cluster from recovering from ordinary changes by itself. */
+  static List<Mutation> ofOrdinaryLife() {
+    return List.of(
+        new Mutation(
+            "a member without a peer loads forever",
+            ENGINE + "ClusterSearch",
+            "decide",
+            getsZeroFrom("isOlderThan")),
+        new Mutation(
+            "the service of a silent member stays unknown",
+            CATALOG + "IncompleteServices",
+            "endSilent",
+            doesNothing()),
+        new Mutation(
+            "the successor of a seed is not joined",
+            ENGINE + "SeedJoiner",
+            "isSettled",
+            returns(1)),
+        new Mutation(
+            "a replaced member stays failed",
+            SERF + "MemberDirectory",
+            "replaced",
+            getsTrueFrom("isEmpty")),
+        new Mutation(
+            "survivors probe their lost peers one by one",
+            SWIM + "ProbeSweep",
+            "begin",
+            doesNothing()));
+  }
+
+  /** Returns the bugs that show under the faults of a swarm. */
+  static List<Mutation> ofSwarm() {
     return List.of(
         new Mutation("no refutation", SWIM + "LocalMember", "refute", doesNothing()),
         new Mutation(
@@ -60,6 +93,16 @@ final class Mutations {
             "an older record of a service counts", CATALOG + "OwnerLog", "isNewer", returns(1)),
         new Mutation(
             "services of a dead owner stay", CATALOG + "Replicas", "onDown", doesNothing()),
+        new Mutation(
+            "a starting member does not wait for a peer",
+            ENGINE + "ClusterSearch",
+            "hasNothingToFind",
+            returns(1)),
+        new Mutation(
+            "the service of a silent member is denied at once",
+            CATALOG + "IncompleteServices",
+            "onSilent",
+            doesNothing()),
         new Mutation(
             "an ack does not disprove a crash",
             SWIM + "CrashReports$Check",

@@ -96,27 +96,45 @@ class CatalogFreshnessTest {
     await(() -> joiner.member("n0").isPresent(), ofSeconds(1));
     seed.pause();
     forbidFalseNegatives(List.of(joiner), owners);
-    simulation.run(ofSeconds(40));
+    simulation.run(ofSeconds(25));
     assertThat(freshness(joiner).isStale()).isTrue();
     owners.forEach(VirtualNode::resume);
     awaitCurrent(List.of(joiner), ofSeconds(30));
   }
 
   @Test
-  void a_node_serves_what_it_has_and_has_no_false_negatives_while_no_seed_answers() {
-    simulation.addNode("seed");
+  @Promise("F3")
+  void a_node_without_a_peer_is_ready_after_ten_seconds_and_current_after_thirty() {
+    add("seed");
     VirtualNode node = start("a", "seed");
-    simulation.run(ofMinutes(10));
+    simulation.run(ofSeconds(9));
+    assertThat(freshness(node).isUnknown()).isTrue();
+
+    simulation.run(ofSeconds(20));
     assertThat(freshness(node).isStale()).isTrue();
     assertThat(node.catalog().service("a").entries()).hasSize(1);
     assertThat(node.catalog().service("seed").isUnknown()).isTrue();
+
+    await(() -> node.catalog().service("seed").isAbsent(), ofSeconds(3));
+  }
+
+  @Test
+  @Promise("F3")
+  void the_only_seed_denies_nothing_after_a_restart() {
+    List<VirtualNode> all = cluster(3);
+    all.get(0).crash(true);
+    simulation.run(ofSeconds(40));
+    start(all.get(0), "n0");
+
+    forbidFalseNegatives(all.subList(0, 1), all);
+    awaitCurrent(all, ofSeconds(10));
   }
 
   @Test
   void a_member_that_reaches_its_seed_late_has_no_false_negatives_while_it_catches_up() {
     VirtualNode seed = add("seed");
     VirtualNode joiner = start("joiner", "seed");
-    simulation.run(ofMinutes(1));
+    simulation.run(ofSeconds(20));
     assertThat(freshness(joiner)).matches(Freshness::isStale);
     forbidFalseNegatives(List.of(joiner), List.of(start(seed)));
     awaitCurrent(List.of(joiner), ofMinutes(1));
@@ -133,23 +151,9 @@ class CatalogFreshnessTest {
   }
 
   @Test
-  @Promise("F3")
-  void joining_through_a_member_that_has_not_found_its_cluster_proves_nothing() {
-    List<VirtualNode> cluster = cluster(3);
-    List<VirtualNode> late = List.of(add("a"), add("b"));
-    simulation.split(List.of(cluster, late));
-    start(late.get(0), "n0");
-    start(late.get(1), "a");
-    forbidFalseNegatives(late, cluster);
-    simulation.run(ofSeconds(15));
-    simulation.heal();
-    awaitCurrent(late, ofSeconds(30));
-  }
-
-  @Test
-  void members_whose_seed_is_gone_become_a_cluster_after_a_while() {
+  void members_whose_seed_is_gone_become_a_cluster_at_once() {
     add("gone");
-    awaitCurrent(List.of(start("a", "gone"), start("b", "a")), ofSeconds(40));
+    awaitCurrent(List.of(start("a", "gone"), start("b", "a")), ofSeconds(2));
   }
 
   @Test
@@ -194,6 +198,7 @@ class CatalogFreshnessTest {
 
   @ParameterizedTest
   @CsvSource({
+    "2, 1, 1",
     "3, 1, 1",
     "5, 2, 1",
     "4, 2, 16",
@@ -205,29 +210,24 @@ class CatalogFreshnessTest {
     "30, 14, 1"
   })
   @Promise("F4")
-  void a_side_without_the_majority_has_no_false_negatives_during_a_partition_or_after_it(
+  void each_side_of_a_partition_denies_the_services_of_the_other_only_after_a_minute(
       int size, int isolated, long seed) {
     simulation = new Simulation(seed, SimulationOptions.lan());
     List<VirtualNode> all = cluster(size);
     List<VirtualNode> small = all.subList(size - isolated, size);
     List<VirtualNode> rest = all.subList(0, size - isolated);
-    boolean even = small.size() == rest.size();
-    forbidFalseNegatives(even ? all : small, all);
+    Duration minuteEnds = simulation.now().plus(ofMinutes(1));
+    always(all, Freshness::isCurrent);
+    eachCatalog(
+        all, catalog -> simulation.now().compareTo(minuteEnds) >= 0 || deniesNone(catalog, all));
+
     simulation.split(List.of(small, rest));
     simulation.run(ofSeconds(90));
-    assertThat(small).allMatch(node -> freshness(node).isStale());
-    assertThat(rest).allMatch(node -> freshness(node).isCurrent() != even);
+    assertThat(small).allMatch(node -> deniesAll(node.catalog(), rest));
+    assertThat(rest).allMatch(node -> deniesAll(node.catalog(), small));
+
     simulation.heal();
     await(new Agreement(simulation)::holds, ofMinutes(3));
-  }
-
-  @ParameterizedTest
-  @ValueSource(ints = {3, 5, 12})
-  @Promise("F4")
-  void a_member_that_hears_no_peer_is_stale_long_before_it_declares_one_dead(int size) {
-    List<VirtualNode> all = cluster(size);
-    simulation.split(List.of(all.subList(0, 1), all.subList(1, size)));
-    await(() -> freshness(all.get(0)).isStale(), ofSeconds(12));
   }
 
   /**
@@ -236,7 +236,7 @@ class CatalogFreshnessTest {
   @ParameterizedTest
   @CsvSource({"3, 1, 5", "4, 1, 27", "7, 3, 6", "12, 4, 8"})
   @Promise("M6")
-  void the_majority_never_loses_its_own_services_when_a_partition_heals(
+  void the_larger_side_never_loses_its_own_services_when_a_partition_heals(
       int size, int isolated, int seconds) {
     for (int step = 0; step < 20; step++) {
       simulation = new Simulation(step, SimulationOptions.lan());
@@ -251,32 +251,36 @@ class CatalogFreshnessTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"2, 1", "3, 1", "5, 2"})
+  @CsvSource({"2, 1", "3, 2", "3, 1", "6, 2", "30, 3", "60, 1"})
   @Promise("F4")
-  void the_services_of_a_crashed_minority_or_only_peer_are_absent(int size, int crashed) {
+  void the_services_of_vanished_hosts_are_unknown_for_a_minute_and_then_absent(
+      int size, int survivors) {
     List<VirtualNode> all = cluster(size);
+    List<VirtualNode> lost = all.subList(survivors, size);
     always(all, Freshness::isCurrent);
-    all.subList(size - crashed, size).forEach(node -> node.crash(false));
-    await(() -> all.get(0).catalog().service("n" + (size - 1)).isAbsent(), ofSeconds(40));
+    eachCatalog(all, catalog -> catalog.service("n0").freshness().isCurrent());
+    lost.forEach(node -> node.crash(false));
+
+    simulation.run(ofSeconds(59));
+    assertThat(deniesNone(all.get(0).catalog(), lost)).isTrue();
+    await(() -> deniesAll(all.get(0).catalog(), lost), ofSeconds(31));
   }
 
   @Test
   @Promise("F4")
-  void a_short_pause_of_one_peer_while_the_other_is_declared_dead_is_no_isolation() {
+  void a_service_is_absent_at_once_if_its_silent_owner_is_forced_to_leave() {
     List<VirtualNode> all = cluster(3);
-    always(all.subList(0, 1), Freshness::isCurrent);
     all.get(2).crash(false);
-    await(() -> all.get(0).member("n2").filter(Member::suspect).isPresent(), ofSeconds(10));
-    simulation.run(Duration.ofMillis(1_200));
-    all.get(1).pause();
-    simulation.run(Duration.ofMillis(2_900));
-    all.get(1).resume();
-    simulation.run(ofSeconds(10));
+    await(() -> all.get(0).catalog().service("n2").isUnknown(), ofSeconds(20));
+
+    all.get(0).command(new Command.ForceLeave("n2", false));
+
+    assertThat(all.get(0).catalog().service("n2").isAbsent()).isTrue();
   }
 
   @ParameterizedTest
   @ValueSource(ints = {3, 30})
-  void a_crash_is_no_isolation_where_only_tcp_gets_through(int size) {
+  void a_member_that_only_tcp_reaches_loses_only_the_peer_that_has_failed(int size) {
     List<VirtualNode> all = cluster(size);
     for (VirtualNode peer : all.subList(1, size)) {
       simulation.block(all.get(0), peer, Transport.UDP);
@@ -284,85 +288,23 @@ class CatalogFreshnessTest {
     }
     simulation.run(ofSeconds(20));
     all.get(2).crash(false);
-    await(() -> all.get(0).catalog().service("n2").isAbsent(), ofSeconds(60));
-  }
-
-  @Test
-  void peers_that_crash_one_after_another_or_leave_are_no_isolation() {
-    List<VirtualNode> all = cluster(6);
-    always(all.subList(0, 1), Freshness::isCurrent);
-    all.subList(3, 6).forEach(node -> node.command(new Command.Leave()));
-    for (VirtualNode peer : all.subList(1, 3)) {
-      simulation.run(ofSeconds(40));
-      peer.crash(false);
-    }
-    await(() -> all.get(0).catalog().services().size() == 1, ofSeconds(40));
-  }
-
-  @Test
-  @Promise("F6")
-  void the_survivors_of_a_mass_failure_accept_it_after_five_minutes() {
-    List<VirtualNode> all = cluster(6);
-    all.subList(2, 6).forEach(node -> node.crash(false));
-    simulation.run(ofMinutes(4));
-    assertThat(all.get(0).catalog().service("n5").isUnknown()).isTrue();
-    awaitCurrent(all.subList(0, 2), ofMinutes(2));
-  }
-
-  @Test
-  void a_member_that_hears_no_peer_stays_stale_until_they_are_forced_to_leave() {
-    List<VirtualNode> all = cluster(3);
-    all.subList(1, 3).forEach(node -> node.crash(false));
-    simulation.run(ofMinutes(20));
-    assertThat(freshness(all.get(0)).isStale()).isTrue();
-    all.get(0).command(new Command.ForceLeave("n1", false));
-    all.get(0).command(new Command.ForceLeave("n2", false));
-    assertThat(all.get(0).catalog().service("n1").isAbsent()).isTrue();
-  }
-
-  @ParameterizedTest
-  @CsvSource({"3, 1", "6, 2", "40, 1"})
-  @Promise("F6")
-  void the_survivors_of_a_mass_failure_accept_it_soon_if_the_hosts_refuse_connections(
-      int size, int survivors) {
-    List<VirtualNode> all = cluster(size);
-    all.subList(survivors, size).forEach(node -> node.crash(true));
-    VirtualNode survivor = all.get(0);
-    await(() -> survivor.catalog().services().size() == survivors, ofMinutes(6));
-    awaitCurrent(all.subList(0, survivors), ofSeconds(8));
-  }
-
-  @Test
-  @Promise("F5")
-  void a_member_that_missed_a_death_while_it_was_isolated_does_not_vouch_for_that_owner() {
-    List<VirtualNode> all = cluster(20);
-    VirtualNode isolated = all.get(1);
-    simulation.split(
-        List.of(List.of(isolated), all.stream().filter(node -> node != isolated).toList()));
-    all.get(2).crash(false);
-    simulation.run(ofSeconds(15));
-    eachCatalog(
-        List.of(isolated),
-        catalog ->
-            catalog.service("n2").isEmpty() || !catalog.service("n2").freshness().isCurrent());
-    simulation.heal();
-    await(() -> isolated.catalog().service("n2").isAbsent(), ofSeconds(60));
+    await(() -> all.get(0).catalog().service("n2").isAbsent(), ofSeconds(90));
+    assertThat(all.get(0).catalog().services())
+        .filteredOn(view -> !view.isEmpty())
+        .hasSize(size - 1);
   }
 
   @Test
   @Promise("F4")
-  void an_isolated_member_stays_stale_when_all_but_one_of_its_peers_have_left() {
-    List<VirtualNode> all = cluster(3);
-    List<VirtualNode> isolated = all.subList(0, 1);
-    forbidFalseNegatives(isolated, all.subList(1, 2));
-    simulation.split(List.of(isolated, all.subList(1, 3)));
-    all.get(2).command(new Command.Leave());
-    simulation.run(ofSeconds(40));
-    all.get(0).command(new Command.ForceLeave("n2", false));
-    simulation.run(ofSeconds(20));
-    assertThat(freshness(all.get(0)).isStale()).isTrue();
-    simulation.heal();
-    awaitCurrent(isolated, ofSeconds(10));
+  void the_services_of_members_that_crash_or_leave_are_absent_without_the_minute() {
+    List<VirtualNode> all = cluster(6);
+    simulation.run(ofSeconds(10));
+    always(all.subList(0, 4), Freshness::isCurrent);
+
+    all.get(4).crash(true);
+    all.get(5).command(new Command.Leave());
+
+    await(() -> deniesAll(all.get(0).catalog(), all.subList(4, 6)), ofSeconds(15));
   }
 
   @Test
@@ -370,12 +312,13 @@ class CatalogFreshnessTest {
     List<VirtualNode> all = cluster(4);
     simulation.split(List.of(all.subList(0, 2), all.subList(2, 4)));
     all.get(1).crash(true);
-    simulation.run(ofMinutes(2));
+
+    simulation.run(ofSeconds(55));
     assertThat(all.get(0).catalog().service("n3").isUnknown()).isTrue();
   }
 
   @Test
-  void a_member_that_was_partitioned_is_current_soon_after_the_heal_without_a_seed() {
+  void a_member_that_was_partitioned_finds_its_peers_after_the_heal_without_a_seed() {
     List<VirtualNode> all = cluster(3);
     // Crash the seed node.
     all.get(0).crash(false);
@@ -384,11 +327,24 @@ class CatalogFreshnessTest {
     simulation.split(List.of(List.of(all.get(2)), List.of(all.get(1), later.get(0), later.get(1))));
     simulation.run(ofMinutes(2));
     simulation.heal();
-    awaitCurrent(List.of(all.get(2)), ofSeconds(10));
+    await(new Agreement(simulation)::holds, ofSeconds(35));
   }
 
   @Test
-  @Promise("F4")
+  @Promise("F5")
+  void a_member_that_joins_a_sole_survivor_is_current_at_once() {
+    List<VirtualNode> all = cluster(3);
+    all.subList(1, 3).forEach(node -> node.crash(false));
+    simulation.run(ofSeconds(20));
+
+    VirtualNode joiner = start("joiner", "n0");
+
+    awaitCurrent(List.of(joiner), ofSeconds(1));
+    assertThat(joiner.catalog().service("n0").entries()).hasSize(1);
+  }
+
+  @Test
+  @Promise("F2")
   void a_process_that_was_paused_is_stale_until_it_has_caught_up() {
     VirtualNode paused = cluster(3).get(2);
     paused.pause();
@@ -435,9 +391,15 @@ class CatalogFreshnessTest {
 
   /** Fails the test if a reader ever reports one of the owners' services as nonexistent. */
   private void forbidFalseNegatives(List<VirtualNode> readers, List<VirtualNode> owners) {
-    eachCatalog(
-        readers,
-        catalog -> owners.stream().noneMatch(owner -> catalog.service(owner.name()).isAbsent()));
+    eachCatalog(readers, catalog -> deniesNone(catalog, owners));
+  }
+
+  private static boolean deniesNone(CatalogSnapshot catalog, List<VirtualNode> owners) {
+    return owners.stream().noneMatch(owner -> catalog.service(owner.name()).isAbsent());
+  }
+
+  private static boolean deniesAll(CatalogSnapshot catalog, List<VirtualNode> owners) {
+    return owners.stream().allMatch(owner -> catalog.service(owner.name()).isAbsent());
   }
 
   private void always(List<VirtualNode> readers, Predicate<Freshness> expected) {

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests what happens when a dead member's address is reassigned to a member of another cluster. */
 @Randomized
@@ -52,20 +52,19 @@ class ReusedAddressTest {
   }
 
   /**
-   * Verifies that reusing an address doesn't merge the clusters.
+   * Verifies that reusing an address doesn't merge the clusters, unless it is a seed's.
    *
-   * @param lost the index of the member to crash in cluster x; member 0 is the seed node
    * @param afterMillis the delay before the address is reused, chosen so that the member is still
    *     suspect, is dead, or has been forgotten by SWIM
    */
   @ParameterizedTest
-  @CsvSource({"3, 4000", "3, 20000", "3, 90000", "0, 4000", "0, 20000", "0, 90000"})
+  @ValueSource(longs = {4_000, 20_000, 90_000})
   @Promise("M12")
-  void two_clusters_stay_separate(int lost, long afterMillis) {
+  void two_clusters_stay_separate(long afterMillis) {
     for (long seed = 1; seed <= SEEDS; seed++) {
       Simulation simulation = clusters(seed);
-      x.get(lost).crash(false);
-      VirtualNode former = x.remove(lost);
+      x.get(3).crash(false);
+      VirtualNode former = x.remove(3);
       simulation.run(Duration.ofMillis(afterMillis));
       VirtualNode successor = simulation.addNodeInPlaceOf(former, "y2");
       y.add(successor);
@@ -81,6 +80,22 @@ class ReusedAddressTest {
       for (VirtualNode node : y) {
         assertThat(seen(node)).as("seed " + seed).containsExactly("y0", "y1", "y2");
       }
+    }
+  }
+
+  @Test
+  @Promise("M12")
+  void a_cluster_at_the_address_of_a_seed_is_joined() {
+    for (long seed = 1; seed <= SEEDS; seed++) {
+      Simulation simulation = clusters(seed);
+      x.get(0).crash(false);
+      simulation.run(Duration.ofSeconds(20));
+
+      simulation.addNodeInPlaceOf(x.get(0), "y2").start(List.of(y.get(0).address().toString()));
+
+      Agreement agreement = new Agreement(simulation);
+      simulation.runUntil(agreement::holds, Duration.ofSeconds(20));
+      assertThat(agreement.difference()).as("seed " + seed).isEmpty();
     }
   }
 

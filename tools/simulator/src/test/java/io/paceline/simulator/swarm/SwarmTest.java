@@ -35,16 +35,10 @@ class SwarmTest {
   }
 
   @Test
-  void a_member_is_stale_if_one_peer_crashes_while_the_other_is_partitioned() {
-    SwarmReport report = new Swarm(365_887_107_769L, 3, DURATION, null).run();
-    assertThat(report.passed()).as(report.text()).isTrue();
-  }
-
-  @Test
-  void a_seed_node_that_restarts_while_the_others_are_off_is_current_after_five_minutes() {
+  void a_seed_node_that_restarts_while_the_others_are_off_does_not_wait_for_them() {
     SwarmReport report = new Swarm(171_592_504_214L, 10, DURATION, null).run();
     assertThat(report.passed()).as(report.text()).isTrue();
-    assertThat(report.agreedAfter()).isCloseTo(Duration.ofMinutes(5), Duration.ofSeconds(5));
+    assertThat(report.agreedAfter()).isLessThan(Duration.ofSeconds(90));
   }
 
   private static void pass(int nodes, int seeds) {
