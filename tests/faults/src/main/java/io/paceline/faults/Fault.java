@@ -77,9 +77,18 @@ enum Fault {
       ALL_BUT_THE_SEED, at -> Machine.allStopped(at.machines(), "TERM", at.hold(10, 45)), PROCESS),
 
   /** All members but one are killed. Their hosts stay up and refuse connections. */
-  MAJORITY_KILLED(
+  ALL_BUT_ONE_KILLED(
       ALL_BUT_THE_SEED, at -> Machine.allStopped(at.machines(), "KILL", at.hold(35, 45)), PROCESS),
 
+  /** A host disappears without resetting a connection, like a reclaimed spot instance. */
+  HOST_VANISHES(
+      ANY_MORTAL, at -> Machine.allVanished(at.machines(), at.hold(5, 40)), PROCESS, NETWORK),
+  /** All hosts but one disappear, for longer than their services are unknown. */
+  ALL_BUT_ONE_VANISH(
+      ALL_BUT_THE_SEED,
+      at -> Machine.allVanished(at.machines(), at.hold(65, 75)),
+      PROCESS,
+      NETWORK),
   PARTITION(ANY_MEMBER, at -> at.machine().partitioned(at.hold(5, 30)), NETWORK),
 
   /** A member can send packets but not receive them. */
@@ -91,7 +100,7 @@ enum Fault {
   PACKET_LOSS(
       ANY_MEMBER, at -> at.machine().lossy(at.between(5, 30) / 100.0, at.hold(15, 30)), NETWORK),
 
-  /** A member starts during a network partition. */
+  /** A member starts during a network partition, which lasts until after it is ready. */
   START_PARTITIONED(ANY_MORTAL, Fault::startPartitioned, PROCESS, NETWORK),
 
   /** A member's address changes while it is running. */
@@ -204,7 +213,9 @@ enum Fault {
         && !target.choices(datacenter, modes).isEmpty()
         && switch (this) {
           case CLOCK_JUMP -> modes.contains(Mode.FAKE_CLOCKS);
-          case ROTATE_KEY -> datacenter.equals(Testbed.PARIS) || !modes.contains(Mode.UNENCRYPTED);
+          case ROTATE_KEY ->
+              datacenter.equals(Testbed.PARIS)
+                  || !(modes.contains(Mode.UNENCRYPTED) || modes.contains(Mode.CONTAINER));
           default -> true;
         };
   }
@@ -214,7 +225,7 @@ enum Fault {
         .partitioned(
             () -> {
               at.machine().stopped("KILL", () -> {});
-              at.hold(3, 8).run();
+              at.hold(12, 35).run();
             });
   }
 

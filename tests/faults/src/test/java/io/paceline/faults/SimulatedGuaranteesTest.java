@@ -8,7 +8,6 @@ import io.paceline.faults.history.Fact;
 import io.paceline.testing.Randomized;
 import io.paceline.testing.Suite;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -27,14 +26,6 @@ class SimulatedGuaranteesTest {
   private static final long FIRST_SEED = 100_000;
 
   /**
-   * The seeds that this module's README lists as known violations. Each must violate exactly the
-   * given guarantees, so the test also reports a seed that has been fixed and should be removed
-   * from both lists.
-   */
-  private static final Map<Long, List<String>> KNOWN_VIOLATIONS =
-      Map.of(100_284L, List.of("always an answer"), 100_657L, List.of("always an answer"));
-
-  /**
    * The cluster sizes that consecutive seeds cycle through. Large clusters appear less often
    * because they are much slower to simulate.
    */
@@ -46,15 +37,13 @@ class SimulatedGuaranteesTest {
   void the_guarantees_hold_for_2_to_100_members() {
     long first = Long.getLong("paceline.seed", FIRST_SEED);
     System.out.println("checking the guarantees from the seed " + first);
-    List<Long> unexpected =
+    List<Long> failed =
         LongStream.range(first, first + Suite.rounds(5, 1_000))
             .parallel()
-            .filter(seed -> !behavesAsExpected(seed))
+            .filter(seed -> !passes(seed))
             .boxed()
             .toList();
-    assertThat(unexpected)
-        .as("new violations (printed above), or known violations that now pass")
-        .isEmpty();
+    assertThat(failed).as("the seeds with violations, which are printed above").isEmpty();
   }
 
   @ParameterizedTest(name = "{1}")
@@ -73,8 +62,8 @@ class SimulatedGuaranteesTest {
     assertThat(verdict.timelines()).as(situation).isEmpty();
   }
 
-  /** Runs the simulation for one seed, printing the first violation if the result is unexpected. */
-  private static boolean behavesAsExpected(long seed) {
+  /** Runs the simulation for one seed, printing the first violation if there is one. */
+  private static boolean passes(long seed) {
     int members = SIZES.get(Math.floorMod(seed, SIZES.size()));
     Distances distances = Distances.values()[Math.floorMod(seed, Distances.values().length)];
     List<Fact> history = new SimulatedHistory(seed, members, distances).facts();
@@ -82,8 +71,7 @@ class SimulatedGuaranteesTest {
     // Count only actual violations. If a seed restarts every member, the leak check is
     // inconclusive, which shouldn't fail the test.
     List<String> ofProcesses = Verdict.ofProcesses(history).timelines();
-    List<String> known = KNOWN_VIOLATIONS.getOrDefault(seed, List.of());
-    if (answers.failedGuarantees().equals(known) && ofProcesses.isEmpty()) {
+    if (answers.passed() && ofProcesses.isEmpty()) {
       return true;
     }
     String timeline =

@@ -60,7 +60,7 @@ final class SimulatedHistory {
 
   /**
    * The largest cluster that counts as small. Small clusters are queried for every service and have
-   * too few members to partition off a minority group.
+   * too few members to partition off a group.
    */
   private static final int SMALL = 3;
 
@@ -115,7 +115,6 @@ final class SimulatedHistory {
    */
   private final SeededRandom sampling;
 
-  private final Map<VirtualNode, Duration> silentUntil = new HashMap<>();
   private int ports;
   private boolean isHealed;
 
@@ -235,13 +234,8 @@ final class SimulatedHistory {
           case LEAVE ->
               stop(node, () -> node.command(new Command.Leave()), Outage.Kind.UNREACHABLE);
           case PAUSE -> pause(node);
-          // In a two-member cluster neither side has a majority, so both count as partitioned.
           case PARTITION, DEAF, MUTE ->
-              disrupt(
-                  node,
-                  kind,
-                  names(nodes.size() == 2 ? nodes : List.of(node)),
-                  Outage.Kind.PARTITIONED);
+              disrupt(node, kind, names(List.of(node)), Outage.Kind.PARTITIONED);
           case PACKET_LOSS ->
               disrupt(
                   node,
@@ -250,38 +244,23 @@ final class SimulatedHistory {
                   Outage.Kind.LOSSY);
           case GROUP_PARTITION -> partitionGroupOf(node);
         };
-    if (kind == Kind.POWER_LOSS || kind == Kind.PAUSE) {
-      silentUntil.put(node, simulation.now().plus(time));
-    }
     simulation.schedule(time, repair);
-  }
-
-  /**
-   * Records an outage if a member of a two-member cluster starts while its peer is unresponsive,
-   * since it can't reach a majority (rule F3).
-   */
-  private void recordLoneStart(VirtualNode node) {
-    VirtualNode peer = nodes.get(1 - node.index());
-    long untilMillis = silentUntil.getOrDefault(peer, Duration.ZERO).toMillis();
-    if (untilMillis > recorder.nowMillis()) {
-      recorder.add(
-          new Outage(recorder.nowMillis(), untilMillis, node.name(), Outage.Kind.OUTNUMBERED));
-    }
   }
 
   private Runnable stop(VirtualNode node, Runnable end, Outage.Kind kind) {
     OpenOutage outage = recorder.begin(node.name(), kind);
     end.run();
-    Runnable endDown = node.isUp() ? () -> {} : recorder.begin(node.name(), Outage.Kind.DOWN)::end;
+    // It is not known when a leaving process ends, so only the start of its successor is recorded.
+    Runnable endDown =
+        node.isUp()
+            ? () -> recorder.begin(node.name(), Outage.Kind.STARTING).end()
+            : recorder.begin(node.name(), Outage.Kind.DOWN)::end;
     return () -> {
       // The node hasn't finished leaving yet.
       if (node.isUp()) {
         node.crash(true);
       }
       endDown.run();
-      if (nodes.size() == 2) {
-        recordLoneStart(node);
-      }
       start(node);
       outage.end();
     };

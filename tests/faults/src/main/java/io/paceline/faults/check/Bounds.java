@@ -2,9 +2,7 @@ package io.paceline.faults.check;
 
 /** The bounds from docs/explanation/guarantees.md. They apply to the {@code lan} profile. */
 public final class Bounds {
-  /**
-   * The time to declare an unreachable peer dead, or to detect that the local member is isolated.
-   */
+  /** The time to declare an unreachable peer dead. */
   static final long DETECTION_MILLIS = 15_000;
 
   /**
@@ -31,6 +29,15 @@ public final class Bounds {
    */
   static final long COPIED_NEGATIVE_MILLIS = 2_000;
 
+  /** How long a service is unknown rather than absent after its only owner has gone silent. */
+  static final long SILENCE_MILLIS = 60_000;
+
+  /** How long a starting member that finds no peer gives no negative answer. */
+  static final long ALONE_MILLIS = 25_000;
+
+  /** Replaces {@link #SPREAD_MILLIS} for a member that is cut off from many peers. */
+  static final long CUT_OFF_MILLIS = 90_000;
+
   /** The time for every member to reflect an owner's change, or to mark its answer as stale. */
   static final long SPREAD_MILLIS = 20_000;
 
@@ -46,7 +53,10 @@ public final class Bounds {
   /** The time for an instance to appear everywhere after it registers or its owner recovers. */
   static final long VISIBLE_MILLIS = 30_000;
 
-  /** The time for all views to converge after the last fault. */
+  /**
+   * The time for all views to converge after the last fault. It is the bound for Consul's catalog.
+   * Members need their 90 s only if a peer never returns, and here all of them do.
+   */
   static final long CONVERGENCE_MILLIS = 60_000;
 
   /** The time for an answer to become current and complete after the last relevant outage. */

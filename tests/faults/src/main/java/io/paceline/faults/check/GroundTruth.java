@@ -59,10 +59,7 @@ public final class GroundTruth {
     consulReaders = facts(ReadsConsul.class).map(ReadsConsul::host).toList();
     roundTripMillis = facts(Delayed.class).mapToLong(Delayed::roundTripMillis).max().orElse(0);
     addresses = index(facts(Addressed.class), Addressed::host);
-    outages =
-        ImpliedOutages.addTo(facts(Outage.class).toList(), datacenters).stream()
-            .sorted(Comparator.comparingLong(Outage::atMillis))
-            .toList();
+    outages = facts(Outage.class).sorted(Comparator.comparingLong(Outage::atMillis)).toList();
     changes = index(facts(Changed.class), Changed::instance);
     instances = index(changes.keySet().stream(), Instance::service);
   }
@@ -127,6 +124,18 @@ public final class GroundTruth {
     return datacenters.keySet().stream()
         .filter(other -> !other.equals(host) && Objects.equals(datacenters.get(other), own))
         .toList();
+  }
+
+  /** Returns whether at least two and at least half of a member's peers are out around a time. */
+  boolean losesMostPeers(String host, long millis) {
+    List<String> peers = peers(host);
+    Predicate<Outage> isNear =
+        outage ->
+            outage.kind() != Outage.Kind.OVERFULL
+                && outage.atMillis() <= millis + Bounds.DETECTION_MILLIS
+                && millis < outage.untilMillis() + Bounds.REJOIN_MILLIS;
+    long lost = peers.stream().filter(peer -> disruptions(peer).stream().anyMatch(isNear)).count();
+    return lost >= Math.max(2, (peers.size() + 1) / 2);
   }
 
   boolean readsConsul(String host) {

@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /**
  * Checks guarantee 2: once the applicable bound has expired, a current answer contains no dead
@@ -160,7 +161,7 @@ final class NoDeadInstance implements Guarantee {
     private boolean needsSessionEnd(Outage death) {
       return reliesOnConsul()
           && truth.peers(death.host()).stream()
-              .anyMatch(peer -> coincides(death, peer, Outage.Kind.OUTNUMBERED));
+              .anyMatch(peer -> truth.losesMostPeers(peer, death.atMillis()));
     }
 
     /** Returns whether the observer learns of the instance only through Consul. */
@@ -168,12 +169,6 @@ final class NoDeadInstance implements Guarantee {
       String host = observer.host();
       return host.equals(Outage.CONSUL)
           || (truth.readsConsul(host) && !host.equals(instance.owner()));
-    }
-
-    private boolean coincides(Outage death, String host, Outage.Kind kind) {
-      return truth.outages(host).stream()
-          .filter(one -> one.kind() == kind)
-          .anyMatch(one -> Math.abs(one.atMillis() - death.atMillis()) <= Bounds.DETECTION_MILLIS);
     }
 
     Span ofMove(Addressed next) {
@@ -185,14 +180,12 @@ final class NoDeadInstance implements Guarantee {
       long boundMillis =
           notice.millis()
               + (host.equals(instance.owner()) ? Bounds.OWNER_MILLIS : Bounds.SPREAD_MILLIS);
+      Predicate<Outage> delays = outage -> delays(outage, notice, cause);
+      String[] hosts = {host, instance.owner(), reliesOnConsul() ? Outage.CONSUL : host};
       long reportedMillis =
-          truth.deadline(
-              deadMillis,
-              boundMillis,
-              outage -> delays(outage, notice, cause),
-              host,
-              instance.owner(),
-              reliesOnConsul() ? Outage.CONSUL : host);
+          Math.min(
+              truth.deadline(deadMillis, boundMillis, delays.or(this::cutsOff), hosts),
+              truth.deadline(deadMillis, notice.millis() + Bounds.CUT_OFF_MILLIS, delays, hosts));
       long deadlineMillis =
           Math.max(
               reportedMillis,
@@ -203,13 +196,26 @@ final class NoDeadInstance implements Guarantee {
       return new Span(deadlineMillis, untilMillis, instance, reason);
     }
 
+    /**
+     * Returns whether the outage leaves the observer to find out by itself that the owner is
+     * unreachable. That takes longer if its suspicions wait for confirmations, which they do from
+     * three peers on.
+     */
+    private boolean cutsOff(Outage outage) {
+      return outage.kind() == Outage.Kind.PARTITIONED
+          && outage.host().equals(observer.host())
+          && !outage.host().equals(instance.owner())
+          && !reliesOnConsul()
+          && truth.peers(observer.host()).size() > 2;
+    }
+
     private boolean delays(Outage outage, Notice notice, String cause) {
       return switch (outage.kind()) {
         case PAUSED, LOSSY -> true;
         case DOWN, STARTING -> notice.needsProbe() && outage.host().equals(instance.owner());
         case RESTARTING -> !cause.equals(OWNER_ENDED) && outage.host().equals(instance.owner());
         case UNREACHABLE -> outage.host().equals(Outage.CONSUL);
-        case PARTITIONED, OVERFULL, OUTNUMBERED -> false;
+        case PARTITIONED, OVERFULL -> false;
       };
     }
   }

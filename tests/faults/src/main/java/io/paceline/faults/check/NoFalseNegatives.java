@@ -15,23 +15,26 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /**
  * Checks guarantee 1: no member reports a service as absent while the service has a healthy
- * instance on a running, connected member. A member that has just started, is partitioned or has
- * lost a source must answer "unknown" instead. If the owner announces a restart, the guarantee
+ * instance on a running member that it can reach. If the owner announces a restart, the guarantee
  * continues to hold during the grace period, unless another outage interferes.
  *
- * <p>There is one exception. A member that is partitioned from its only remaining peer treats that
- * peer as crashed (rule F4). The resulting false negative can spread to a peer that starts just as
- * the partition heals.
+ * <p>It also holds for the first minute in which a member cannot reach the only owner of a service
+ * (rule F4), and while a member that has started in isolation waits for a peer (rule F3).
+ *
+ * <p>There is one exception. A starting member knows only what its first peer knows, which is too
+ * little if that peer has just started too, or has just been cut off.
  */
 final class NoFalseNegatives implements Guarantee {
   private static final Set<Outage.Kind> PARTS_OF_RESTART =
       Set.of(Outage.Kind.RESTARTING, Outage.Kind.DOWN, Outage.Kind.STARTING);
 
-  private static final Set<Outage.Kind> BEFORE_A_JOIN =
-      Set.of(Outage.Kind.UNREACHABLE, Outage.Kind.DOWN, Outage.Kind.STARTING);
+  private static final Set<Outage.Kind> SILENT =
+      Set.of(Outage.Kind.PARTITIONED, Outage.Kind.PAUSED, Outage.Kind.LOSSY);
 
   private record Key(Observer observer, String service) {}
 
@@ -44,17 +47,13 @@ final class NoFalseNegatives implements Guarantee {
   public Findings check(GroundTruth truth) {
     AnswerTally tally = new AnswerTally(truth);
     Map<Key, List<Span>> promises = new HashMap<>();
-    List<Outage> fromOnlyPeer = partitionsFromOnlyPeer(truth);
     tally
         .answers()
         .filter(answer -> answer.observer().isMember() && statesInstances(answer.reply()))
-        .filter(
-            answer ->
-                fromOnlyPeer.stream().noneMatch(partition -> affects(truth, partition, answer)))
         .forEach(
             answer -> {
               Key key = new Key(answer.observer(), answer.service());
-              judge(answer, promises.computeIfAbsent(key, k -> promises(truth, k)), tally);
+              judge(truth, answer, promises.computeIfAbsent(key, k -> promises(truth, k)), tally);
             });
     return tally.findings();
   }
@@ -63,52 +62,12 @@ final class NoFalseNegatives implements Guarantee {
     return reply.kind() != Reply.Kind.NONE && reply.kind() != Reply.Kind.UNKNOWN;
   }
 
-  /** Returns the partitions in which the isolated member may have had only one peer left. */
-  private static List<Outage> partitionsFromOnlyPeer(GroundTruth truth) {
-    return truth
-        .facts(Outage.class)
-        .filter(
-            partition ->
-                partition.kind() == Outage.Kind.PARTITIONED
-                    || partition.kind() == Outage.Kind.LOSSY)
-        .filter(partition -> hadOnePeerLeft(truth, partition))
-        .toList();
-  }
-
-  private static boolean hadOnePeerLeft(GroundTruth truth, Outage partition) {
-    Predicate<Outage> isNear =
-        other ->
-            other.atMillis() < partition.atMillis() + Bounds.DETECTION_MILLIS
-                && other.untilMillis() + Bounds.REJOIN_MILLIS > partition.atMillis();
-    List<String> peers = truth.peers(partition.host());
-    long lost =
-        peers.stream().filter(peer -> truth.disruptions(peer).stream().anyMatch(isNear)).count();
-    return lost > 0 && peers.size() - lost <= 1;
-  }
-
-  private static boolean affects(GroundTruth truth, Outage partition, Answered answer) {
-    return answer.untilMillis() >= partition.atMillis()
-        && answer.atMillis() < partition.untilMillis() + Bounds.REJOIN_MILLIS
-        && (answer.observer().host().equals(partition.host())
-            || mayHaveCopied(truth, partition, answer));
-  }
-
-  /** Returns whether the answering member may just have copied the isolated member's catalog. */
-  private static boolean mayHaveCopied(GroundTruth truth, Outage partition, Answered answer) {
-    String host = answer.observer().host();
-    return truth.peers(partition.host()).contains(host)
-        && answer.untilMillis() >= partition.untilMillis()
-        && truth.outages(host).stream()
-            .filter(outage -> BEFORE_A_JOIN.contains(outage.kind()))
-            .map(outage -> answer.atMillis() - outage.untilMillis())
-            .anyMatch(upMillis -> upMillis >= 0 && upMillis < Bounds.COPIED_NEGATIVE_MILLIS);
-  }
-
-  private static void judge(Answered answer, List<Span> promises, AnswerTally tally) {
+  private static void judge(
+      GroundTruth truth, Answered answer, List<Span> promises, AnswerTally tally) {
     for (Span promise : promises) {
       if (promise.covers(answer)) {
         tally.count(answer);
-        if (answer.reply().kind() == Reply.Kind.NEGATIVE) {
+        if (answer.reply().kind() == Reply.Kind.NEGATIVE && !mayHaveCopied(truth, answer)) {
           tally.reject(answer, promise.reason(), promise.instance());
         }
         return;
@@ -116,33 +75,133 @@ final class NoFalseNegatives implements Guarantee {
     }
   }
 
+  /** Returns whether the answering member may just have loaded a catalog with a gap. */
+  private static boolean mayHaveCopied(GroundTruth truth, Answered answer) {
+    String host = answer.observer().host();
+    long fromMillis = answer.atMillis() - Bounds.REJOIN_MILLIS;
+    Predicate<Outage> hasJustEnded =
+        outage -> fromMillis < outage.untilMillis() && outage.untilMillis() <= answer.untilMillis();
+    List<Outage> ofPeers = truth.outages(truth.peers(host).toArray(String[]::new));
+    return !truth.readsConsul(host)
+        && truth.outages(host).stream().filter(NoFalseNegatives::isStart).anyMatch(hasJustEnded)
+        && ofPeers.stream()
+            .filter(outage -> isStart(outage) || outage.kind() == Outage.Kind.PARTITIONED)
+            .anyMatch(hasJustEnded);
+  }
+
+  /** Returns whether the outage ends with the start of a new process. */
+  private static boolean isStart(Outage outage) {
+    return outage.kind() == Outage.Kind.DOWN || outage.kind() == Outage.Kind.STARTING;
+  }
+
   /** Returns the periods in which a host must not report a service as absent. */
   private static List<Span> promises(GroundTruth truth, Key key) {
-    long settledMillis = truth.startOf(Phase.Kind.SETTLED);
+    String host = key.observer().host();
+    List<Instance> instances = truth.instances(key.service());
+    boolean hasOneOwner = instances.stream().map(Instance::owner).distinct().count() == 1;
     List<Span> promises = new ArrayList<>();
-    for (Instance instance : truth.instances(key.service())) {
-      String host = key.observer().host();
-      String source = truth.readsConsul(host) ? Outage.CONSUL : host;
-      for (Span healthy : healthyAndReachable(truth, instance)) {
-        // Instances registered before the cluster settled are known to be visible from then on.
-        // Periods that follow an outage still get the full bound, because even an early outage may
-        // have lingering effects.
-        boolean beginsWithChange =
-            truth.changes(instance).stream()
-                .anyMatch(one -> one.atMillis() == healthy.fromMillis());
-        long visibleMillis =
-            beginsWithChange && healthy.fromMillis() <= settledMillis
-                ? settledMillis
-                : truth.deadline(
-                    healthy.fromMillis(),
-                    Bounds.VISIBLE_MILLIS,
-                    NoFalseNegatives::delays,
-                    host,
-                    source);
-        promises.add(new Span(visibleMillis, healthy.untilMillis(), instance, healthy.reason()));
+    for (Instance instance : instances) {
+      List<Outage> ofOwner = outagesOfOwner(truth, instance);
+      List<Span> whileOwnerIsConnected = visible(truth, instance, host, ofOwner);
+      if (truth.readsConsul(host) || host.equals(instance.owner())) {
+        promises.addAll(whileOwnerIsConnected);
+        continue;
+      }
+      List<Outage> partitions =
+          truth.outages(host).stream()
+              .filter(one -> one.kind() == Outage.Kind.PARTITIONED)
+              .toList();
+      List<Outage> onPath = Stream.concat(ofOwner.stream(), partitions.stream()).toList();
+      for (Span reachable : visible(truth, instance, host, onPath)) {
+        promises.add(reachable);
+        if (hasOneOwner) {
+          promises.add(firstMinuteAfter(truth, reachable, host, ofOwner));
+        }
+      }
+      for (Outage partition : partitions) {
+        whileOwnerIsConnected.forEach(span -> promises.addAll(whileAlone(truth, partition, span)));
       }
     }
     return promises;
+  }
+
+  /**
+   * Returns the period after a promise in which the owner is merely silent. It ends early if the
+   * instance or the owner really ends, or if the observer restarts and so forgets the service.
+   */
+  private static Span firstMinuteAfter(
+      GroundTruth truth, Span reachable, String host, List<Outage> ofOwner) {
+    long fromMillis = reachable.untilMillis();
+    LongStream ends =
+        Stream.of(
+                ofOwner.stream().filter(outage -> !SILENT.contains(outage.kind())),
+                truth.outages(host).stream().filter(NoFalseNegatives::isStart))
+            .flatMap(outages -> outages)
+            .filter(outage -> outage.untilMillis() + Bounds.REJOIN_MILLIS > fromMillis)
+            .mapToLong(Outage::atMillis);
+    LongStream changes =
+        truth.changes(reachable.instance()).stream()
+            .mapToLong(Changed::atMillis)
+            .filter(millis -> millis >= fromMillis);
+    long limitMillis =
+        reachable.fromMillis() < fromMillis ? fromMillis + Bounds.SILENCE_MILLIS : fromMillis;
+    return new Span(
+        fromMillis,
+        LongStream.concat(ends, changes).reduce(limitMillis, Math::min),
+        reachable.instance(),
+        reachable.instance() + " has been out of reach only since " + Timeline.time(fromMillis));
+  }
+
+  /**
+   * Returns the parts of a promise in which a member that has started during its partition waits
+   * for a peer. There are none if a peer may be on its side of the partition.
+   */
+  private static List<Span> whileAlone(GroundTruth truth, Outage partition, Span promise) {
+    boolean mayHavePeer =
+        truth.outages(truth.peers(partition.host()).toArray(String[]::new)).stream()
+            .filter(other -> other.kind() == Outage.Kind.PARTITIONED)
+            .anyMatch(
+                other ->
+                    other.atMillis() < partition.untilMillis()
+                        && partition.atMillis() < other.untilMillis());
+    return truth.outages(partition.host()).stream()
+        .filter(outage -> outage.kind() == Outage.Kind.DOWN && !mayHavePeer)
+        .map(Outage::untilMillis)
+        .filter(millis -> partition.atMillis() <= millis && millis < partition.untilMillis())
+        .map(
+            startMillis ->
+                new Span(
+                    Math.max(promise.fromMillis(), startMillis),
+                    Math.min(promise.untilMillis(), startMillis + Bounds.ALONE_MILLIS),
+                    promise.instance(),
+                    "the member has been alone only since " + Timeline.time(startMillis)))
+        .toList();
+  }
+
+  /** Returns the periods between the outages in which the host must know a healthy instance. */
+  private static List<Span> visible(
+      GroundTruth truth, Instance instance, String host, List<Outage> outages) {
+    long settledMillis = truth.startOf(Phase.Kind.SETTLED);
+    String source = truth.readsConsul(host) ? Outage.CONSUL : host;
+    List<Span> spans = new ArrayList<>();
+    for (Span healthy : healthyBetween(truth, instance, outages)) {
+      // Instances registered before the cluster settled are known to be visible from then on.
+      // Periods that follow an outage still get the full bound, because even an early outage may
+      // have lingering effects.
+      boolean beginsWithChange =
+          truth.changes(instance).stream().anyMatch(one -> one.atMillis() == healthy.fromMillis());
+      long visibleMillis =
+          beginsWithChange && healthy.fromMillis() <= settledMillis
+              ? settledMillis
+              : truth.deadline(
+                  healthy.fromMillis(),
+                  Bounds.VISIBLE_MILLIS,
+                  NoFalseNegatives::delays,
+                  host,
+                  source);
+      spans.add(new Span(visibleMillis, healthy.untilMillis(), instance, healthy.reason()));
+    }
+    return spans;
   }
 
   private static boolean delays(Outage outage) {
@@ -151,13 +210,17 @@ final class NoFalseNegatives implements Guarantee {
         || outage.host().equals(Outage.CONSUL);
   }
 
-  private static List<Span> healthyAndReachable(GroundTruth truth, Instance instance) {
+  private static List<Outage> outagesOfOwner(GroundTruth truth, Instance instance) {
+    return truth.disruptions(instance.owner()).stream()
+        .filter(outage -> outage.kind() != Outage.Kind.OVERFULL)
+        .flatMap(outage -> afterGrace(truth, outage).stream())
+        .toList();
+  }
+
+  private static List<Span> healthyBetween(
+      GroundTruth truth, Instance instance, List<Outage> unsorted) {
     List<Outage> outages =
-        truth.disruptions(instance.owner()).stream()
-            .filter(NoFalseNegatives::interrupts)
-            .flatMap(outage -> afterGrace(truth, outage).stream())
-            .sorted(Comparator.comparingLong(Outage::atMillis))
-            .toList();
+        unsorted.stream().sorted(Comparator.comparingLong(Outage::atMillis)).toList();
     List<Span> spans = new ArrayList<>();
     for (Span healthy : truth.spans(instance, Changed.State.HEALTHY)) {
       long fromMillis = healthy.fromMillis();
@@ -171,10 +234,6 @@ final class NoFalseNegatives implements Guarantee {
       spans.add(span(instance, fromMillis, untilMillis));
     }
     return spans;
-  }
-
-  private static boolean interrupts(Outage outage) {
-    return outage.kind() != Outage.Kind.OVERFULL && outage.kind() != Outage.Kind.OUTNUMBERED;
   }
 
   /** Returns the part of an outage that is not covered by an announced restart's grace period. */

@@ -77,8 +77,6 @@ public sealed interface Fact {
       LOSSY,
       /** The member's services exceeded its peers' memory limit. */
       OVERFULL,
-      /** The member had lost most of its peers, so it could not rule out being isolated. */
-      OUTNUMBERED,
       /**
        * The member's peers may have been unable to reach it for another reason, such as a restart.
        */

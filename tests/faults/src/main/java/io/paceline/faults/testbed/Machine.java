@@ -229,6 +229,31 @@ public final class Machine {
     }
   }
 
+  /**
+   * Disconnects the machines before it kills their daemons, so that no peer sees a connection
+   * close. Runs the step, and then reconnects the machines and restarts the daemons.
+   */
+  public static void allVanished(List<Machine> machines, Step meanwhile) throws IOException {
+    if (machines.isEmpty()) {
+      meanwhile.run();
+    } else {
+      machines.get(0).vanished(() -> allVanished(machines.subList(1, machines.size()), meanwhile));
+    }
+  }
+
+  private void vanished(Step meanwhile) throws IOException {
+    during(
+        Outage.Kind.UNREACHABLE,
+        () -> {
+          partitioned(
+              () -> {
+                end("KILL");
+                during(Outage.Kind.DOWN, meanwhile);
+              });
+          during(Outage.Kind.STARTING, this::startAgain);
+        });
+  }
+
   private void end(String signal) throws IOException {
     ChildProcess ending = requireNonNull(process);
     process = null;

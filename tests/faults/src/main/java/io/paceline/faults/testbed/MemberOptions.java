@@ -22,6 +22,11 @@ record MemberOptions(Set<Mode> modes, ConsulCluster consul, Path directory) {
 
   List<String> ofMember(GossipPool pool, Role role, Machine machine) throws IOException {
     List<String> options = ofPool(pool, machine);
+    boolean isContainer =
+        modes.contains(Mode.CONTAINER) && pool.datacenter().equals(BERLIN) && role == Role.EMBEDDED;
+    if (!isContainer) {
+      options.addAll(List.of("--node=" + machine.name(), "--data-dir=" + Machine.DATA));
+    }
     options.add("--join=" + String.join(",", seeds(pool, machine)));
     if (modes.contains(Mode.STRICT_DNS)) {
       options.addAll(
@@ -42,11 +47,9 @@ record MemberOptions(Set<Mode> modes, ConsulCluster consul, Path directory) {
 
   private List<String> ofPool(GossipPool pool, Machine machine) {
     List<String> options = new ArrayList<>();
-    options.add("--node=" + machine.name());
     // Bind to the network interface, which is named after the machine.
     options.add("--bind=" + machine.name() + ":" + GOSSIP_PORT);
     options.add("--dc=" + pool.datacenter());
-    options.add("--data-dir=" + Machine.DATA);
     options.add("--dns=127.0.0.1:" + LocalDns.PORT);
     if (modes.contains(Mode.UNENCRYPTED) && pool.datacenter().equals(BERLIN)) {
       options.addAll(

@@ -18,6 +18,8 @@ public enum Mode {
   FAKE_CLOCKS,
   /** Each member is configured with one unreachable seed. */
   DEAD_ADDRESSES,
+  /** Berlin's embedded member has no data directory, and a new default name at every start. */
+  CONTAINER,
   /** Berlin uses a cluster label and an address allowlist instead of a gossip key. */
   UNENCRYPTED,
   /** Berlin members discover each other through multicast DNS. */
@@ -41,7 +43,7 @@ public enum Mode {
       List.of(
           Set.of(DEFAULTS),
           Set.of(CONSUL_TLS, UNENCRYPTED, STRICT_DNS),
-          Set.of(IPV6, SOURCE_GOSSIP),
+          Set.of(IPV6, SOURCE_GOSSIP, CONTAINER),
           Set.of(FAKE_CLOCKS, DEAD_ADDRESSES, CONSUL_CONSISTENT, CONSUL_READ_ONLY),
           Set.of(MDNS_SEED, DELAY),
           Set.of(ONE_DATACENTER));

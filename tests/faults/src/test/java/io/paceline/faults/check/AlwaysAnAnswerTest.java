@@ -92,20 +92,13 @@ class AlwaysAnAnswerTest {
   }
 
   @Test
-  void a_member_may_be_stale_for_as_long_as_most_of_its_peers_are_silent() {
+  void the_loss_of_all_peers_is_no_excuse() {
     history
         .outage(10, 200, "peer", Outage.Kind.DOWN)
         .outage(20, 200, "third", Outage.Kind.PARTITIONED);
 
     assertThat(history.answers(OWNER, STALE, 19, 150, 229, 230).violations(guarantee))
-        .containsExactly(19, 230);
-  }
-
-  @Test
-  void a_member_must_become_current_if_its_lost_peers_have_crashed() {
-    history.outage(10, 200, "peer", Outage.Kind.DOWN).outage(20, 200, "third", Outage.Kind.DOWN);
-
-    assertThat(history.answers(OWNER, STALE, 49, 50).violations(guarantee)).containsExactly(50);
+        .containsExactly(19, 150, 229, 230);
   }
 
   @Test

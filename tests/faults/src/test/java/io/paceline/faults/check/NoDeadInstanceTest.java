@@ -175,6 +175,18 @@ class NoDeadInstanceTest {
   }
 
   @Test
+  void a_member_that_is_cut_off_from_many_peers_has_90_seconds_at_most() {
+    history.change(10, WEB, Changed.State.DEAD).outage(9, 200, "peer", Outage.Kind.PARTITIONED);
+    history.answers(PEER, SHOWN, 29, 30, 99, 100);
+    assertThat(history.violations(guarantee)).containsExactly(30, 99, 100);
+
+    for (String member : List.of("owner", "third", "fourth")) {
+      history.add(new Watching(0, new Observer(member, "paris", Observer.Api.DNS), List.of()));
+    }
+    assertThat(history.violations(guarantee)).containsExactly(100);
+  }
+
+  @Test
   void a_pause_after_the_bound_does_not_revive_an_instance() {
     history.change(10, WEB, Changed.State.DEAD).outage(40, 50, "peer", Outage.Kind.PAUSED);
 

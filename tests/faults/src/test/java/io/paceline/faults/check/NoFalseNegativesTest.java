@@ -55,10 +55,10 @@ class NoFalseNegativesTest {
   void a_member_that_has_restarted_is_partitioned_or_was_paused_must_not_answer_negatively() {
     history
         .outage(10, 20, "peer", Outage.Kind.DOWN)
-        .outage(30, 90, "peer", Outage.Kind.PARTITIONED);
-    history.outage(100, 120, "peer", Outage.Kind.PAUSED).answers(PEER, NEGATIVE, 20, 80, 120);
+        .outage(40, 90, "peer", Outage.Kind.PARTITIONED);
+    history.outage(130, 150, "peer", Outage.Kind.PAUSED).answers(PEER, NEGATIVE, 20, 80, 150);
 
-    assertThat(history.violations(guarantee)).containsExactly(20, 80, 120);
+    assertThat(history.violations(guarantee)).containsExactly(20, 80, 150);
   }
 
   @Test
@@ -70,19 +70,55 @@ class NoFalseNegativesTest {
   }
 
   @Test
-  void a_member_that_is_partitioned_from_its_last_peer_may_answer_negatively() {
-    history.add(new Watching(0, new Observer("third", "paris", Observer.Api.DNS), List.of()));
+  void either_side_of_a_partition_may_answer_negatively_only_after_a_minute() {
     history
-        .outage(5, 10, "third", Outage.Kind.DOWN)
-        .outage(15, 30, "peer", Outage.Kind.PARTITIONED);
-    history.outage(50, 60, "peer", Outage.Kind.PARTITIONED).answers(PEER, NEGATIVE, 25, 39, 40, 55);
+        .outage(10, 100, "peer", Outage.Kind.PARTITIONED)
+        .answers(PEER, NEGATIVE, 69, 70, 129, 130);
+    history.outage(200, 300, "owner", Outage.Kind.PARTITIONED).answers(PEER, NEGATIVE, 259, 260);
 
-    assertThat(history.violations(guarantee)).containsExactly(40, 55);
+    assertThat(history.violations(guarantee)).containsExactly(69, 130, 259);
   }
 
   @Test
-  void a_member_that_starts_as_that_partition_heals_may_briefly_repeat_the_negative_answer() {
-    history.add(new Watching(0, OWNER, List.of()));
+  void the_minute_ends_when_the_owner_ends_or_the_member_restarts() {
+    history
+        .outage(10, 100, "owner", Outage.Kind.PARTITIONED)
+        .outage(20, 25, "peer", Outage.Kind.DOWN);
+    history
+        .outage(200, 300, "owner", Outage.Kind.PAUSED)
+        .outage(220, 300, "owner", Outage.Kind.DOWN);
+
+    assertThat(history.answers(PEER, NEGATIVE, 19, 26, 219, 220).violations(guarantee))
+        .containsExactly(19, 219);
+  }
+
+  @Test
+  void the_minute_does_not_apply_to_an_instance_that_the_member_may_never_have_seen() {
+    history.change(5, WEB, Changed.State.DEAD).change(10, WEB, Changed.State.HEALTHY);
+    history.outage(20, 100, "peer", Outage.Kind.PARTITIONED).answers(PEER, NEGATIVE, 50, 130);
+
+    assertThat(history.violations(guarantee)).containsExactly(130);
+  }
+
+  @Test
+  void a_partition_never_excuses_a_member_that_reads_consul() {
+    history.add(new ReadsConsul(0, "peer")).outage(10, 200, "peer", Outage.Kind.PARTITIONED);
+
+    assertThat(history.answers(PEER, NEGATIVE, 150).violations(guarantee)).containsExactly(150);
+  }
+
+  @Test
+  void a_member_that_starts_in_isolation_waits_before_it_answers_negatively() {
+    history
+        .outage(10, 100, "peer", Outage.Kind.PARTITIONED)
+        .outage(15, 20, "peer", Outage.Kind.DOWN);
+
+    assertThat(history.answers(PEER, NEGATIVE, 21, 44, 45).violations(guarantee))
+        .containsExactly(21, 44);
+  }
+
+  @Test
+  void a_starting_member_may_briefly_repeat_a_peer_that_has_just_started_or_returned() {
     history.add(new Watching(0, new Observer("third", "paris", Observer.Api.DNS), List.of()));
     history
         .outage(10, 31, "peer", Outage.Kind.DOWN)
@@ -90,9 +126,10 @@ class NoFalseNegativesTest {
     history
         .outage(50, 60, "peer", Outage.Kind.DOWN)
         .outage(55, 70, "third", Outage.Kind.PARTITIONED);
+    history.outage(80, 90, "peer", Outage.Kind.DOWN).outage(80, 91, "third", Outage.Kind.DOWN);
 
-    assertThat(history.answers(PEER, NEGATIVE, 32, 33, 61).violations(guarantee))
-        .containsExactly(33, 61);
+    assertThat(history.answers(PEER, NEGATIVE, 32, 40, 61, 92, 100).violations(guarantee))
+        .containsExactly(40, 61, 100);
   }
 
   @Test
@@ -113,6 +150,8 @@ class NoFalseNegativesTest {
 
   @Test
   void an_overloaded_machine_and_a_starved_owner_count_as_outages() {
+    // With a second owner, the minute for a silent owner does not apply.
+    history.change(0, new Instance("web", 81, "third", "third"), Changed.State.DEAD);
     history.outage(10, 15, Outage.ALL_HOSTS, Outage.Kind.PAUSED);
     history.outage(50, 53, "owner", Outage.Kind.PAUSED).answers(PEER, NEGATIVE, 44, 45, 82, 83);
 
