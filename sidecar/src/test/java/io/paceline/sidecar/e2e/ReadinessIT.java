@@ -43,7 +43,9 @@ class ReadinessIT {
       Http.send("PUT", alone.url("/v1/agent/service/register"), "{\"Name\": \"web\"}");
       alone.awaitReady();
 
-      assertThat(Http.send("GET", alone.url("/v1/catalog/services"), "").body()).contains("web");
+      assertThat(status(alone, "/v1/catalog/services")).isEqualTo(500);
+      assertThat(Http.send("GET", alone.url("/v1/catalog/services?stale"), "").body())
+          .contains("web");
       assertThat(status(alone, "/v1/health/service/web")).isEqualTo(200);
       assertThat(status(alone, "/v1/health/service/other")).isEqualTo(500);
       assertThat(DnsClient.UDP.answer(alone, "web.service.consul.", Type.A)).hasSize(1);

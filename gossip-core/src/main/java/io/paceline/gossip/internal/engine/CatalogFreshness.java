@@ -77,7 +77,7 @@ final class CatalogFreshness {
     catalog.knowsMembers(!isSearching() && !stopped);
     wasComplete |= !catalog.isCatchingUp();
     ready = ready || wasComplete || hasWaitedLongEnough(nowNanos);
-    catalog.freshness(freshness(nowNanos));
+    catalog.freshness(freshness());
     lastInputNanos = nowNanos;
   }
 
@@ -89,20 +89,18 @@ final class CatalogFreshness {
     return !wasComplete && search.state() == State.REJECTED;
   }
 
-  private boolean isStalled(long nowNanos) {
-    return search.isOlderThan(READY_AFTER, nowNanos)
-        && nowNanos - catalog.catchUpProgressNanos() >= READY_AFTER.toNanos();
-  }
-
   /**
    * Returns whether to give up waiting and serve an incomplete catalog. Always false if the seeds
    * reject this member, so that a rollout with the wrong key halts.
    */
   private boolean hasWaitedLongEnough(long nowNanos) {
-    return isStalled(nowNanos) && !isRejected() && !stopped;
+    return search.isOlderThan(READY_AFTER, nowNanos)
+        && nowNanos - catalog.catchUpProgressNanos() >= READY_AFTER.toNanos()
+        && !isRejected()
+        && !stopped;
   }
 
-  private Freshness freshness(long nowNanos) {
+  private Freshness freshness() {
     if (stopped) {
       String reason = "this member has left or stopped";
       return ready ? Cause.STOPPED.stale(staleSince(), reason) : Cause.STOPPED.unknown(reason);
@@ -111,8 +109,7 @@ final class CatalogFreshness {
       staleSinceNanos = null;
       return Freshness.CURRENT;
     }
-    // Lookups wait for a catalog that is loading, but not for one that is unavailable.
-    Cause cause = isRejected() || isStalled(nowNanos) ? Cause.UNAVAILABLE : Cause.LOADING;
+    Cause cause = isRejected() ? Cause.UNAVAILABLE : Cause.LOADING;
     String reason =
         isSearching()
             ? "this member has not joined its cluster yet" + search.diagnosis()

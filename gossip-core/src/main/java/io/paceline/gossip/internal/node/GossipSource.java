@@ -1,6 +1,7 @@
 package io.paceline.gossip.internal.node;
 
 import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.Freshness;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.Subscription;
@@ -20,7 +21,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * A catalog source backed by gossip. Every service in the datacenter is replicated locally, so
- * nothing is loaded on demand. Lookups are pending only while the member is joining or catching up.
+ * nothing is loaded on demand. Lookups are pending only until the member is ready.
  */
 final class GossipSource implements CatalogSource {
   private final MemorySource published;
@@ -55,7 +56,7 @@ final class GossipSource implements CatalogSource {
   @Override
   public boolean request(String service) {
     CatalogSnapshot snapshot = snapshot();
-    return Cause.LOADING.explains(snapshot.freshness())
+    return isStarting(snapshot.freshness())
         && snapshot.service(service).entries().stream()
             .allMatch(entry -> entry.instance().health() == HealthStatus.CRITICAL);
   }
@@ -67,7 +68,12 @@ final class GossipSource implements CatalogSource {
 
   @Override
   public boolean requestAll() {
-    return Cause.LOADING.explains(snapshot().freshness());
+    return isStarting(snapshot().freshness());
+  }
+
+  /** Returns whether the member is loading and not yet ready. Once ready, it serves what it has. */
+  private static boolean isStarting(Freshness freshness) {
+    return freshness.isUnknown() && Cause.LOADING.explains(freshness);
   }
 
   @Override

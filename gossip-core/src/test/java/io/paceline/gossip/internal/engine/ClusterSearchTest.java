@@ -3,6 +3,7 @@ package io.paceline.gossip.internal.engine;
 import static io.paceline.gossip.internal.engine.DialingEngine.address;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.catalog.Freshness;
 import io.paceline.catalog.internal.snapshot.Cause;
 import io.paceline.gossip.internal.engine.PreviousRun.Peer;
 import io.paceline.gossip.internal.message.PeerAddress;
@@ -21,13 +22,10 @@ class ClusterSearchTest {
   private static final PeerAddress SEED = address(2);
 
   @Test
-  void lookups_wait_for_the_catalog_until_the_node_is_ready() {
+  void a_node_is_still_loading_when_it_is_ready_and_names_the_seeds_that_fail() {
     DialingEngine a = start(PreviousRun.NONE, "refusing");
-    a.pass(CatalogFreshness.READY_AFTER.minusSeconds(1));
-    assertThat(a.freshness()).matches(Cause.LOADING::explains);
-
-    a.pass(Duration.ofSeconds(3));
-    assertThat(a.freshness()).matches(Cause.UNAVAILABLE::explains);
+    a.pass(CatalogFreshness.READY_AFTER.plusSeconds(2));
+    assertThat(a.freshness()).matches(Freshness::isStale).matches(Cause.LOADING::explains);
     assertThat(a.freshness().reason()).contains("could not join " + SEED);
   }
 

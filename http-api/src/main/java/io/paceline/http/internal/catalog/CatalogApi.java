@@ -99,7 +99,7 @@ public final class CatalogApi {
   }
 
   HttpReply nodes(HttpCall call) {
-    CatalogRead read = new CatalogRead(call, agent);
+    CatalogRead read = CatalogRead.ofListing(call, agent);
     List<NodeEntry> nodes =
         read.nodes().stream().filter(ConsulFilters.of(call, ConsulFilters.NODE)).toList();
     return read.reply(nodes.stream().map(NodeJson::of).toList());
@@ -107,7 +107,7 @@ public final class CatalogApi {
 
   /** Lists each service name with the union of its instances' tags. */
   HttpReply services(HttpCall call) {
-    CatalogRead read = new CatalogRead(call, agent);
+    CatalogRead read = CatalogRead.ofListing(call, agent);
     Map<String, TreeSet<String>> tagsByService = new TreeMap<>(Names.ORDER);
     Predicate<ServiceEntry> filter = ConsulFilters.of(call, ConsulFilters.CATALOG_SERVICE);
     for (ServiceEntry entry : read.everything().stream().filter(filter).toList()) {

@@ -62,6 +62,20 @@ public final class CatalogRead {
   }
 
   /**
+   * Starts a read that lists a whole datacenter. Proxies drop their routes to anything that such a
+   * list omits, so a member that is still loading from its peers serves it only for stale reads.
+   */
+  public static CatalogRead ofListing(HttpCall call, LocalAgent agent) {
+    CatalogRead read = new CatalogRead(call, agent);
+    Freshness freshness = read.catalog.freshness();
+    boolean acceptsStale = call.has("stale") || call.has("max_stale");
+    if (freshness.isPartial() && Cause.LOADING.explains(freshness) && !acceptsStale) {
+      requireCurrent(freshness);
+    }
+    return read;
+  }
+
+  /**
    * Returns the state that a service's cached response depends on. Any change invalidates the
    * response.
    */

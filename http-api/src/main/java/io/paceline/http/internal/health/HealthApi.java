@@ -180,7 +180,7 @@ public final class HealthApi {
   /** Lists the checks in the given state, or all checks for {@code any}. */
   HttpReply state(HttpCall call) {
     call.requireRest("check state");
-    CatalogRead read = new CatalogRead(call, agent);
+    CatalogRead read = CatalogRead.ofListing(call, agent);
     ShownChecks shown = new ShownChecks(agent, outputs());
     String state = call.rest();
     return read.replyOfAllServices(

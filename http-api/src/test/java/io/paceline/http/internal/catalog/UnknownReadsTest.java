@@ -3,7 +3,9 @@ package io.paceline.http.internal.catalog;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.Freshness;
+import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.internal.front.CatalogFront;
@@ -17,6 +19,7 @@ import io.paceline.testing.Promise;
 import io.paceline.testing.fakes.FakeSource;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -98,6 +101,21 @@ class UnknownReadsTest {
     assertFails(get(path), UNKNOWN);
     catalog.freshness(STALE);
     assertThat(get(path).body()).isEqualTo(current.body());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"catalog/services", "catalog/nodes", "health/state/any"})
+  void catalog_that_is_loading_from_peers_is_listed_only_for_stale_reads(String path) {
+    Freshness alone = Cause.LOADING.partial(0, "no seed has answered");
+    CheckReport check = CheckReport.builder("http", HealthStatus.PASSING).build();
+    catalog.instance(
+        ServiceInstance.builder("web").node("n1").port(80).checks(List.of(check)).build());
+    catalog.freshness(alone);
+
+    assertThat(get(path + "?stale").headers()).containsEntry("X-Paceline-Stale", "true");
+    assertThat(get(path + "?max_stale=0s").status()).isEqualTo(200);
+    assertFails(get(path), alone);
+    assertThat(get("health/service/web").status()).isEqualTo(200);
   }
 
   @Test
