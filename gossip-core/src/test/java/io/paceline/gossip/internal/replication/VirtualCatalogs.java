@@ -82,7 +82,7 @@ final class VirtualCatalogs {
     }
 
     CatalogPeer peer(boolean suspect) {
-      NodeEntry entry = NodeEntry.builder(name, address.toString(), "dc1").build();
+      NodeEntry entry = NodeEntry.builder(name, address.host(), "dc1").build();
       return new CatalogPeer(
           name,
           address,
@@ -94,7 +94,7 @@ final class VirtualCatalogs {
 
     /** Returns a peer with the given name that is not backed by a running node. */
     CatalogPeer peerNamed(String other) {
-      NodeEntry entry = NodeEntry.builder(other, address.toString(), "dc1").build();
+      NodeEntry entry = NodeEntry.builder(other, address.host(), "dc1").build();
       return new CatalogPeer(other, address, entry, 1, Suspicion.NONE, null);
     }
 
