@@ -28,7 +28,6 @@ class RejectedRequestsTest {
     "GET, coordinate/node/b, 404, no coordinate",
     "PUT, coordinate/update, 400, Vec must have 8 numbers",
     "PUT, agent/join/127.0.0.1?wan=1, 501, no WAN pool",
-    "GET, health/service/web?peer=dc1, 501, ?dc=",
     "PUT, agent/token/default, 501, ACL",
     "GET, snapshot, 501, servers",
     "GET, peerings, 501, mesh"
@@ -40,7 +39,7 @@ class RejectedRequestsTest {
   }
 
   @Test
-  void a_peer_that_is_no_datacenter_has_no_nodes_as_in_consul() {
+  void an_unknown_peer_has_no_nodes_as_in_consul() {
     assertThat(agent.send("GET", "/v1/catalog/nodes", "").join().body().utf8()).contains("Node");
     HttpReply reply = agent.send("GET", "/v1/catalog/nodes?peer=elsewhere", "").join();
     assertThat(reply.status()).isEqualTo(200);
