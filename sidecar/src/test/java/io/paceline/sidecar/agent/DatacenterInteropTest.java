@@ -60,7 +60,7 @@ class DatacenterInteropTest {
       await()
           .until(
               () -> {
-                assertThat(get(agent, "health/service/consul").statusCode()).isEqualTo(500);
+                assertThat(get(agent, "paceline/health/consul").statusCode()).isEqualTo(500);
                 return agent.wrongDatacenter().isPresent();
               });
       assertThat(consul.get("/v1/catalog/nodes")).doesNotContain("paceline-c");

@@ -219,7 +219,7 @@ class DigAndCurlIT {
   }
 
   private static List<Instance> curl(RunningAgent agent, String query) {
-    String url = "http://" + agent.http() + "/v1/health/service/" + query;
+    String url = "http://" + agent.http() + "/v1/paceline/health/" + query;
     String json =
         PacelineJar.finish(new ProcessBuilder(RealProgram.CURL.path().toString(), "-sS", url))
             .out();

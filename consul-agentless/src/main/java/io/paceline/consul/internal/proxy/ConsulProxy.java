@@ -14,6 +14,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -98,9 +100,21 @@ public final class ConsulProxy {
     return ServerGroup.mayWorkElsewhere(e) && (notExecuted || request.isRetryable());
   }
 
-  private RelayedResponse recorded(ForwardedRequest request, RelayedResponse response) {
+  private RelayedResponse recorded(ForwardedRequest request, RelayedResponse received) {
+    RelayedResponse response = request.secret().isEmpty() ? withoutFilterHint(received) : received;
     last.record(request, response, servers.nanoTime());
     return response;
+  }
+
+  /**
+   * Removes the header that Consul hides from callers without a token. The server sent it only
+   * because we name the anonymous token, so that its own default token does not apply.
+   */
+  private static RelayedResponse withoutFilterHint(RelayedResponse response) {
+    Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    headers.putAll(response.headers());
+    headers.remove("X-Consul-Results-Filtered-By-Acls");
+    return new RelayedResponse(response.status(), headers, response.body(), response.stream());
   }
 
   private Pending<RelayedResponse> staleOnError(

@@ -25,7 +25,8 @@ import java.util.stream.Collectors;
  *
  * @param path the unescaped path
  * @param query the unescaped parameters
- * @param secret the secret ID of the client's token. This process's own token is never used
+ * @param secret the secret ID of the client's token, or empty for an anonymous request. This
+ *     process's own token is never used
  */
 public record ForwardedRequest(
     String method,
@@ -82,8 +83,7 @@ public record ForwardedRequest(
     if (acceptsStale(method, path, query) && !query.containsKey("max_stale")) {
       parameters.putIfAbsent("stale", List.of(""));
     }
-    String secret = (token.isPresent() ? token : ConsulToken.ANONYMOUS).secret();
-    return new ForwardedRequest(method, path, parameters, headers, secret, body);
+    return new ForwardedRequest(method, path, parameters, headers, token.secret(), body);
   }
 
   /** Returns whether this is a catalog or health read that does not insist on the leader. */
@@ -138,7 +138,8 @@ public record ForwardedRequest(
   }
 
   WireRequest toWire(Duration deadline, WireRequest.Pool pool) {
-    Optional<ConsulToken> token = Optional.of(ConsulToken.of(secret));
+    Optional<ConsulToken> token =
+        Optional.of(secret.isEmpty() ? ConsulToken.ANONYMOUS : ConsulToken.of(secret));
     return new WireRequest(
         method, target(), headers, token, body, deadline, pool, WireRequest.Reuse.IDLE);
   }

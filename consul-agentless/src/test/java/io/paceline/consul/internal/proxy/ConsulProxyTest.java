@@ -59,7 +59,18 @@ final class ConsulProxyTest {
                     .build())
             .token(ConsulToken.of("own"))
             .build();
-    RandomGenerator keepsOrder = () -> -1L;
+    RandomGenerator keepsOrder =
+        new RandomGenerator() {
+          @Override
+          public long nextLong() {
+            return 0;
+          }
+
+          @Override
+          public int nextInt(int bound) {
+            return bound - 1;
+          }
+        };
     servers =
         new ServerGroup(
             config,

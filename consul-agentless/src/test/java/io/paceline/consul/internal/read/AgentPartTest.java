@@ -32,7 +32,7 @@ final class AgentPartTest {
     driver.refusal =
         request ->
             Optional.of(VirtualDriver.error(200, list))
-                .filter(response -> request.target().contains("/paceline/health?"));
+                .filter(response -> request.target().contains("/paceline/health"));
     consul.time().runFor(Duration.ofSeconds(20));
   }
 }

@@ -107,13 +107,9 @@ public final class CatalogRead {
     return nearestFirst(catalog.nodes().stream().filter(this::admits).toList(), node -> node);
   }
 
-  /** Finds a node that matches the query. The agent's name is an alias for its Consul node. */
+  /** Finds a node that matches the query. */
   public Optional<NodeEntry> node(String name) {
-    Stream<NodeEntry> own =
-        Names.equal(name, agent.name())
-            ? catalog.nodes().stream().filter(node -> MemberNode.isOf(agent.name(), node))
-            : Stream.empty();
-    return catalog.node(name).or(own::findFirst).filter(this::admits);
+    return catalog.node(name).filter(this::admits);
   }
 
   /** Returns all instances on a node. */

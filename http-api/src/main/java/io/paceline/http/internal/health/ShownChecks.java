@@ -10,7 +10,6 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.internal.registry.ManagedRegistry;
 import io.paceline.catalog.internal.registry.RegisteredCheck;
 import io.paceline.catalog.internal.snapshot.DrainCheck;
-import io.paceline.catalog.internal.snapshot.MemberNode;
 import io.paceline.consul.internal.json.CheckJson;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.internal.serf.Members;
@@ -86,7 +85,7 @@ public final class ShownChecks {
   List<CheckJson> ofNode(NodeEntry at, List<ServiceEntry> entries) {
     String node = at.name();
     Map<List<String>, CheckJson> checks = new LinkedHashMap<>();
-    if (isMember(at) || isOfAliveMember(at)) {
+    if (isMember(at)) {
       put(checks, CheckJson.ofNode(node, SERF_HEALTH));
     }
     for (CheckReport check : at.checks()) {
@@ -120,14 +119,6 @@ public final class ShownChecks {
   /** Returns whether a node is a member. */
   private boolean isMember(NodeEntry node) {
     return Members.find(members, node.name()).isPresent();
-  }
-
-  /** Returns whether a Consul node belongs to a live member, and so should show serfHealth. */
-  private boolean isOfAliveMember(NodeEntry node) {
-    return MemberNode.registrant(node)
-        .flatMap(name -> Members.find(members, name))
-        .filter(member -> member.status().isUp())
-        .isPresent();
   }
 
   private static void put(Map<List<String>, CheckJson> checks, CheckJson check) {
