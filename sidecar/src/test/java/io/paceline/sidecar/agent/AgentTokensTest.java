@@ -34,7 +34,7 @@ class AgentTokensTest {
   private static final List<Map.Entry<String, Permission>> POLICY =
       List.of(
           Map.entry("GET /(|ui/?|healthz|readyz|v1/paceline/owner-token)", Permission.NONE),
-          Map.entry("\\* /v1/operator/keyring", Permission.KEYS),
+          Map.entry("\\* /v1/(operator|paceline)/keyring", Permission.KEYS),
           Map.entry("GET /(debug/.*|v1/agent/monitor)", Permission.OPERATE),
           Map.entry("GET .*", Permission.READ),
           Map.entry(

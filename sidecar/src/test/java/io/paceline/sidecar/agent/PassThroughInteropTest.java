@@ -420,20 +420,18 @@ class PassThroughInteropTest {
   @Test
   @Promise("A9")
   void last_response_is_served_while_the_servers_are_down() throws Exception {
-    ConsulProcess server = ConsulProcess.startDev();
-    try (Agent cached = Agents.start("cached", "--consul " + server.http())) {
+    try (ConsulProcess server = ConsulProcess.startDev();
+        Agent cached = Agents.start("cached", "--consul " + server.http())) {
       HttpRequest.Builder read = request(cached, "GET", "catalog/service/consul", "");
       String body = send(read).body();
 
-      server.close();
+      server.kill();
 
       HttpResponse<String> stale = send(read);
       assertThat(stale.body()).isEqualTo(body).contains("ServicePort");
       assertThat(stale.headers().firstValue("X-Paceline-Stale")).contains("true");
       assertThat(send(request(cached, "GET", "catalog/service/consul?consistent", "")).statusCode())
           .isEqualTo(500);
-    } finally {
-      server.close();
     }
   }
 
