@@ -68,5 +68,5 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
       - run: micromamba create -qy -p "$RUNNER_TEMP/osv" --override-channels -c conda-forge osv-scanner=2.2.2
       - run: mvn -B install -DskipTests -pl sidecar -am
-      - run: mvn -B cyclonedx:makeBom -Prelease -pl sidecar,kubernetes
+      - run: mvn -B cyclonedx:makeBom -Prelease -pl sidecar,sidecar/kubernetes
       - run: '"$RUNNER_TEMP/osv/bin/osv-scanner" scan source --lockfile sidecar/target/bom.json --lockfile sidecar/kubernetes/target/bom.json'
