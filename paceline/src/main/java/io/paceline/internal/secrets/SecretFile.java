@@ -9,7 +9,6 @@ import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /** Reads a file that contains a secret. The file is rejected if it is readable by other users. */
 public final class SecretFile {
@@ -43,12 +42,11 @@ public final class SecretFile {
     return text.startsWith("\uFEFF") ? text.substring(1) : text;
   }
 
-  /** Like {@link PemTls#mutual}, but rejects a key file that is readable by other users. */
-  public static PemTls readTls(@Nullable Path ca, Path certificate, Path key)
-      throws KeyFileException {
+  /** Like {@link PemTls#server}, but rejects a key file that is readable by other users. */
+  public static PemTls readTls(Path certificate, Path key) throws KeyFileException {
     read("TLS key file", key);
     try {
-      return PemTls.mutual(ca, certificate, key);
+      return PemTls.server(certificate, key);
     } catch (IOException e) {
       throw new KeyFileException("could not use the TLS files: " + e.getMessage());
     }

@@ -349,9 +349,7 @@ public final class AgentOptions {
     }
     PemTls tls =
         SecretFile.readTls(
-            /* ca= */ null,
-            required(AgentSettings.HTTP_CERT_FILE),
-            required(AgentSettings.HTTP_KEY_FILE));
+            required(AgentSettings.HTTP_CERT_FILE), required(AgentSettings.HTTP_KEY_FILE));
     files().certificates().put("http", tls);
     return Optional.of(tls);
   }

@@ -48,7 +48,7 @@ class CheckTlsTest {
     InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     https = HttpsServer.create(any, 0);
     https.setHttpsConfigurator(
-        new HttpsConfigurator(PemTls.mutual(null, issued.certificate(), issued.key()).context()));
+        new HttpsConfigurator(PemTls.server(issued.certificate(), issued.key()).context()));
     https.createContext(
         "/",
         exchange -> {

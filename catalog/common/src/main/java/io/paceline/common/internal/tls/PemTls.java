@@ -32,7 +32,6 @@ public final class PemTls {
   private static final Duration WARNING_INTERVAL = Duration.ofDays(1);
   private static final String[] PROTOCOLS = {"TLSv1.3", "TLSv1.2"};
 
-  private final boolean hasCa;
   private final FollowedFile<LoadedTls> current;
 
   /** When each warning was logged; guarded by this. */
@@ -40,7 +39,6 @@ public final class PemTls {
 
   PemTls(@Nullable Path ca, @Nullable Path certificate, @Nullable Path key, LongSupplier nanoTime)
       throws IOException {
-    hasCa = ca != null;
     current =
         new FollowedFile<>(
             "TLS files " + Stream.of(ca, certificate, key).filter(Objects::nonNull).toList(),
@@ -54,23 +52,21 @@ public final class PemTls {
     return new PemTls(ca, null, null, System::nanoTime);
   }
 
-  /**
-   * Like {@link #client}, but also presents a certificate, as either client or server. The
-   * certificate may include a chain. A server without a CA accepts any client.
-   */
+  /** Like {@link #client}, but also presents a certificate, which may include a chain. */
   public static PemTls mutual(@Nullable Path ca, Path certificate, Path key) throws IOException {
     return new PemTls(ca, certificate, key, System::nanoTime);
   }
 
-  /**
-   * Returns an engine for an accepted connection. If a CA file is configured, the client must
-   * present a certificate.
-   */
+  /** Creates a server configuration. The certificate may include a chain. */
+  public static PemTls server(Path certificate, Path key) throws IOException {
+    return new PemTls(null, certificate, key, System::nanoTime);
+  }
+
+  /** Returns an engine for an accepted connection. It does not ask for a client certificate. */
   public SSLEngine serverEngine() {
     SSLEngine engine = current.get().context().createSSLEngine();
     engine.setUseClientMode(false);
     engine.setEnabledProtocols(PROTOCOLS);
-    engine.setNeedClientAuth(hasCa);
     return engine;
   }
 

@@ -45,7 +45,7 @@ final class PemTlsTest {
       throws IOException {
     Issued other = ca.issue("other", algorithm);
     assertThat(subject(server(other))).isEqualTo("CN=other");
-    assertThatThrownBy(() -> PemTls.mutual(null, first.certificate(), other.key()))
+    assertThatThrownBy(() -> PemTls.server(first.certificate(), other.key()))
         .hasMessageContaining("other.key is not the key");
   }
 
@@ -67,7 +67,7 @@ final class PemTlsTest {
   void key_and_certificate_may_share_a_file() throws IOException {
     Files.writeString(
         first.key(), Files.readString(first.key()) + Files.readString(first.certificate()));
-    assertThat(subject(PemTls.mutual(null, first.key(), first.key()))).isEqualTo("CN=first");
+    assertThat(subject(PemTls.server(first.key(), first.key()))).isEqualTo("CN=first");
   }
 
   @Test
@@ -118,15 +118,14 @@ final class PemTlsTest {
   }
 
   @Test
-  void mutual_tls_requires_a_certificate_of_the_authority_from_both_sides() throws IOException {
-    PemTls server = mutual(ca.file(), first);
-    PemTls stranger = mutual(ca.file(), new TestCa(directory, "other").issue("stranger"));
-    assertThat(handshake(mutual(ca.file(), second).context().createSSLEngine(), server))
-        .isEqualTo("CN=first");
-    assertThatThrownBy(() -> subject(server)).isInstanceOf(SSLException.class);
-    assertThatThrownBy(() -> handshake(stranger.context().createSSLEngine(), server))
-        .isInstanceOf(SSLException.class);
-    assertThatThrownBy(() -> handshake(server.context().createSSLEngine(), stranger))
+  void client_presents_its_certificate_and_trusts_only_the_authority() throws IOException {
+    SSLContext client = mutual(ca.file(), second).context();
+    SSLEngine server = mutual(ca.file(), first).serverEngine();
+    server.setNeedClientAuth(true);
+    assertThat(handshake(client.createSSLEngine(), server)).isEqualTo("CN=first");
+    assertThat(server.getSession().getPeerPrincipal().getName()).isEqualTo("CN=second");
+    PemTls stranger = server(new TestCa(directory, "other").issue("stranger"));
+    assertThatThrownBy(() -> handshake(client.createSSLEngine(), stranger))
         .isInstanceOf(SSLException.class);
   }
 
@@ -136,21 +135,6 @@ final class PemTlsTest {
     SSLContext client = mutual(ca.file(), second).context();
     assertThat(handshake(client.createSSLEngine("first", 1), server)).isEqualTo("CN=first");
     overwrite(ca.file(), new TestCa(directory, "other").file());
-    nowNanos += 1_000_000_000;
-    assertThatThrownBy(() -> handshake(client.createSSLEngine("first", 1), server))
-        .isInstanceOf(SSLException.class);
-  }
-
-  @Test
-  void client_of_a_removed_authority_cannot_resume_its_session() throws IOException {
-    Path trusted = Files.copy(ca.file(), directory.resolve("trusted"));
-    PemTls server = mutual(trusted, first);
-    SSLContext client = mutual(ca.file(), second).context();
-    assertThat(handshake(client.createSSLEngine("first", 1), server)).isEqualTo("CN=first");
-    SSLEngine resuming = client.createSSLEngine("first", 1);
-    resuming.setEnableSessionCreation(false);
-    assertThat(handshake(resuming, server)).as("resumed").isEqualTo("CN=first");
-    overwrite(trusted, new TestCa(directory, "other").file());
     nowNanos += 1_000_000_000;
     assertThatThrownBy(() -> handshake(client.createSSLEngine("first", 1), server))
         .isInstanceOf(SSLException.class);
@@ -190,10 +174,13 @@ final class PemTlsTest {
     return handshake(PemTls.client(ca.file()).context().createSSLEngine(), server);
   }
 
+  private static String handshake(SSLEngine client, PemTls server) throws SSLException {
+    return handshake(client, server.serverEngine());
+  }
+
   /** Performs a handshake and returns the subject of the server's certificate. */
-  private static String handshake(SSLEngine client, PemTls tls) throws SSLException {
+  private static String handshake(SSLEngine client, SSLEngine server) throws SSLException {
     client.setUseClientMode(true);
-    SSLEngine server = tls.serverEngine();
     ByteBuffer toServer = ByteBuffer.allocate(1 << 16);
     ByteBuffer toClient = ByteBuffer.allocate(1 << 16);
     for (int records = 0; records < 20; records++) {
