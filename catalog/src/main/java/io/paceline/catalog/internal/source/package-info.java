@@ -1,6 +1,6 @@
 /**
  * Catalog data sources. {@link io.paceline.catalog.internal.source.CatalogSource} has
- * implementations for gossip, for Consul and for a merged view of both. Not public API.
+ * implementations for gossip and for Consul. Not public API.
  */
 @NullMarked
 package io.paceline.catalog.internal.source;

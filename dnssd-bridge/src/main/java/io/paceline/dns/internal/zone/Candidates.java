@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * The service instances that match a name, before filtering by health and policy.
  *
  * @param entries the instances, regardless of health
- * @param context the client's selection context, relative to the instances' datacenter
+ * @param context the client's selection context
  * @param dependency the catalog data that the entries depend on, or null if they must not be cached
  */
 record Candidates(

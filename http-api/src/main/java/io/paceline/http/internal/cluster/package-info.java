@@ -1,4 +1,4 @@
-/** The endpoints that need a gossip node: members, coordinates, keys and datacenters. */
+/** The endpoints that need a gossip node: members, coordinates and keys. */
 @NullMarked
 package io.paceline.http.internal.cluster;
 
