@@ -45,8 +45,6 @@ module io.paceline.gossip {
       io.paceline.testkit;
   exports io.paceline.gossip.internal.metrics to
       io.paceline;
-  exports io.paceline.gossip.internal.node to
-      io.paceline;
   exports io.paceline.gossip.internal.regex to
       io.paceline.http;
   exports io.paceline.gossip.internal.replication to

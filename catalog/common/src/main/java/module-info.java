@@ -22,12 +22,10 @@ module io.paceline.common {
       io.paceline.http,
       io.paceline.httpclient,
       io.paceline.probes,
-      io.paceline.quarkus,
       io.paceline.spring,
       io.paceline.testkit;
   exports io.paceline.common.internal.files to
       io.paceline,
-      io.paceline.catalog,
       io.paceline.consul,
       io.paceline.gossip;
   exports io.paceline.common.internal.hash to
@@ -48,7 +46,6 @@ module io.paceline.common {
       io.paceline.gossip,
       io.paceline.probes;
   exports io.paceline.common.internal.ratelimit to
-      io.paceline.catalog,
       io.paceline.consul,
       io.paceline.dns,
       io.paceline.gossip,
@@ -56,7 +53,6 @@ module io.paceline.common {
   exports io.paceline.common.internal.tls to
       io.paceline,
       io.paceline.consul,
-      io.paceline.dns,
       io.paceline.gossip,
       io.paceline.http;
   exports io.paceline.common.internal.validation to
@@ -69,6 +65,5 @@ module io.paceline.common {
       io.paceline.http,
       io.paceline.httpclient,
       io.paceline.probes,
-      io.paceline.quarkus,
       io.paceline.spring;
 }

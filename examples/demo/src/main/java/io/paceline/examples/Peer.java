@@ -60,32 +60,28 @@ final class Peer implements AutoCloseable {
 
   /** Registers a service, like {@code paceline register --name … --port …}. */
   void register(String service, int port) throws IOException {
-    put("register", "{\"Name\":\"" + service + "\",\"Port\":" + port + "}");
+    send("{\"Name\":\"" + service + "\",\"Port\":" + port + "}");
   }
 
   /** Registers a service with a path attribute, like {@code --attr path=…}. */
   void register(String service, int port, String path) throws IOException {
     String json = "{\"Name\":\"%s\",\"Port\":%s,\"Attributes\":{\"path\":\"%s\"}}";
-    put("register", json.formatted(service, port, path));
+    send(json.formatted(service, port, path));
   }
 
-  void deregister(String service) throws IOException {
-    put("deregister/" + service, "");
-  }
-
-  private void put(String action, String body) throws IOException {
+  private void send(String registration) throws IOException {
     HttpURLConnection request =
         (HttpURLConnection)
-            URI.create("http://" + http + "/v1/agent/service/" + action)
+            URI.create("http://" + http + "/v1/agent/service/register")
                 .toURL()
                 .openConnection(Proxy.NO_PROXY);
     request.setRequestMethod("PUT");
     request.setConnectTimeout(MILLIS_MAX);
     request.setReadTimeout(MILLIS_MAX);
     request.setDoOutput(true);
-    request.getOutputStream().write(body.getBytes(StandardCharsets.UTF_8));
+    request.getOutputStream().write(registration.getBytes(StandardCharsets.UTF_8));
     if (request.getResponseCode() != HttpURLConnection.HTTP_OK) {
-      throw new IOException(action + " was rejected: " + request.getResponseMessage());
+      throw new IOException("the registration was rejected: " + request.getResponseMessage());
     }
   }
 

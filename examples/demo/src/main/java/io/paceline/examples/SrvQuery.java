@@ -6,7 +6,6 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import org.xbill.DNS.DClass;
-import org.xbill.DNS.EDNSOption;
 import org.xbill.DNS.Message;
 import org.xbill.DNS.Name;
 import org.xbill.DNS.Record;
@@ -48,21 +47,6 @@ record SrvQuery(InetSocketAddress server, String name) {
         .map(record -> ((SRVRecord) record).getPort())
         .sorted()
         .toList();
-  }
-
-  /** The targets and priorities in one line, and whether the response is marked stale. */
-  String summary() {
-    Message response = ask(Type.SRV);
-    List<String> targets =
-        response.getSection(Section.ANSWER).stream()
-            .map(SRVRecord.class::cast)
-            .map(srv -> srv.getTarget().toString(true) + ", priority " + srv.getPriority())
-            .sorted()
-            .toList();
-    boolean stale = !response.getOPT().getOptions(EDNSOption.Code.EDNS_EXTENDED_ERROR).isEmpty();
-    return targets.isEmpty()
-        ? "no instance"
-        : String.join("; ", targets) + (stale ? " (stale)" : "");
   }
 
   private Message ask(int type) {

@@ -154,7 +154,10 @@ public final class Resolver {
     InetSocketAddress byDefault =
         hasKey() && !offline ? LocalAddress.parse(":" + port, port) : LocalAddress.loopback(port);
     InetSocketAddress bind =
-        values.has(Settings.BIND) ? listenAddress(Settings.BIND, byDefault) : byDefault;
+        values.has(Settings.BIND)
+            ? values.naming(
+                Settings.BIND, () -> LocalAddress.parse(required(Settings.BIND), byDefault))
+            : byDefault;
     GossipConfig config = withStableName(gossip(bind));
     // Prefer the datacenter tag, in case a customization has set it.
     String dc = config.tags().getOrDefault(DATACENTER_TAG, datacenter);
@@ -187,11 +190,6 @@ public final class Resolver {
         && !values.has(Settings.ADVERTISE)
         && LocalAddress.all().stream()
             .allMatch(ip -> ip.isLoopbackAddress() || ip.isLinkLocalAddress());
-  }
-
-  private InetSocketAddress listenAddress(Setting<String> setting, InetSocketAddress byDefault)
-      throws IOException {
-    return values.naming(setting, () -> LocalAddress.parse(required(setting), byDefault));
   }
 
   private GossipConfig gossip(InetSocketAddress bind) throws IOException {

@@ -46,10 +46,6 @@ final class CatalogCalls {
     return shown;
   }
 
-  String get(RunningAgent agent, String path) {
-    return send(agent, "GET", path, "");
-  }
-
   private static String send(RunningAgent agent, String method, String path, String body) {
     try {
       HttpResponse<String> response = Http.send(method, agent.url(path), body);

@@ -101,11 +101,6 @@ public enum RealProgram {
     return find().orElseThrow(() -> new AssertionError(problem));
   }
 
-  /** Returns whether the program is installed, for tests that have a fallback. */
-  public boolean isHere() {
-    return find().isPresent();
-  }
-
   /**
    * Locates the program. If its environment variable is set, only that path is tried, so that a
    * wrong setting can't silently select a different binary.

@@ -36,11 +36,6 @@ public final class Selection {
     return shares.entries();
   }
 
-  /** Returns the number of instances. */
-  public int size() {
-    return shares.size();
-  }
-
   /** Returns whether no instance is eligible. */
   public boolean isEmpty() {
     return shares.isEmpty();

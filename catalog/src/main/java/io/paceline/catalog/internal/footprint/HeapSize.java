@@ -63,7 +63,7 @@ public final class HeapSize {
   }
 
   /** Estimates the heap size of a node in a catalog. */
-  public static long of(NodeEntry node) {
+  private static long of(NodeEntry node) {
     long texts = of(node.name()) + of(node.address()) + of(node.datacenter()) + of(node.id());
     return NODE + texts + of(node.meta()) + of(node.taggedAddresses()) + of(node.checks());
   }

@@ -1,8 +1,6 @@
 package io.paceline.catalog.internal.footprint;
 
 import io.paceline.catalog.CheckReport;
-import io.paceline.catalog.NodeEntry;
-import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.TxtAttributes;
 import io.paceline.common.internal.collect.OrderedMap;
@@ -15,7 +13,6 @@ import java.util.Map;
  */
 public final class SharedParts {
   private final CountingInterner<String> texts = new CountingInterner<>(HeapSize::of);
-  private final CountingInterner<NodeEntry> nodes = new CountingInterner<>(HeapSize::of);
   private final CountingInterner<String> services = new CountingInterner<>(HeapSize::ofService);
   private final CountingInterner<List<String>> tags = new CountingInterner<>(HeapSize::ofTags);
   private final CountingInterner<TxtAttributes> attributes = new CountingInterner<>(HeapSize::of);
@@ -45,22 +42,6 @@ public final class SharedParts {
         .build();
   }
 
-  /**
-   * Returns a copy of the entry with its node and instance fields interned. The caller must {@link
-   * #release} it later.
-   */
-  public ServiceEntry acquire(ServiceEntry entry) {
-    NodeEntry node = nodes.acquire(entry.node());
-    ServiceInstance instance = acquire(entry.instance().toBuilder().node(node.name()).build());
-    return ServiceEntry.of(instance, node, entry.suspicion());
-  }
-
-  /** Releases an entry returned by {@link #acquire}. */
-  public void release(ServiceEntry entry) {
-    nodes.release(entry.node());
-    release(entry.instance());
-  }
-
   /** Releases an instance returned by {@link #acquire}. */
   public void release(ServiceInstance instance) {
     services.release(instance.service());
@@ -74,7 +55,6 @@ public final class SharedParts {
   /** Returns the bytes saved, relative to the sum of the instances' {@link HeapSize}. */
   public long savedBytes() {
     return texts.savedBytes()
-        + nodes.savedBytes()
         + services.savedBytes()
         + tags.savedBytes()
         + attributes.savedBytes()

@@ -1,6 +1,5 @@
 package io.paceline.catalog.internal.source;
 
-import io.paceline.catalog.Freshness;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import java.time.Duration;
@@ -36,11 +35,8 @@ public interface ForwardedLookups {
    *
    * @param entries the instances, which come from another datacenter if the query failed over
    * @param ttl the DNS TTL, if the query defines one
-   * @param freshness current unless gossip suggests that the result is outdated. In that case, an
-   *     empty list does not prove that there are no instances
    */
-  record PreparedQueryResult(
-      List<ServiceEntry> entries, Optional<Duration> ttl, Freshness freshness) {
+  record PreparedQueryResult(List<ServiceEntry> entries, Optional<Duration> ttl) {
     public PreparedQueryResult {
       entries = List.copyOf(entries);
     }

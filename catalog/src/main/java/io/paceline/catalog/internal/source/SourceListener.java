@@ -1,6 +1,5 @@
 package io.paceline.catalog.internal.source;
 
-import io.paceline.common.internal.concurrent.Futures;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -13,9 +12,4 @@ import java.util.function.Supplier;
  *     far to the application's listeners. A member waits for this before acknowledging a peer's
  *     drain (rule S3)
  */
-public record SourceListener(Runnable onChange, Supplier<CompletableFuture<Void>> delivered) {
-  /** Returns a listener that does not delay drain acknowledgements. */
-  public static SourceListener of(Runnable onChange) {
-    return new SourceListener(onChange, () -> Futures.DONE);
-  }
-}
+public record SourceListener(Runnable onChange, Supplier<CompletableFuture<Void>> delivered) {}

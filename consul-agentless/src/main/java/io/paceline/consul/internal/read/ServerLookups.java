@@ -6,7 +6,6 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
-import io.paceline.catalog.Freshness;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.internal.source.ForwardedLookups;
@@ -58,7 +57,7 @@ final class ServerLookups implements ForwardedLookups {
   private static final Duration CACHE_TTL = Duration.ofSeconds(1);
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
   private static final PreparedQueryResult NO_QUERY =
-      new PreparedQueryResult(List.of(), Optional.empty(), Freshness.CURRENT);
+      new PreparedQueryResult(List.of(), Optional.empty());
 
   private record Key(String datacenter, String name) {}
 
@@ -189,8 +188,7 @@ final class ServerLookups implements ForwardedLookups {
     List<ServiceEntry> entries = new ArrayList<>();
     result.nodes().forEach(json -> HealthResponse.addIfValid(json, entries));
     requireNotHidden(entries.isEmpty(), response);
-    return new PreparedQueryResult(
-        entries, GoDuration.parse(result.dns().ttl()), Freshness.CURRENT);
+    return new PreparedQueryResult(entries, GoDuration.parse(result.dns().ttl()));
   }
 
   private static void requireNotHidden(boolean empty, ConsulResponse response)

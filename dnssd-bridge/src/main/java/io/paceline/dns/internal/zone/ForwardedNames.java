@@ -43,10 +43,7 @@ record ForwardedNames(Zone.Lookup lookup) {
 
   Optional<PreparedQueryResult> preparedQuery(String datacenter, String name) {
     String dc = Names.lowerCase(datacenter);
-    Optional<PreparedQueryResult> result =
-        result(List.of("query", dc, name), to -> to.preparedQuery(dc, Names.lowerCase(name)));
-    result.ifPresent(selected -> lookup.read().add(selected.freshness()));
-    return result;
+    return result(List.of("query", dc, name), to -> to.preparedQuery(dc, Names.lowerCase(name)));
   }
 
   private <T> Optional<T> result(

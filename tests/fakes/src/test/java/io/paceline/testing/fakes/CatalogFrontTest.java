@@ -139,7 +139,10 @@ final class CatalogFrontTest {
     builder.freshness(Cause.UNAVAILABLE.unknown("joining"));
     joining.publish(builder.snapshot());
     AtomicReference<Runnable> beforeTheCatalog = new AtomicReference<>(() -> {});
-    joining.subscribe(SourceListener.of(() -> requireNonNull(beforeTheCatalog.get()).run()));
+    joining.subscribe(
+        new SourceListener(
+            () -> requireNonNull(beforeTheCatalog.get()).run(),
+            () -> CompletableFuture.completedFuture(null)));
     ServiceCatalog front = CatalogFront.open(joining);
     List<ServiceView> lookedUp = new ArrayList<>();
     List<CatalogEvent> first = new ArrayList<>();

@@ -24,11 +24,6 @@ public final class Bounds {
   /** The time for a member and its peers to see each other as alive again after an outage. */
   static final long REJOIN_MILLIS = 10_000;
 
-  /**
-   * How long a starting member may return a false negative that it copied from an isolated peer.
-   */
-  static final long COPIED_NEGATIVE_MILLIS = 2_000;
-
   /** How long a service is unknown rather than absent after its only owner has gone silent. */
   static final long SILENCE_MILLIS = 60_000;
 

@@ -51,11 +51,6 @@ public final class GossipPool {
     return members.stream().filter(member -> member.role() != MemberHost.Role.EMBEDDED).toList();
   }
 
-  /** Returns the current gossip key, for hosts that have no stored keyring. */
-  String currentKey() {
-    return key;
-  }
-
   /**
    * Rotates the key as described in docs/how-to/rotate-keys.md. The key file is not updated, so a
    * restarted member must load the new key from its data directory.

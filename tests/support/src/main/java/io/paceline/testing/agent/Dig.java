@@ -30,10 +30,6 @@ public final class Dig {
   }
 
   /** Returns the data of each record in the answer section, sorted alphabetically. */
-  public List<String> answer(RunningAgent agent, String... question) {
-    return answer(agent.dns(), question);
-  }
-
   public List<String> answer(String[] server, String... question) {
     List<String> words = new ArrayList<>(List.of(question));
     words.add("+short");
