@@ -25,12 +25,17 @@ PATH = '/v1/health/service/svc0?passing'
 READS = {'read': PATH, 'cached-read': PATH + '&cached'}
 
 
-def micros_per_read(ip, server, path, seconds):
-    before = server.cpu_seconds()
+def count_reads(ip, path, seconds):
     report = output('wrk', '-t1', '-c16', f'-d{seconds}s', f'http://{ip}:8500{path}')
     if 'Non-2xx' in report:
         raise RuntimeError(f'{ip} returned errors:\n{report}')
-    return (server.cpu_seconds() - before) * 1e6 / int(re.search(r'(\d+) requests in', report)[1])
+    return int(re.search(r'(\d+) requests in', report)[1])
+
+
+def micros_per_read(ip, server, path, seconds):
+    before = server.cpu_seconds()
+    reads = count_reads(ip, path, seconds)
+    return (server.cpu_seconds() - before) * 1e6 / reads
 
 
 def block_and_change(ip, server, count, new_port):
