@@ -33,6 +33,7 @@ module io.paceline.common {
       io.paceline.consul,
       io.paceline.dns,
       io.paceline.gossip,
+      io.paceline.http,
       io.paceline.quarkus;
   exports io.paceline.common.internal.memory to
       io.paceline.catalog,

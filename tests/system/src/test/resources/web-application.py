@@ -37,7 +37,8 @@ class Health(http.server.BaseHTTPRequestHandler):
 
 
 def call_agent(method, path, body=None):
-    headers = {"X-Consul-Token": pathlib.Path("web.token").read_text().strip()}
+    token = next(file for file in map(pathlib.Path, ("web-consul.token", "web.token")) if file.exists())
+    headers = {"X-Consul-Token": token.read_text().strip()}
     request = urllib.request.Request("https://127.0.0.1:8500" + path, body, headers, method=method)
     with urllib.request.urlopen(request, timeout=TIMEOUT_SECONDS, context=TLS) as response:
         return response.read(), response.headers

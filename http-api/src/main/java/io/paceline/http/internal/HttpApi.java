@@ -242,8 +242,7 @@ public final class HttpApi implements HttpHandler {
       if (acls.isPresent()) {
         ConsulAcls consul = acls.get();
         routes.wrapped(
-            consul.guard(registry, node),
-            guarded -> addOwnRoutes(guarded, agent, blocking, leases));
+            consul.guard(node), guarded -> addOwnRoutes(guarded, agent, blocking, leases));
       } else {
         addOwnRoutes(routes, agent, blocking, leases);
       }

@@ -7,6 +7,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.gson.Gson;
 import com.google.gson.JsonParser;
+import io.paceline.http.internal.access.Permissions;
+import io.paceline.http.internal.server.HttpTokens;
 import io.paceline.sidecar.cli.Agents;
 import io.paceline.testing.ConsulProcess;
 import io.paceline.testing.Http;
@@ -19,8 +21,9 @@ import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.OffsetDateTime;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Interop
 class AclParityInteropTest {
   private static final String ROOT = UUID.randomUUID().toString();
+  private static final String PACELINE_TOKEN = HttpTokens.newSecret();
 
   /** Paceline registers its node under a prefixed name, so the rules cover both node names. */
   private static final String HOST_RULES =
@@ -65,7 +69,11 @@ class AclParityInteropTest {
           "GET agent/checks",
           "GET agent/service/web",
           "GET agent/health/service/id/vault",
+          "GET agent/health/service/id/vault?format=text",
           "GET agent/health/service/name/web",
+          "GET agent/health/service/name/vault",
+          "GET agent/health/service/name/VAULT",
+          "GET agent/service/vault",
           "GET catalog/datacenters",
           "GET catalog/services",
           "GET catalog/nodes",
@@ -82,6 +90,7 @@ class AclParityInteropTest {
           "PUT agent/check/pass/service:vault",
           "PUT agent/service/maintenance/vault?enable=false",
           "PUT agent/maintenance?enable=false",
+          "PUT agent/service/maintenance/web?enable=false",
           "PUT agent/join/127.0.0.1:1",
           "PUT event/fire/deploy");
 
@@ -105,6 +114,10 @@ class AclParityInteropTest {
     createToken(
         "web", "service \"web\" { policy = \"write\" } node_prefix \"\" { policy = \"read\" }");
     createToken(
+        "all-but-vault",
+        "service_prefix \"\" { policy = \"write\" } service \"vault\" { policy = \"deny\" }"
+            + " node_prefix \"\" { policy = \"read\" }");
+    createToken(
         "monitor", "agent \"srv1\" { policy = \"read\" } event_prefix \"\" { policy = \"read\" }");
     createToken(
         "admin",
@@ -112,7 +125,15 @@ class AclParityInteropTest {
             + " \"read\"");
     consul.put("/v1/agent/token/default", "{\"Token\":\"\"}");
     Path file = Secrets.write(directory.resolve("token"), token("host"));
-    agent = Agents.start("srv1", "--consul " + consul.http() + " --consul-token-file " + file);
+    Path own =
+        Secrets.write(
+            directory.resolve("own"),
+            HttpTokens.line("app", PACELINE_TOKEN, Permissions.parse("read,register:*")));
+    agent =
+        Agents.start(
+            "srv1",
+            "--consul %s --consul-token-file %s --http-tokens %s --http-anonymous operate"
+                .formatted(consul.http(), file, own));
 
     for (String address : List.of(consul.http(), paceline())) {
       for (String service : List.of("web", "vault")) {
@@ -181,26 +202,84 @@ class AclParityInteropTest {
   void pacelines_own_endpoints_are_no_way_around_the_acls() throws Exception {
     for (String request :
         List.of(
+            "GET paceline/services",
+            "GET paceline/health",
+            "GET paceline/choose/VAULT",
+            "GET paceline/overview",
+            "GET paceline/changes",
             "GET paceline/members",
             "GET paceline/why/srv1",
             "GET paceline/rtt/srv1",
             "PUT paceline/tags",
             "PUT paceline/query/uptime",
-            "PUT paceline/drain",
-            "PUT coordinate/update")) {
-      assertThat(send(paceline(), "", request, "{}").status()).as(request).isEqualTo(403);
+            "PUT paceline/lease",
+            "PUT paceline/acknowledged",
+            "PUT paceline/drain")) {
+      for (String caller : List.of("none", "all-but-vault", "host", ROOT)) {
+        assertThat(send(paceline(), token(caller), request, "{}").status())
+            .as("%s with the token %s", request, caller)
+            .isEqualTo(403);
+      }
     }
-    assertThat(send(paceline(), "", "GET coordinate/nodes", "").body()).doesNotContain("srv1");
-    assertThat(send(paceline(), token("host"), "GET paceline/changes?topic=events", "").status())
-        .isEqualTo(403);
-    assertThat(send(paceline(), token("host"), "GET paceline/changes?topic=members", "").status())
-        .isEqualTo(200);
+    assertThat(send(paceline(), ROOT, "GET paceline/members", "").body())
+        .contains("needs a Paceline token", "paceline tokengen");
+    assertThat(send(paceline(), PACELINE_TOKEN, "GET paceline/members", "").body())
+        .contains("srv1");
+    assertThat(send(paceline(), PACELINE_TOKEN, "PUT paceline/drain/vault", "").body())
+        .contains("has no Consul token with the rule service \"vault\"");
+  }
+
+  @Test
+  @Promise("C5")
+  void neither_an_id_nor_a_filter_reaches_a_service_that_the_token_is_denied() throws Exception {
+    String caller = token("all-but-vault");
+    for (String id : List.of("vault", "VAULT")) {
+      String body = "{\"Name\":\"mine\",\"ID\":\"" + id + "\"}";
+      assertThat(send(paceline(), caller, "PUT agent/service/register", body).body())
+          .contains("Permission denied", "service \"vault\"");
+    }
+    String guess = "/v1/agent/services?token=" + caller + "&filter=Service%20%3D%3D%20";
+    assertThat(Http.send("GET", "http://" + paceline() + guess + "vault", "").headers())
+        .isEqualTo(Http.send("GET", "http://" + paceline() + guess + "wrong", "").headers());
+  }
+
+  @Test
+  @Promise("C5")
+  void cached_decision_ends_when_its_token_expires() throws Exception {
+    // Consul's shortest lifetime is a minute, which is longer than a decision is cached.
+    String brief = "{\"ExpirationTTL\":\"1m\",\"Policies\":[{\"Name\":\"web\"}]}";
+    String created = send(consul.http(), ROOT, "PUT acl/token", brief).body();
+    String secret = field(created, "SecretID");
+    Instant expiration = OffsetDateTime.parse(field(created, "ExpirationTime")).toInstant();
+    await().until(() -> Instant.now().isAfter(expiration.minusSeconds(20)));
+    assertThat(send(paceline(), secret, "GET agent/service/web", "").status()).isEqualTo(200);
+
+    await().until(() -> send(consul.http(), secret, "GET agent/service/web", "").status() == 403);
+
+    assertThat(send(paceline(), secret, "GET agent/service/web", "").status()).isEqualTo(403);
+  }
+
+  @Test
+  @Promise("C5")
+  void client_agent_without_acls_does_not_open_an_agent_that_has_no_token() throws Exception {
+    try (ConsulProcess client = ConsulProcess.launchClient("no-acls", consul)) {
+      await()
+          .ignoreExceptions()
+          .until(() -> client.get("/v1/catalog/nodes?token=" + ROOT).contains("srv1"));
+      assertThat(client.get("/v1/acl/token/self")).contains("ACL support disabled");
+      try (Agent misled = Agents.start("misled", "--consul " + client.http())) {
+        String address = "127.0.0.1:" + misled.httpAddress().getPort();
+        Answer leave = send(address, "", "PUT agent/leave", "");
+        assertThat(leave.status()).isEqualTo(500);
+        assertThat(leave.body()).contains("has ACLs disabled");
+        assertThat(send(address, "", "GET paceline/services", "").status()).isEqualTo(403);
+      }
+    }
   }
 
   @Test
   void the_user_who_runs_the_agent_needs_no_consul_token() throws Exception {
-    String file = field(send(paceline(), "", "GET paceline/owner-token", "").body(), "File");
-    String owner = field(Files.readString(Path.of(file)), "token");
+    String owner = Agents.ownerToken(agent);
 
     assertThat(send(paceline(), owner, "PUT agent/reload", "").status()).isEqualTo(200);
     assertThat(send(paceline(), owner, "PUT agent/check/pass/service:vault", "").status())

@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -457,15 +458,18 @@ class PassThroughInteropTest {
   }
 
   @Test
-  void own_instance_is_found_under_the_agents_name_and_its_own_view_has_the_newest_output() {
+  void own_instance_is_found_under_the_agents_name_and_its_own_view_has_the_newest_output()
+      throws IOException {
     asRoot(
         "PUT",
         "agent/service/register",
         "{'Name':'web','Check':{'CheckID':'c','TTL':'1h','Status':'passing'}}".replace('\'', '"'));
     await().until(() -> asRoot("GET", "catalog/node/full", "").body().contains("\"web\""));
-    await().until(() -> asRoot("GET", "paceline/health/web", "").body().contains("paceline-full"));
+    String owner = Agents.ownerToken(agent);
+    Supplier<String> view = () -> as(owner, agent, "GET", "paceline/health/web", "").body();
+    await().until(() -> view.get().contains("paceline-full"));
     asRoot("PUT", "agent/check/pass/c?note=newest", "");
-    assertThat(asRoot("GET", "paceline/health/web", "").body()).contains("newest");
+    assertThat(view.get()).contains("newest");
   }
 
   @Test

@@ -2,15 +2,19 @@ package io.paceline.sidecar.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.JsonParser;
 import io.paceline.internal.settings.MemberConfig;
 import io.paceline.internal.settings.Setting;
 import io.paceline.sidecar.agent.Agent;
+import io.paceline.sidecar.api.OwnerTokenApi;
 import io.paceline.sidecar.options.AgentOptions;
 import io.paceline.sidecar.options.AgentSettings;
 import io.paceline.testing.Http;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine;
@@ -76,6 +80,17 @@ public final class Agents {
   public static void put(Agent agent, String path, String body) throws Exception {
     String url = "http://127.0.0.1:" + agent.httpAddress().getPort() + "/v1/agent/" + path;
     Http.put(url, body.replace('\'', '"'));
+  }
+
+  /** Reads the owner token, as the command line does. */
+  public static String ownerToken(Agent agent) throws IOException {
+    String url = "http://127.0.0.1:" + agent.httpAddress().getPort() + OwnerTokenApi.PATH;
+    Path file = Path.of(field(Http.send("GET", url, "").body(), "File"));
+    return field(Files.readString(file), "token");
+  }
+
+  private static String field(String json, String name) {
+    return JsonParser.parseString(json).getAsJsonObject().get(name).getAsString();
   }
 
   private static String[] words(String line) {

@@ -100,9 +100,14 @@ public final class ConsulProcess implements AutoCloseable {
 
   /** Starts a client agent, like the one on each host in a typical Consul deployment. */
   public static ConsulProcess startClient(String node, ConsulProcess server) throws IOException {
+    return launchClient(node, server).ready();
+  }
+
+  /** Starts a client agent without waiting for it to register, which ACLs may prevent. */
+  public static ConsulProcess launchClient(String node, ConsulProcess server) throws IOException {
     List<String> words = new ArrayList<>(server.join());
     words.add(SETTINGS);
-    return start(node, words, ProcessHost.freePorts()).ready();
+    return start(node, words, ProcessHost.freePorts());
   }
 
   /** Starts a dev-mode server in another datacenter and federates it with this server. */

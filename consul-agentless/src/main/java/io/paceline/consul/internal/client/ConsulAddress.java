@@ -1,8 +1,10 @@
 package io.paceline.consul.internal.client;
 
 import com.google.auto.value.AutoValue;
+import io.netty.util.NetUtil;
 import io.paceline.catalog.HostAndPort;
 import io.paceline.consul.ConsulConfig;
+import java.net.InetAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
@@ -65,6 +67,12 @@ public abstract class ConsulAddress {
 
   /** Returns the address to connect to: the IP address set by {@link #at}, or else the host. */
   public abstract String destination();
+
+  /** Returns whether connections stay on this host. Never resolves a name. */
+  final boolean isLoopback() {
+    InetAddress ip = NetUtil.createInetAddressFromIpAddressString(destination());
+    return ip == null ? destination().equals("localhost") : ip.isLoopbackAddress();
+  }
 
   /** Returns a copy that keeps the host name but connects to the given IP address. */
   public final ConsulAddress at(String ip) {

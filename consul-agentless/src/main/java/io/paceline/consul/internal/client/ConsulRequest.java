@@ -131,7 +131,7 @@ public record ConsulRequest(
   /**
    * Returns a copy of this request with a filter that matches no nodes, making it cheap to serve.
    */
-  ConsulRequest matchingNoNode() {
+  public ConsulRequest matchingNoNode() {
     return with("node-meta", "_none:_none");
   }
 

@@ -8,6 +8,7 @@ import io.paceline.common.internal.files.FollowedFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
@@ -18,6 +19,9 @@ import java.util.function.Supplier;
 public final class ConsulToken {
   /** Consul's anonymous token. A request with no token gets the server's default token instead. */
   public static final ConsulToken ANONYMOUS = new ConsulToken(() -> "anonymous");
+
+  /** A token that no server has issued. */
+  public static final ConsulToken INVENTED = new ConsulToken(() -> "paceline-tests-for-acls");
 
   /** No token. */
   public static final ConsulToken NONE = new ConsulToken(() -> "");
@@ -89,6 +93,11 @@ public final class ConsulToken {
   /** Returns whether this token has a secret. Returns false for {@link #NONE}. */
   public boolean isPresent() {
     return !secret().isEmpty();
+  }
+
+  /** Returns whether an eavesdropper could gain anything from this token. */
+  boolean isConfidential() {
+    return !List.of("", ANONYMOUS.secret(), INVENTED.secret()).contains(secret());
   }
 
   /**

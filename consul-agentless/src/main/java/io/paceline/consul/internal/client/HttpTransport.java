@@ -29,6 +29,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * An asynchronous HTTP/1.1 client for Consul servers that runs on a single Netty event loop (ADR
@@ -43,6 +45,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe; only {@link #close} blocks.
  */
 public final class HttpTransport implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(HttpTransport.class);
+
   /**
    * The idle timeout. It is longer than the session renewal interval, and shorter than the servers'
    * 120 s idle timeout.
@@ -67,6 +71,7 @@ public final class HttpTransport implements AutoCloseable {
   private final AtomicBoolean pipelining = new AtomicBoolean(true);
   private final AtomicLong relayedBytes = new AtomicLong();
   private final Set<Exchange> exchanges = new LinkedHashSet<>();
+  private boolean warnedOfPlainText;
 
   /** Creates the client. Its thread starts with the first request. */
   public HttpTransport(LoadedConfig config) {
@@ -140,7 +145,22 @@ public final class HttpTransport implements AutoCloseable {
     return !closed;
   }
 
+  private void warnOfPlainText(ConsulAddress server, WireRequest request) {
+    if (!warnedOfPlainText
+        && !server.tls()
+        && (request.token().orElse(config.token()).isConfidential()
+            || server.authorization().isPresent())
+        && !server.isLoopback()) {
+      warnedOfPlainText = true;
+      log.warn(
+          "sending a token or password to {} unencrypted; anyone on the network path can read it,"
+              + " so use an https:// address",
+          server);
+    }
+  }
+
   private void dispatch(Exchange exchange) {
+    warnOfPlainText(exchange.server, exchange.request);
     exchanges.add(exchange);
     exchange.onEnd(() -> exchanges.remove(exchange));
     // Close all idle connections on a timeout. This host's address may have changed, in which case

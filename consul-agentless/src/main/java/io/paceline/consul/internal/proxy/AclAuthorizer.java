@@ -1,25 +1,25 @@
 package io.paceline.consul.internal.proxy;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.paceline.common.internal.concurrent.OwnedThreads;
+import io.paceline.common.internal.hash.Sha256;
 import io.paceline.consul.ConsulException;
 import io.paceline.consul.ConsulException.Kind;
+import io.paceline.consul.ReadConsistency;
 import io.paceline.consul.internal.client.ConsulRequest;
 import io.paceline.consul.internal.client.ConsulToken;
 import io.paceline.consul.internal.client.ServerGroup;
 import io.paceline.consul.internal.json.AclAuthorizationJson;
+import io.paceline.consul.internal.json.AclTokenJson;
 import io.paceline.consul.internal.json.ConsulJson;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.HashSet;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -35,11 +35,11 @@ import org.jspecify.annotations.Nullable;
  * blocks.
  *
  * <p>Caching matches a Consul agent's defaults: decisions are cached for 30 s ({@code token_ttl})
- * and extended for as long as no server responds ({@code down_policy = "extend-cache"}). Only token
- * hashes are stored in the cache.
+ * and extended for as long as no server responds ({@code down_policy = "extend-cache"}), but never
+ * beyond the token's expiration time. Only token hashes are stored in the cache.
  */
 public final class AclAuthorizer implements AutoCloseable {
-  private static final long TTL_NANOS = Duration.ofSeconds(30).toNanos();
+  static final Duration TTL = Duration.ofSeconds(30);
   private static final Duration DEADLINE = Duration.ofSeconds(3);
 
   /** The maximum number of permissions that Consul accepts in one request. */
@@ -55,24 +55,14 @@ public final class AclAuthorizer implements AutoCloseable {
    */
   private static final int THREADS = 4;
 
-  /** A permission to access a named resource (Consul: {@code ACLAuthorizationRequest}). */
-  public record AclPermission(String resource, String segment, String access) {
-    /** Formats the permission as an ACL policy rule. */
-    @Override
-    public String toString() {
-      if (resource.equals("operator")) {
-        return "operator = \"%s\"".formatted(access);
-      }
-      String kind = segment.isEmpty() ? resource + "_prefix" : resource;
-      return "%s \"%s\" { policy = \"%s\" }".formatted(kind, segment, access);
-    }
-  }
-
   private record Key(String tokenHash, AclPermission permission) {}
 
   private record Decision(boolean allowed, long atNanos) {}
 
+  private record Accepted(long atNanos, Instant expiration) {}
+
   private final ServerGroup servers;
+  private final AclDetector detector;
   private final Cache<Key, Decision> decisions =
       Caffeine.newBuilder().maximumSize(DECISIONS_MAX).executor(Runnable::run).build();
 
@@ -80,7 +70,7 @@ public final class AclAuthorizer implements AutoCloseable {
    * When the servers first accepted each token, keyed by token hash. Cached decisions older than
    * this are ignored, so a rejected token can be invalidated without scanning the decision cache.
    */
-  private final Cache<String, Long> acceptedAtNanos =
+  private final Cache<String, Accepted> accepted =
       Caffeine.newBuilder().maximumSize(TOKENS_MAX).executor(Runnable::run).build();
 
   private final ThreadPoolExecutor threads =
@@ -95,12 +85,16 @@ public final class AclAuthorizer implements AutoCloseable {
   /** Creates an authorizer. Close it before closing the Consul client. */
   public AclAuthorizer(ServerGroup servers) {
     this.servers = servers;
+    this.detector = new AclDetector(servers);
     threads.allowCoreThreadTimeOut(true);
   }
 
-  /** Returns this process's token. */
-  public ConsulToken ownToken() {
-    return servers.config().token();
+  /**
+   * Returns whether the servers enforce ACLs. The future fails with {@link ConsulException} if no
+   * server has answered since this process started.
+   */
+  public CompletableFuture<Boolean> enabled() {
+    return detector.enabled();
   }
 
   /**
@@ -114,10 +108,18 @@ public final class AclAuthorizer implements AutoCloseable {
    */
   public CompletableFuture<Set<AclPermission>> denied(
       ConsulToken token, Collection<AclPermission> wanted) {
+    return enabled()
+        .thenCompose(
+            enabled ->
+                enabled ? authorize(token, wanted) : CompletableFuture.completedFuture(Set.of()));
+  }
+
+  private CompletableFuture<Set<AclPermission>> authorize(
+      ConsulToken token, Collection<AclPermission> wanted) {
     // Read the secret only once, because the token may be rotated concurrently.
     String secret = token.secret();
     ConsulToken fixed = secret.isEmpty() ? ConsulToken.ANONYMOUS : ConsulToken.of(secret);
-    String hash = sha256(secret);
+    String hash = Sha256.hex(secret);
     Set<AclPermission> denied = new HashSet<>();
     List<Key> open = undecided(wanted.stream().map(one -> new Key(hash, one)).toList(), denied);
     if (open.isEmpty()) {
@@ -154,7 +156,7 @@ public final class AclAuthorizer implements AutoCloseable {
     List<Key> open = new ArrayList<>();
     for (Key key : keys) {
       Decision decision = cached(key);
-      if (decision == null || now - decision.atNanos() >= TTL_NANOS) {
+      if (decision == null || now - decision.atNanos() >= TTL.toNanos()) {
         open.add(key);
       } else if (!decision.allowed()) {
         denied.add(key.permission());
@@ -164,9 +166,14 @@ public final class AclAuthorizer implements AutoCloseable {
   }
 
   private @Nullable Decision cached(Key key) {
-    Long since = acceptedAtNanos.getIfPresent(key.tokenHash());
+    Accepted token = accepted.getIfPresent(key.tokenHash());
     Decision decision = decisions.getIfPresent(key);
-    return since != null && decision != null && decision.atNanos() - since >= 0 ? decision : null;
+    return token != null
+            && decision != null
+            && decision.atNanos() - token.atNanos() >= 0
+            && Instant.now().isBefore(token.expiration())
+        ? decision
+        : null;
   }
 
   private void decide(ConsulToken token, List<Key> keys, Set<AclPermission> denied)
@@ -177,7 +184,10 @@ public final class AclAuthorizer implements AutoCloseable {
       List<Key> batch = open.subList(from, Math.min(from + BATCH_MAX, open.size()));
       try {
         List<Boolean> allowed = ask(token, batch);
-        acceptedAtNanos.asMap().putIfAbsent(batch.get(0).tokenHash(), servers.nanoTime());
+        String hash = batch.get(0).tokenHash();
+        if (accepted.getIfPresent(hash) == null) {
+          accepted.asMap().putIfAbsent(hash, new Accepted(servers.nanoTime(), expiration(token)));
+        }
         for (int i = 0; i < batch.size(); i++) {
           remember(batch.get(i), allowed.get(i), denied);
         }
@@ -188,28 +198,33 @@ public final class AclAuthorizer implements AutoCloseable {
     }
   }
 
+  static ConsulRequest request(ConsulToken token, List<AclPermission> wanted) {
+    List<AclAuthorizationJson> body =
+        wanted.stream()
+            .map(one -> new AclAuthorizationJson(one.resource(), one.segment(), one.access(), null))
+            .toList();
+    return ConsulRequest.post(DEADLINE, ConsulJson.write(body), "internal", "acl", "authorize")
+        .with(token);
+  }
+
   private List<Boolean> ask(ConsulToken token, List<Key> batch) throws ConsulException {
-    String body =
-        ConsulJson.write(
-            batch.stream()
-                .map(Key::permission)
-                .map(
-                    one ->
-                        new AclAuthorizationJson(one.resource(), one.segment(), one.access(), null))
-                .toList());
+    ConsulRequest request = request(token, batch.stream().map(Key::permission).toList());
+    List<AclAuthorizationJson> answers = servers.call(request).asList(AclAuthorizationJson.class);
+    if (answers.size() != batch.size()) {
+      throw new ConsulException(Kind.BAD_RESPONSE, "the response lacks decisions");
+    }
+    return answers.stream().map(answer -> Boolean.TRUE.equals(answer.allow())).toList();
+  }
+
+  /** Reads a token's expiration time, which Consul never changes. */
+  private Instant expiration(ConsulToken token) throws ConsulException {
     ConsulRequest request =
-        ConsulRequest.post(DEADLINE, body, "internal", "acl", "authorize").with(token);
+        ConsulRequest.get(DEADLINE, "acl", "token", "self").with(ReadConsistency.STALE).with(token);
+    String time = servers.call(request).as(AclTokenJson.class).expirationTime();
     try {
-      List<AclAuthorizationJson> answers = servers.call(request).asList(AclAuthorizationJson.class);
-      if (answers.size() != batch.size()) {
-        throw new ConsulException(Kind.BAD_RESPONSE, "the response lacks decisions");
-      }
-      return answers.stream().map(answer -> Boolean.TRUE.equals(answer.allow())).toList();
-    } catch (ConsulException e) {
-      if (e.kind() == Kind.ACLS_DISABLED) {
-        return Collections.nCopies(batch.size(), true);
-      }
-      throw e;
+      return time.isEmpty() ? Instant.MAX : OffsetDateTime.parse(time).toInstant();
+    } catch (DateTimeParseException e) {
+      throw new ConsulException(Kind.BAD_RESPONSE, "the token's expiration time is invalid", e);
     }
   }
 
@@ -220,7 +235,7 @@ public final class AclAuthorizer implements AutoCloseable {
   private void extend(List<Key> keys, ConsulException failure, Set<AclPermission> denied)
       throws ConsulException {
     if (failure.kind() == Kind.DENIED) {
-      acceptedAtNanos.invalidate(keys.get(0).tokenHash());
+      accepted.invalidate(keys.get(0).tokenHash());
       throw failure;
     }
     for (Key key : keys) {
@@ -236,15 +251,6 @@ public final class AclAuthorizer implements AutoCloseable {
     decisions.put(key, new Decision(allowed, servers.nanoTime()));
     if (!allowed) {
       denied.add(key.permission());
-    }
-  }
-
-  private static String sha256(String secret) {
-    try {
-      return HexFormat.of()
-          .formatHex(MessageDigest.getInstance("SHA-256").digest(secret.getBytes(UTF_8)));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JVM has SHA-256", e);
     }
   }
 

@@ -1,5 +1,6 @@
 package io.paceline.consul.internal.proxy;
 
+import static io.paceline.consul.internal.client.ScriptedServer.always;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,13 +9,16 @@ import io.paceline.consul.internal.client.ConsulToken;
 import io.paceline.consul.internal.client.HttpTransport;
 import io.paceline.consul.internal.client.LoadedConfig;
 import io.paceline.consul.internal.client.ScriptedServer;
+import io.paceline.consul.internal.client.ScriptedServer.Received;
+import io.paceline.consul.internal.client.ScriptedServer.Script;
 import io.paceline.consul.internal.client.ServerGroup;
-import io.paceline.consul.internal.proxy.AclAuthorizer.AclPermission;
 import io.paceline.testing.Promise;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.time.Duration;
 import java.util.Random;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -22,28 +26,45 @@ import org.junit.jupiter.api.Test;
 final class AclAuthorizerTest {
   private static final AclPermission WEB = new AclPermission("service", "web", "write");
 
+  private volatile Script catalog = always(403, "ACL not found");
+  private volatile Script authorize = always(500, "");
+  private volatile Script self = always(200, "{}");
+
   private final ManualClock clock = new ManualClock();
-  private final ScriptedServer consul = new ScriptedServer(ScriptedServer.always(500, ""));
+  private final ScriptedServer consul = new ScriptedServer(this::answer);
   private final LoadedConfig config = LoadedConfig.of(consul.address().toString());
   private final ServerGroup servers =
       new ServerGroup(config, new HttpTransport(config), clock, new Random(1));
-  private final AclAuthorizer authorizer = new AclAuthorizer(servers);
+  private @Nullable AclAuthorizer started;
 
   AclAuthorizerTest() throws IOException {}
 
   @AfterEach
   void close() throws IOException {
-    authorizer.close();
+    authorizer().close();
     servers.close();
     consul.close();
   }
 
+  private boolean answer(Received request, OutputStream out) throws IOException {
+    String path = request.path();
+    return (path.contains("/catalog/") ? catalog : path.contains("/self") ? self : authorize)
+        .answer(request, out);
+  }
+
+  private AclAuthorizer authorizer() {
+    if (started == null) {
+      started = new AclAuthorizer(servers);
+    }
+    return started;
+  }
+
   private void respond(int status, String body) {
-    consul.script(ScriptedServer.always(status, body));
+    authorize = always(status, body);
   }
 
   private boolean allows(String token) {
-    return authorizer.denied(ConsulToken.of(token), Set.of(WEB)).join().isEmpty();
+    return authorizer().denied(ConsulToken.of(token), Set.of(WEB)).join().isEmpty();
   }
 
   @Test
@@ -76,7 +97,7 @@ final class AclAuthorizerTest {
     respond(403, "ACL not found");
     clock.advance(Duration.ofSeconds(30));
     Set<AclPermission> other = Set.of(new AclPermission("service", "db", "read"));
-    assertThatThrownBy(() -> authorizer.denied(ConsulToken.of("a"), other).join())
+    assertThatThrownBy(() -> authorizer().denied(ConsulToken.of("a"), other).join())
         .hasMessageContaining("ACL not found");
     consul.script((request, out) -> false);
     assertThatThrownBy(() -> allows("a")).hasMessageContaining("connection closed");
@@ -89,19 +110,59 @@ final class AclAuthorizerTest {
     clock.advance(Duration.ofSeconds(1));
     Set<AclPermission> other = Set.of(new AclPermission("service", "db", "read"));
     respond(403, "ACL not found");
-    assertThatThrownBy(() -> authorizer.denied(ConsulToken.of("a"), other).join())
+    assertThatThrownBy(() -> authorizer().denied(ConsulToken.of("a"), other).join())
         .hasMessageContaining("ACL not found");
 
     respond(200, "[{\"Allow\":false}]");
-    assertThat(authorizer.denied(ConsulToken.of("a"), other).join()).isEqualTo(other);
+    assertThat(authorizer().denied(ConsulToken.of("a"), other).join()).isEqualTo(other);
     assertThat(allows("a")).isFalse();
   }
 
   @Test
-  void servers_without_acls_allow_everything_but_a_proxy_does_not() {
+  @Promise("C5")
+  void no_decision_outlives_its_token_even_in_an_outage() {
+    respond(200, "[{\"Allow\":true}]");
+    self = always(200, "{\"ExpirationTime\":\"2999-01-01T00:00:00.123456789+01:00\"}");
+    assertThat(allows("valid")).isTrue();
+    self = always(200, "{\"ExpirationTime\":\"2020-01-01T00:00:00Z\"}");
+    assertThat(allows("expired")).isTrue();
+
+    consul.script((request, out) -> false);
+
+    assertThat(allows("valid")).isTrue();
+    assertThatThrownBy(() -> allows("expired")).hasMessageContaining("connection closed");
+  }
+
+  @Test
+  void servers_without_acls_allow_everything_also_in_a_later_outage() {
+    catalog = always(200, "[]");
     respond(401, "ACL support disabled");
     assertThat(allows("a")).isTrue();
+    consul.script((request, out) -> false);
+    assertThat(allows("b")).isTrue();
+  }
+
+  @Test
+  @Promise("C5")
+  void agent_without_acls_in_front_of_servers_with_acls_allows_nothing() {
+    respond(401, "ACL support disabled");
+    assertThat(authorizer().enabled().join()).isTrue();
+    assertThatThrownBy(() -> allows("a")).hasMessageContaining("ACL support disabled");
+  }
+
+  @Test
+  @Promise("C5")
+  void servers_that_accept_any_token_but_evaluate_acls_have_them_enabled() {
+    catalog = always(200, "[]");
+    respond(200, "[{\"Allow\":false}]");
+    assertThat(allows("a")).isFalse();
+  }
+
+  @Test
+  @Promise("C5")
+  void refusal_of_a_proxy_does_not_mean_that_acls_are_disabled() {
+    catalog = always(200, "[]");
     respond(401, "Unauthorized");
-    assertThatThrownBy(() -> allows("b")).hasMessageContaining("401");
+    assertThatThrownBy(() -> allows("a")).hasMessageContaining("401");
   }
 }

@@ -1,6 +1,7 @@
 package io.paceline.http.internal.access;
 
 import com.google.auto.value.AutoValue;
+import io.paceline.common.internal.hash.Sha256;
 import java.util.Optional;
 
 /** A client's token name and permissions. It never contains the token's secret. */
@@ -19,12 +20,12 @@ public abstract class Identity {
 
   /** Returns the identity of a client that presented the named token. */
   public static Identity ofToken(String name, Permissions permissions) {
-    return new AutoValue_Identity(Optional.of(name), permissions);
+    return new AutoValue_Identity(Optional.of(name), permissions, Optional.empty());
   }
 
   /** Returns the identity of a client without a recognized token. */
   public static Identity anonymous(Permissions permissions) {
-    return new AutoValue_Identity(Optional.empty(), permissions);
+    return new AutoValue_Identity(Optional.empty(), permissions, Optional.empty());
   }
 
   /** Returns the token name, or empty for an anonymous client. */
@@ -32,6 +33,17 @@ public abstract class Identity {
 
   /** Returns the client's permissions. */
   public abstract Permissions permissions();
+
+  abstract Optional<String> consulFingerprint();
+
+  /**
+   * Returns a copy for the audit log, which names the client's Consul token by the first 12 digits
+   * of its SHA-256 hash.
+   */
+  public Identity withConsulToken(String secret) {
+    String fingerprint = Sha256.hex(secret).substring(0, 12);
+    return new AutoValue_Identity(tokenName(), permissions(), Optional.of(fingerprint));
+  }
 
   /** Returns whether the client has the given permission. */
   public boolean has(Permission permission) {
@@ -48,6 +60,9 @@ public abstract class Identity {
   /** Describes the client for log and error messages. */
   @Override
   public final String toString() {
-    return tokenName().map(name -> "token " + name).orElse("a client without a known token");
+    Optional<String> own = tokenName().map(name -> "token " + name);
+    return consulFingerprint()
+        .map(hash -> own.orElse("a client") + " with the Consul token sha256:" + hash)
+        .orElse(own.orElse("a client without a known token"));
   }
 }

@@ -2,18 +2,20 @@ package io.paceline.http.internal.agent;
 
 import static java.util.Objects.requireNonNullElse;
 
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import com.google.gson.annotations.JsonAdapter;
 import com.google.gson.annotations.SerializedName;
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.internal.snapshot.DrainCheck;
-import io.paceline.common.internal.validation.Names;
 import io.paceline.consul.internal.json.AgentServiceJson;
 import io.paceline.consul.internal.json.CheckJson;
 import io.paceline.consul.internal.json.ConsulJson;
 import io.paceline.consul.internal.json.NullIfEmpty;
 import io.paceline.consul.internal.json.RawJson;
+import io.paceline.consul.internal.proxy.AclPermission;
 import io.paceline.http.internal.access.Permission;
 import io.paceline.http.internal.blocking.BlockingQueries;
 import io.paceline.http.internal.blocking.ContentHash;
@@ -29,6 +31,8 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Serves individual local services at {@code /v1/agent/service/ID} (a hash-based blocking query)
@@ -87,35 +91,30 @@ public final class AgentServiceApi {
   public void addTo(Router.Builder routes) {
     routes
         .get("/v1/agent/service/", Permission.READ, this::watchService)
-        .get(
-            "/v1/agent/health/service/id/",
-            Permission.READ,
-            c -> CompletableFuture.completedStage(byId(c)))
-        .get(
-            "/v1/agent/health/service/name/",
-            Permission.READ,
-            c -> CompletableFuture.completedStage(byName(c)));
+        .get("/v1/agent/health/service/id/", Permission.READ, this::byId)
+        .get("/v1/agent/health/service/name/", Permission.READ, this::byName);
   }
 
-  HttpReply byId(HttpCall call) {
+  private CompletionStage<HttpReply> byId(HttpCall call) {
     String id = call.requireRest("serviceID");
     List<ServiceInstance> found = registered(id).stream().toList();
-    return reply(
-        call,
-        found,
-        "ServiceId " + id + " not found",
-        found.isEmpty() ? UNKNOWN : health(found.get(0)));
+    Health health = found.isEmpty() ? UNKNOWN : health(found.get(0));
+    return authorize(call, found.stream().map(ServiceInstance::service))
+        .thenApply(allowed -> reply(call, found, "ServiceId " + id + " not found", health));
   }
 
-  HttpReply byName(HttpCall call) {
+  /** Matches the name exactly, as Consul and its ACL rules do. */
+  private CompletionStage<HttpReply> byName(HttpCall call) {
     String name = call.requireRest("service Name");
     List<ServiceInstance> found =
-        agent.registrations().stream().filter(s -> Names.equal(s.service(), name)).toList();
-    return reply(
-        call,
-        found,
-        "ServiceName " + name + " Not Found",
-        found.stream().map(this::health).toList());
+        agent.registrations().stream().filter(s -> s.service().equals(name)).toList();
+    List<Health> health = found.stream().map(this::health).toList();
+    return authorize(call, Stream.of(name))
+        .thenApply(allowed -> reply(call, found, "ServiceName " + name + " Not Found", health));
+  }
+
+  private static CompletableFuture<Void> authorize(HttpCall call, Stream<String> services) {
+    return call.authorize(services.map(AclPermission::readService).collect(Collectors.toSet()));
   }
 
   private static HttpReply reply(
@@ -181,10 +180,23 @@ public final class AgentServiceApi {
     }
   }
 
+  /** Authorizes the response too, because the ID may pass to another service during the wait. */
   private CompletionStage<HttpReply> watchService(HttpCall call) {
     String seen = call.parameter("hash").orElse("");
-    return blocking.holdWhile(
-        ContentHash.HEADER, seen, call, this::service, now -> registered(call.rest()));
+    return authorize(call, registered(call.rest()).stream().map(ServiceInstance::service))
+        .thenCompose(
+            allowed ->
+                blocking.holdWhile(
+                    ContentHash.HEADER, seen, call, this::service, now -> registered(call.rest())))
+        .thenCompose(reply -> authorize(call, serviceIn(reply)).thenApply(allowed -> reply));
+  }
+
+  private static Stream<String> serviceIn(HttpReply reply) {
+    if (reply.status() != 200) {
+      return Stream.empty();
+    }
+    JsonObject json = JsonParser.parseString(reply.body().utf8()).getAsJsonObject();
+    return Stream.of(json.get("Service").getAsString());
   }
 
   private Optional<ServiceInstance> registered(String id) {

@@ -8,6 +8,8 @@ import io.paceline.catalog.registry.CheckResult;
 import io.paceline.consul.internal.json.CheckJson;
 import io.paceline.consul.internal.json.CheckTypeJson;
 import io.paceline.consul.internal.json.ConsulJson;
+import io.paceline.consul.internal.proxy.AclPermission;
+import io.paceline.http.internal.access.AclCheck;
 import io.paceline.http.internal.access.Permission;
 import io.paceline.http.internal.checks.CheckTargets;
 import io.paceline.http.internal.filter.ConsulFilters;
@@ -22,8 +24,8 @@ import io.paceline.http.internal.routing.HttpReply;
 import io.paceline.http.internal.routing.Router;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 
 /** Serves the {@code /v1/agent/check/} and maintenance endpoints. */
 final class ChecksApi {
@@ -39,10 +41,7 @@ final class ChecksApi {
 
   void addTo(Router.Builder routes) {
     routes
-        .get(
-            "/v1/agent/checks",
-            Permission.READ,
-            call -> CompletableFuture.completedStage(list(call)))
+        .get("/v1/agent/checks", Permission.READ, this::list)
         .write("/v1/agent/check/register", Permission.REGISTER, this::register)
         .write("/v1/agent/check/deregister/", Permission.REGISTER, this::deregister)
         .write(
@@ -62,13 +61,20 @@ final class ChecksApi {
         .write("/v1/agent/maintenance", Permission.REGISTER, this::nodeMaintenance);
   }
 
-  private HttpReply list(HttpCall call) {
-    Map<String, CheckJson> byId = new LinkedHashMap<>();
-    new ShownChecks(registry, node)
-        .ofAgent(LocalAgent.ownServices(registry)).stream()
-            .filter(ConsulFilters.of(call, ConsulFilters.CHECK))
-            .forEach(check -> byId.put(check.checkId(), check));
-    return HttpReply.json(call, byId);
+  private CompletionStage<HttpReply> list(HttpCall call) {
+    Predicate<CheckJson> filter = ConsulFilters.of(call, ConsulFilters.CHECK);
+    String consulNode = call.caller().acl().map(AclCheck::node).orElse(node);
+    return call.replyWithReadable(
+        new ShownChecks(registry, node).ofAgent(LocalAgent.ownServices(registry)),
+        check ->
+            check.serviceName().isEmpty()
+                ? AclPermission.readNode(consulNode)
+                : AclPermission.readService(check.serviceName()),
+        readable -> {
+          Map<String, CheckJson> byId = new LinkedHashMap<>();
+          readable.filter(filter).forEach(check -> byId.put(check.checkId(), check));
+          return byId;
+        });
   }
 
   CompletionStage<HttpReply> register(HttpCall call) {
@@ -114,9 +120,6 @@ final class ChecksApi {
     RegisteredCheck check = registry.checks().get(checkId);
     if (check == null) {
       throw unknownCheck(checkId);
-    }
-    if (!check.check().isTtl()) {
-      throw new HttpProblem(500, "CheckID \"" + checkId + "\" does not have associated TTL");
     }
     return new ScopedRegistry(registry, call)
         .report(check, result)

@@ -1,9 +1,11 @@
 package io.paceline.http.internal.agent;
 
+import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.internal.registry.ManagedRegistry;
 import io.paceline.consul.internal.json.AgentServiceJson;
 import io.paceline.consul.internal.json.ConsulJson;
 import io.paceline.consul.internal.json.ServiceDefinitionJson;
+import io.paceline.consul.internal.proxy.AclPermission;
 import io.paceline.http.internal.access.Permission;
 import io.paceline.http.internal.checks.CheckTargets;
 import io.paceline.http.internal.filter.ConsulFilters;
@@ -16,8 +18,8 @@ import io.paceline.http.internal.routing.Router;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 
 /**
  * Serves the endpoints that need only a registry: services, checks and maintenance under {@code
@@ -53,10 +55,7 @@ public final class RegistryApi {
 
   public void addTo(Router.Builder routes) {
     routes
-        .get(
-            "/v1/agent/services",
-            Permission.READ,
-            call -> CompletableFuture.completedStage(services(call)))
+        .get("/v1/agent/services", Permission.READ, this::services)
         .write("/v1/agent/service/register", Permission.REGISTER, this::register)
         .alsoPost("/v1/agent/service/register")
         .write("/v1/agent/service/deregister/", Permission.REGISTER, this::deregister);
@@ -64,12 +63,18 @@ public final class RegistryApi {
     new DrainApi(registry).addTo(routes);
   }
 
-  private HttpReply services(HttpCall call) {
-    Map<String, AgentServiceJson> byId = new LinkedHashMap<>();
-    LocalAgent.ownServices(registry).stream()
-        .filter(ConsulFilters.of(call, ConsulFilters.SERVICE))
-        .forEach(instance -> byId.put(instance.id(), AgentServiceJson.of(instance, datacenter)));
-    return HttpReply.json(call, byId);
+  private CompletionStage<HttpReply> services(HttpCall call) {
+    Predicate<ServiceInstance> filter = ConsulFilters.of(call, ConsulFilters.SERVICE);
+    return call.replyWithReadable(
+        LocalAgent.ownServices(registry),
+        instance -> AclPermission.readService(instance.service()),
+        readable -> {
+          Map<String, AgentServiceJson> byId = new LinkedHashMap<>();
+          readable
+              .filter(filter)
+              .forEach(one -> byId.put(one.id(), AgentServiceJson.of(one, datacenter)));
+          return byId;
+        });
   }
 
   private CompletionStage<HttpReply> register(HttpCall call) {

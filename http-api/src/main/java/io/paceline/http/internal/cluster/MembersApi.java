@@ -2,6 +2,7 @@ package io.paceline.http.internal.cluster;
 
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.HostAndPort;
+import io.paceline.consul.internal.proxy.AclPermission;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.internal.message.PeerAddress;
@@ -52,11 +53,10 @@ public final class MembersApi {
   /** Lists the members. As on a Consul client agent, the WAN pool ({@code ?wan}) is empty. */
   private CompletionStage<HttpReply> members(HttpCall call) {
     Predicate<MemberJson> filter = ConsulFilters.of(call, MemberJson.FILTER);
-    List<MemberJson> members =
-        call.has("wan")
-            ? List.of()
-            : node.members().stream().map(view::show).filter(filter).toList();
-    return CompletableFuture.completedStage(HttpReply.json(call, members));
+    return call.replyWithReadable(
+        call.has("wan") ? List.<Member>of() : List.copyOf(node.members()),
+        member -> AclPermission.readNode(member.name()),
+        readable -> readable.map(view::show).filter(filter).toList());
   }
 
   /** Joins via the given address. As in Consul, joining the agent's own address succeeds. */

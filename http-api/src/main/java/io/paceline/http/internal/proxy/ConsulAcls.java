@@ -1,20 +1,17 @@
 package io.paceline.http.internal.proxy;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.SECONDS;
-import static java.util.stream.Collectors.toSet;
 
-import com.github.benmanes.caffeine.cache.Cache;
-import com.github.benmanes.caffeine.cache.Caffeine;
-import io.paceline.catalog.Bytes;
-import io.paceline.catalog.internal.registry.ManagedRegistry;
 import io.paceline.common.internal.concurrent.Futures;
 import io.paceline.consul.ConsulException;
 import io.paceline.consul.internal.client.ConsulConnection;
 import io.paceline.consul.internal.client.ConsulToken;
 import io.paceline.consul.internal.client.ServerGroup;
+import io.paceline.consul.internal.json.ConsulJson;
+import io.paceline.consul.internal.json.ServiceDefinitionJson;
 import io.paceline.consul.internal.proxy.AclAuthorizer;
-import io.paceline.consul.internal.proxy.AclAuthorizer.AclPermission;
+import io.paceline.consul.internal.proxy.AclPermission;
+import io.paceline.http.internal.access.AclCheck;
 import io.paceline.http.internal.access.Identity;
 import io.paceline.http.internal.access.Permission;
 import io.paceline.http.internal.blocking.RequestPool;
@@ -22,27 +19,43 @@ import io.paceline.http.internal.routing.HttpCall;
 import io.paceline.http.internal.routing.HttpHandler;
 import io.paceline.http.internal.routing.HttpProblem;
 import io.paceline.http.internal.routing.HttpReply;
-import io.paceline.http.internal.routing.HttpStream;
 import io.paceline.http.internal.routing.Router;
-import java.security.MessageDigest;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Enforces Consul ACLs on locally handled requests, as a Consul agent does (ADR 90). Unauthorized
- * requests get a 403, and unreadable entries are filtered out of lists. Thread-safe.
+ * Protects the routes that the agent serves itself while Consul's ACLs are enabled (ADR 90).
+ * Thread-safe.
  *
- * <p><em>Catalog</em> routes access Consul with the agent's token or a service's token, so callers
- * are checked to prevent privilege escalation. A caller that presents the same token cannot
- * escalate, so it is not checked. <em>Agent</em> routes, such as leave, involve no stored token, so
- * every caller is checked with the servers. Callers with a Paceline token are exempt from this
- * check, because the router has already authorized them.
+ * <ul>
+ *   <li>A route that returns or changes services, checks or members authorizes the ones that it
+ *       finds, using the {@link AclCheck} that this class gives to the caller.
+ *   <li>Any other route under {@code /v1/agent/} needs an {@code agent} or {@code operator} rule.
+ *   <li>The remaining routes are Paceline's own. They show what the host's token may read, so they
+ *       need a Paceline token.
+ * </ul>
+ *
+ * <p>A Paceline token is enough for everything except changes to the registry, which are written to
+ * Consul with a stored token that the caller must not borrow.
  */
 public final class ConsulAcls implements AutoCloseable {
-  private static final String FILTERED = "X-Consul-Results-Filtered-By-Acls";
-  private static final int BODIES_MAX = 256;
+  private static final Logger log = LoggerFactory.getLogger(ConsulAcls.class);
+
+  private static final String REGISTER = "/v1/agent/service/register";
+
+  private static final Pattern AUTHORIZED_BY_HANDLER =
+      Pattern.compile(
+          "/v1/agent/(services|checks|members|maintenance|(service|check|health)/.*)"
+              + "|/v1/catalog/(de)?register");
+
+  private static final Pattern CATALOG =
+      Pattern.compile("/v1/(catalog|health|status|coordinate)/.*");
 
   private final ServerGroup servers;
   private final AclAuthorizer authorizer;
@@ -51,18 +64,11 @@ public final class ConsulAcls implements AutoCloseable {
   private final Optional<String> node;
 
   /**
-   * Caches the permissions needed to read each body, keyed by identity. Most bodies come from the
-   * response cache, so they are parsed only once.
-   */
-  private final Cache<Bytes, Set<AclPermission>> neededFor =
-      Caffeine.newBuilder().weakKeys().maximumSize(BODIES_MAX).executor(Runnable::run).build();
-
-  /**
    * Creates the guard, which sends authorization requests to the given servers. Close the guard
    * before closing the server connection.
    *
    * @param defaultToken the token to use if a request has none (Consul: {@code acl.tokens.default})
-   * @param showsConsul whether the agent's catalog includes data from Consul
+   * @param showsConsul whether the agent's catalog comes from Consul
    * @param node the agent's node in Consul; empty if the agent does not register its services there
    */
   public ConsulAcls(
@@ -89,228 +95,121 @@ public final class ConsulAcls implements AutoCloseable {
    *
    * @param agent the name to match against {@code agent} ACL rules
    */
-  public Router.Wrapper guard(ManagedRegistry registry, String agent) {
-    RoutePermissions permissions = new RoutePermissions(registry);
+  public Router.Wrapper guard(String agent) {
     return (route, permission, handler) -> {
-      HttpHandler open = guardCatalog(route, handler, permissions);
-      HttpHandler guarded =
-          route.equals(RoutePermissions.EVENTS)
-              ? call -> vet(call, open, (token, reply) -> filter(call, token, reply))
-              : permissions
-                  .toOperate(route, permission, agent)
-                  .<HttpHandler>map(
-                      needed -> call -> operate(call, permission, open, needed.apply(call)))
-                  .orElse(open);
-      return call -> (protectsAgentFrom(call) ? guarded : open).handle(call);
+      if (isPublic(route, permission)) {
+        return handler;
+      }
+      HttpHandler open = route.equals(REGISTER) ? call -> register(call, handler) : handler;
+      HttpHandler guarded = guard(route, agent, open);
+      return call -> {
+        if (isOwner(call) || (hasPacelineToken(call) && permission != Permission.REGISTER)) {
+          return open.handle(call);
+        }
+        return then(
+            orProblem(authorizer.enabled()), enabled -> (enabled ? guarded : handler).handle(call));
+      };
     };
   }
 
-  private HttpHandler guardCatalog(
-      String route, HttpHandler handler, RoutePermissions permissions) {
-    Optional<HttpHandler> write =
-        node.flatMap(own -> permissions.toWrite(route, own))
-            .map(needed -> call -> write(call, handler, permissions, needed.apply(call)));
-    if (write.isPresent() || !showsConsul) {
-      return write.orElse(handler);
-    }
-    if (RoutePermissions.isFiltered(route)) {
-      return call -> read(call, handler, (token, reply) -> filter(call, token, reply));
-    }
-    return permissions
-        .toRead(route)
-        .<HttpHandler>map(
-            needed ->
-                call ->
-                    read(
-                        call,
-                        handler,
-                        (token, reply) -> release(reply, require(call, token, needed.apply(call)))))
-        .orElse(handler);
+  private HttpHandler guard(String route, String agent, HttpHandler handler) {
+    boolean byHandler = AUTHORIZED_BY_HANDLER.matcher(route).matches();
+    return call -> {
+      ConsulToken token = call.aclToken().map(ConsulToken::of).orElse(defaultToken);
+      call.caller()
+          .restrictBy(
+              new AclCheck(
+                  node.orElse(agent), wanted -> orProblem(authorizer.denied(token, wanted))));
+      if (byHandler || hasPacelineToken(call)) {
+        return handler.handle(call);
+      }
+      if (!route.startsWith("/v1/agent/")) {
+        throw call.refuse(
+            "needs a Paceline token for this endpoint, because Consul's ACLs are enabled; create"
+                + " one with 'paceline tokengen', or run 'paceline' as the agent's user");
+      }
+      AclPermission needed =
+          switch (route) {
+            case "/v1/agent/host" -> new AclPermission("operator", "", "read");
+            case "/v1/agent/force-leave/" -> new AclPermission("operator", "", "write");
+            default -> new AclPermission("agent", agent, call.isRead() ? "read" : "write");
+          };
+      return then(call.authorize(Set.of(needed)), allowed -> handler.handle(call));
+    };
   }
 
-  /**
-   * Returns the caller's Consul token, or the default token if it sent none. The OS user that runs
-   * the agent defaults to the agent's own token instead, since that user can read the token file
-   * anyway.
-   */
-  private ConsulToken tokenOf(HttpCall call) {
-    return call.aclToken()
-        .map(ConsulToken::of)
-        .orElse(isOwner(call) ? authorizer.ownToken() : defaultToken);
+  /** Returns whether the route reveals nothing, or only the gossip catalog, which has no ACLs. */
+  private boolean isPublic(String route, Permission permission) {
+    return permission == Permission.NONE
+        || route.equals("/v1/agent/version")
+        || (!showsConsul && permission == Permission.READ && CATALOG.matcher(route).matches());
   }
 
+  private static boolean hasPacelineToken(HttpCall call) {
+    return call.caller().identity().tokenName().isPresent();
+  }
+
+  /** Returns whether the caller is the agent's user, who can read every stored token anyway. */
   private static boolean isOwner(HttpCall call) {
     return call.caller().identity().equals(Identity.OWNER);
   }
 
-  private boolean couldBorrowPermissions(ConsulToken caller) {
-    return differs(caller, authorizer.ownToken().secret());
-  }
-
-  private static boolean differs(ConsulToken caller, String held) {
-    return !held.isEmpty()
-        && !MessageDigest.isEqual(caller.secret().getBytes(UTF_8), held.getBytes(UTF_8));
-  }
-
-  // Agent routes.
-
   /**
-   * Returns whether {@code agent} rules apply to this request. They apply only if Consul appears to
-   * have ACLs enabled, so that a server outage cannot lock operators out of a cluster without ACLs.
+   * Chooses the token for a service that is registered without one. Unlike Consul, this prefers the
+   * host's token to the default token, because the host's token is reloaded when it is rotated. If
+   * the servers don't respond quickly, the host's token is assumed to work.
    */
-  private boolean protectsAgentFrom(HttpCall call) {
-    return call.caller().identity().tokenName().isEmpty()
-        && (authorizer.ownToken().isPresent() || defaultPolicy().equals(Optional.of("deny")));
-  }
-
-  /**
-   * Authorizes a request and then runs it. Plain reads run first and are authorized afterward,
-   * because they may need the request headers, which can be gone by the time authorization
-   * completes.
-   */
-  private CompletionStage<HttpReply> operate(
-      HttpCall call, Permission permission, HttpHandler handler, Set<AclPermission> needed) {
-    return permission == Permission.READ
-        ? vet(call, handler, (token, reply) -> release(reply, require(call, token, needed)))
-        : require(call, tokenOf(call), needed)
-            .thenComposeAsync(ok -> handler.handle(call), RequestPool.EXECUTOR);
-  }
-
-  // Writes.
-
-  private CompletionStage<HttpReply> write(
-      HttpCall call, HttpHandler handler, RoutePermissions permissions, Set<AclPermission> needed) {
-    Optional<String> given = call.aclToken();
-    ConsulToken caller = tokenOf(call);
-    boolean vetted =
-        !isOwner(call)
-            && (couldBorrowPermissions(caller)
-                || permissions.tokensOf(needed).anyMatch(held -> differs(caller, held.secret())));
-    boolean registers = call.path().equals(RoutePermissions.REGISTER);
-    ConsulToken writer = given.isPresent() ? caller : authorizer.ownToken();
-    if (!vetted && !(registers && writer.isPresent())) {
+  private CompletionStage<HttpReply> register(HttpCall call, HttpHandler handler) {
+    if (call.aclToken().isPresent() || node.isEmpty()) {
       return handler.handle(call);
     }
-    // Restrict the caller to the authorized services, unless this is a node-level write. As in
-    // Consul, write access to a node allows removing any of its services.
-    if (vetted && needed.stream().noneMatch(RoutePermissions::isOfNode)) {
-      call.caller().restrictTo(needed.stream().map(AclPermission::segment).collect(toSet()));
-    }
-    // Copy the token into the query, because the headers are gone by the time the handler runs.
-    HttpCall later = given.map(secret -> call.withParameter("token", secret)).orElse(call);
-    CompletableFuture<Void> allowed = vetted ? require(call, caller, needed) : Futures.DONE;
-    if (registers && given.isEmpty() && caller.isPresent() && couldBorrowPermissions(caller)) {
-      // Unlike Consul, prefer the agent's token over the default token, because it is reloaded when
-      // rotated. Fall back to the default if the agent's token lacks service:write.
-      HttpCall withDefault = call.withParameter("token", caller.secret());
-      return allowed
-          .thenCompose(ok -> authorizer.denied(writer, needed).exceptionally(failure -> needed))
-          .thenCompose(denied -> handler.handle(denied.isEmpty() ? later : withDefault));
-    }
-    return allowed
-        .thenCompose(ok -> registers ? rejectIfDenied(call, writer, needed) : Futures.DONE)
-        .thenCompose(ok -> handler.handle(later));
+    AclPermission needed =
+        AclPermission.writeService(
+            ConsulJson.readRequest(call.body(), ServiceDefinitionJson.class)
+                .toInstance()
+                .service());
+    return then(
+        authorizer
+            .denied(servers.config().token(), Set.of(needed))
+            .exceptionally(failure -> Set.of())
+            .completeOnTimeout(Set.of(), 1, SECONDS),
+        denied -> {
+          if (denied.isEmpty()) {
+            return handler.handle(call);
+          }
+          if (isOwner(call) || !defaultToken.isPresent()) {
+            throw call.refuse(
+                "would be registered with a Consul token that lacks the rule " + needed);
+          }
+          return handler.handle(call.withParameter("token", defaultToken.secret()));
+        });
   }
 
-  /**
-   * Rejects a registration early if Consul would not allow the given token to write it. If the
-   * servers do not respond quickly, the registration is accepted, because Consul checks it later
-   * anyway.
-   */
-  private CompletableFuture<Void> rejectIfDenied(
-      HttpCall call, ConsulToken writer, Set<AclPermission> needed) {
-    return authorizer
-        .denied(writer, needed)
-        .exceptionally(failure -> Set.of())
-        .completeOnTimeout(Set.of(), 1, SECONDS)
-        .thenAccept(
-            denied ->
-                refuseAny(call, "would be registered with a Consul token that lacks", denied));
+  /** Continues at once if the answer is known, and otherwise off the Consul client's threads. */
+  private static <T> CompletionStage<HttpReply> then(
+      CompletableFuture<T> answer, Function<T, CompletionStage<HttpReply>> next) {
+    return answer.isDone()
+        ? answer.thenCompose(next)
+        : answer.thenComposeAsync(next, RequestPool.EXECUTOR);
   }
 
-  // Reads.
-
-  private interface Vetting {
-    CompletionStage<HttpReply> apply(ConsulToken token, HttpReply reply);
+  private static <T> CompletableFuture<T> orProblem(CompletableFuture<T> answer) {
+    return answer.exceptionallyCompose(
+        failure ->
+            CompletableFuture.failedFuture(
+                Futures.unwrap(failure) instanceof ConsulException e ? problem(e) : failure));
   }
 
-  /**
-   * Runs a read and then authorizes the response. This can't be done up front, because new services
-   * may appear while a query is blocked.
-   */
-  private CompletionStage<HttpReply> read(HttpCall call, HttpHandler handler, Vetting vetting) {
-    return couldBorrowPermissions(tokenOf(call))
-        ? vet(call, handler, vetting)
-        : handler.handle(call);
-  }
-
-  private CompletionStage<HttpReply> vet(HttpCall call, HttpHandler handler, Vetting vetting) {
-    ConsulToken token = tokenOf(call);
-    return handler.handle(call).thenCompose(reply -> vetting.apply(token, reply));
-  }
-
-  private static CompletionStage<HttpReply> release(
-      HttpReply reply, CompletionStage<Void> permitted) {
-    return permitted
-        .whenComplete(
-            (ok, refusal) -> {
-              if (refusal != null) {
-                reply.stream().ifPresent(HttpStream::close);
-              }
-            })
-        .thenApply(ok -> reply);
-  }
-
-  private CompletionStage<HttpReply> filter(HttpCall call, ConsulToken token, HttpReply reply) {
-    if (reply.status() != 200) {
-      return CompletableFuture.completedStage(reply);
-    }
-    AclFilter filter = new AclFilter(call, reply.body());
-    return CompletableFuture.supplyAsync(
-            () -> neededFor.get(reply.body(), body -> filter.needed()), RequestPool.EXECUTOR)
-        .thenCompose(needed -> denied(token, needed))
-        .thenApply(
-            denied -> denied.isEmpty() ? reply : filtered(reply, filter.without(denied), token));
-  }
-
-  /**
-   * Builds the filtered response. As in Consul, an anonymous caller is not told that entries were
-   * removed.
-   */
-  private static HttpReply filtered(HttpReply reply, Bytes body, ConsulToken token) {
-    HttpReply shorter = HttpReply.of(200, reply.headers(), body);
-    return token.isPresent() ? shorter.withHeader(FILTERED, "true") : shorter;
-  }
-
-  // Authorization.
-
-  private CompletableFuture<Void> require(
-      HttpCall call, ConsulToken token, Set<AclPermission> needed) {
-    return denied(token, needed)
-        .thenAccept(denied -> refuseAny(call, "has no Consul token with", denied));
-  }
-
-  private static void refuseAny(HttpCall call, String reason, Set<AclPermission> denied) {
-    if (!denied.isEmpty()) {
-      throw call.refuse(reason + " the rule " + denied.iterator().next());
-    }
-  }
-
-  private CompletableFuture<Set<AclPermission>> denied(
-      ConsulToken token, Set<AclPermission> needed) {
-    return authorizer
-        .denied(token, needed)
-        .exceptionallyCompose(
-            failure ->
-                CompletableFuture.failedFuture(
-                    Futures.unwrap(failure) instanceof ConsulException e ? problem(e) : failure));
-  }
-
+  /** Omits the server's response, because the caller has not been authorized. */
   private static HttpProblem problem(ConsulException e) {
+    log.debug("could not check a request against Consul's ACLs: {}", e.getMessage());
+    String failed = "could not check the request against Consul's ACLs: ";
     return switch (e.kind()) {
       case DENIED -> new HttpProblem(403, "ACL not found"); // same message as Consul
-      case RATE_LIMITED -> new HttpProblem(429, "could not check the ACL token: " + e.getMessage());
-      default -> new HttpProblem(500, "could not check the ACL token: " + e.getMessage());
+      case RATE_LIMITED -> new HttpProblem(429, failed + "too many requests");
+      case ACLS_DISABLED ->
+          new HttpProblem(500, failed + "--consul names an agent that has ACLs disabled");
+      default -> new HttpProblem(500, failed + "no Consul server has answered");
     };
   }
 

@@ -104,7 +104,10 @@ public record Registration(
     return checks.stream().map(HealthCheck::id);
   }
 
-  /** Rejects a duplicate check ID. As in Consul, IDs must be unique within an agent. */
+  /**
+   * Rejects a duplicate check ID. As in Consul, IDs must be unique within an agent. The message
+   * does not name the other service, which the caller may not be allowed to read.
+   */
   public static void requireOwnId(RegistryDraft draft, RegisteredCheck check) {
     Stream.concat(draft.services().stream(), draft.service(RegisteredService.NODE).stream())
         .filter(service -> !service.key().equals(check.serviceId()))
@@ -115,8 +118,7 @@ public record Registration(
               throw new IllegalArgumentException(
                   "check ID \"%s\" is already used by %s"
                       .formatted(
-                          check.id(),
-                          owner.key().isEmpty() ? "the node" : "service \"" + owner.key() + '"'));
+                          check.id(), owner.key().isEmpty() ? "the node" : "another service"));
             });
   }
 

@@ -13,8 +13,12 @@ import io.paceline.catalog.internal.snapshot.NodeRecord;
 import io.paceline.catalog.internal.snapshot.Origin;
 import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.HealthCheck;
+import io.paceline.common.internal.concurrent.Futures;
+import io.paceline.consul.internal.proxy.AclPermission;
+import io.paceline.http.internal.access.AclCheck;
 import io.paceline.http.internal.access.Permissions;
 import io.paceline.http.internal.routing.HttpCall;
+import io.paceline.http.internal.routing.HttpProblem;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashSet;
@@ -24,7 +28,10 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -37,6 +44,9 @@ import java.util.stream.Stream;
  *
  * <p>Each record is authorized and written atomically, so its ID cannot change owner in between. If
  * access to any record is denied, the whole change fails with 403.
+ *
+ * <p>The registry cannot wait for Consul. When a change reaches a record that the servers have not
+ * authorized yet, the change is abandoned, and it runs again once they have.
  */
 public final class ScopedRegistry {
   private static final String SERVICE_MAINTENANCE = "_service_maintenance:";
@@ -44,13 +54,14 @@ public final class ScopedRegistry {
   private final ManagedRegistry registry;
   private final HttpCall call;
   private final Permissions permissions;
-  private final Optional<Set<String>> restriction;
+  private final Optional<AclCheck> acl;
+  private final Set<AclPermission> granted = ConcurrentHashMap.newKeySet();
 
   public ScopedRegistry(ManagedRegistry registry, HttpCall call) {
     this.registry = registry;
     this.call = call;
     this.permissions = call.caller().identity().permissions();
-    this.restriction = call.caller().restriction();
+    this.acl = call.caller().acl();
   }
 
   /** Runs {@link ManagedRegistry#change} and adds the modified records to the audit log. */
@@ -64,29 +75,55 @@ public final class ScopedRegistry {
           return result;
         };
     OriginRegistry http = new OriginRegistry(registry, Origin.Kind.HTTP);
-    return isLimited() ? http.changeWithinShare(token, checked) : http.change(token, checked);
+    return authorized(
+        () -> isLimited() ? http.changeWithinShare(token, checked) : http.change(token, checked));
+  }
+
+  private <T> CompletableFuture<T> authorized(Supplier<CompletableFuture<T>> attempt) {
+    return attempt
+        .get()
+        .exceptionallyCompose(
+            failure ->
+                Futures.unwrap(failure) instanceof NotAuthorizedYet missing
+                    ? call.authorize(Set.of(missing.permission))
+                        .thenRun(() -> granted.add(missing.permission))
+                        .thenCompose(allowed -> authorized(attempt))
+                    : CompletableFuture.failedFuture(failure));
+  }
+
+  /** Abandons a change that needs a permission from Consul. */
+  private static final class NotAuthorizedYet extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    private final transient AclPermission permission;
+
+    NotAuthorizedYet(AclPermission permission) {
+      super(null, null, false, false);
+      this.permission = permission;
+    }
   }
 
   private boolean isLimited() {
-    return !permissions.coversAllServices() || restriction.isPresent();
+    return !permissions.coversAllServices() || acl.isPresent();
   }
 
   /** Runs {@link ManagedRegistry#report}. Only status changes are written to the audit log. */
   public CompletableFuture<Void> report(RegisteredCheck check, CheckResult result) {
     String checkId = check.check().id();
-    return registry.report(
-        check.serviceId(),
-        checkId,
-        result,
+    Consumer<RegisteredService> guard =
         owner -> {
           requireCovered(owner.key(), owner.instance());
+          if (!check.check().isTtl()) {
+            throw new HttpProblem(500, "CheckID \"" + checkId + "\" does not have associated TTL");
+          }
           Optional<CheckReport> last = owner.instance().check(checkId);
           if (last.filter(report -> report.status() == result.status()).isPresent()) {
             call.caller().changesNothing();
           } else {
             call.caller().changes(result.status().text());
           }
-        });
+        };
+    return authorized(() -> registry.report(check.serviceId(), checkId, result, guard));
   }
 
   private static boolean isNode(String id, ServiceInstance record) {
@@ -98,10 +135,12 @@ public final class ScopedRegistry {
     if (node ? !permissions.coversAllServices() : !permissions.covers(record.service())) {
       throw call.refuse("lacks the register:" + (node ? "*" : record.service()) + " permission");
     }
-    if (restriction.isPresent() && (node || !restriction.get().contains(record.service()))) {
-      throw call.refuse(
-          "has no Consul token that is known to allow changes to "
-              + (node ? "the node" : "service " + record.service()));
+    if (acl.isPresent()) {
+      AclPermission needed =
+          node ? acl.get().writeNode() : AclPermission.writeService(record.service());
+      if (!granted.contains(needed)) {
+        throw new NotAuthorizedYet(needed);
+      }
     }
   }
 
@@ -130,6 +169,7 @@ public final class ScopedRegistry {
 
     @Override
     public void register(ServiceInstance instance, List<HealthCheck> checks) {
+      requireCovered(instance.id(), instance);
       write(instance.id(), () -> draft.register(instance, checks));
     }
 

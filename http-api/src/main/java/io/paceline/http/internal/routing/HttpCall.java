@@ -2,6 +2,7 @@ package io.paceline.http.internal.routing;
 
 import com.google.auto.value.AutoValue;
 import io.paceline.catalog.Bytes;
+import io.paceline.consul.internal.proxy.AclPermission;
 import io.paceline.http.internal.access.Identity;
 import io.paceline.http.internal.access.Permission;
 import java.util.Collections;
@@ -10,7 +11,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** A fully read and decoded HTTP request. */
 @AutoValue
@@ -60,10 +66,7 @@ public abstract class HttpCall {
   /** The client that sent the request. */
   public abstract HttpCaller caller();
 
-  /**
-   * Returns the caller's Consul token, ignoring Paceline tokens. Must be called before the handler
-   * returns.
-   */
+  /** Returns the caller's Consul token, ignoring Paceline tokens. Thread-safe. */
   public Optional<String> aclToken() {
     return caller().aclToken(query());
   }
@@ -88,6 +91,45 @@ public abstract class HttpCall {
   }
 
   /**
+   * Checks permissions against Consul's ACLs, if they apply to the caller. Thread-safe.
+   *
+   * @return a future that fails with an {@link HttpProblem} unless the servers grant all of them
+   */
+  public CompletableFuture<Void> authorize(Set<AclPermission> needed) {
+    return denied(needed)
+        .thenAccept(
+            denied -> {
+              if (!denied.isEmpty()) {
+                throw refuse("has no Consul token with the rule " + denied.iterator().next());
+              }
+            });
+  }
+
+  /**
+   * Responds with the entries that Consul's ACLs let the caller read. As in Consul, only a caller
+   * with a token is told that some were removed.
+   */
+  public <T> CompletableFuture<HttpReply> replyWithReadable(
+      List<T> entries, Function<T, AclPermission> needed, Function<Stream<T>, Object> body) {
+    return denied(entries.stream().map(needed).collect(Collectors.toSet()))
+        .thenApply(
+            denied -> {
+              Stream<T> readable = entries.stream().filter(e -> !denied.contains(needed.apply(e)));
+              HttpReply reply = HttpReply.json(this, body.apply(readable));
+              return denied.isEmpty() || aclToken().isEmpty()
+                  ? reply
+                  : reply.withHeader("X-Consul-Results-Filtered-By-Acls", "true");
+            });
+  }
+
+  private CompletableFuture<Set<AclPermission>> denied(Set<AclPermission> wanted) {
+    return caller()
+        .acl()
+        .map(acl -> acl.denied().apply(wanted))
+        .orElseGet(() -> CompletableFuture.completedFuture(Set.of()));
+  }
+
+  /**
    * Writes a denied request to the audit log and returns the 403 to throw. Thread-safe.
    *
    * @param reason the text that follows the client's name in the message
@@ -101,7 +143,7 @@ public abstract class HttpCall {
 
   /** Writes a denied request to the audit log, like {@link #refuse}, but creates no exception. */
   public void auditRefusal(String reason) {
-    caller().audit().refused(caller().identity(), toString(), reason);
+    caller().audit().refused(client(), toString(), reason);
   }
 
   /**
@@ -109,9 +151,11 @@ public abstract class HttpCall {
    * change state. Thread-safe.
    */
   public void audit(String detail) {
-    caller()
-        .audit()
-        .allowed(caller().identity(), detail.isEmpty() ? toString() : this + " (" + detail + ")");
+    caller().audit().allowed(client(), detail.isEmpty() ? toString() : this + " (" + detail + ")");
+  }
+
+  private Identity client() {
+    return aclToken().map(caller().identity()::withConsulToken).orElse(caller().identity());
   }
 
   void auditChange(int status) {

@@ -1,13 +1,13 @@
 package io.paceline.http.internal.routing;
 
 import io.paceline.common.internal.concurrent.LoggedTask;
+import io.paceline.http.internal.access.AclCheck;
 import io.paceline.http.internal.access.AuditLog;
 import io.paceline.http.internal.access.Identity;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -19,16 +19,16 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HttpCaller {
   private static final String BEARER = "Bearer ";
+  private static final String TOKEN = "X-Consul-Token";
 
-  private Function<String, @Nullable String> headers;
+  private volatile Function<String, @Nullable String> headers;
   private final Predicate<String> isServerToken;
   private final Identity identity;
   private final AuditLog audit;
   private final CompletableFuture<Void> disconnectAwaited = new CompletableFuture<>();
   private final CompletableFuture<Void> disconnected = new CompletableFuture<>();
   private volatile @Nullable String change = ""; // null if the request has changed nothing
-  // Null if Consul ACLs don't restrict the caller to specific services.
-  private volatile @Nullable Set<String> vettedServices;
+  private volatile @Nullable AclCheck acl; // null if Consul's ACLs don't apply
 
   /**
    * Creates the caller for a request received over the network.
@@ -58,17 +58,14 @@ public final class HttpCaller {
     return identity;
   }
 
-  /**
-   * Restricts writes to the services that Consul authorized, and forbids node changes. This guards
-   * against a concurrent request reassigning an ID to another service. Thread-safe.
-   */
-  public void restrictTo(Set<String> services) {
-    vettedServices = Set.copyOf(services);
+  /** Subjects the caller to Consul's ACLs. Thread-safe. */
+  public void restrictBy(AclCheck check) {
+    acl = check;
   }
 
-  /** Returns the services passed to {@link #restrictTo}, if it was called. Thread-safe. */
-  public Optional<Set<String>> restriction() {
-    return Optional.ofNullable(vettedServices);
+  /** Returns the check passed to {@link #restrictBy}, if it was called. Thread-safe. */
+  public Optional<AclCheck> acl() {
+    return Optional.ofNullable(acl);
   }
 
   /** Describes the change for the audit log when the path alone is not enough. Thread-safe. */
@@ -92,7 +89,7 @@ public final class HttpCaller {
     return audit;
   }
 
-  /** Returns the first value of a request header. Must be called before the handler returns. */
+  /** Returns the first value of a request header. Must be called before {@link #onDisconnect}. */
   public Optional<String> header(String name) {
     return Optional.ofNullable(headers.apply(name));
   }
@@ -103,7 +100,7 @@ public final class HttpCaller {
     List<String> tokens = new ArrayList<>(0);
     List<String> inQuery = query.getOrDefault("token", List.of());
     add(tokens, inQuery.isEmpty() ? null : inQuery.get(0));
-    add(tokens, headers.apply("X-Consul-Token"));
+    add(tokens, headers.apply(TOKEN));
     String authorization = headers.apply("Authorization");
     if (authorization != null && authorization.regionMatches(true, 0, BEARER, 0, BEARER.length())) {
       add(tokens, authorization.substring(BEARER.length()));
@@ -148,9 +145,11 @@ public final class HttpCaller {
 
   /**
    * Releases the request headers to save memory, since thousands of queries may be blocked at once.
+   * Only the Consul token is kept, for the audit log.
    */
   public void releaseHeaders() {
-    headers = name -> null;
+    String token = aclToken(Map.of()).orElse(null);
+    headers = name -> name.equals(TOKEN) ? token : null;
   }
 
   /** Tells the handler that the client has disconnected. */

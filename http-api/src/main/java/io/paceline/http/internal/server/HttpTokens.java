@@ -1,14 +1,11 @@
 package io.paceline.http.internal.server;
 
+import io.paceline.common.internal.hash.Sha256;
 import io.paceline.http.internal.access.Identity;
 import io.paceline.http.internal.access.Permissions;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.HashMap;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -126,12 +123,6 @@ public final class HttpTokens {
   }
 
   private static String hash(String secret) {
-    try {
-      MessageDigest sha256 = MessageDigest.getInstance("SHA-256");
-      return "sha256:"
-          + HexFormat.of().formatHex(sha256.digest(secret.getBytes(StandardCharsets.UTF_8)));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JVM has SHA-256", e);
-    }
+    return "sha256:" + Sha256.hex(secret);
   }
 }

@@ -9,6 +9,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 /** A token-authenticated test client that records the audit log entries for its requests. */
 public final class TestClient implements AuditLog {
   public final List<String> audited = new CopyOnWriteArrayList<>();
+  public final List<String> auditedAs = new CopyOnWriteArrayList<>();
   private final Identity identity;
 
   public TestClient(String permissions) {
@@ -29,6 +30,7 @@ public final class TestClient implements AuditLog {
   @Override
   public void allowed(Identity client, String request) {
     audited.add(request);
+    auditedAs.add(client.toString());
   }
 
   @Override

@@ -1,8 +1,11 @@
 package io.paceline.http.internal.proxy;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.sun.net.httpserver.HttpServer;
+import io.paceline.catalog.Bytes;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.internal.registry.ServiceToken;
 import io.paceline.consul.internal.client.ConsulConnection;
@@ -10,40 +13,69 @@ import io.paceline.consul.internal.client.ConsulToken;
 import io.paceline.consul.internal.client.LoadedConfig;
 import io.paceline.http.internal.HttpApi;
 import io.paceline.http.internal.TestAgent;
-import io.paceline.http.internal.access.Permission;
+import io.paceline.http.internal.access.Identity;
+import io.paceline.http.internal.access.Permissions;
 import io.paceline.http.internal.access.TestClient;
+import io.paceline.http.internal.routing.HttpCall;
+import io.paceline.http.internal.routing.HttpCaller;
 import io.paceline.http.internal.routing.HttpReply;
 import io.paceline.testing.Promise;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests ACL decisions that don't require a Consul server. The agent's tests use a real server. */
+/** Tests races and failures against a scripted server. The agent's tests use a real server. */
 class ConsulAclsTest {
   private static final String SECRET = "5f1c0de5-3ec2-4e7a-9d55-0b6a7f3c1e42";
 
   private final TestAgent agent = new TestAgent("a");
   private final TestClient client = new TestClient("operate");
+  private final HttpServer consul = startConsul();
   private final ConsulConnection servers =
-      ConsulConnection.of(
-          LoadedConfig.builder("127.0.0.1:1").token(ConsulToken.of(SECRET)).build());
+      ConsulConnection.of(LoadedConfig.of("127.0.0.1:" + consul.getAddress().getPort()));
   private final ConsulAcls acls =
       new ConsulAcls(servers, ConsulToken.NONE, false, Optional.of("a"));
   private final HttpApi api =
       HttpApi.builder(agent.node.catalog(), agent.registry(), "a").acls(acls).build();
+
+  ConsulAclsTest() throws IOException {}
+
+  /** Starts a server at which only {@link #SECRET} has any permissions. */
+  private static HttpServer startConsul() throws IOException {
+    HttpServer server =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    server.createContext(
+        "/",
+        exchange -> {
+          boolean allow = SECRET.equals(exchange.getRequestHeaders().getFirst("X-Consul-Token"));
+          boolean authorize = exchange.getRequestMethod().equals("POST");
+          byte[] body = (authorize ? "[{\"Allow\":" + allow + "}]" : "{}").getBytes(UTF_8);
+          exchange.sendResponseHeaders(200, body.length);
+          exchange.getResponseBody().write(body);
+          exchange.close();
+        });
+    server.start();
+    return server;
+  }
 
   @AfterEach
   void close() {
     acls.close();
     servers.close();
     agent.close();
+    consul.stop(0);
   }
 
   @Test
   @Promise("C3")
   void a_caller_without_a_token_cannot_change_a_service_whose_registration_is_still_queued() {
+    assertThat(put("service/deregister/db-1", "").join().status()).isEqualTo(404);
     CompletableFuture<Void> gate = new CompletableFuture<>();
     var registered =
         agent
@@ -66,7 +98,6 @@ class ConsulAclsTest {
 
     assertThat(replies).extracting(reply -> reply.join().status()).containsOnly(403);
     assertThat(agent.registry().service("db-1").orElseThrow().instance().checks()).isEmpty();
-    assertThat(put("service/deregister/absent", "").join().status()).isEqualTo(404);
   }
 
   @Test
@@ -79,6 +110,8 @@ class ConsulAclsTest {
     assertThat(kept.map(ServiceToken::secret)).contains(SECRET);
     assertThat(kept.toString()).doesNotContain(SECRET);
     assertThat(client.audited).singleElement().asString().doesNotContain(SECRET);
+    assertThat(client.auditedAs)
+        .containsExactly("token t with the Consul token sha256:1921ef527550");
     for (String path : List.of("services", "service/web", "checks", "health/service/id/web")) {
       assertThat(agent.get("/v1/agent/" + path).body().utf8())
           .contains("web")
@@ -96,12 +129,25 @@ class ConsulAclsTest {
   }
 
   @Test
-  void an_application_waits_for_acknowledgements_without_the_permission_to_operate_the_agent() {
-    String route = "/v1/paceline/acknowledged";
-    var needed = new RoutePermissions(agent.registry()).toOperate(route, Permission.REGISTER, "a");
-
-    assertThat(needed.orElseThrow().apply(client.call("PUT", route, "")))
-        .containsExactly(RoutePermissions.readNode(""));
+  @Promise("C5")
+  void agent_without_a_token_that_has_never_reached_a_server_serves_only_paceline_tokens() {
+    try (ConsulConnection nobody = ConsulConnection.of(LoadedConfig.of("127.0.0.1:1"));
+        ConsulAcls unknown = new ConsulAcls(nobody, ConsulToken.NONE, true, Optional.of("a"))) {
+      HttpApi guarded =
+          HttpApi.builder(agent.node.catalog(), agent.registry(), "a").acls(unknown).build();
+      HttpCaller anonymous =
+          new HttpCaller(
+              name -> null, token -> false, Identity.anonymous(Permissions.OPERATE), client);
+      for (String path : List.of("/v1/agent/services", "/v1/paceline/services")) {
+        HttpCall call = HttpCall.of("GET", path, "", Map.of(), Bytes.EMPTY, anonymous);
+        HttpReply reply = guarded.handle(call).toCompletableFuture().join();
+        assertThat(reply.status()).isEqualTo(500);
+        assertThat(reply.body().utf8()).contains("no Consul server").doesNotContain("127.0.0.1");
+        assertThat(
+                guarded.handle(client.call("GET", path, "")).toCompletableFuture().join().status())
+            .isEqualTo(200);
+      }
+    }
   }
 
   private CompletableFuture<HttpReply> put(String path, String body) {

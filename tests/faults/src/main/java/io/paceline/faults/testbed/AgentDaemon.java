@@ -94,7 +94,8 @@ final class AgentDaemon implements MemberDaemon {
    */
   @Override
   public void drain(Deployment deployment) throws IOException {
-    LocalHttp.Response response = http.send("PUT", "/v1/paceline/drain/" + deployment.id(), null);
+    LocalHttp.Response response =
+        asOwner().send("PUT", "/v1/paceline/drain/" + deployment.id(), null);
     if (response.status() != 504) {
       response.ok();
     }

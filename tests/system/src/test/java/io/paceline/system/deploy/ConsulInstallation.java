@@ -21,8 +21,8 @@ final class ConsulInstallation {
   private final InitSystem server;
   private final String serverAddress;
 
-  /** Starts the server. */
-  ConsulInstallation(InitSystem server, String address) throws IOException {
+  /** Starts the server, with the given settings for its HTTPS API. */
+  ConsulInstallation(InitSystem server, String address, String api) throws IOException {
     this.server = server;
     this.serverAddress = address;
     server.copy(RealProgram.CONSUL.path(), "/usr/local/bin/consul");
@@ -34,11 +34,10 @@ final class ConsulInstallation {
         """
         server = true
         bootstrap = true
-        addresses { https = "0.0.0.0" }
-        ports { https = 8501 }
         acl { tokens { initial_management = "%s" } }
+        %s
         """
-            .formatted(managementToken));
+            .formatted(managementToken, api));
     await().untilAsserted(() -> asOperator(server, "consul acl token read -self"));
     createPolicy("web", "service \"web\" { policy = \"write\" }");
   }

@@ -104,7 +104,8 @@ final class ProductionHostsIT {
   @Test
   void no_lookup_fails_while_a_cluster_beside_consul_is_maintained() throws IOException {
     installAndConfigure();
-    ConsulInstallation consul = new ConsulInstallation(server, SERVER_ADDRESS);
+    String api = guide("use-consul-without-agents").block("Open the servers' HTTPS API", "hcl");
+    ConsulInstallation consul = new ConsulInstallation(server, SERVER_ADDRESS, api);
     for (InitSystem host : hosts) {
       consul.startAgent(host);
     }
@@ -112,7 +113,8 @@ final class ProductionHostsIT {
     hosts.forEach(host -> replaceConsulAgent(consul, host));
     verifyCluster(current);
     createToken();
-    first.write("/srv/web.token", consul.createToken("web"));
+    first.write("/srv/web-consul.token", consul.createToken("web"));
+    distribute("/srv/web-consul.token");
     requireTokens(String.join("", settings("use-tokens", "Require tokens")));
     LookupLoad load = finishSetup();
 

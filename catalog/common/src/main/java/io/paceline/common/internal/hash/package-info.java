@@ -1,6 +1,4 @@
-/**
- * Stable hash functions that let peers reach the same result without coordination. Not public API.
- */
+/** Hash functions that give the same result in every process. Not public API. */
 @NullMarked
 package io.paceline.common.internal.hash;
 
