@@ -308,7 +308,7 @@ final class ThroughAgentTest {
                 .lookup("orders")
                 .freshness()
                 .reason()
-                .equals("the agent denies the read"));
+                .startsWith("the agent denies the read"));
     assertThat(application.catalog().lookup("orders").isUnknown()).isTrue();
     assertThat(application.gossip()).isEmpty();
   }

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.gson.Gson;
 import com.google.gson.JsonParser;
+import io.paceline.Paceline;
 import io.paceline.http.internal.access.Permissions;
 import io.paceline.http.internal.server.HttpTokens;
 import io.paceline.sidecar.cli.Agents;
@@ -100,6 +101,7 @@ class AclParityInteropTest {
   private static final Map<String, String> TOKENS = new LinkedHashMap<>();
   private static ConsulProcess consul;
   private static Agent agent;
+  private static String shopToken;
 
   private record Answer(int status, String body) {}
 
@@ -123,12 +125,15 @@ class AclParityInteropTest {
         "admin",
         "agent \"srv1\" { policy = \"write\" } event \"deploy\" { policy = \"write\" } operator ="
             + " \"read\"");
+    createToken("shop", "service \"shop\" { policy = \"write\" }");
+    shopToken = TOKENS.remove("shop");
     consul.put("/v1/agent/token/default", "{\"Token\":\"\"}");
     Path file = Secrets.write(directory.resolve("token"), token("host"));
     Path own =
         Secrets.write(
             directory.resolve("own"),
-            HttpTokens.line("app", PACELINE_TOKEN, Permissions.parse("read,register:*")));
+            HttpTokens.line("app", PACELINE_TOKEN, Permissions.parse("read,register:*"))
+                + HttpTokens.line("shop", shopToken, Permissions.parse("read,register:shop")));
     agent =
         Agents.start(
             "srv1",
@@ -274,6 +279,20 @@ class AclParityInteropTest {
         assertThat(leave.body()).contains("has ACLs disabled");
         assertThat(send(address, "", "GET paceline/services", "").status()).isEqualTo(403);
       }
+    }
+  }
+
+  @Test
+  void java_client_needs_a_paceline_token_and_can_use_a_consul_token_as_one() throws Exception {
+    try (Paceline refused = Paceline.builder().agent(paceline()).agentToken(token("web")).start()) {
+      await()
+          .until(
+              () ->
+                  refused.catalog().lookup("web").freshness().reason().contains("Paceline token"));
+    }
+    try (Paceline client = Paceline.builder().agent(paceline()).agentToken(shopToken).start()) {
+      client.register("shop", 8080);
+      await().until(() -> client.catalog().lookup("shop").entries().size() == 1);
     }
   }
 

@@ -50,7 +50,8 @@ class ConsulListenersTest {
                   Http.send("PUT", api + "service/register", "{\"Name\":\"web\"}"),
                   Http.send("PUT", api + "maintenance?enable=true", ""),
                   Http.send("PUT", api + "leave", "")))
-          .allSatisfy(reply -> assertThat(reply.body()).contains("could not check the ACL token"));
+          .allSatisfy(
+              reply -> assertThat(reply.body()).contains("could not check the request against"));
     }
   }
 }

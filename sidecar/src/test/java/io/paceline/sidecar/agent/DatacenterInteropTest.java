@@ -40,7 +40,8 @@ class DatacenterInteropTest {
       await().until(() -> get(agent, "health/service/consul").body().contains("srv1"));
     }
     try (Agent agent = Agents.start("a", "--data-dir " + data + " --consul 127.0.0.1:1")) {
-      assertThat(get(agent, "agent/self").body()).contains("\"Datacenter\":\"prod\"");
+      String self = "agent/self?token=" + Agents.ownerToken(agent);
+      assertThat(get(agent, self).body()).contains("\"Datacenter\":\"prod\"");
     }
   }
 

@@ -13,7 +13,11 @@ public enum ServerKind {
    * reports whether its response is up to date. If it doesn't know whether a service exists, it
    * fails the read instead of reporting the service as absent.
    */
-  AGENT("the agent", "agent", "the agent's catalog is not current", "the agent denies the read");
+  AGENT(
+      "the agent",
+      "agent",
+      "the agent's catalog is not current",
+      "the agent denies the read; it needs a Paceline token with the read permission");
 
   private final String source;
   private final String server;
