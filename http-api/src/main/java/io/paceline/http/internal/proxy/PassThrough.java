@@ -63,7 +63,7 @@ public final class PassThrough {
       return CompletableFuture.completedStage(Router.NOT_FOUND);
     }
     ForwardedRequest request = request(node.map(own -> own.named(call)).orElse(call));
-    Duration wait = BlockingQueries.blockingTime(call);
+    Duration wait = blockingTime(call);
     CompletableFuture<Void> permitted = ForwardedPermissions.require(call, this::deniesByDefault);
     if (call.path().startsWith("/v1/session/renew/")) {
       call.caller().changesNothing();
@@ -107,7 +107,16 @@ public final class PassThrough {
    * @return a future that fails with {@link ConsulException} if there is no response
    */
   public CompletableFuture<RelayedResponse> send(HttpCall call) {
-    return proxy.send(request(call), BlockingQueries.blockingTime(call));
+    return proxy.send(request(call), blockingTime(call));
+  }
+
+  /** Leaves an invalid index or wait time to the server, where some endpoints ignore it. */
+  private static Duration blockingTime(HttpCall call) {
+    try {
+      return BlockingQueries.blockingTime(call);
+    } catch (HttpProblem invalid) {
+      return Duration.ZERO;
+    }
   }
 
   private ForwardedRequest request(HttpCall call) {
