@@ -110,10 +110,11 @@ public final class HttpApi implements HttpHandler {
   /** Handles a request. The stage never fails: errors become 4xx or 5xx responses. */
   @Override
   public CompletionStage<HttpReply> handle(HttpCall call) {
-    return router.handle(call).thenApply(addAclPolicy);
+    boolean forwarded = router.longestRoute(call.path()).equals(PassThrough.ROUTE);
+    return forwarded ? router.handle(call) : router.handle(call).thenApply(addAclPolicy);
   }
 
-  /** Adds the ACL policy header, unless a forwarded response already has one. */
+  /** Adds the ACL policy header, unless a cached response already has one. */
   private static HttpReply withAclPolicy(HttpReply reply, Optional<String> policy) {
     return policy.isEmpty() || reply.headers().containsKey(ACL_POLICY)
         ? reply

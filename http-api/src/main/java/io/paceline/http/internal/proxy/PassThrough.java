@@ -30,6 +30,9 @@ import org.slf4j.LoggerFactory;
  * unchanged (rule A9). Thread-safe.
  */
 public final class PassThrough {
+  /** The route of every forwarded request. */
+  public static final String ROUTE = "/v1/";
+
   private static final Logger log = LoggerFactory.getLogger(PassThrough.class);
   private static final ConsulRequest LEADER =
       ConsulRequest.get(Duration.ofSeconds(5), "status", "leader");
@@ -55,7 +58,7 @@ public final class PassThrough {
 
   /** Forwards each request for the servers' API that has no more specific route. */
   public void addTo(Router.Builder routes) {
-    routes.any("/v1/", Permission.READ, this::forward);
+    routes.any(ROUTE, Permission.READ, this::forward);
   }
 
   private CompletionStage<HttpReply> forward(HttpCall call) {

@@ -115,7 +115,7 @@ public final class Router implements HttpHandler {
   }
 
   /** Returns the exact route or the longest matching prefix route, or "" if none matches. */
-  private String longestRoute(String path) {
+  public String longestRoute(String path) {
     String candidate = path;
     while (!candidate.isEmpty() && !routes.containsKey(candidate)) {
       int slash = candidate.lastIndexOf('/', candidate.length() - 2);
