@@ -143,7 +143,8 @@ class ForwardingInteropTest {
       for (int caller = 0; caller < tokens.size(); caller++) {
         String token = tokens.get(caller);
         // The agent names the anonymous token, so that a server's default token never applies.
-        boolean showsToken = token.isEmpty() && request.target().startsWith("acl/token/self");
+        // Two endpoints tell that from a request without a token in their response body.
+        boolean showsToken = token.isEmpty() && request.target().matches("txn|acl/token/self.*");
         Response expected = send(server, request.explicit(), showsToken ? "anonymous" : token);
         assertThat(send(agent, request, token))
             .as("%s with token %d, -Dpaceline.seed=%d", request, caller, seed)
