@@ -101,7 +101,6 @@ class AclParityInteropTest {
   private static final Map<String, String> TOKENS = new LinkedHashMap<>();
   private static ConsulProcess consul;
   private static Agent agent;
-  private static String shopToken;
 
   private record Answer(int status, String body) {}
 
@@ -126,14 +125,13 @@ class AclParityInteropTest {
         "agent \"srv1\" { policy = \"write\" } event \"deploy\" { policy = \"write\" } operator ="
             + " \"read\"");
     createToken("shop", "service \"shop\" { policy = \"write\" }");
-    shopToken = TOKENS.remove("shop");
     consul.put("/v1/agent/token/default", "{\"Token\":\"\"}");
     Path file = Secrets.write(directory.resolve("token"), token("host"));
     Path own =
         Secrets.write(
             directory.resolve("own"),
             HttpTokens.line("app", PACELINE_TOKEN, Permissions.parse("read,register:*"))
-                + HttpTokens.line("shop", shopToken, Permissions.parse("read,register:shop")));
+                + HttpTokens.line("shop", token("shop"), Permissions.parse("read,register:shop")));
     agent =
         Agents.start(
             "srv1",
@@ -171,7 +169,7 @@ class AclParityInteropTest {
   void each_token_gets_the_same_status_and_sees_the_same_names_as_at_consuls_agent()
       throws Exception {
     SoftAssertions softly = new SoftAssertions();
-    for (String caller : TOKENS.keySet()) {
+    for (String caller : List.of("none", "host", "web", "all-but-vault", "monitor", "admin")) {
       for (String request : REQUESTS) {
         softly
             .assertThat(describe(paceline(), caller, request))
@@ -290,7 +288,7 @@ class AclParityInteropTest {
               () ->
                   refused.catalog().lookup("web").freshness().reason().contains("Paceline token"));
     }
-    try (Paceline client = Paceline.builder().agent(paceline()).agentToken(shopToken).start()) {
+    try (Paceline client = Paceline.builder().agent(paceline()).agentToken(token("shop")).start()) {
       client.register("shop", 8080);
       await().until(() -> client.catalog().lookup("shop").entries().size() == 1);
     }

@@ -86,7 +86,7 @@ class ForwardingInteropTest {
           "tag=v1",
           "node-meta=rack:r1",
           "dc=dc1",
-          "index=1&wait=10s",
+          "index=1&wait=20ms",
           "index=soon",
           "filter=Service.Port%20%3D%3D%208080",
           "filter=Node%20matches%20%22%5En%22");
