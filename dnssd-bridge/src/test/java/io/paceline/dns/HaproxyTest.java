@@ -39,7 +39,7 @@ class HaproxyTest {
     return ServiceInstance.builder("web")
         .id("web-" + port)
         .node("n1")
-        .address("127.0.0." + (port - 9_000))
+        .address("127.0.0." + port % 200)
         .port(port)
         .weights(Weights.of(weight, 1));
   }
@@ -72,8 +72,7 @@ class HaproxyTest {
   @Test
   void servers_of_a_service_with_500_instances_stay_while_the_catalog_does() throws Exception {
     var bind = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-    IntStream.range(9_001, 9_501)
-        .forEach(port -> catalog.instance(web(port, 1).address("127.0.0." + port % 200)));
+    IntStream.range(9_001, 9_501).forEach(port -> catalog.instance(web(port, 1)));
     try (UnicastServer server =
         UnicastServer.start(DnsConfig.builder().bind(bind).build(), catalog.front())) {
       Process haproxy = start(server.address().getPort());
