@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
 
 /** Runs the packaged agent and controls it through its HTTP API. */
 final class AgentDaemon implements MemberDaemon {
@@ -17,6 +18,9 @@ final class AgentDaemon implements MemberDaemon {
   private final int heapMib;
   private final Machine.Io<List<String>> options;
   private final LocalHttp http;
+
+  /** The running process's owner token, once it has been read. Each process has its own holder. */
+  private volatile AtomicReference<String> ownerToken = new AtomicReference<>("");
 
   /**
    * @param options supplies the agent's options each time it starts
@@ -30,6 +34,7 @@ final class AgentDaemon implements MemberDaemon {
 
   @Override
   public List<String> command() throws IOException {
+    ownerToken = new AtomicReference<>("");
     List<String> command =
         MemberDaemon.java(
             heapMib,
@@ -51,7 +56,7 @@ final class AgentDaemon implements MemberDaemon {
 
   @Override
   public Reply find(String service) throws IOException {
-    return new HealthQuery(http).find(service);
+    return new HealthQuery(asOwner()).find(service);
   }
 
   /**
@@ -60,7 +65,7 @@ final class AgentDaemon implements MemberDaemon {
    */
   @Override
   public void touch(String service) throws IOException {
-    http.get("/v1/paceline/health/" + service + "?tag=none");
+    asOwner().get("/v1/paceline/health/" + service + "?tag=none");
   }
 
   @Override
@@ -131,13 +136,20 @@ final class AgentDaemon implements MemberDaemon {
     asOwner().send(method, "/v1/paceline/keyring", Map.of("Key", key)).ok();
   }
 
-  private LocalHttp asOwner() throws IOException {
-    String file = field(http.get("/v1/paceline/owner-token").ok(), "File");
-    String token = field(http.machine().read(file), "token");
-    return new LocalHttp(http.machine(), Map.of("X-Consul-Token", token));
+  /** Returns a client for the endpoints that need a Paceline token if Consul has ACLs. */
+  LocalHttp asOwner() throws IOException {
+    AtomicReference<String> token = ownerToken;
+    if (token.get().isEmpty()) {
+      String file = field(http.get("/v1/paceline/owner-token").ok(), "File");
+      token.set(field(http.machine().read(file), "token"));
+    }
+    return new LocalHttp(http.machine(), Map.of("X-Consul-Token", token.get()));
   }
 
-  private static String field(String json, String name) {
+  private static String field(String json, String name) throws IOException {
+    if (!json.stripLeading().startsWith("{")) {
+      throw new IOException("the agent stopped while its owner token was being read");
+    }
     return JsonParser.parseString(json).getAsJsonObject().get(name).getAsString();
   }
 

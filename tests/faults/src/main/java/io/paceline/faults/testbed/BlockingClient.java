@@ -16,11 +16,11 @@ final class BlockingClient implements Lookup {
   private static final Duration WAIT = Duration.ofMinutes(5);
   private static final Duration RETRY = Duration.ofMillis(500);
 
-  private final LocalHttp http;
+  private final AgentDaemon agent;
   private final Map<String, Reply> beliefs = new ConcurrentHashMap<>();
 
-  BlockingClient(Machine machine) {
-    http = new LocalHttp(machine, Map.of(), WAIT.multipliedBy(2));
+  BlockingClient(AgentDaemon agent) {
+    this.agent = agent;
   }
 
   /** Starts a thread that watches a service and passes each response to {@code responses}. */
@@ -39,6 +39,8 @@ final class BlockingClient implements Lookup {
   }
 
   private void blockUntilError(String service, Consumer<Reply> believe) throws IOException {
+    LocalHttp owner = agent.asOwner();
+    LocalHttp http = new LocalHttp(owner.machine(), owner.headers(), WAIT.multipliedBy(2));
     String index = "0";
     while (!index.isEmpty()) {
       LocalHttp.Response response =

@@ -43,7 +43,7 @@ record Clients(Recorder recorder, Background threads, Background subscribers) {
       poll(observer(machine, Api.WATCH), embedded::watched, followed);
     } else {
       poll(observer(machine, Api.HTTP), member.daemon(), polled);
-      block(machine, followed);
+      block(machine, (AgentDaemon) member.daemon(), followed);
     }
   }
 
@@ -51,9 +51,9 @@ record Clients(Recorder recorder, Background threads, Background subscribers) {
     return new Observer(machine.name(), machine.datacenter(), api);
   }
 
-  private void block(Machine machine, List<String> services) {
+  private void block(Machine machine, AgentDaemon agent, List<String> services) {
     Observer observer = observer(machine, Api.BLOCKING);
-    BlockingClient client = new BlockingClient(machine);
+    BlockingClient client = new BlockingClient(agent);
     for (String service : services) {
       client.follow(
           service,
