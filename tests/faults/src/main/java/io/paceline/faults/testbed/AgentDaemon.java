@@ -1,5 +1,7 @@
 package io.paceline.faults.testbed;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
 import io.paceline.faults.history.Reply;
@@ -139,11 +141,11 @@ final class AgentDaemon implements MemberDaemon {
   /** Returns a client for the endpoints that need a Paceline token if Consul has ACLs. */
   LocalHttp asOwner() throws IOException {
     AtomicReference<String> token = ownerToken;
-    if (token.get().isEmpty()) {
+    if ("".equals(token.get())) {
       String file = field(http.get("/v1/paceline/owner-token").ok(), "File");
       token.set(field(http.machine().read(file), "token"));
     }
-    return new LocalHttp(http.machine(), Map.of("X-Consul-Token", token.get()));
+    return new LocalHttp(http.machine(), Map.of("X-Consul-Token", requireNonNull(token.get())));
   }
 
   private static String field(String json, String name) throws IOException {

@@ -8,6 +8,7 @@ import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MembershipEvent;
 import io.paceline.gossip.internal.message.Message;
 import io.paceline.gossip.internal.message.Message.Ping;
+import io.paceline.gossip.internal.message.PeerAddress;
 import io.paceline.simulator.Checker;
 import io.paceline.simulator.Simulation;
 import io.paceline.simulator.VirtualNode;
@@ -41,7 +42,9 @@ public final class ReachableIsNotHidden implements Checker {
 
   @Override
   public void onSent(VirtualNode node, List<Message> parts) {
-    if (parts.get(0) instanceof Ping ping && ping.target() != null && !reaches(node, ping.node())) {
+    if (parts.get(0) instanceof Ping ping
+        && ping.target() != null
+        && !reaches(node, ping.node(), ping.target())) {
       missed.of(node).add(ping.node());
     }
   }
@@ -53,7 +56,8 @@ public final class ReachableIsNotHidden implements Checker {
       missed.of(node).remove(member.name());
     } else if (member.crashed()) {
       hiding = true;
-      if (!missed.of(node).contains(member.name()) && reaches(node, member.name())) {
+      if (!missed.of(node).contains(member.name())
+          && reaches(node, member.name(), PeerAddress.of(member.address()))) {
         throw simulation.broken(
             node, "hides the instances of " + member.name() + ", which it can reach");
       }
@@ -85,11 +89,15 @@ public final class ReachableIsNotHidden implements Checker {
   }
 
   /**
-   * Returns whether the node can reach the member. The member may not exist if its name came from a
-   * forged message.
+   * Returns whether the node can reach the member at an address, which it may have given up. The
+   * member may not exist if its name came from a forged message.
    */
-  private boolean reaches(VirtualNode node, String member) {
+  private boolean reaches(VirtualNode node, String member, PeerAddress address) {
     return simulation.nodes().stream()
-        .anyMatch(other -> other.name().equals(member) && simulation.isReachable(node, other));
+        .anyMatch(
+            other ->
+                other.name().equals(member)
+                    && other.address().equals(address)
+                    && simulation.isReachable(node, other));
   }
 }
