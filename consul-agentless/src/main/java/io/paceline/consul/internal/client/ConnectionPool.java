@@ -14,7 +14,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /**
  * A pool of connections to one server for one kind of request. Exchanges take the most recently
  * used available connection, which lets surplus connections expire. If the pool is exhausted, an
- * exchange waits up to the connect timeout. Confined to the transport's event loop.
+ * exchange waits up to the connect timeout, or longer if it is forwarded. Confined to the
+ * transport's event loop.
  */
 final class ConnectionPool {
   /**
@@ -22,6 +23,9 @@ final class ConnectionPool {
    * server's connection limit, but long enough to span the pause between two blocking queries.
    */
   private static final Duration SPARE_IDLE_MAX = Duration.ofSeconds(3);
+
+  /** How long a forwarded request may be queued. Its deadline starts when it leaves the queue. */
+  private static final Duration FORWARDED_QUEUE_MAX = Duration.ofSeconds(30);
 
   private record Waiting(Exchange exchange, Future<?> timeout) {}
 
@@ -66,11 +70,12 @@ final class ConnectionPool {
   }
 
   private void enqueue(Exchange exchange) {
-    String text = "too many concurrent requests to " + exchange.server;
-    Future<?> timeout =
-        exchange.after(
-            config.connectTimeout(),
-            () -> exchange.fail(new ConsulException(Kind.OVERLOADED, text)));
+    Duration patience = config.connectTimeout();
+    if (exchange.request.pool().isForwarded()) {
+      exchange.stopDeadline();
+      patience = FORWARDED_QUEUE_MAX;
+    }
+    Future<?> timeout = exchange.after(patience, () -> failQueued(exchange));
     Waiting place = new Waiting(exchange, timeout);
     waiting.add(place);
     exchange.onAbort(
@@ -78,6 +83,11 @@ final class ConnectionPool {
           waiting.remove(place);
           timeout.cancel(false);
         });
+  }
+
+  private static void failQueued(Exchange exchange) {
+    String text = "too many concurrent requests to " + exchange.server;
+    exchange.fail(new ConsulException(Kind.OVERLOADED, text));
   }
 
   /**
@@ -107,11 +117,24 @@ final class ConnectionPool {
     Waiting next = waiting.poll();
     if (next != null) {
       next.timeout().cancel(false);
+      if (next.exchange().request.pool().isForwarded()) {
+        next.exchange().restartDeadline();
+      }
       send(next.exchange());
     }
   }
 
-  void closeIdle() {
+  /**
+   * Closes the idle connections after any request has timed out, and releases the forwarded
+   * requests that are queued for its server, so that they can fail over.
+   */
+  void onTimeout(Exchange late) {
+    waiting.stream()
+        .map(Waiting::exchange)
+        .filter(queued -> queued.request.pool().isForwarded() && queued.server.equals(late.server))
+        .filter(queued -> queued.request.pool() == late.request.pool())
+        .toList()
+        .forEach(ConnectionPool::failQueued);
     connections.stream().filter(ServerConnection::isIdle).toList().forEach(ServerConnection::close);
   }
 }

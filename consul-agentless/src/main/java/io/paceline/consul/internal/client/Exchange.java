@@ -39,6 +39,7 @@ final class Exchange {
   private final EventLoop loop;
   private Runnable onAbort = () -> {};
   private Runnable onEnd = () -> {};
+  private Runnable onTimeout = () -> {};
   private @Nullable ServerConnection connection;
   private @Nullable Future<?> deadline;
   private boolean ended;
@@ -52,6 +53,12 @@ final class Exchange {
 
   /** Starts the deadline timer. If it expires, the exchange fails and {@code onTimeout} runs. */
   void startDeadline(Runnable onTimeout) {
+    this.onTimeout = onTimeout;
+    restartDeadline();
+  }
+
+  void restartDeadline() {
+    stopDeadline();
     deadline =
         after(
             request.deadline(),

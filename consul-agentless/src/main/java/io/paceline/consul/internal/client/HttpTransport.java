@@ -165,7 +165,8 @@ public final class HttpTransport implements AutoCloseable {
     exchange.onEnd(() -> exchanges.remove(exchange));
     // Close all idle connections on a timeout. This host's address may have changed, in which case
     // they are dead too.
-    exchange.startDeadline(() -> List.copyOf(pools.values()).forEach(ConnectionPool::closeIdle));
+    exchange.startDeadline(
+        () -> List.copyOf(pools.values()).forEach(pool -> pool.onTimeout(exchange)));
     pools
         .computeIfAbsent(
             new Route(exchange.server, exchange.request.pool()),

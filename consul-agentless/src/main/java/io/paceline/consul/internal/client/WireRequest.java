@@ -55,6 +55,14 @@ public record WireRequest(
       this.connections = connections;
     }
 
+    /**
+     * Returns whether the requests come from clients, which send them in bursts and, unlike this
+     * process's engines, may not retry them.
+     */
+    boolean isForwarded() {
+      return this == FORWARDED || this == FORWARDED_STALE;
+    }
+
     /** Returns the maximum number of connections to each server. */
     public int connections() {
       return connections;

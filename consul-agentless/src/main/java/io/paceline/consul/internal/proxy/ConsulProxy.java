@@ -97,7 +97,9 @@ public final class ConsulProxy {
   private static boolean mayRetry(ForwardedRequest request, ConsulException e) {
     boolean notExecuted =
         e.kind() == ConsulException.Kind.RATE_LIMITED || HttpTransport.wasNotSent(e);
-    return ServerGroup.mayWorkElsewhere(e) && (notExecuted || request.isRetryable());
+    boolean neverLeftQueue = e.kind() == ConsulException.Kind.OVERLOADED;
+    return neverLeftQueue
+        || (ServerGroup.mayWorkElsewhere(e) && (notExecuted || request.isRetryable()));
   }
 
   private RelayedResponse recorded(ForwardedRequest request, RelayedResponse received) {

@@ -8,6 +8,7 @@ import io.netty.handler.codec.http.QueryStringDecoder;
 import io.paceline.catalog.Bytes;
 import io.paceline.consul.ConsulConfig;
 import io.paceline.consul.ConsulException;
+import io.paceline.consul.internal.client.ConsulRequest;
 import io.paceline.consul.internal.client.ConsulToken;
 import io.paceline.consul.internal.client.HttpTransport;
 import io.paceline.consul.internal.client.LoadedConfig;
@@ -15,6 +16,7 @@ import io.paceline.consul.internal.client.RelayedResponse;
 import io.paceline.consul.internal.client.RelayedResponse.BodyStream;
 import io.paceline.consul.internal.client.ScriptedServer;
 import io.paceline.consul.internal.client.ServerGroup;
+import io.paceline.consul.internal.client.WireRequest;
 import io.paceline.testing.Promise;
 import java.io.IOException;
 import java.time.Duration;
@@ -313,6 +315,39 @@ final class ConsulProxyTest {
     bothAnswer(200, "new", "X-Consul-Index: 2");
 
     assertThat(watcher.join().body().utf8()).isEqualTo("new");
+  }
+
+  @Test
+  void burst_of_reads_waits_for_a_connection_longer_than_the_connect_timeout() {
+    CompletableFuture<Void> released = new CompletableFuture<>();
+    first.script(
+        (request, out) -> {
+          released.join();
+          return ScriptedServer.write(out, 200, "");
+        });
+    LoadedConfig config =
+        LoadedConfig.builder(first.address().toString())
+            .connectTimeout(Duration.ofSeconds(1))
+            .build();
+    try (ServerGroup one = ServerGroup.of(config)) {
+      ConsulProxy busy = new ConsulProxy(one);
+      List<CompletableFuture<RelayedResponse>> reads =
+          IntStream.range(0, 300)
+              .mapToObj(i -> busy.send(request("GET", WEB + i, ConsulToken.NONE), Duration.ZERO))
+              .toList();
+      // The process's own requests overflow their pool too, and show that the timeout has passed.
+      ConsulRequest own = ConsulRequest.get(WAIT, "status", "leader");
+      CompletableFuture<?>[] overflowing =
+          IntStream.rangeClosed(0, WireRequest.Pool.CONTROL.connections())
+              .mapToObj(i -> one.submit(() -> one.send(own)))
+              .toArray(CompletableFuture<?>[]::new);
+      assertThatThrownBy(CompletableFuture.anyOf(overflowing)::join)
+          .hasMessageContaining("too many");
+
+      released.complete(null);
+
+      assertThat(reads).allSatisfy(read -> assertThat(read.join().status()).isEqualTo(200));
+    }
   }
 
   @Test
