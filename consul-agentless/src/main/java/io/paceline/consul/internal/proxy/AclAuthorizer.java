@@ -45,7 +45,12 @@ public final class AclAuthorizer implements AutoCloseable {
   /** The maximum number of permissions that Consul accepts in one request. */
   private static final int BATCH_MAX = 64;
 
-  private static final int DECISIONS_MAX = 50_000;
+  /** The limit on the cache's size. A caller chooses the names in it, so a count is not enough. */
+  static final long DECISIONS_BYTES_MAX = Math.min(Runtime.getRuntime().maxMemory() / 32, 16 << 20);
+
+  /** The estimated size of a cached decision, apart from the name of its resource. */
+  private static final int DECISION_BYTES = 320;
+
   private static final int TOKENS_MAX = 10_000;
   private static final int WAITING_MAX = 1_024;
 
@@ -64,7 +69,12 @@ public final class AclAuthorizer implements AutoCloseable {
   private final ServerGroup servers;
   private final AclDetector detector;
   private final Cache<Key, Decision> decisions =
-      Caffeine.newBuilder().maximumSize(DECISIONS_MAX).executor(Runnable::run).build();
+      Caffeine.newBuilder()
+          .maximumWeight(DECISIONS_BYTES_MAX)
+          .weigher(
+              (Key key, Decision any) -> DECISION_BYTES + 2 * key.permission().segment().length())
+          .executor(Runnable::run)
+          .build();
 
   /**
    * When the servers first accepted each token, keyed by token hash. Cached decisions older than

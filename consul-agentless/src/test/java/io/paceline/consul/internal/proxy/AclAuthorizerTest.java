@@ -16,8 +16,10 @@ import io.paceline.testing.Promise;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
+import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -131,6 +133,27 @@ final class AclAuthorizerTest {
 
     assertThat(allows("valid")).isTrue();
     assertThatThrownBy(() -> allows("expired")).hasMessageContaining("connection closed");
+  }
+
+  @Test
+  @Promise("L8")
+  void decisions_about_long_names_do_not_outgrow_the_cache() {
+    respond(200, "[{\"Allow\":false}]");
+    String padding = "x".repeat((int) AclAuthorizer.DECISIONS_BYTES_MAX / 16);
+    List<Set<AclPermission>> questions =
+        IntStream.range(0, 10)
+            .mapToObj(i -> Set.of(AclPermission.readService(i + padding)))
+            .toList();
+    questions.forEach(one -> authorizer().denied(ConsulToken.NONE, one).join());
+
+    consul.script((request, out) -> false);
+
+    long remembered =
+        questions.stream()
+            .map(one -> authorizer().denied(ConsulToken.NONE, one))
+            .filter(answer -> answer.handle((denied, failure) -> failure == null).join())
+            .count();
+    assertThat(remembered).isBetween(1L, 8L);
   }
 
   @Test
