@@ -43,6 +43,15 @@ final class ServerConnection extends SimpleChannelInboundHandler<HttpObject> {
   /** The lifetime of a connection. Reconnecting picks up renewed certificates. */
   private static final long LIFE_NANOS = Duration.ofMinutes(10).toNanos();
 
+  /**
+   * The limit on a response's headers. A redirect repeats the escaped URL of a forwarded request,
+   * and a client must not be able to make a server's response count as invalid.
+   */
+  private static final int HEADER_BYTES_MAX = 64 << 10;
+
+  private static final int LINE_BYTES_MAX = 4 << 10;
+  private static final int CHUNK_BYTES_MAX = 8 << 10;
+
   private final ConnectionPool pool;
   private final LoadedConfig config;
   private final CompletableFuture<Channel> dialing;
@@ -77,7 +86,9 @@ final class ServerConnection extends SimpleChannelInboundHandler<HttpObject> {
 
   private void onConnected(Channel connected) {
     channel = connected;
-    connected.pipeline().addLast(new HttpClientCodec(), this);
+    connected
+        .pipeline()
+        .addLast(new HttpClientCodec(LINE_BYTES_MAX, HEADER_BYTES_MAX, CHUNK_BYTES_MAX), this);
     writeQueued(connected);
   }
 

@@ -53,7 +53,8 @@ public final class ConsulProxy {
    * @return a future that fails with {@link ConsulException} if there is no response
    */
   public CompletableFuture<RelayedResponse> send(ForwardedRequest request, Duration wait) {
-    return servers.submit(() -> wait.isZero() ? relay(request) : queries.join(request, wait));
+    return servers.submit(
+        () -> wait.isZero() ? relay(request.nonBlocking()) : queries.join(request, wait));
   }
 
   /** Relays a request that does not block. */

@@ -125,6 +125,18 @@ public record ForwardedRequest(
     return new ForwardedRequest(method, path, fewer, headers, secret, body);
   }
 
+  /**
+   * Returns a copy that no server can hold, because a held request uses up one of this host's
+   * connections even after it is aborted. An invalid index is kept for the server to reject.
+   */
+  ForwardedRequest nonBlocking() {
+    try {
+      return Long.parseUnsignedLong(parameter("index")) == 0 ? this : without(Set.of("index"));
+    } catch (NumberFormatException e) {
+      return this;
+    }
+  }
+
   /** Returns the escaped path and query. */
   String target() {
     StringJoiner parameters = new StringJoiner("&", "?", "").setEmptyValue("");

@@ -302,6 +302,24 @@ final class ConsulProxyTest {
     changed.complete(null);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "GET, /v1/kv/k?index=7&wait=odd, /v1/kv/k?wait=odd",
+    "POST, /v1/discovery-chain/web?index=7, /v1/discovery-chain/web",
+    "GET, /v1/kv/k?index=odd, /v1/kv/k?index=odd"
+  })
+  void server_cannot_hold_a_request_that_has_no_watch(String method, String url, String sent) {
+    send(request(method, url, ConsulToken.NONE)).join();
+    assertThat(first.received().get(0).path()).isEqualTo(sent);
+  }
+
+  @Test
+  void redirect_that_repeats_a_long_url_does_not_count_as_a_failure_of_the_server() {
+    bothAnswer(301, "", "Location: /v1/kv/k?a=" + "%C3%BF".repeat(8 << 10));
+    assertThat(get("/v1/kv//k", "a").status()).isEqualTo(301);
+    assertThat(servers.order(null)).hasSize(2);
+  }
+
   @Test
   void query_outlasts_an_outage_if_it_has_a_last_response_and_fails_otherwise() {
     bothAnswer(200, "old", "X-Consul-Index: 1");
