@@ -96,9 +96,16 @@ public final class MetricsApi {
   private CompletionStage<HttpReply> consulMetrics(HttpCall call) {
     boolean fromPrometheus =
         PROMETHEUS_TYPES.matcher(call.caller().header("Accept").orElse("")).find();
+    CompletionStage<List<Metric>> shown =
+        call.caller().acl().isPresent() ? all().thenApply(MetricsApi::withoutServices) : all();
     return fromPrometheus || call.parameters("format").contains("prometheus")
-        ? all().thenApply(this::text)
-        : all().thenApply(all -> HttpReply.json(call, summary(all)));
+        ? shown.thenApply(this::text)
+        : shown.thenApply(all -> HttpReply.json(call, summary(all)));
+  }
+
+  /** Omits the metrics that name a service, which Consul's {@code agent} rule does not cover. */
+  private static List<Metric> withoutServices(List<Metric> all) {
+    return all.stream().filter(metric -> !metric.tags().containsKey("service")).toList();
   }
 
   private record Summary(

@@ -248,6 +248,36 @@ class AclParityInteropTest {
 
   @Test
   @Promise("C5")
+  void metrics_name_no_service_to_a_token_that_may_only_read_the_agent() throws Exception {
+    for (String request : List.of("GET agent/metrics", "GET agent/metrics?format=prometheus")) {
+      assertThat(send(paceline(), PACELINE_TOKEN, request, "").body()).contains("vault");
+      assertThat(send(paceline(), token("monitor"), request, "").body())
+          .contains("paceline")
+          .doesNotContain("vault");
+    }
+  }
+
+  @Test
+  @Promise("C5")
+  void alias_check_is_no_way_to_read_the_checks_of_another_member() throws Exception {
+    String alias = "\"AliasNode\":\"other\",\"AliasService\":\"vault\"";
+    String check = "{\"Name\":\"spy\",\"ServiceID\":\"web\"," + alias + "}";
+    String service = "{\"Name\":\"web\",\"ID\":\"spy\",\"Check\":{" + alias + "}}";
+
+    assertThat(send(paceline(), token("web"), "PUT agent/check/register", check).body())
+        .contains("Permission denied", "Paceline token");
+    assertThat(send(paceline(), token("web"), "PUT agent/service/register", service).body())
+        .contains("Permission denied", "Paceline token");
+
+    String own = "{\"Name\":\"shop\",\"ID\":\"mirror\",\"Check\":{" + alias + "}}";
+    assertThat(send(paceline(), token("shop"), "PUT agent/service/register", own).status())
+        .isEqualTo(200);
+    assertThat(send(paceline(), token("shop"), "PUT agent/service/deregister/mirror", "").status())
+        .isEqualTo(200);
+  }
+
+  @Test
+  @Promise("C5")
   void cached_decision_ends_when_its_token_expires() throws Exception {
     // Consul's shortest lifetime is a minute, which is longer than a decision is cached.
     String brief = "{\"ExpirationTTL\":\"1m\",\"Policies\":[{\"Name\":\"web\"}]}";

@@ -78,8 +78,9 @@ final class ChecksApi {
   }
 
   CompletionStage<HttpReply> register(HttpCall call) {
-    RegisteredCheck check =
-        CheckDefinitions.alone(ConsulJson.readRequest(call.body(), CheckTypeJson.class), targets);
+    CheckTypeJson json = ConsulJson.readRequest(call.body(), CheckTypeJson.class);
+    RegisteredCheck check = CheckDefinitions.alone(json, targets);
+    requireAliasAllowed(call, json);
     return new ScopedRegistry(registry, call)
         .change(
             draft -> {
@@ -93,6 +94,15 @@ final class ChecksApi {
               draft.putCheck(check.serviceId(), check.check());
               return HttpReply.empty();
             });
+  }
+
+  /** An alias of a node repeats check output from the agent's own view, which has no ACLs. */
+  static void requireAliasAllowed(HttpCall call, CheckTypeJson check) {
+    if (!check.aliasNode().isEmpty()
+        && call.caller().acl().isPresent()
+        && call.caller().identity().tokenName().isEmpty()) {
+      throw call.refuse("needs a Paceline token for AliasNode, because Consul's ACLs are enabled");
+    }
   }
 
   CompletionStage<HttpReply> deregister(HttpCall call) {

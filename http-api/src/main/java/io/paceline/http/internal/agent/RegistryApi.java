@@ -78,9 +78,10 @@ public final class RegistryApi {
   }
 
   private CompletionStage<HttpReply> register(HttpCall call) {
+    ServiceDefinitionJson json = ConsulJson.readRequest(call.body(), ServiceDefinitionJson.class);
     Registration registration =
-        Registration.of(ConsulJson.readRequest(call.body(), ServiceDefinitionJson.class), targets)
-            .withToken(keepsTokens ? call.aclToken().orElse("") : "");
+        Registration.of(json, targets).withToken(keepsTokens ? call.aclToken().orElse("") : "");
+    json.checkTypes().forEach(check -> ChecksApi.requireAliasAllowed(call, check));
     boolean replace = List.of("", "1", "true").contains(call.parameter(REPLACE).orElse("false"));
     return new ScopedRegistry(registry, call)
         .change(

@@ -22,9 +22,9 @@ final class ForwardedPermissions {
   private static final Pattern OF_APPLICATIONS =
       Pattern.compile("/v1/(kv|session|txn|catalog)(/|$)");
 
-  /** The APIs whose responses contain tokens or gossip keys. */
+  /** The APIs whose responses contain tokens or keys. */
   private static final Pattern WITH_SECRETS =
-      Pattern.compile("/v1/(acl|operator/keyring|snapshot)(/|$)");
+      Pattern.compile("/v1/(acl|connect/ca/configuration|operator/keyring|snapshot)(/|$)");
 
   private ForwardedPermissions() {}
 

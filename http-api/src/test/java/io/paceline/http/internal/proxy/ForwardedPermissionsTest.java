@@ -44,6 +44,7 @@ class ForwardedPermissionsTest {
           read,register:*   | GET    | acl/token/self     | {}                                       | 403
           read,register:*   | GET    | operator/keyring   | {}                                       | 403
           read,register:*   | GET    | snapshot           | {}                                       | 403
+          read              | GET    | connect/ca/configuration | {}                                 | 403
           read              | GET    | snapshot?token=own | {}                                       | 500
           operate           | GET    | snapshot           | {}                                       | 500
           """)
