@@ -15,7 +15,7 @@ public final class UnsupportedApi {
 
   /** Adds the endpoints below {@code /v1/agent/}. */
   public static void addAgentRoutes(Router.Builder routes) {
-    refuse(routes, "Paceline reads its Consul tokens from files", "agent/token/");
+    refuse(routes, "Paceline reads its ACL tokens from files", "agent/token/");
     refuse(routes, MESH, "agent/connect/");
     routes.get(
         "/v1/agent/metrics/stream",
