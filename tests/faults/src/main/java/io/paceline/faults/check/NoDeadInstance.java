@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /**
@@ -26,6 +27,10 @@ import java.util.function.Predicate;
  */
 final class NoDeadInstance implements Guarantee {
   private static final String OWNER_ENDED = "its owner ended";
+
+  /** The outages in which an owner cannot update Consul. */
+  private static final Set<Outage.Kind> WITHOUT_CONSUL =
+      Set.of(Outage.Kind.DOWN, Outage.Kind.PARTITIONED);
 
   private record Key(Observer observer, String service) {}
 
@@ -133,13 +138,13 @@ final class NoDeadInstance implements Guarantee {
 
     /**
      * Returns the time by which the owner's Consul session must have expired, or 0 if the session
-     * is irrelevant. The session only matters if the owner goes down before its deadline for
-     * reporting the dead instance. The countdown restarts after a Consul outage, because a new
-     * leader resets all session TTLs.
+     * is irrelevant. The session only matters if the owner goes down or is cut off before its
+     * deadline for reporting the dead instance. The countdown restarts after a Consul outage,
+     * because a new leader resets all session TTLs.
      */
     private long sessionEnd(long deadMillis, long reportedMillis) {
       return truth.outages(instance.owner()).stream()
-          .filter(down -> down.kind() == Outage.Kind.DOWN && needsSessionEnd(down))
+          .filter(down -> WITHOUT_CONSUL.contains(down.kind()) && needsSessionEnd(down))
           .filter(down -> down.atMillis() <= reportedMillis && deadMillis < down.untilMillis())
           .mapToLong(
               down ->

@@ -146,6 +146,19 @@ class NoDeadInstanceTest {
   }
 
   @Test
+  void the_session_decides_about_an_owner_that_is_cut_off_while_its_other_peer_dies() {
+    for (String member : List.of("owner", "third")) {
+      history.add(new Watching(0, new Observer(member, "paris", Observer.Api.DNS), List.of()));
+    }
+    history.add(new ReadsConsul(0, "peer")).outage(10, 200, "owner", Outage.Kind.PARTITIONED);
+    history.change(20, WEB, Changed.State.DEAD).answers(PEER, SHOWN, 40, 69, 70);
+    assertThat(history.violations(guarantee)).containsExactly(40, 69, 70);
+
+    history.outage(10, 200, "third", Outage.Kind.DOWN);
+    assertThat(history.violations(guarantee)).containsExactly(70);
+  }
+
+  @Test
   void a_reader_that_died_with_the_owner_waits_for_its_session_after_an_outage_of_consul() {
     for (String member : List.of("owner", "third")) {
       history.add(new Watching(0, new Observer(member, "paris", Observer.Api.DNS), List.of()));
