@@ -37,7 +37,7 @@ class DatacenterInteropTest {
   void agent_takes_the_datacenter_from_the_servers_and_remembers_it_for_an_outage(
       @TempDir Path data) throws Exception {
     try (Agent agent = Agents.start("a", "--data-dir " + data + " --consul " + consul.http())) {
-      await().until(() -> get(agent, "health/service/consul").body().contains("srv1"));
+      await().until(() -> get(agent, "paceline/health/consul").body().contains("srv1"));
     }
     try (Agent agent = Agents.start("a", "--data-dir " + data + " --consul 127.0.0.1:1")) {
       String self = "agent/self?token=" + Agents.ownerToken(agent);

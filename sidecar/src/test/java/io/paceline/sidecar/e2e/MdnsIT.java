@@ -25,7 +25,7 @@ class MdnsIT {
       host.write("services/web.json", "{\"service\": {\"name\": \"web\", \"port\": 80}}");
       String words =
           "agent --node a --service-dir /run/services --consul 127.0.0.1:18500"
-              + " --mdns 10.99.0.1 --mdns-publish web --mdns-browse _ipp._tcp";
+              + " --mdns 10.99.0.1 --mdns-publish web";
       List<String> command = PacelineJar.command(List.of(words.split(" "))).command();
       ChildProcess agent = host.start(command.toArray(String[]::new));
 

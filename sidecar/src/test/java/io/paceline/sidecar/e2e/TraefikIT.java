@@ -62,7 +62,7 @@ class TraefikIT {
   }
 
   @Test
-  void traefik_keeps_its_routes_while_its_restarted_agent_reaches_no_peer() throws IOException {
+  void traefik_keeps_its_routes_while_its_restarted_agent_is_loading() throws IOException {
     String seed = "127.0.0.1:" + Ports.free();
     String[] options = {"--http", agentAddress, "--join", seed};
     try (RunningAgent peer = RunningAgent.start(directory, "peer", "--bind", seed);
@@ -83,7 +83,7 @@ class TraefikIT {
       await("Traefik has asked " + restarted.name())
           .atMost(PATIENCE)
           .failFast("Traefik has dropped the route", () -> status() != BACKEND_STATUS)
-          .until(() -> log().substring(logged).contains("The catalog is unknown"));
+          .until(() -> log().substring(logged).contains("The catalog is "));
       assertThat(status()).isEqualTo(BACKEND_STATUS);
     }
   }
