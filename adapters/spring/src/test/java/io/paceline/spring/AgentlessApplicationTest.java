@@ -62,7 +62,7 @@ class AgentlessApplicationTest {
   }
 
   @Test
-  void with_gossip_it_finds_the_services_of_both() throws Exception {
+  void with_gossip_it_registers_in_both_catalogs_and_answers_from_consul() throws Exception {
     try (Paceline peer = Paceline.builder().bind("127.0.0.1:0").start();
         ConfigurableApplicationContext shop =
             start(
@@ -73,8 +73,8 @@ class AgentlessApplicationTest {
 
       awaitPassingInConsul("shop");
       awaitPort(shop, "legacy", 70);
-      awaitPort(shop, "stock", 71);
       assertThat(peer.service("shop").await(TIMEOUT).instance().port()).isEqualTo(9090);
+      assertThat(shop.getBean(DiscoveryClient.class).getInstances("stock")).isEmpty();
     }
   }
 
