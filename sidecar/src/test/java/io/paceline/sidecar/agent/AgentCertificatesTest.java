@@ -9,7 +9,10 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.paceline.common.internal.tls.PemTls;
+import io.paceline.http.internal.access.Permissions;
+import io.paceline.http.internal.server.HttpTokens;
 import io.paceline.sidecar.cli.Agents;
+import io.paceline.testing.Secrets;
 import io.paceline.testing.TestCa;
 import io.paceline.testing.TestCa.Issued;
 import java.io.IOException;
@@ -28,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 class AgentCertificatesTest {
+  private static final String TOKEN = "secret";
   private static final String HTTP = "--http-cert-file %2$s --http-key-file %3$s";
   private static final String CONSUL =
       "--consul 127.0.0.1:1 --consul-ca-file %1$s --consul-cert-file %2$s --consul-key-file %3$s";
@@ -50,7 +54,12 @@ class AgentCertificatesTest {
 
   @Test
   void every_certificate_has_a_metric_and_a_warning_before_it_expires() throws IOException {
-    String all = String.join(" ", HTTP, CONSUL);
+    // Until a Consul server says whether ACLs are on, the metrics need one of the agent's tokens.
+    Path tokens =
+        Secrets.write(
+            directory.resolve("tokens"),
+            HttpTokens.line("monitor", TOKEN, Permissions.parse("read")));
+    String all = String.join(" ", HTTP, CONSUL, "--http-tokens " + tokens);
     ListAppender<ILoggingEvent> log = new ListAppender<>();
     log.list = new CopyOnWriteArrayList<>();
     log.start();
@@ -77,6 +86,7 @@ class AgentCertificatesTest {
     URI uri = URI.create("https://127.0.0.1:" + agent.httpAddress().getPort() + "/metrics");
     HttpsURLConnection connection = (HttpsURLConnection) uri.toURL().openConnection();
     connection.setSSLSocketFactory(PemTls.client(ca.file()).context().getSocketFactory());
+    connection.setRequestProperty("X-Consul-Token", TOKEN);
     try (InputStream in = connection.getInputStream()) {
       return new String(in.readAllBytes(), UTF_8);
     }

@@ -43,7 +43,11 @@ class CrashIT {
 
       assertThat(ports(UDP, a)).containsExactly("8002");
       assertThat(ports(TCP, a)).containsExactly("8002");
-      assertThat(a.cli("members").out()).containsPattern("b +\\S+ +failed");
+      // The answers skip b while it is still a suspect.
+      await()
+          .atMost(CHANGED_MAX)
+          .untilAsserted(
+              () -> assertThat(a.cli("members").out()).containsPattern("b +\\S+ +failed"));
     }
   }
 

@@ -154,6 +154,11 @@ final class SessionWatchTest {
   void application_leaves_the_sessions_to_its_agent() {
     putOfMember(consul, "a", "web");
     VirtualDriver driver = new VirtualDriver(consul, 1);
+    String entries = consul.get("health/service/web").toString();
+    driver.refusal =
+        request ->
+            Optional.of(VirtualDriver.error(200, entries))
+                .filter(response -> request.target().contains("/paceline/health"));
     ServerGroup agents = new ServerGroup(ServerKind.AGENT, driver.servers().config(), driver);
     ConsulSource source = new ConsulSource(agents, /* followAll= */ false);
 
