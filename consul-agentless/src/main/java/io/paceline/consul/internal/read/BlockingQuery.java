@@ -105,6 +105,7 @@ final class BlockingQuery {
   private boolean unconfirmed;
   private @Nullable LeaderContact lastProbe;
   private @Nullable Kind failure;
+  private String lastError = "";
   // Whether the agent has reported that it doesn't know the answer. Reset by the next result.
   private boolean unknownToAgent;
   private OptionalLong dataLostAt = OptionalLong.empty();
@@ -262,6 +263,7 @@ final class BlockingQuery {
    */
   long onFailure(ConsulException e) {
     failure = e.kind();
+    lastError = ServerMonitor.detail(e);
     unknownToAgent |= isUnknownToAgent(failure);
     if (e.kind() != Kind.OVERLOADED || needsConfirmation) {
       // Reset the index, because the retry may go to another server or follow a backup restore.
@@ -326,7 +328,7 @@ final class BlockingQuery {
   Freshness freshness(long nowNanos) {
     String reason = failureReason();
     if (contact == null) {
-      return Cause.UNAVAILABLE.unknown(reason);
+      return Cause.UNAVAILABLE.unknown(reason + lastError);
     }
     Freshness freshness = contact.freshness(nowNanos, maxStale, kind, reason);
     if (unknownToAgent) {

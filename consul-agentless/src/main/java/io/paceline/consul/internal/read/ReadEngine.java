@@ -337,7 +337,7 @@ final class ReadEngine {
     ServerKind kind = servers.kind();
     if (contact == null || !started) {
       Cause cause = monitor.isOutage() ? Cause.UNAVAILABLE : Cause.LOADING;
-      publisher.publish(cause.unknown(monitor.failureReason()));
+      publisher.publish(cause.unknown(monitor.detailedFailureReason()));
     } else {
       publisher.publish(
           monitor.corrected(

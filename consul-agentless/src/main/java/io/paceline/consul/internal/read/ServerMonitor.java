@@ -2,12 +2,14 @@ package io.paceline.consul.internal.read;
 
 import io.paceline.catalog.Freshness;
 import io.paceline.common.internal.ratelimit.Backoff;
+import io.paceline.common.internal.validation.DisplayText;
 import io.paceline.consul.ConsulException;
 import io.paceline.consul.ReadConsistency;
 import io.paceline.consul.internal.client.Alarm;
 import io.paceline.consul.internal.client.CatalogActivity;
 import io.paceline.consul.internal.client.ConsulAddress;
 import io.paceline.consul.internal.client.ConsulRequest;
+import io.paceline.consul.internal.client.HttpTransport;
 import io.paceline.consul.internal.client.Pending;
 import io.paceline.consul.internal.client.ServerGroup;
 import io.paceline.consul.internal.client.ServerKind;
@@ -66,6 +68,7 @@ public final class ServerMonitor {
   private boolean denied;
   private int failures;
   private String failureReason;
+  private String lastError = "";
   private boolean warned;
 
   /**
@@ -123,11 +126,25 @@ public final class ServerMonitor {
 
   /**
    * Returns the reason to report when no server is known to be up to date: either the servers did
-   * not respond, or they denied the probe because the token is invalid. Anonymous clients see the
-   * reason, so it never includes what a server or a proxy has sent.
+   * not respond, or they denied the probe because the token is invalid.
    */
   String failureReason() {
     return failureReason;
+  }
+
+  /** Like {@link #failureReason}, but appends the last probe's error during an outage. */
+  String detailedFailureReason() {
+    return outage ? failureReason + lastError : failureReason;
+  }
+
+  /**
+   * Formats a failure to connect as a suffix for a freshness reason. Other errors are omitted,
+   * because they can quote a server or a proxy, and anonymous clients see the reason.
+   */
+  static String detail(ConsulException e) {
+    return HttpTransport.wasNotSent(e)
+        ? ": " + DisplayText.excerpt(String.valueOf(e.getMessage()))
+        : "";
   }
 
   Epoch epoch() {
@@ -273,6 +290,7 @@ public final class ServerMonitor {
         .recover(
             e -> {
               failing.add(server);
+              lastError = detail(e);
               denied |= e.kind() == ConsulException.Kind.DENIED;
               logFailure(server, e);
               return Pending.of(Optional.empty());
