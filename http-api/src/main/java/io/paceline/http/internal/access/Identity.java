@@ -63,6 +63,6 @@ public abstract class Identity {
     Optional<String> own = tokenName().map(name -> "token " + name);
     return consulFingerprint()
         .map(hash -> own.orElse("a client") + " with the Consul token sha256:" + hash)
-        .orElse(own.orElse("a client without a known token"));
+        .orElse(own.orElse("a client without a known Paceline token"));
   }
 }
