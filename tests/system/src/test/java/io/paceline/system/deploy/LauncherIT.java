@@ -81,7 +81,7 @@ class LauncherIT {
     var command =
         new ProcessBuilder(launcher.get(0), "validate", "--service-dir", services.toString());
     command.environment().put("LC_ALL", "C");
-    assertThat(PacelineJar.finish(command).err()).contains("unknown key \"mistake\"");
+    assertThat(PacelineJar.finish(command).err()).contains("ignoring [mistake]");
   }
 
   @Test
