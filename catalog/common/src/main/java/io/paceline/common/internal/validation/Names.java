@@ -67,7 +67,24 @@ public final class Names {
     return one.length() == other.length() && compare(one, other, one.length()) == 0;
   }
 
-  /** Returns whether a name matches a pattern, in which a trailing {@code *} is a wildcard. */
+  /**
+   * Returns whether this is a valid pattern: a name, a prefix followed by {@code *}, or {@code *}
+   * alone. Every option that selects names uses this syntax.
+   */
+  public static boolean isPattern(String text) {
+    int star = text.indexOf('*');
+    return isValid(text) && (star < 0 || star == text.length() - 1);
+  }
+
+  /** Returns the text, or throws {@link IllegalArgumentException} unless it {@link #isPattern}. */
+  public static String requirePattern(String what, String text) {
+    if (!isPattern(require(what, text))) {
+      throw new IllegalArgumentException(what + " (\"" + text + "\") must have * at its end only");
+    }
+    return text;
+  }
+
+  /** Returns whether a name matches a {@linkplain #isPattern pattern}, ignoring ASCII case. */
   public static boolean matches(String pattern, String name) {
     int prefix = pattern.length() - 1;
     return pattern.endsWith("*")
