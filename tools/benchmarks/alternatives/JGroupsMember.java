@@ -18,13 +18,15 @@ public record JGroupsMember(String name) implements Receiver {
     ProtocolStackConfigurator stack = ConfiguratorFactory.getStackConfigurator("tcp.xml");
     set(stack, "TCP", "bind_addr", args[0]);
     set(stack, "TCP", "bind_port", name.split(":")[1]);
-    set(stack, "TCP", "tcp_nodelay", "true");
     // Without its own bind address, FD_SOCK2 advertises 127.0.0.1 and never connects.
     set(stack, "FD_SOCK2", "bind_addr", args[0]);
     set(stack, "FD_SOCK2", "port_range", "0");
-    set(stack, "FD_ALL3", "interval", "1000");
-    set(stack, "FD_ALL3", "timeout", "5000");
-    set(stack, "VERIFY_SUSPECT2", "timeout", "50");
+    if (Boolean.getBoolean("tuned")) {
+      set(stack, "TCP", "tcp_nodelay", "true");
+      set(stack, "FD_ALL3", "interval", "1000");
+      set(stack, "FD_ALL3", "timeout", "5000");
+      set(stack, "VERIFY_SUSPECT2", "timeout", "50");
+    }
     // Faster merges only shorten the setup between measurements.
     set(stack, "MERGE3", "min_interval", "2000");
     set(stack, "MERGE3", "max_interval", "5000");

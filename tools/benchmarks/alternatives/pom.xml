@@ -76,15 +76,38 @@
       </dependencies>
     </profile>
     <profile>
-      <id>consul</id>
+      <id>retry</id>
       <dependencies>
         <dependency>
           <groupId>org.springframework.retry</groupId>
           <artifactId>spring-retry</artifactId>
         </dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <id>consul</id>
+      <dependencies>
         <dependency>
           <groupId>org.springframework.cloud</groupId>
           <artifactId>spring-cloud-starter-consul-discovery</artifactId>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <id>eureka</id>
+      <dependencies>
+        <dependency>
+          <groupId>org.springframework.cloud</groupId>
+          <artifactId>spring-cloud-starter-netflix-eureka-client</artifactId>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <id>eureka-server</id>
+      <dependencies>
+        <dependency>
+          <groupId>org.springframework.cloud</groupId>
+          <artifactId>spring-cloud-starter-netflix-eureka-server</artifactId>
         </dependency>
       </dependencies>
     </profile>

@@ -2,13 +2,14 @@
 
 A member is named after its advertised IP:PORT. The Java programs take the arguments BIND_IP SEED,SEED NAME..., and run one member
 per name. They print "view MEMBER NAME..." when a member list changes. Those that take part in the propagation benchmark also read
-"MEMBER CHANGE" from standard input, and print "saw MEMBER CHANGE" when the change arrives. Serf logs the same information.
+"MEMBER CHANGE" from standard input, and print "saw MEMBER CHANGE" when the change arrives. The agents log the same information.
 """
 import re
 import time
 from collections import defaultdict
 
-from .programs import ALTERNATIVES, CLASS_PATH, LIBRARIES, SERF, output
+from .programs import ALTERNATIVES, CLASS_PATH, JAR, LIBRARIES, SERF, output, paceline_agent
+from .results import product, variant
 from .trial import await_true
 
 # The optimizing compiler is off, because its background work would delay the other members on the same cores.
@@ -42,11 +43,15 @@ class Cluster:
 
     def _start_process(self, names, command, on_line):
         self._views.update(dict.fromkeys(names, (set(), 0)))
-        self.processes.update(dict.fromkeys(names, self.trial.start(f'{self.system}-{names[0]}', command, on_line)))
+        self.processes.update(dict.fromkeys(names, self.trial.start(f'{variant(self.system)}-{names[0]}', command, on_line)))
 
     def _on_view(self, member, view):
         if view != self._views[member][0]:
             self._views[member] = view, time.monotonic()
+
+    def _on_member_event(self, member, subject, has_joined):
+        view = self._views[member][0]
+        self._on_view(member, view | {subject} if has_joined else view - {subject})
 
     def _on_change(self, member, change):
         self._arrivals[change].setdefault(member, time.monotonic())
@@ -54,10 +59,10 @@ class Cluster:
 
 class JavaCluster(Cluster):
     def start(self, names, bind, seeds, prefix=(), jvm_options=()):
-        if self.system == 'Paceline':
+        library = product(self.system)
+        if library == 'paceline':
             program = CLASS_PATH, 'io.paceline.benchmarks.membership.PacelineMember'
         else:
-            library = self.system.lower()
             program = f'{ALTERNATIVES}:{(ALTERNATIVES / f"{library}.txt").read_text()}', LIBRARIES[library][1]
         self._start_process(names, [*prefix, *JAVA, NO_DNS, *jvm_options, '-cp', *program, bind, ','.join(seeds), *names], self._on_line)
 
@@ -74,6 +79,20 @@ class JavaCluster(Cluster):
         return began
 
 
+class AgentCluster(Cluster):
+    """Paceline agents, each on a host of its own."""
+
+    def start(self, names, bind, seeds, prefix=(), jvm_options=()):
+        [name] = names
+        command = paceline_agent(bind, '--allow-unencrypted', *(f'--join={seed}' for seed in seeds),
+                                 program=(*prefix, *JAVA, NO_DNS, *jvm_options, '-jar', JAR))
+        self._start_process(names, command, lambda line: self._on_line(name, line))
+
+    def _on_line(self, member, line):
+        if event := re.search(r'member-(join|failed): \S+ (\S+)', line):
+            self._on_member_event(member, event[2], event[1] == 'join')
+
+
 class SerfCluster(Cluster):
     def start(self, names, bind, seeds, prefix=(), jvm_options=()):
         for name in names:
@@ -87,8 +106,7 @@ class SerfCluster(Cluster):
 
     def _on_line(self, member, line):
         if event := re.search(r'EventMember(Join|Failed): (\S+)', line):
-            view = self._views[member][0]
-            self._on_view(member, view | {event[2]} if event[1] == 'Join' else view - {event[2]})
+            self._on_member_event(member, event[2], event[1] == 'Join')
         elif event := re.search(r'user-event: (\S+)$', line):
             self._on_change(member, event[1])
 
@@ -100,4 +118,4 @@ class SerfCluster(Cluster):
 
 
 def new_cluster(trial, system):
-    return (SerfCluster if system == 'Serf' else JavaCluster)(trial, system)
+    return {'Paceline agent': AgentCluster, 'Serf': SerfCluster}.get(system, JavaCluster)(trial, system)

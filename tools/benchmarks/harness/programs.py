@@ -22,7 +22,9 @@ LIBRARIES = {
     'jgroups': ('jgroups', 'JGroupsMember'),
     'scalecube': ('scalecube', 'ScaleCubeMember'),
     'spring': ('spring', None),
-    'spring-consul': ('spring,consul', None),
+    'spring-consul': ('spring,retry,consul', None),
+    'spring-eureka': ('spring,retry,eureka', None),
+    'eureka-server': ('spring,eureka-server', 'EurekaServer'),
 }
 
 

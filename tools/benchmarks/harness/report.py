@@ -6,7 +6,7 @@ from pathlib import Path
 from . import results
 from .programs import MATPLOTLIB
 
-# A part may include this control, which is not an alternative to Paceline.
+# A part may include this control. It has no column, and its samples are subtracted from those that were taken at the same time.
 BASELINE = 'Baseline'
 
 
@@ -18,6 +18,8 @@ def measured(part, samples):
     """Yields each metric that has samples, together with those samples by system."""
     for key, metric in part.METRICS.items():
         if series := {system: samples[system][key] for system in part.SYSTEMS if key in samples.get(system, {})}:
+            if baseline := series.pop(BASELINE, None):
+                series = {system: [value - base for value, base in zip(values, baseline, strict=True)] for system, values in series.items()}
             yield metric, series
 
 
@@ -27,7 +29,7 @@ def is_ours(system):
 
 def split_averages(metric, series):
     """Returns the averages of Paceline's variants, and those of the alternatives."""
-    averages = {system: metric.average(values) for system, values in series.items() if system != BASELINE}
+    averages = {system: metric.average(values) for system, values in series.items()}
     return ({system: value for system, value in averages.items() if is_ours(system) == ours} for ours in (True, False))
 
 
@@ -52,7 +54,7 @@ def markdown(headings, rows):
 
 
 def table(part, samples):
-    systems = [system for system in part.SYSTEMS if system in samples]
+    systems = [system for system in part.SYSTEMS if system in samples and system != BASELINE]
     rows = [[f'{metric.title}, {metric.unit}', *(cell(metric, series[system]) if system in series else '' for system in systems),
              ratios(metric, series), sample_count(series)] for metric, series in measured(part, samples)]
     return markdown(['Measurement', *systems, 'Ratio', 'Samples'], rows)
@@ -60,7 +62,7 @@ def table(part, samples):
 
 def headline_rows(part, samples):
     for metric, series in measured(part, samples):
-        if metric.headline:
+        if metric.headline and any(map(is_ours, series)):
             cells = ('<br>'.join(f'{system} {number(value)}'.removeprefix('Paceline ') + f'&nbsp;{metric.unit}' for system, value in side.items())
                      for side in split_averages(metric, series))
             yield [f'[{metric.headline}](docs/explanation/{part.SECTION})', *cells, sample_count(series)]

@@ -21,6 +21,11 @@ def product(system):
     return system.split()[0].lower()
 
 
+def variant(system):
+    """Returns the name that selects only this system on the command line, such as "eureka-tuned" for "Eureka tuned"."""
+    return system.lower().replace(' ', '-')
+
+
 def published_file(part):
     return HERE / f'results/{part}.jsonl'
 

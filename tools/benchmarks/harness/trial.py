@@ -98,7 +98,7 @@ class Trial(ExitStack):
         def on_line(line):
             if sample := re.fullmatch(r'sample (\S+) (\S+)', line):
                 self.record(system, sample[1], float(sample[2]))
-        self.start(results.product(system), command, on_line).await_success()
+        self.start(results.variant(system), command, on_line).await_success()
 
     def save(self, file=None):
         """Saves the samples that were recorded since the last call."""

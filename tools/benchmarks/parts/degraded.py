@@ -5,7 +5,7 @@ from . import requests
 
 MINUTES = 6
 SECTION = 'failed-calls.md#a-slow-or-rejecting-instance'
-SYSTEMS = requests.SYSTEMS
+SYSTEMS = {'Paceline': [], 'Consul': ['spring-consul'], 'HAProxy': ['spring']}
 METRICS = {
     'slow': Metric('Requests sent to the slow instance', '%'),
     'rejecting': Metric('Requests that fail at the rejecting instance', '%'),

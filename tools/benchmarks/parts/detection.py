@@ -1,4 +1,4 @@
-"""Time to detect a crash and a power loss.
+"""Time until a crash or a power loss shows in every member list.
 
 All clusters run at once, because they mostly wait for timers. No process starts while a detection is being timed.
 """
@@ -7,27 +7,32 @@ from pathlib import Path
 
 from harness.cluster import new_cluster
 from harness.hosts import Host
-from harness.results import Metric
+from harness.results import Metric, product
 
-MINUTES = 14
+MINUTES = 9
 SECTION = 'benchmarks.md#failure-detection'
-SYSTEMS = {'Paceline': [], 'Serf': [], 'ScaleCube': ['scalecube'], 'Hazelcast': ['hazelcast'], 'JGroups': ['jgroups']}
+SYSTEMS = {'Paceline embedded': [], 'Paceline agent': [], 'Serf': [], 'ScaleCube tuned': ['scalecube'], 'Hazelcast tuned': ['hazelcast'],
+           'JGroups tuned': ['jgroups'], 'JGroups defaults': ['jgroups']}
 METRICS = {
-    'crash': Metric('Crash', 'ms', 'All members detect a killed process'),
-    'power-loss': Metric('Power loss', 's', 'All members detect a host that lost power'),
+    'crash': Metric('Crash', 'ms', 'A killed process leaves every member list, with six members'),
+    'power-loss': Metric('Power loss', 's'),
 }
 CHART = list(METRICS)
+
+JVM_OPTIONS = {'ScaleCube tuned': ['-Dscalecube.suspicionMult=1'], 'JGroups tuned': ['-Dtuned=true']}
+# Its heartbeat timeout of 40 s would more than double the duration of every round.
+CRASH_ONLY = 'JGroups defaults'
 
 
 def start_missing_members(clusters, limit=None):
     for cluster, hosts in clusters.items():
         seeds = list(cluster.processes) or [hosts[0].member]
-        if cluster.system == 'JGroups':
+        if product(cluster.system) == 'jgroups':
             # TCPPING also uses this list to look up the addresses of members, so the list must be complete.
             seeds = [host.member for host in hosts]
         for host in hosts[:limit]:
             if host.member not in cluster.processes:
-                cluster.start([host.member], host.address, seeds, host.enter, ['-Xmx128m', '-Dscalecube.suspicionMult=1'])
+                cluster.start([host.member], host.address, seeds, host.enter, ['-Xmx128m', *JVM_OPTIONS.get(cluster.system, ())])
     for cluster in clusters:
         cluster.await_agreement()
 
@@ -58,12 +63,13 @@ def measure(trial):
         # Members that start without a running seed would form separate clusters.
         start_missing_members({cluster: hosts}, limit=1)
         start_missing_members({cluster: hosts})
-    for number in range(trial.size(20, 2)):
+    losing_power = {cluster: hosts for cluster, hosts in clusters.items() if cluster.system != CRASH_ONLY}
+    for number in range(trial.size(10, 2)):
         start_missing_members(clusters)
         time.sleep(4)  # lets the new JVMs go idle, and the failure detectors connect
         first, second = trial.random.sample(range(members), 2)
         for system, seconds in time_detection(trial, clusters, first, loses_power=False).items():
             trial.record(system, 'crash', seconds * 1000)
-        for system, seconds in time_detection(trial, clusters, second, loses_power=True).items():
+        for system, seconds in time_detection(trial, losing_power, second, loses_power=True).items():
             trial.record(system, 'power-loss', seconds)
         print(f'finished round {number + 1}', flush=True)

@@ -11,7 +11,7 @@ MINUTES = 3
 SECTION = 'benchmarks.md#dns'
 SYSTEMS = {'Paceline': ['launcher'], 'Knot': [], 'Consul': []}
 METRICS = {
-    'full-cpu': Metric('CPU time per query under full load', 'µs', 'CPU time per DNS query under full load'),
+    'full-cpu': Metric('CPU time per query under full load', 'µs'),
     'light-cpu': Metric('CPU time per query at 2,000 queries per second', 'µs'),
     'light-latency': Metric('Mean latency at 2,000 queries per second', 'µs'),
 }

@@ -15,7 +15,7 @@ METRICS = {
     'loopback-half': Metric('Half of the members, on loopback', 'ms'),
     'loopback-all': Metric('All members, on loopback', 'ms'),
     'delay-half': Metric('Half of the members, with a 20 ms round trip', 'ms'),
-    'delay-all': Metric('All members, with a 20 ms round trip', 'ms', 'A change reaches 60 members, with a 20 ms round trip'),
+    'delay-all': Metric('All members, with a 20 ms round trip', 'ms', 'A change reaches 60 members, with default settings and a 20 ms round trip'),
 }
 CHART = ['loopback-all', 'delay-all']
 

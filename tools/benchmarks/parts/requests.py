@@ -6,11 +6,12 @@ from statistics import mean
 
 from harness.cluster import JAVA
 from harness.programs import ALTERNATIVES, CONSUL, ROOT
-from harness.results import Metric
+from harness.results import Metric, variant
 
-MINUTES = 30
+MINUTES = 58
 SECTION = 'failed-calls.md#random-faults'
-SYSTEMS = {'Paceline': [], 'Consul': ['spring-consul'], 'HAProxy': ['spring']}
+SYSTEMS = {'Paceline tuned': [], 'Eureka defaults': ['spring-eureka', 'eureka-server'], 'Eureka tuned': ['spring-eureka', 'eureka-server'],
+           'Consul tuned': ['spring-consul'], 'HAProxy tuned': ['spring']}
 FAULTS = {
     'shutdown': 'Graceful shutdown',
     'crash': 'Crash',
@@ -22,7 +23,7 @@ FAULTS = {
     'none': 'No fault',
 }
 METRICS = {
-    'any': Metric('Any fault', 'failures', 'Failed requests per fault, at 200 requests per second (mean)', mean),
+    'any': Metric('Any fault', 'failures', 'Failed POSTs per 5 s fault, at 200 requests per second to eight instances (mean)', mean),
     **{key: Metric(title, 'failures', average=mean) for key, title in FAULTS.items()},
     'duplicates': Metric('Duplicate executions', 'total'),
     'idle-checks': Metric('Health checks while idle', 'per second'),
@@ -34,9 +35,10 @@ CHART = ['any', 'hang', 'several']
 def run_calls_benchmark(trial, *options):
     target = ROOT / 'tools/calls-benchmark/target'
     for system in trial.systems:
+        constant = system.removesuffix(' tuned').replace(' ', '_')  # of the SystemUnderTest enum
         trial.record_output(system, [
             *JAVA, '-Xmx256m', '-cp', f'{target}/classes:{(target / "cp.txt").read_text().strip()}', 'io.paceline.benchmarks.calls.CallsBenchmark',
-            f'--system={system}', f'--logs={trial.folder / system}', f'--alternatives={ALTERNATIVES}', f'--consul={CONSUL}', *options])
+            f'--system={constant}', f'--logs={trial.folder / variant(system)}', f'--alternatives={ALTERNATIVES}', f'--consul={CONSUL}', *options])
         trial.save()
         print(f'finished {system}', flush=True)
 

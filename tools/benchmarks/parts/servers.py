@@ -3,6 +3,7 @@
 Each kind of client has its own datacenter. The datacenters run at once, so that they are measured under the same conditions.
 """
 import time
+from statistics import mean
 
 from harness import agents
 from harness.cluster import JAVA
@@ -11,14 +12,14 @@ from harness.report import BASELINE
 from harness.results import Metric
 from harness.trial import await_true
 
-DIRECT, PROXIED, AGENTS = 'Paceline', 'Paceline behind HAProxy', 'Consul agents'
+DIRECT, PROXIED, WATCHING, AGENTS = 'Paceline', 'Paceline behind HAProxy', 'Paceline behind HAProxy with 64 watches', 'Consul agents'
 
 MINUTES = 5
 SECTION = 'benchmarks.md#load-on-the-consul-servers'
-SYSTEMS = {DIRECT: [], PROXIED: [], AGENTS: [], BASELINE: []}
+SYSTEMS = {DIRECT: [], PROXIED: [], WATCHING: [], AGENTS: [], BASELINE: []}
 METRICS = {
-    'idle': Metric('Server CPU time while idle', 'ms/s'),
-    'changing': Metric('Server CPU time with a change every 3 s', 'ms/s', 'CPU load on the Consul servers while the catalog changes'),
+    'idle': Metric('Added server CPU time while idle', 'ms/s', average=mean),
+    'changing': Metric('Added server CPU time with a change every 3 s', 'ms/s', average=mean),
 }
 CHART = list(METRICS)
 
@@ -38,8 +39,8 @@ class Datacenter:
         self.trial, self.system, self.network = trial, system, network
         self.ips = [f'{network}.0.{n + 1}' for n in range(trial.size(3, 1))]
         self.client_output = []
-        # The simulated hosts share one source address, so direct connections need a higher limit than Consul's default of 200.
-        limit = f'-hcl=limits{{http_max_conns_per_client={4000 if system == DIRECT else 200}}}'
+        # The simulated hosts share one source address, so blocking queries need a higher limit than Consul's default of 200.
+        limit = f'-hcl=limits{{http_max_conns_per_client={4000 if system in (DIRECT, WATCHING) else 200}}}'
         self.servers = [self._start_consul(ip, '-server', f'-bootstrap-expect={len(self.ips)}', limit) for ip in self.ips]
 
     def _start_consul(self, ip, *options):
@@ -75,11 +76,12 @@ class Datacenter:
     def start_clients(self, hosts):
         if self.system == AGENTS:
             kind, endpoints = 'consul', self._start_agents(hosts)
-        elif self.system == PROXIED:
+        elif self.system in (PROXIED, WATCHING):
             kind, endpoints = 'paceline', [self._start_proxy()] * hosts
         else:
             kind, endpoints = 'paceline', [','.join(f'{ip}:8500' for ip in self.ips)] * hosts
-        command = [*JAVA, '-cp', CLASS_PATH, 'io.paceline.benchmarks.consul.CatalogReaders', kind, WATCHES_PER_HOST, *endpoints]
+        options = ['-DmaxWatches=64'] if self.system == WATCHING else []
+        command = [*JAVA, *options, '-cp', CLASS_PATH, 'io.paceline.benchmarks.consul.CatalogReaders', kind, WATCHES_PER_HOST, *endpoints]
         self.trial.start(f'clients-{self.network}', command, self.client_output.append)
         await_true(f'the watches of {self.system}', lambda: 'ready' in self.client_output)
 

@@ -7,16 +7,18 @@ from harness.programs import JAR, consul_agent, paceline_agent, serf_agent
 from harness.results import Metric
 from harness.trial import await_true
 
-MINUTES = 2
+WITH_ARCHIVE = 'Paceline jar with class archive'
+
+MINUTES = 3
 SECTION = 'benchmarks.md#footprint'
-SYSTEMS = {'Paceline': ['launcher'], 'Paceline plain jar': ['launcher'], 'Consul': ['launcher'], 'Serf': ['launcher']}
+SYSTEMS = dict.fromkeys(['Paceline packaged', 'Paceline plain jar', WITH_ARCHIVE, 'Consul', 'Serf'], ['launcher'])
 METRICS = {
-    'response': Metric('Time to the first response', 'ms', 'Agent startup'),
-    'lookup': Metric('Time to the first successful lookup', 'ms'),
-    'resident': Metric('Resident memory', 'MiB'),
+    'response': Metric('Time to the first response', 'ms'),
+    'lookup': Metric('Time to the first successful lookup', 'ms', 'An agent starts and answers its first lookup'),
+    'resident': Metric('Resident memory', 'MiB', 'Resident memory of an agent in a small cluster'),
     'private': Metric('Private memory', 'MiB'),
 }
-CHART = ['response', 'private']
+CHART = ['lookup', 'resident']
 
 GOSSIP_SEED, CONSUL_SERVER = '127.0.1.1', '127.0.1.2'
 
@@ -26,10 +28,29 @@ def accepts_rpc(ip):
         return True
 
 
+def jar_agent(ip, *jvm_options):
+    return paceline_agent(ip, f'--join={GOSSIP_SEED}', program=('java', *jvm_options, '-jar', JAR))
+
+
+def archive(trial):
+    return trial.scratch / 'paceline.jsa'
+
+
+def create_archive(trial, ip):
+    process = trial.start('archive', jar_agent(ip, f'-XX:ArchiveClassesAtExit={archive(trial)}'))
+    await_true('the first lookup of the training run', lambda: agents.resolves(ip, 0))
+    process.terminate()
+    process.wait()
+    # The JVM would silently start without a missing archive.
+    if not archive(trial).exists():
+        raise RuntimeError(f'the JVM wrote no class archive; see {process.log}')
+
+
 def time_start(trial, system, ip):
     command = {
-        'Paceline': paceline_agent(ip, f'--join={GOSSIP_SEED}'),
-        'Paceline plain jar': paceline_agent(ip, f'--join={GOSSIP_SEED}', program=('java', '-jar', JAR)),
+        'Paceline packaged': paceline_agent(ip, f'--join={GOSSIP_SEED}'),
+        'Paceline plain jar': jar_agent(ip),
+        WITH_ARCHIVE: jar_agent(ip, f'-XX:SharedArchiveFile={archive(trial)}'),
         'Consul': consul_agent(ip, f'-retry-join={CONSUL_SERVER}', f'-data-dir={trial.scratch / ip}'),
         'Serf': serf_agent(ip, GOSSIP_SEED),
     }[system]
@@ -48,6 +69,8 @@ def time_start(trial, system, ip):
 def measure(trial):
     agents.start_with_services(trial, 'paceline', GOSSIP_SEED)
     agents.start_with_services(trial, 'consul', CONSUL_SERVER)
+    if WITH_ARCHIVE in trial.systems:
+        create_archive(trial, '127.0.1.3')
     running = {}
     for _ in range(trial.size(10, 2)):
         for number, system in enumerate(trial.systems, 1):

@@ -6,9 +6,10 @@ import static java.util.stream.Collectors.joining;
 
 import io.paceline.Paceline;
 import io.paceline.catalog.CatalogEvent;
-import io.paceline.catalog.HealthStatus;
-import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.gossip.GossipNode;
+import io.paceline.gossip.cluster.Member;
+import io.paceline.gossip.cluster.MemberStatus;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -16,13 +17,12 @@ import java.util.Map;
 import java.util.Scanner;
 
 /**
- * Runs embedded members for the membership benchmarks. All members register a shared service and
- * report its instances as their view of the cluster. To measure propagation, a member registers a
- * new instance and each member reports when it sees it. See {@code harness/cluster.py} for the
- * arguments and the input and output formats.
+ * Runs embedded members for the membership benchmarks. Each member registers a service, as an
+ * application would, and reports its member list after every membership event. To measure
+ * propagation, a member registers a new instance and each member reports when it sees it. See
+ * {@code harness/cluster.py} for the arguments and the input and output formats.
  */
 public final class PacelineMember {
-  private static final String MEMBERS = "members";
   private static final String CHANGES = "changes";
 
   private PacelineMember() {}
@@ -46,9 +46,10 @@ public final class PacelineMember {
             .allowUnencrypted(true)
             .join(seeds)
             .start();
-    member.catalog().watch(MEMBERS, event -> printView(name, member));
+    GossipNode node = member.gossip().orElseThrow();
+    node.listen(event -> printView(name, node));
     member.catalog().watch(CHANGES, event -> printChange(name, event));
-    member.register(instance(MEMBERS, name));
+    member.register(instance("app", name));
     return member;
   }
 
@@ -56,12 +57,12 @@ public final class PacelineMember {
     return ServiceInstance.builder(service).id(id).port(80).build();
   }
 
-  private static void printView(String name, Paceline member) {
+  private static void printView(String name, GossipNode node) {
     System.out.println(
-        member.catalog().lookup(MEMBERS).entries().stream()
-            .map(ServiceEntry::instance)
-            .filter(instance -> instance.health() != HealthStatus.CRITICAL)
-            .map(ServiceInstance::id)
+        node.members().stream()
+            .filter(member -> member.status() == MemberStatus.ALIVE)
+            .map(Member::address)
+            .map(address -> address.getHostString() + ":" + address.getPort())
             .collect(joining(" ", "view " + name + " ", "")));
   }
 

@@ -27,12 +27,14 @@ final class Installation {
   }
 
   /**
-   * Returns a class path with the applications and another system's libraries, but not Paceline.
+   * Returns a class path with the applications and another system's programs and libraries, but not
+   * Paceline.
    */
   String classPath(String name) throws IOException {
     return String.join(
         File.pathSeparator,
         applications().toString(),
+        alternatives.toString(),
         Files.readString(alternatives.resolve(name + ".txt")).strip());
   }
 }

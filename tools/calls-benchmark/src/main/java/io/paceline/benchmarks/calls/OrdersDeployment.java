@@ -27,6 +27,7 @@ final class OrdersDeployment {
 
   private static final int FIRST_PORT = 8081;
   private static final int PROXY_PORT = 8000;
+  private static final int EUREKA_PORT = 8761;
 
   private static final String HAPROXY =
       """
@@ -163,9 +164,21 @@ final class OrdersDeployment {
                       "-client=" + registryHost.address(),
                       "-hcl=disable_update_check=true connect{enabled=false}"))
               .awaitOutput("New leader elected");
+      case EUREKA, EUREKA_DEFAULTS ->
+          start(registryHost, java(eurekaServer())).awaitOutput("Started Eureka Server");
       case HAPROXY -> start(callerHost, command("haproxy", "-db", "-f", writeProxyConfig()));
       case PACELINE -> {} // Paceline has no server
     }
+  }
+
+  /** Returns the arguments for a standalone server, which has no peers to replicate to. */
+  private List<String> eurekaServer() throws IOException {
+    return command(
+        List.of("-cp", programs.classPath("eureka-server"), "EurekaServer"),
+        List.of("--server.port=" + EUREKA_PORT, "--eureka.instance.hostname=localhost"),
+        "--eureka.client.register-with-eureka=false",
+        "--eureka.client.fetch-registry=false",
+        tuning());
   }
 
   private ChildProcess start(Host host, List<String> command) throws IOException {
@@ -184,6 +197,7 @@ final class OrdersDeployment {
   private String classPath() throws IOException {
     return switch (system) {
       case CONSUL -> programs.classPath("spring-consul");
+      case EUREKA, EUREKA_DEFAULTS -> programs.classPath("spring-eureka");
       case HAPROXY -> programs.classPath("spring");
       case PACELINE -> Installation.OWN_CLASS_PATH;
     };
@@ -199,6 +213,11 @@ final class OrdersDeployment {
                   "--spring.cloud.consul.host=" + registry,
                   "--spring.cloud.consul.discovery.hostname=" + host.address(),
                   "--spring.cloud.consul.discovery.query-passing=true");
+          case EUREKA, EUREKA_DEFAULTS ->
+              List.of(
+                  "--eureka.client.service-url.defaultZone=http://%s:%d/eureka/"
+                      .formatted(registry, EUREKA_PORT),
+                  "--eureka.instance.hostname=" + host.address());
           case HAPROXY ->
               List.of(
                   "--spring.cloud.discovery.client.simple.instances.orders[0].uri=http://127.0.0.1:"

@@ -11,7 +11,9 @@ import java.util.Objects;
 @SuppressWarnings("ImmutableEnumChecker") // List.of returns an immutable list
 enum SystemUnderTest {
   PACELINE("paceline.properties"),
-  CONSUL("consul.properties"),
+  EUREKA_DEFAULTS,
+  EUREKA("eureka.properties", "loadbalancer.properties"),
+  CONSUL("consul.properties", "loadbalancer.properties"),
   HAPROXY("haproxy.cfg", "haproxy.properties");
 
   private final List<String> tuningFiles;
