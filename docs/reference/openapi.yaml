@@ -632,7 +632,7 @@ components:
 
     Instance:
       type: object
-      required: [Service, ID, Node, Address, Port, Transport, Tags, Attributes, Meta, Status, Suspect]
+      required: [Service, ID, Node, Address, Port, Transport, Tags, Meta, Status, Suspect]
       properties:
         Service: {type: string, description: The name of the service.}
         ID: {type: string, description: Unique among the instances of the node.}
@@ -641,10 +641,6 @@ components:
         Port: {type: integer, minimum: 0, maximum: 65535}
         Transport: {type: string, enum: [tcp, udp]}
         Tags: {type: array, items: {type: string}}
-        Attributes:
-          type: object
-          description: The attributes of the DNS TXT record. `null` is an attribute without a value.
-          additionalProperties: {type: [string, 'null']}
         Meta: {type: object, additionalProperties: {type: string}}
         Status: {type: string, enum: [passing, warning, critical], description: The health of the instance.}
         Suspect: {type: boolean, description: Whether the member that owns the instance is suspected to have failed.}

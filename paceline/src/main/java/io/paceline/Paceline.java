@@ -460,9 +460,12 @@ public final class Paceline implements AutoCloseable {
       return set(Settings.DNS_RECORD_LIMIT, count);
     }
 
-    /** Sets whether a service's TXT records include its tags and metadata. Default: false. */
-    public Builder dnsTxtTagsAndMeta(boolean on) {
-      return set(Settings.DNS_TXT_TAGS_AND_META, on);
+    /**
+     * Sets the metadata keys that TXT records include, over DNS and multicast DNS. A pattern that
+     * ends in {@code *} never matches a key that suggests a secret. Default: {@code *}.
+     */
+    public Builder dnsTxtKeys(String... patterns) {
+      return set(Settings.DNS_TXT_KEYS, List.of(patterns));
     }
 
     /**

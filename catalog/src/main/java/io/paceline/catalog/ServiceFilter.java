@@ -40,11 +40,10 @@ public final class ServiceFilter {
         List.of("zone", zone), entry -> entry.instance().zone().orElse("").equals(zone));
   }
 
-  /** Returns a filter for instances whose TXT attribute has the given value. */
-  public static Predicate<ServiceEntry> attribute(String key, String value) {
+  /** Returns a filter for instances whose metadata has this key and value. Case matters. */
+  public static Predicate<ServiceEntry> meta(String key, String value) {
     return new Filter(
-        List.of("attribute", key, value),
-        entry -> entry.instance().attributes().text(key).filter(value::equals).isPresent());
+        List.of("meta", key, value), entry -> value.equals(entry.instance().meta().get(key)));
   }
 
   /** A predicate with value equality based on {@code definition}. */

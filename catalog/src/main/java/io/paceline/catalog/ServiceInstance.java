@@ -31,7 +31,6 @@ public abstract class ServiceInstance {
         .setTransport(Transport.TCP)
         .setTags(List.of())
         .setEnableTagOverride(false)
-        .setAttributes(TxtAttributes.NONE)
         .setMeta(Map.of())
         .setWeights(Weights.DEFAULT)
         .setWarmUp(Duration.ZERO)
@@ -77,12 +76,9 @@ public abstract class ServiceInstance {
    */
   public abstract boolean enableTagOverride();
 
-  /** Returns the contents of the instance's TXT record (RFC 6763 section 6). */
-  public abstract TxtAttributes attributes();
-
   /**
-   * Returns the key-value metadata (service meta in Consul). It is not exposed through DNS by
-   * default.
+   * Returns the key-value metadata (service meta in Consul), in the order given. DNS publishes it
+   * in the instance's TXT record, except for keys that suggest a secret, such as {@code password}.
    */
   public abstract Map<String, String> meta();
 
@@ -133,8 +129,8 @@ public abstract class ServiceInstance {
   }
 
   /**
-   * Describes the instance. Metadata, attributes and checks are omitted, because they can be long
-   * and may hold secrets.
+   * Describes the instance. Metadata and checks are omitted, because they can be long and may hold
+   * secrets.
    */
   final String describe(String location, String flags) {
     return "%s %s%s (%s%s%s)"
@@ -233,17 +229,10 @@ public abstract class ServiceInstance {
       return setEnableTagOverride(value);
     }
 
-    /** Sets the contents of the TXT record. Default: none. */
-    public Builder attributes(TxtAttributes value) {
-      return setAttributes(value);
-    }
-
-    /** Sets the contents of the TXT record from a map of keys to text values. */
-    public Builder attributes(Map<String, String> value) {
-      return attributes(TxtAttributes.of(value));
-    }
-
-    /** Sets the key-value metadata. Default: none. */
+    /**
+     * Sets the key-value metadata, which any DNS client can read; see {@link
+     * ServiceInstance#meta()}. Default: none.
+     */
     public Builder meta(Map<String, String> value) {
       return setMeta(OrderedMap.copyOf(value));
     }
@@ -339,8 +328,6 @@ public abstract class ServiceInstance {
     abstract Builder setTags(List<String> value);
 
     abstract Builder setEnableTagOverride(boolean value);
-
-    abstract Builder setAttributes(TxtAttributes value);
 
     abstract Builder setMeta(Map<String, String> value);
 

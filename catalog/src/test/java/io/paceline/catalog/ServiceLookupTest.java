@@ -45,10 +45,10 @@ class ServiceLookupTest {
   }
 
   @Test
-  void filters_are_by_tag_health_zone_and_attribute() {
-    put("a", b -> b.tags("v1", "Blue").zone("eu-1").attributes(Map.of("path", "/x")));
+  void filters_are_by_tag_health_zone_and_meta() {
+    put("a", b -> b.tags("v1", "Blue").zone("eu-1").meta(Map.of("path", "/x")));
     put("b", b -> b.tags("v2").zone("eu-2").checks(List.of(in(HealthStatus.WARNING))));
-    put("c", b -> b.checks(List.of(in(HealthStatus.CRITICAL))).attributes(flag("path")));
+    put("c", b -> b.checks(List.of(in(HealthStatus.CRITICAL))).meta(Map.of("path", "")));
     assertThat(found(ServiceFilter.tag("blue"))).containsExactly("a");
     assertThat(found(ServiceFilter.tag("blu"))).isEmpty();
     assertThat(found(ServiceFilter.atLeast(HealthStatus.PASSING))).containsExactly("a");
@@ -56,8 +56,8 @@ class ServiceLookupTest {
     assertThat(found(ServiceFilter.atLeast(HealthStatus.CRITICAL))).containsExactly("a", "b", "c");
     assertThat(found(ServiceFilter.zone("eu-2"))).containsExactly("b");
     assertThat(found(ServiceFilter.zone(""))).as("of unknown zone").containsExactly("c");
-    assertThat(found(ServiceFilter.attribute("PATH", "/x"))).containsExactly("a");
-    assertThat(found(ServiceFilter.attribute("path", ""))).as("a key alone").isEmpty();
+    assertThat(found(ServiceFilter.meta("path", "/x"))).containsExactly("a");
+    assertThat(found(ServiceFilter.meta("PATH", "/x"))).isEmpty();
   }
 
   @Test
@@ -82,10 +82,6 @@ class ServiceLookupTest {
 
   private static CheckReport in(HealthStatus health) {
     return CheckReport.builder("c", health).name("").build();
-  }
-
-  private static TxtAttributes flag(String key) {
-    return TxtAttributes.of(List.of(TxtAttributes.Attribute.of(key)));
   }
 
   private List<String> found(Predicate<ServiceEntry> filter) {

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatNullPointerException;
 
-import io.paceline.catalog.TxtAttributes.Attribute;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -176,9 +175,7 @@ class ServiceValuesTest {
             Weights.of(2, 1),
             HostAndPort.of("a", 1),
             HostAndPort.of("a", 2),
-            HostAndPort.of("b", 1),
-            Attribute.of("k"),
-            Attribute.of("k", Bytes.EMPTY));
+            HostAndPort.of("b", 1));
     return Stream.of(instances(), nodes(), checks(), others).flatMap(List::stream).toList();
   }
 
@@ -195,7 +192,6 @@ class ServiceValuesTest {
             web().transport(Transport.UDP),
             web().tags("x"),
             web().enableTagOverride(true),
-            web().attributes(Map.of("k", "v")),
             web().meta(Map.of("k", "v")),
             web().weights(Weights.of(2, 1)),
             web().zone("x"),

@@ -150,11 +150,10 @@ class ConsulInteropTest {
         service("a").toBuilder()
             .address("127.0.0.7")
             .tags("v2", "blue")
-            .meta(Map.of("version", "2"))
+            .meta(Map.of("version", "2", "management.port", "8081"))
             .weights(Weights.of(10, 3))
             .taggedAddresses(Map.of("wan", HostAndPort.of("198.18.0.1", 80)))
             .enableTagOverride(true)
-            .attributes(Map.of("path", "/x"))
             .zone("z1")
             .checks(List.of(check))
             .build();

@@ -62,7 +62,7 @@ public abstract class DnsConfig {
         .serviceTtls(Map.of())
         .negativeTtl(Duration.ZERO)
         .onlyPassing(false)
-        .txtTagsAndMeta(false)
+        .txtKeys(List.of("*"))
         .recordLimit(100)
         .rateLimit(1_000)
         .recursors(List.of())
@@ -108,8 +108,8 @@ public abstract class DnsConfig {
   /** Returns whether instances in the warning state are omitted. */
   public abstract boolean onlyPassing();
 
-  /** Returns whether a service's TXT records include tags and metadata. */
-  public abstract boolean txtTagsAndMeta();
+  /** Returns the patterns of the metadata keys that TXT records include. */
+  public abstract List<String> txtKeys();
 
   /**
    * Returns the maximum number of records per type in a response, or 0 for no limit. See {@link
@@ -176,6 +176,8 @@ public abstract class DnsConfig {
     requireTtl("node TTL", nodeTtl());
     requireTtl("negative TTL", negativeTtl());
     serviceTtls().forEach((name, ttl) -> requireTtl("TTL of service " + name, ttl));
+
+    txtKeys().forEach(pattern -> Names.requirePattern("TXT key", pattern));
 
     int count = recursors().size();
     Arguments.require(count <= RECURSORS_MAX, "recursors", count, "be at most " + RECURSORS_MAX);
@@ -309,10 +311,11 @@ public abstract class DnsConfig {
     public abstract Builder onlyPassing(boolean value);
 
     /**
-     * Sets whether a service's TXT records include instance tags and metadata. Enabling this
-     * exposes them to any client that can reach the server. Default: false.
+     * Sets the keys of an instance's metadata that its TXT record includes. Any client that reaches
+     * the server can read them. A pattern that ends in {@code *} matches all keys with that prefix,
+     * except those that suggest a secret, such as {@code user.password}. Default: {@code *}.
      */
-    public abstract Builder txtTagsAndMeta(boolean value);
+    public abstract Builder txtKeys(List<String> value);
 
     /**
      * Limits the number of records per type in a response; 0 means no limit. If there are more
@@ -358,6 +361,7 @@ public abstract class DnsConfig {
               .alternativeDomains(zones(given.alternativeDomains()))
               .reverseZones(zones(given.reverseZones()))
               .serviceTtls(Collections.unmodifiableMap(ttls))
+              .txtKeys(List.copyOf(given.txtKeys()))
               .recursors(List.copyOf(given.recursors()))
               .autoBuild();
       config.requireValid();

@@ -23,7 +23,11 @@ public abstract class MdnsConfig {
 
   /** Returns a builder that has no links yet, and neither publishes nor imports anything. */
   public static Builder builder() {
-    return new AutoValue_MdnsConfig.Builder().links(List.of()).publish(List.of()).browse(List.of());
+    return new AutoValue_MdnsConfig.Builder()
+        .links(List.of())
+        .publish(List.of())
+        .browse(List.of())
+        .txtKeys(List.of("*"));
   }
 
   /** Returns one address of each interface to publish on. */
@@ -31,6 +35,9 @@ public abstract class MdnsConfig {
 
   /** Returns the services whose local instances are published. */
   public abstract List<String> publish();
+
+  /** Returns the patterns of the metadata keys that TXT records include. */
+  public abstract List<String> txtKeys();
 
   /** Returns the service types to import, in lowercase. */
   public abstract List<String> browse();
@@ -83,6 +90,12 @@ public abstract class MdnsConfig {
       return setPublish(List.copyOf(services));
     }
 
+    /** Sets the metadata keys to publish, as {@link DnsConfig.Builder#txtKeys} does. */
+    public Builder txtKeys(List<String> patterns) {
+      patterns.forEach(pattern -> Names.requirePattern("TXT key", pattern));
+      return setTxtKeys(List.copyOf(patterns));
+    }
+
     /** Sets the service types to import, such as {@code _ipp._tcp}. Default: none. */
     public Builder browse(List<String> types) {
       List<String> lowercase = types.stream().map(Names::lowerCase).distinct().toList();
@@ -104,6 +117,8 @@ public abstract class MdnsConfig {
     abstract Builder setLinks(List<InetAddress> value);
 
     abstract Builder setPublish(List<String> value);
+
+    abstract Builder setTxtKeys(List<String> value);
 
     abstract Builder setBrowse(List<String> value);
 

@@ -14,7 +14,6 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -33,7 +32,7 @@ class DigTest {
             .address("10.0.0.5")
             .port(8080)
             .tags("v2")
-            .attributes(new TreeMap<>(Map.of("path", "/", InstanceName.ATTRIBUTE, "Front Door"))));
+            .meta(Map.of("path", "/", InstanceName.META, "Front Door")));
     DnsConfig config =
         DnsConfig.builder()
             .bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
@@ -100,8 +99,7 @@ class DigTest {
             "B\\@n1._web._tcp.svc.example.",
             "D\\@n3._web._tcp.svc.example.",
             "Front\\032Door._web._tcp.svc.example.");
-    assertThat(lines("Front\\032Door._web._tcp.svc.example", "TXT"))
-        .containsExactly("\"dnssd.name=Front Door\" \"path=/\"");
+    assertThat(lines("Front\\032Door._web._tcp.svc.example", "TXT")).containsExactly("\"path=/\"");
     assertThat(lines("Front\\032Door._web._tcp.svc.example", "SRV"))
         .containsExactly("0 1 8080 0a000005.addr.dc1.svc.example.");
   }

@@ -21,7 +21,7 @@ public final class DnsExample {
     try (InMemoryCatalog catalog = InMemoryCatalog.create();
         DnsServer server = DnsServer.start(config, catalog)) {
       catalog.register(
-          ServiceInstance.builder("web").port(8080).attributes(Map.of("path", "/cart")).build());
+          ServiceInstance.builder("web").port(8080).meta(Map.of("path", "/cart")).build());
 
       for (int type : List.of(Type.PTR, Type.SRV, Type.TXT)) {
         Lookup lookup = new Lookup("_web._tcp.service.consul.", type); // dnsjava's client

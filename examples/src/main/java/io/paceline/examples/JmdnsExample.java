@@ -42,7 +42,7 @@ public final class JmdnsExample {
             MdnsBridge.start(config, catalog.node().name(), catalog, catalog.registry())) {
       // Paceline publishes a web service, and JmDNS discovers it.
       catalog.register(
-          ServiceInstance.builder("web").port(8080).attributes(Map.of("path", "/cart")).build());
+          ServiceInstance.builder("web").port(8080).meta(Map.of("path", "/cart")).build());
       ServiceInfo web = discover(jmdns, "_web._tcp.local.");
       System.out.println("Paceline published " + String.join(", ", bridge.published()));
       System.out.println("JmDNS discovered " + web.getName() + " at " + web.getURLs()[0]);
@@ -59,7 +59,7 @@ public final class JmdnsExample {
     }
   }
 
-  /** Returns the first instance of a type whose IPv4 address and attributes have arrived. */
+  /** Returns the first instance of a type whose IPv4 address and TXT record have arrived. */
   private static ServiceInfo discover(JmDNS jmdns, String type) throws Exception {
     CompletableFuture<ServiceInfo> first = new CompletableFuture<>();
     jmdns.addServiceListener(

@@ -9,7 +9,7 @@ public class Web {
   public static void main(String[] args) throws Exception {
     Paceline paceline = Paceline.builder().node("app").join("localhost").start();
     paceline.register(
-        ServiceInstance.builder("web").port(8081).attributes(Map.of("path", "/v2")).build());
+        ServiceInstance.builder("web").port(8081).meta(Map.of("path", "/v2")).build());
     Thread.currentThread().join(); // your server would run here
   }
 }

@@ -13,8 +13,8 @@ import org.springframework.cloud.client.DefaultServiceInstance;
 /**
  * A catalog instance converted to Spring Cloud's representation.
  *
- * <p>The metadata map contains the instance's metadata, its TXT attributes, and three keys for
- * Spring Cloud LoadBalancer: {@code zone}, {@code weight} and {@code secure}.
+ * <p>The metadata map contains the instance's metadata, and three keys for Spring Cloud
+ * LoadBalancer: {@code zone}, {@code weight} and {@code secure}.
  */
 final class PacelineServiceInstance {
   static final String ZONE = "zone";
@@ -46,12 +46,7 @@ final class PacelineServiceInstance {
   }
 
   private static Map<String, String> metadata(ServiceInstance instance) {
-    Map<String, String> metadata = new LinkedHashMap<>();
-    instance
-        .attributes()
-        .entries()
-        .forEach(a -> metadata.put(a.key(), instance.attributes().text(a.key()).orElse("")));
-    metadata.putAll(instance.meta());
+    Map<String, String> metadata = new LinkedHashMap<>(instance.meta());
     instance.zone().ifPresent(zone -> metadata.put(ZONE, zone));
     metadata.put(WEIGHT, Integer.toString(weight(instance)));
     return Collections.unmodifiableMap(metadata);

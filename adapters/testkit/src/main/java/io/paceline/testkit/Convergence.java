@@ -29,7 +29,6 @@ final class Convergence {
               "draining", instance -> instance.drainingUntil().isPresent(),
               "tags", ServiceInstance::tags,
               "meta", ServiceInstance::meta,
-              "attributes", ServiceInstance::attributes,
               "weights", ServiceInstance::weights,
               "zone", instance -> instance.zone().orElse("(none)")));
 

@@ -20,7 +20,7 @@ final class DemoApplication implements AutoCloseable {
     paceline.register(
         ServiceInstance.builder("web")
             .port(Integer.parseInt(args[2]))
-            .attributes(Map.of("path", args[3]))
+            .meta(Map.of("path", args[3]))
             .build());
     System.out.println(args[0] + " is up: a Java application with the library");
     Thread.currentThread().join(); // until it is killed

@@ -63,9 +63,9 @@ final class Peer implements AutoCloseable {
     send("{\"Name\":\"" + service + "\",\"Port\":" + port + "}");
   }
 
-  /** Registers a service with a path attribute, like {@code --attr path=…}. */
+  /** Registers a service with a path in its metadata, like {@code --meta path=…}. */
   void register(String service, int port, String path) throws IOException {
-    String json = "{\"Name\":\"%s\",\"Port\":%s,\"Attributes\":{\"path\":\"%s\"}}";
+    String json = "{\"Name\":\"%s\",\"Port\":%s,\"Meta\":{\"path\":\"%s\"}}";
     send(json.formatted(service, port, path));
   }
 

@@ -11,7 +11,6 @@ import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Transport;
-import io.paceline.catalog.TxtAttributes;
 import io.paceline.catalog.Weights;
 import io.paceline.catalog.internal.footprint.HeapSize;
 import io.paceline.catalog.internal.footprint.SharedParts;
@@ -260,7 +259,6 @@ final class InstancePropertiesTest {
       case "Instant" -> Instant.ofEpochMilli(1_800_000_000_000L + number);
       case "Transport" -> Transport.UDP;
       case "Weights" -> Weights.of(7, 3);
-      case "TxtAttributes" -> TxtAttributes.of(Map.of("path", "/a=b"));
       case "NodeEntry" -> NodeEntry.builder(name, "10.0.0.2", "dc1").build();
       case "List<String>" -> List.of(name, "second");
       case "List<CheckReport>" ->

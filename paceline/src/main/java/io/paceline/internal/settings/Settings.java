@@ -263,10 +263,22 @@ public final class Settings {
           .byDefault("100")
           .sets((to, count) -> to.dns.recordLimit(count));
 
-  public static final Setting<Boolean> DNS_TXT_TAGS_AND_META =
-      dns("dns-txt-tags-and-meta", SWITCH, "add a service's tags and metadata to its TXT records")
-          .details("Every DNS client can then read them, without a token.")
-          .sets((to, on) -> to.dns.txtTagsAndMeta(on));
+  public static final Setting<List<String>> DNS_TXT_KEYS =
+      add(
+              DNS.section(),
+              "dns-txt-keys",
+              list("KEY"),
+              "metadata keys to publish in TXT records, over DNS and multicast DNS")
+          .details(
+              "KEY is a key, a prefix such as 'app-*', or '*'. A wildcard never matches a key"
+                  + " that suggests a secret. To publish nothing, name an unused key, such as"
+                  + " 'none'.")
+          .byDefault("*")
+          .sets(
+              (to, keys) -> {
+                to.dns.txtKeys(keys);
+                to.mdns.txtKeys(keys);
+              });
 
   public static final Setting<Boolean> DNS_NEAR =
       dns("dns-near", SWITCH, "answer with the instances that are nearest to the client")

@@ -12,7 +12,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -30,7 +29,7 @@ final class PodAnnotations {
   private static final String SHARED = PREFIX + "shared";
   private static final String ADDRESS = PREFIX + "address";
   private static final String TAGS = PREFIX + "tags";
-  private static final String ATTRIBUTE = PREFIX + "attribute-";
+  private static final String META = PREFIX + "meta-";
   private static final List<String> FIXED_KEYS = List.of(SERVICE, PORT, SHARED, ADDRESS, TAGS);
 
   /**
@@ -72,7 +71,7 @@ final class PodAnnotations {
   }
 
   /**
-   * Returns the name, port, transport, tags and attributes of one of the {@link #services}.
+   * Returns the name, port, transport, tags and metadata of one of the {@link #services}.
    *
    * @throws IllegalArgumentException if an annotation is invalid. The message names the annotation
    *     and the rule that it violates
@@ -85,12 +84,12 @@ final class PodAnnotations {
         ServiceInstance.builder(name)
             .port(number(port))
             .transport("UDP".equals(port.protocol()) ? Transport.UDP : Transport.TCP)
+            .tags(tags())
+            .meta(meta())
             .build();
-    instance = ifValid(TAGS, instance, builder -> builder.tags(tags()));
-    instance = ifValid(ATTRIBUTE + "KEY", instance, builder -> builder.attributes(attributes()));
     values.keySet().stream()
         .filter(other -> !FIXED_KEYS.contains(other))
-        .filter(other -> !other.startsWith(ATTRIBUTE) && !other.startsWith(FURTHER_SERVICE))
+        .filter(other -> !other.startsWith(META) && !other.startsWith(FURTHER_SERVICE))
         .findFirst()
         .ifPresent(unknown -> warnings.add(unknown + " is unknown, and is ignored"));
     return instance;
@@ -202,16 +201,6 @@ final class PodAnnotations {
     return containers.stream().flatMap(container -> container.ports().stream());
   }
 
-  private ServiceInstance ifValid(
-      String key, ServiceInstance instance, UnaryOperator<ServiceInstance.Builder> addition) {
-    try {
-      return addition.apply(instance.toBuilder()).build();
-    } catch (IllegalArgumentException e) {
-      warnings.add(key + " is ignored: " + e.getMessage());
-      return instance;
-    }
-  }
-
   private List<String> tags() {
     return Stream.of(values.getOrDefault(TAGS, "").split(","))
         .map(String::strip)
@@ -219,10 +208,16 @@ final class PodAnnotations {
         .toList();
   }
 
-  private Map<String, String> attributes() {
-    Map<String, String> attributes = new TreeMap<>();
-    suffixesOf(ATTRIBUTE).forEach(key -> attributes.put(key, values.get(ATTRIBUTE + key)));
-    return attributes;
+  private Map<String, String> meta() {
+    Map<String, String> meta = new TreeMap<>();
+    for (String key : suffixesOf(META)) {
+      if (PodService.RESERVED_KEYS.contains(key)) {
+        warnings.add(META + key + " is ignored: the agent sets this key");
+      } else {
+        meta.put(key, values.get(META + key));
+      }
+    }
+    return meta;
   }
 
   private List<String> suffixesOf(String prefix) {

@@ -54,6 +54,10 @@ record PodService(
   private static final String NODE = "k8s-node-name";
   private static final String NODE_ADDRESS = "k8s-node-address";
 
+  /** The metadata keys that identify a pod, which its annotations must not be able to forge. */
+  static final Set<String> RESERVED_KEYS =
+      Set.of(UID, NAMESPACE, NAME, NODE, NODE_ADDRESS, Origin.META);
+
   /** Returns a pod's services. A finished or evicted pod has none, since its IP may be reused. */
   static List<PodService> of(String node, PodResource resource) {
     String phase = resource.status.phase();
@@ -139,7 +143,7 @@ record PodService(
             .port(instance.port())
             .transport(instance.transport())
             .tags(instance.tags())
-            .attributes(instance.attributes())
+            .meta(instance.meta())
             .checks(instance.checks().stream().filter(CheckReport::isMaintenance).toList());
     instance.drainingUntil().ifPresent(description::drainingUntil);
     return description.build();
@@ -193,10 +197,9 @@ record PodService(
             .port(description.port())
             .transport(description.transport())
             .tags(description.tags())
-            .attributes(description.attributes())
             .address(addresses.get(0))
             .taggedAddresses(tagged)
-            .meta(meta())
+            .meta(meta(description))
             .putCheck(
                 CheckReport.builder(CHECK, ready ? HealthStatus.PASSING : HealthStatus.CRITICAL)
                     .name("Kubernetes readiness")
@@ -207,10 +210,9 @@ record PodService(
     return Origin.Kind.POD.mark(instance.build());
   }
 
-  private Map<String, String> meta() {
-    Map<String, String> meta =
-        new TreeMap<>(
-            Map.of(NAMESPACE, pod.namespace(), NAME, pod.name(), UID, pod.uid(), NODE, node));
+  private Map<String, String> meta(ServiceInstance description) {
+    Map<String, String> meta = new TreeMap<>(description.meta());
+    meta.putAll(Map.of(NAMESPACE, pod.namespace(), NAME, pod.name(), UID, pod.uid(), NODE, node));
     nodeAddress.ifPresent(address -> meta.put(NODE_ADDRESS, address));
     return meta;
   }

@@ -120,8 +120,7 @@ class HostilePodsTest {
         case 2 -> pod.annotate("port", any("9000", "0", "99999999999", ""));
         case 3 -> pod.annotate("address", any("node", "10.6.6.6"));
         case 4 -> pod.annotate("tags", any("db", ",,", "\n", "t".repeat(300), "t,".repeat(3000)));
-        case 5 ->
-            pod.annotate("attribute-" + any("k8s-namespace", Origin.META), any("default", ""));
+        case 5 -> pod.annotate("meta-" + any("k8s-namespace", Origin.META), any("default", ""));
         case 6 -> pod.metadata("deletionTimestamp", "2099-01-01T00:00:00Z");
         default -> pod.without("service");
       }

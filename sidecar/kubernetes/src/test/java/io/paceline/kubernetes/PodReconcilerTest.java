@@ -192,7 +192,7 @@ class PodReconcilerTest {
   void a_copy_from_the_catalog_has_the_same_instances_and_none_that_a_client_has_forged() {
     reconcile(
         web.addresses("fd00::1", "10.0.0.1").nodeAddress("192.0.2.1").annotate("tags", "v2"),
-        new TestPod("web-2", "web").ready(false).annotate("attribute-path", "/"));
+        new TestPod("web-2", "web").ready(false).annotate("meta-path", "/"));
     List<ServiceInstance> original = reconciler.instances();
     registry.register(Origin.unmarked(original.get(0)).toBuilder().id("forged").build()).join();
 

@@ -43,7 +43,7 @@ class PodServiceTest {
   @Test
   @Promise("H1")
   void annotations_describe_the_instance() {
-    pod.annotate("tags", "v2, canary,").annotate("attribute-path", "/shop");
+    pod.annotate("tags", "v2, canary,").annotate("meta-path", "/shop");
 
     ServiceInstance web = instance().orElseThrow();
 
@@ -52,7 +52,7 @@ class PodServiceTest {
     assertThat(web.address()).contains("10.0.0.1");
     assertThat(web.port()).isEqualTo(8080);
     assertThat(web.tags()).containsExactly("v2", "canary");
-    assertThat(web.attributes().text("path")).contains("/shop");
+    assertThat(web.meta()).containsEntry("path", "/shop");
     assertThat(web.health()).isEqualTo(HealthStatus.PASSING);
   }
 
@@ -146,12 +146,18 @@ class PodServiceTest {
   }
 
   @Test
-  void annotations_and_attributes_have_a_size_limit() {
-    pod.annotate("attribute-a", "x".repeat(300));
-    assertThat(problem(PodProblem.WARNING)).startsWith("paceline.io/attribute-");
-    assertThat(instance()).isPresent();
+  void annotations_cannot_set_the_meta_keys_that_identify_the_pod() {
+    pod.annotate("meta-k8s-namespace", "other").annotate("meta-path", "/");
 
-    pod.without("attribute-a").annotate("tags", "x".repeat(4096));
+    assertThat(problem(PodProblem.WARNING)).startsWith("paceline.io/meta-k8s-namespace is ignored");
+    assertThat(instance().orElseThrow().meta())
+        .containsEntry("k8s-namespace", "default")
+        .containsEntry("path", "/");
+  }
+
+  @Test
+  void annotations_have_a_size_limit() {
+    pod.annotate("tags", "x".repeat(4096));
     assertThat(invalid()).contains("at most 4096");
   }
 

@@ -1,11 +1,11 @@
 package io.paceline.sidecar.cli;
 
 import com.google.gson.JsonArray;
-import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
-import com.google.gson.JsonPrimitive;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -55,10 +55,10 @@ final class RegisterCommand implements Runnable {
   private List<String> tags = new ArrayList<>();
 
   @Option(
-      names = "--attr",
-      paramLabel = "KEY[=VALUE]",
-      description = "attribute for the DNS TXT record; may be repeated")
-  private List<String> attributes = new ArrayList<>();
+      names = "--meta",
+      paramLabel = "KEY=VALUE",
+      description = "metadata, which DNS publishes in the TXT record; may be repeated")
+  private Map<String, String> meta = new LinkedHashMap<>();
 
   @Option(
       names = "--check",
@@ -100,7 +100,9 @@ final class RegisterCommand implements Runnable {
     JsonArray tagArray = new JsonArray();
     tags.forEach(tagArray::add);
     body.add("Tags", tagArray);
-    body.add("Attributes", attributeObject());
+    JsonObject metaObject = new JsonObject();
+    meta.forEach(metaObject::addProperty);
+    body.add("Meta", metaObject);
     if (!check.isEmpty()) {
       body.add("Check", checkObject());
     }
@@ -120,20 +122,6 @@ final class RegisterCommand implements Runnable {
               "--check must begin with http://, https://, tcp:// or grpc://, not \"" + check + '"');
     }
     object.addProperty("Interval", CHECK_INTERVAL);
-    return object;
-  }
-
-  private JsonObject attributeObject() {
-    JsonObject object = new JsonObject();
-    for (String attribute : attributes) {
-      int equals = attribute.indexOf('=');
-      if (equals < 0) {
-        object.add(attribute, JsonNull.INSTANCE);
-      } else {
-        object.add(
-            attribute.substring(0, equals), new JsonPrimitive(attribute.substring(equals + 1)));
-      }
-    }
     return object;
   }
 }

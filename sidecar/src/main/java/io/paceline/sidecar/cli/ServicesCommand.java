@@ -1,12 +1,10 @@
 package io.paceline.sidecar.cli;
 
-import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import io.paceline.catalog.HostAndPort;
 import io.paceline.common.internal.validation.Names;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -75,7 +73,7 @@ final class ServicesCommand implements Runnable {
   }
 
   static String table(String json) {
-    Table table = new Table("SERVICE", "ID", "NODE", "ADDRESS", "STATUS", "TAGS", "ATTRIBUTES");
+    Table table = new Table("SERVICE", "ID", "NODE", "ADDRESS", "STATUS", "TAGS", "META");
     for (JsonObject instance : AgentJson.objects(json)) {
       table.row(
           instance.get("Service").getAsString(),
@@ -84,7 +82,7 @@ final class ServicesCommand implements Runnable {
           address(instance),
           status(instance),
           String.join(",", AgentJson.texts(instance, "Tags")),
-          attributes(instance.getAsJsonObject("Attributes")));
+          pairs(instance.getAsJsonObject("Meta")));
     }
     return table.toString();
   }
@@ -106,15 +104,9 @@ final class ServicesCommand implements Runnable {
         .toString();
   }
 
-  /**
-   * Formats attributes as in a TXT record, where an attribute without a value has no equals sign.
-   */
-  private static String attributes(JsonObject attributes) {
-    List<String> texts = new ArrayList<>();
-    for (Map.Entry<String, JsonElement> attribute : attributes.entrySet()) {
-      JsonElement value = attribute.getValue();
-      texts.add(attribute.getKey() + (value.isJsonNull() ? "" : "=" + value.getAsString()));
-    }
-    return String.join(",", texts);
+  private static String pairs(JsonObject meta) {
+    return meta.entrySet().stream()
+        .map(pair -> pair.getKey() + "=" + pair.getValue().getAsString())
+        .collect(Collectors.joining(","));
   }
 }

@@ -108,7 +108,6 @@ export function instance(data) {
     transport: data.Transport,
     tags: data.Tags,
     meta: data.Meta ?? {},
-    attributes: data.Attributes ?? {},
     status: data.Status === 'passing' ? restraint(data) : data.Status,
   };
 }
@@ -121,7 +120,6 @@ const lostInstance = ({ Service, ID, Node: node, Time }) => ({
   address: '',
   tags: [],
   meta: {},
-  attributes: {},
   status: 'lost',
   since: new Date(Time),
 });

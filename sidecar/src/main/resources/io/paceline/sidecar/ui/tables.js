@@ -118,7 +118,7 @@ export const instanceTable = (instances) =>
 export const servedTable = (instances) =>
   table('Instances on this member', [INSTANCE, SERVICE, STATUS, ADDRESS, TAGS], instances);
 
-const pairs = (all) => Object.entries(all).map(([key, value]) => (value === null ? key : `${key}=${value}`));
+const pairs = (all) => Object.entries(all).map(([key, value]) => `${key}=${value}`);
 
 /**
  * Renders the instances of one service.
@@ -136,7 +136,7 @@ export const serverTable = (instances, checks, weights) =>
       ADDRESS,
       {
         title: 'Tags and meta',
-        cell: (one) => tags([...one.tags, ...pairs(one.meta), ...pairs(one.attributes), ...weights(one)]),
+        cell: (one) => tags([...one.tags, ...pairs(one.meta), ...weights(one)]),
       },
       { title: 'Checks', cell: checks, class: 'checks' },
     ],

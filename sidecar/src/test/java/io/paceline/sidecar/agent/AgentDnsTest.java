@@ -28,21 +28,21 @@ import org.xbill.DNS.Type;
 class AgentDnsTest {
   private static final String WEB =
       """
-      {"Name": "web", "Port": 8080, "Attributes": {"path": "/cart"},
-       "Tags": ["v2"], "Meta": {"owner": "shop"}}
+      {"Name": "web", "Port": 8080, "Tags": ["v2"],
+       "Meta": {"path": "/cart", "user.password": "x", "owner": "shop"}}
       """;
 
   @Test
   @Promise("D1")
-  void txt_has_the_attributes_without_any_option() throws Exception {
+  void txt_has_the_meta_but_no_secret_without_any_option() throws Exception {
     assertThat(txtOfAgent(""))
-        .containsExactly("srv-target=n.node.dc1.consul.", "srv-port=8080", "path=/cart");
+        .containsExactly(
+            "srv-target=n.node.dc1.consul.", "srv-port=8080", "path=/cart", "owner=shop");
   }
 
   @Test
-  void option_adds_tags_and_meta_to_txt() throws Exception {
-    assertThat(txtOfAgent("--dns-txt-tags-and-meta"))
-        .endsWith("path=/cart", "tag.0=v2", "meta.owner=shop");
+  void option_selects_the_keys_in_txt() throws Exception {
+    assertThat(txtOfAgent("--dns-txt-keys own*")).endsWith("srv-port=8080", "owner=shop");
   }
 
   @Test

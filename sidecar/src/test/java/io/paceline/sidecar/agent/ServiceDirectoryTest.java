@@ -44,7 +44,7 @@ class ServiceDirectoryTest {
           - {name: web, id: w2, port: 80, tags: [v1], meta: {version: "2"}}
           - name: db
             port: 5432
-            attributes: {path: /, secure: null}
+            meta: {path: /}
             checks: [{tcp: "127.0.0.1:5432", interval: 10s}]
         """);
     write("ignored.txt", "zork");
@@ -55,7 +55,7 @@ class ServiceDirectoryTest {
         .isEqualTo(service(read, "w2").instance());
     assertThat(json.checks()).singleElement().matches(check -> check.isTtl());
     assertThat(service(read, "db").checks()).hasSize(1);
-    assertThat(service(read, "db").instance().attributes().toString()).contains("secure");
+    assertThat(service(read, "db").instance().meta()).containsEntry("path", "/");
   }
 
   @Test

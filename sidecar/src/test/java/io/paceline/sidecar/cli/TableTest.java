@@ -56,16 +56,16 @@ class TableTest {
   }
 
   @Test
-  void services_show_attributes_as_their_txt_record_does() {
+  void services_show_meta_as_their_txt_record_does() {
     String json =
         "[{\"Service\":\"web\",\"ID\":\"w1\",\"Node\":\"a\",\"Address\":\"10.0.0.1\","
-            + "\"Port\":80,\"Tags\":[\"v1\",\"v2\"],\"Attributes\":{\"path\":\"/\",\"tls\":null},"
+            + "\"Port\":80,\"Tags\":[\"v1\",\"v2\"],\"Meta\":{\"path\":\"/\",\"tls\":\"\"},"
             + "\"Status\":\"passing\"}]";
     assertThat(ServicesCommand.table(json))
         .isEqualTo(
             """
-            SERVICE  ID  NODE  ADDRESS      STATUS   TAGS   ATTRIBUTES
-            web      w1  a     10.0.0.1:80  passing  v1,v2  path=/,tls
+            SERVICE  ID  NODE  ADDRESS      STATUS   TAGS   META
+            web      w1  a     10.0.0.1:80  passing  v1,v2  path=/,tls=
             """);
   }
 

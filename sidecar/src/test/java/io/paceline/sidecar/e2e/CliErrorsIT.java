@@ -143,7 +143,9 @@ class CliErrorsIT {
       assertFailure(agent.cliProcess("deregister", "none"), 6, "Unknown service ID \"none\"");
       assertFailure(agent.cli("register", "--name", "x", "--port", "99999"), 6, "port (99999)");
       assertFailure(
-          agent.cli("register", "--name", "x", "--port", "1", "--attr", "=x"), 6, "RFC 6763");
+          agent.cli("register", "--name", "x", "--port", "1", "--meta", "paceline-origin=pod"),
+          6,
+          "is reserved");
     }
   }
 

@@ -94,10 +94,10 @@ class ClusterIT {
             "8080",
             "--tag",
             "v1",
-            "--attr",
+            "--meta",
             "path=/",
-            "--attr",
-            "secure");
+            "--meta",
+            "secure=true");
     assertThat(registered.err()).isEmpty();
     assertThat(registered.out()).isEqualTo("registered web (id web-1)\n");
 
@@ -139,22 +139,22 @@ class ClusterIT {
 
   @Test
   void services_are_shown_as_text_and_json() {
-    c.cli("register", "--name", "api", "--id", "x", "--port", "1", "--tag", "v1", "--attr", "k=v");
+    c.cli("register", "--name", "api", "--id", "x", "--port", "1", "--tag", "v1", "--meta", "k=v");
     eventually(() -> a.cli("services").out().contains("api"));
     assertThat(a.cli("services").out())
-        .containsPattern("SERVICE +ID +NODE +ADDRESS +STATUS +TAGS +ATTRIBUTES\n")
+        .containsPattern("SERVICE +ID +NODE +ADDRESS +STATUS +TAGS +META\n")
         .containsPattern("api +x +c +127.0.0.1:1 +passing +v1 +k=v\n");
     assertThat(json(a.cli("services", "--json", "another"))).isEmpty();
     JsonObject instance =
         json(a.cli("services", "--json", "another", "api")).get(0).getAsJsonObject();
     assertThat(instance.get("Node").getAsString()).isEqualTo("c");
-    assertThat(instance.getAsJsonObject("Attributes").get("k").getAsString()).isEqualTo("v");
+    assertThat(instance.getAsJsonObject("Meta").get("k").getAsString()).isEqualTo("v");
     c.cli("deregister", "x");
   }
 
   @Test
   void instance_is_browsed_as_rfc_6763_says() {
-    c.cli("register", "--name", "site", "--id", "s1", "--port", "80", "--attr", "path=/x");
+    c.cli("register", "--name", "site", "--id", "s1", "--port", "80", "--meta", "path=/x");
     eventually(() -> !UDP.answer(a, "site.service.consul", Type.A).isEmpty());
     assertThat(UDP.answer(a, "_services._dns-sd._udp.dnssd.consul", Type.PTR))
         .contains("_site._tcp.dnssd.consul.");

@@ -31,7 +31,7 @@ class RestartIT {
     try (RunningAgent peer = RunningAgent.start(directory, "peer")) {
       try (RunningAgent agent =
           RunningAgent.start(directory, "a", "--join", peer.gossip(), "--data-dir", data)) {
-        agent.cli("register", "--name", "web", "--id", "w1", "--port", "80", "--attr", "k=v");
+        agent.cli("register", "--name", "web", "--id", "w1", "--port", "80", "--meta", "k=v");
         eventually(() -> peer.cli("services").out().contains("w1"));
         // Wait for the peers file. Registrations are persisted before the request returns, but
         // peers only shortly after they join.

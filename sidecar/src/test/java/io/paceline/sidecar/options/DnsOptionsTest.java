@@ -35,7 +35,7 @@ class DnsOptionsTest {
                 + " --dns-recursor 10.0.0.1,10.0.0.2:5353 --dns-recursor ::1"
                 + " --dns-recursor [::1] --dns-recursor [::1]:54"
                 + " --dns-record-limit 0 --dns-negative-ttl 3s"
-                + " --dns-near --dns-rate-limit 50 --dns-txt-tags-and-meta");
+                + " --dns-near --dns-rate-limit 50 --dns-txt-keys path,app-*");
     assertThat(settings.domain()).isEqualTo("corp.");
     assertThat(settings.alternativeDomains()).containsExactly("consul.");
     assertThat(settings.nodeTtl()).isEqualTo(Duration.ofMinutes(1));
@@ -52,7 +52,7 @@ class DnsOptionsTest {
     assertThat(settings.onlyPassing()).isTrue();
     assertThat(settings.rateLimit()).isEqualTo(50);
     assertThat(settings.recordsMax()).isEqualTo(Integer.MAX_VALUE);
-    assertThat(settings.txtTagsAndMeta()).isTrue();
+    assertThat(settings.txtKeys()).containsExactly("path", "app-*");
     assertThat(settings.negativeTtl()).isEqualTo(Duration.ofSeconds(3));
   }
 

@@ -4,7 +4,6 @@ import io.paceline.catalog.Bytes;
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.TxtAttributes;
 import io.paceline.common.internal.collect.OrderedMap;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +29,6 @@ public final class HeapSize {
 
   private static final int REFERENCE = 4;
   private static final int OPTIONAL = 16;
-  private static final int ATTRIBUTES = 64;
   private static final int CHECK = 48;
   private static final int TAGGED_ADDRESS = 24;
   private static final int NODE = 300;
@@ -55,7 +53,7 @@ public final class HeapSize {
     long bytes = INSTANCE + ofService(instance.service()) + of(instance.id()) + of(instance.meta());
     bytes += of(instance.address()) + of(instance.zone()) + of(instance.checks());
     bytes += instance.externalNode().map(HeapSize::of).orElse(0L);
-    bytes += ofTags(instance.tags()) + of(instance.attributes());
+    bytes += ofTags(instance.tags());
     for (var tagged : instance.taggedAddresses().entrySet()) {
       bytes += TAGGED_ADDRESS + pair(tagged.getKey(), tagged.getValue().host());
     }
@@ -91,14 +89,6 @@ public final class HeapSize {
 
   static long of(Map.Entry<String, String> entry) {
     return ENTRY + of(entry.getKey()) + of(entry.getValue());
-  }
-
-  static long of(TxtAttributes attributes) {
-    long bytes = attributes.isEmpty() ? 0 : ATTRIBUTES;
-    for (Bytes attribute : attributes.strings()) {
-      bytes += 1 + attribute.size();
-    }
-    return bytes;
   }
 
   static long of(List<CheckReport> checks) {

@@ -2,20 +2,18 @@ package io.paceline.catalog.internal.footprint;
 
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.TxtAttributes;
 import io.paceline.common.internal.collect.OrderedMap;
 import java.util.List;
 import java.util.Map;
 
 /**
- * Deduplicates service names, zones, tags, attributes, metadata pairs and checks across instances.
- * The instances remain ordinary objects, so there is no overhead on reads. Not thread-safe.
+ * Deduplicates service names, zones, tags, metadata pairs and checks across instances. The
+ * instances remain ordinary objects, so there is no overhead on reads. Not thread-safe.
  */
 public final class SharedParts {
   private final CountingInterner<String> texts = new CountingInterner<>(HeapSize::of);
   private final CountingInterner<String> services = new CountingInterner<>(HeapSize::ofService);
   private final CountingInterner<List<String>> tags = new CountingInterner<>(HeapSize::ofTags);
-  private final CountingInterner<TxtAttributes> attributes = new CountingInterner<>(HeapSize::of);
   private final CountingInterner<Map.Entry<String, String>> pairs =
       new CountingInterner<>(
           HeapSize::of,
@@ -36,7 +34,6 @@ public final class SharedParts {
         .service(services.acquire(instance.service()))
         .zone(instance.zone().map(texts::acquire).orElse(""))
         .tags(tags.acquire(instance.tags()))
-        .attributes(attributes.acquire(instance.attributes()))
         .meta(OrderedMap.<String, String>copyOf(instance.meta()).withSharedEntries(pairs::acquire))
         .checks(checks.acquire(instance.checks()))
         .build();
@@ -47,7 +44,6 @@ public final class SharedParts {
     services.release(instance.service());
     instance.zone().ifPresent(texts::release);
     tags.release(instance.tags());
-    attributes.release(instance.attributes());
     instance.meta().entrySet().forEach(pairs::release);
     checks.release(instance.checks());
   }
@@ -57,7 +53,6 @@ public final class SharedParts {
     return texts.savedBytes()
         + services.savedBytes()
         + tags.savedBytes()
-        + attributes.savedBytes()
         + pairs.savedBytes()
         + checks.savedBytes();
   }

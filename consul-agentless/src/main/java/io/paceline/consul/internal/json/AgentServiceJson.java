@@ -1,6 +1,5 @@
 package io.paceline.consul.internal.json;
 
-import com.google.gson.annotations.JsonAdapter;
 import com.google.gson.annotations.SerializedName;
 import io.paceline.catalog.ServiceInstance;
 import java.util.List;
@@ -21,7 +20,6 @@ public record AgentServiceJson(
     @Nullable Map<String, ServiceAddressJson> taggedAddresses,
     WeightsJson weights,
     boolean enableTagOverride,
-    @JsonAdapter(NullValues.class) @Nullable Map<String, @Nullable String> attributes,
     @Nullable String transport,
     @Nullable String zone,
     @Nullable String warmUp,
@@ -49,7 +47,6 @@ public record AgentServiceJson(
         ServiceAddressJson.shown(instance),
         WeightsJson.of(instance.weights()),
         instance.enableTagOverride(),
-        extras.attributes(),
         extras.transport(),
         extras.zone(),
         extras.warmUp(),

@@ -1,17 +1,13 @@
 package io.paceline.consul.internal.json;
 
 import com.google.gson.JsonObject;
-import com.google.gson.annotations.JsonAdapter;
 import com.google.gson.annotations.SerializedName;
-import io.paceline.catalog.Bytes;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Transport;
-import io.paceline.catalog.TxtAttributes;
 import io.paceline.catalog.Weights;
 import io.paceline.consul.internal.json.Unsupported.Feature;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -20,9 +16,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The body of {@code PUT /v1/agent/service/register} (Consul: {@code ServiceDefinition}).
  *
- * <p>Paceline adds {@code Attributes} (TXT attributes: a string, or null for no value), {@code
- * Transport} ({@code tcp} or {@code udp}), {@code Zone}, and the Go durations {@code WarmUp} and
- * {@code Drain}.
+ * <p>Paceline adds {@code Transport} ({@code tcp} or {@code udp}), {@code Zone}, and the Go
+ * durations {@code WarmUp} and {@code Drain}.
  */
 @Unsupported(feature = Feature.SERVICE_KIND, fields = "Kind")
 @Unsupported(feature = Feature.SIDECAR, fields = "Connect")
@@ -43,7 +38,6 @@ public record ServiceDefinitionJson(
     int port,
     @Nullable WeightsJson weights,
     boolean enableTagOverride,
-    @JsonAdapter(NullValues.class) Map<String, @Nullable String> attributes,
     @Nullable String transport,
     String zone,
     @Nullable String warmUp,
@@ -86,7 +80,6 @@ public record ServiceDefinitionJson(
   ServiceInstance.Builder addExtras(ServiceInstance.Builder instance) {
     instance
         .transport(transport == null ? Transport.TCP : parseTransport(transport))
-        .attributes(txtAttributes())
         .zone(zone.isEmpty() && locality != null ? locality.zone : zone)
         .warmUp(parseTime("WarmUp", warmUp));
     Duration draining = parseTime("Drain", drain);
@@ -108,17 +101,6 @@ public record ServiceDefinitionJson(
         .filter(json -> !Normalizer.isZero(json))
         .map(json -> ConsulJson.readRequest(json, CheckTypeJson.class))
         .toList();
-  }
-
-  private TxtAttributes txtAttributes() {
-    List<TxtAttributes.Attribute> all = new ArrayList<>();
-    attributes.forEach(
-        (key, value) ->
-            all.add(
-                value == null
-                    ? TxtAttributes.Attribute.of(key)
-                    : TxtAttributes.Attribute.of(key, Bytes.utf8(value))));
-    return TxtAttributes.of(all);
   }
 
   private static Transport parseTransport(String label) {

@@ -44,7 +44,6 @@ public record ServiceJson(
     @Nullable Proxy proxy,
     @Nullable RawJson connect,
     @Nullable String peerName,
-    @JsonAdapter(NullValues.class) @Nullable Map<String, @Nullable String> attributes,
     @Nullable String transport,
     @Nullable String zone,
     @Nullable String warmUp,
@@ -76,7 +75,6 @@ public record ServiceJson(
         .proxy(Proxy.NONE)
         .connect(RawJson.EMPTY_OBJECT)
         .peerName("")
-        .attributes(extras.attributes())
         .transport(extras.transport())
         .zone(extras.zone())
         .warmUp(extras.warmUp())
@@ -181,7 +179,6 @@ public record ServiceJson(
         requireNonNullElse(port, 0),
         weights == null || weights.isZero() ? null : weights,
         Boolean.TRUE.equals(enableTagOverride),
-        requireNonNullElse(attributes, Map.of()),
         transport,
         requireNonNullElse(zone, ""),
         warmUp,
@@ -217,8 +214,6 @@ public record ServiceJson(
     Builder connect(@Nullable RawJson value);
 
     Builder peerName(@Nullable String value);
-
-    Builder attributes(@Nullable Map<String, @Nullable String> value);
 
     Builder transport(@Nullable String value);
 

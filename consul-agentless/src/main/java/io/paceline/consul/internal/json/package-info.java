@@ -4,9 +4,9 @@
  * and from the catalog model.
  *
  * <p>Record components match the fields in Consul 1.22, in the same order. Paceline extensions such
- * as {@code Attributes} and {@code Zone} are written only when set, so instances that don't use
- * them look exactly as they would in Consul. Paceline has no Raft log, so it reports {@code
- * CreateIndex} and {@code ModifyIndex} as 0.
+ * as {@code Transport} and {@code Zone} are written only when set, so instances that don't use them
+ * look exactly as they would in Consul. Paceline has no Raft log, so it reports {@code CreateIndex}
+ * and {@code ModifyIndex} as 0.
  */
 @NullMarked
 package io.paceline.consul.internal.json;

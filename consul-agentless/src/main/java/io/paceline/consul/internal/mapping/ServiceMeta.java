@@ -1,27 +1,25 @@
 package io.paceline.consul.internal.mapping;
 
-import io.paceline.catalog.Bytes;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Transport;
-import io.paceline.catalog.TxtAttributes;
-import io.paceline.catalog.internal.snapshot.Origin;
 import io.paceline.consul.internal.json.ServiceJson;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
-import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Uses Consul's service metadata to store the instance properties that Consul has no field for:
- * transport, zone, draining, warm-up and TXT attributes. Default values are not written, so an
- * instance that uses none of them looks like any other Consul instance.
+ * transport, zone, draining and warm-up. Default values are not written, so an instance that uses
+ * none of them looks like any other Consul instance.
  *
  * <pre>
  * paceline-transport  udp
@@ -29,8 +27,10 @@ import org.jspecify.annotations.Nullable;
  * paceline-draining   epoch milliseconds
  * paceline-warm-up    PT30S
  * paceline-started    epoch milliseconds, when the warm-up began
- * paceline-txt-0 …    the strings of the TXT record, in order, decoded as UTF-8
  * </pre>
+ *
+ * <p>A key with characters that Consul does not allow is escaped, so {@code management.port} is
+ * stored as {@code paceline-key-management_2eport}.
  */
 public final class ServiceMeta {
   private static final String PREFIX = "paceline-";
@@ -39,7 +39,13 @@ public final class ServiceMeta {
   private static final String DRAINING = PREFIX + "draining";
   private static final String WARM_UP = PREFIX + "warm-up";
   private static final String STARTED = PREFIX + "started";
-  private static final String TXT = PREFIX + "txt-";
+  private static final Set<String> PROPERTIES = Set.of(TRANSPORT, ZONE, DRAINING, WARM_UP, STARTED);
+
+  private static final String ESCAPED = PREFIX + "key-";
+  private static final Pattern KEY_CHARACTERS = Pattern.compile("[A-Za-z0-9_-]*");
+  private static final Pattern TO_ESCAPE = Pattern.compile("[^A-Za-z0-9-]");
+  private static final Pattern ESCAPES = Pattern.compile("(?:_[0-9a-f]{2})++");
+  private static final HexFormat HEX = HexFormat.of().withPrefix("_");
 
   /** Consul's limits for service metadata. */
   private static final int PAIRS_MAX = 64;
@@ -55,7 +61,8 @@ public final class ServiceMeta {
    * @throws IllegalArgumentException if the metadata breaks Consul's rules
    */
   public static Map<String, String> write(ServiceInstance instance) {
-    Map<String, String> meta = new LinkedHashMap<>(instance.meta());
+    Map<String, String> meta = new LinkedHashMap<>();
+    instance.meta().forEach((key, value) -> meta.put(escape(key), value));
     if (instance.transport() != Transport.TCP) {
       meta.put(TRANSPORT, instance.transport().label());
     }
@@ -67,10 +74,6 @@ public final class ServiceMeta {
       meta.put(WARM_UP, instance.warmUp().toString());
     }
     instance.startedAt().ifPresent(start -> meta.put(STARTED, Long.toString(start.toEpochMilli())));
-    List<String> strings = instance.attributes().strings().stream().map(Bytes::utf8).toList();
-    for (int i = 0; i < strings.size(); i++) {
-      meta.put(TXT + i, strings.get(i));
-    }
     check(meta);
     return meta;
   }
@@ -89,7 +92,7 @@ public final class ServiceMeta {
   }
 
   private static void checkPair(String key, String value) {
-    if (!key.matches("[A-Za-z0-9_-]{1," + KEY_MAX + "}")) {
+    if (key.isEmpty() || key.length() > KEY_MAX || !KEY_CHARACTERS.matcher(key).matches()) {
       throw new IllegalArgumentException(
           "Consul's meta keys must be 1 to 128 letters, digits, '-' and '_', not \"" + key + "\"");
     }
@@ -120,13 +123,10 @@ public final class ServiceMeta {
   /** Decodes metadata produced by {@link #write}, ignoring invalid values. */
   static void read(Map<String, String> meta, ServiceInstance.Builder into) {
     Map<String, String> plain = new LinkedHashMap<>();
-    Map<Integer, String> strings = new TreeMap<>();
     meta.forEach(
         (key, value) -> {
-          if (!key.startsWith(PREFIX) || key.equals(Origin.META)) {
-            plain.put(key, value);
-          } else if (key.matches(TXT + "[0-9]{1,2}")) {
-            strings.put(Integer.valueOf(key.substring(TXT.length())), value);
+          if (!PROPERTIES.contains(key)) {
+            plain.put(unescape(key), value);
           }
         });
     into.meta(plain).zone(meta.getOrDefault(ZONE, ""));
@@ -136,23 +136,31 @@ public final class ServiceMeta {
     time(meta.get(DRAINING)).ifPresent(into::drainingUntil);
     time(meta.get(STARTED)).ifPresent(into::startedAt);
     duration(meta.get(WARM_UP)).ifPresent(into::warmUp);
-    into.attributes(attributes(new ArrayList<>(strings.values())));
   }
 
-  private static TxtAttributes attributes(List<String> strings) {
-    try {
-      return TxtAttributes.of(strings.stream().map(ServiceMeta::attribute).toList());
-    } catch (IllegalArgumentException e) {
-      return TxtAttributes.NONE;
+  private static String escape(String key) {
+    if (KEY_CHARACTERS.matcher(key).matches()) {
+      return key;
     }
+    return ESCAPED
+        + TO_ESCAPE
+            .matcher(key)
+            .replaceAll(found -> HEX.formatHex(found.group().getBytes(StandardCharsets.UTF_8)));
   }
 
-  private static TxtAttributes.Attribute attribute(String text) {
-    int equals = text.indexOf('=');
-    return equals < 0
-        ? TxtAttributes.Attribute.of(text)
-        : TxtAttributes.Attribute.of(
-            text.substring(0, equals), Bytes.utf8(text.substring(equals + 1)));
+  /** Reverses {@link #escape}. A key that it cannot have produced is returned unchanged. */
+  private static String unescape(String stored) {
+    if (!stored.startsWith(ESCAPED)) {
+      return stored;
+    }
+    String key =
+        ESCAPES
+            .matcher(stored.substring(ESCAPED.length()))
+            .replaceAll(
+                found ->
+                    Matcher.quoteReplacement(
+                        new String(HEX.parseHex(found.group()), StandardCharsets.UTF_8)));
+    return escape(key).equals(stored) ? key : stored;
   }
 
   private static Optional<Instant> time(@Nullable String text) {

@@ -11,7 +11,7 @@ import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.TxtAttributes;
+import io.paceline.catalog.Transport;
 import io.paceline.catalog.Weights;
 import io.paceline.testing.Promise;
 import java.io.EOFException;
@@ -41,11 +41,11 @@ class ConsulJsonTest {
   void fields_that_consul_lacks_appear_only_when_set() {
     ServiceInstance.Builder web = ServiceInstance.builder("web").port(0);
     assertThat(ConsulJson.write(ServiceJson.of(web.build())))
-        .doesNotContain("Attributes", "Zone", "Port");
+        .doesNotContain("Transport", "Zone", "Port");
 
-    web.attributes(TxtAttributes.of(List.of(TxtAttributes.Attribute.of("secure")))).zone("a");
+    web.transport(Transport.UDP).zone("a");
     assertThat(ConsulJson.write(ServiceJson.of(web.build())))
-        .contains(quoted("'Attributes':{'secure':null},'Zone':'a','CreateIndex'"));
+        .contains(quoted("'Transport':'udp','Zone':'a','CreateIndex'"));
   }
 
   @Test
@@ -98,7 +98,7 @@ class ConsulJsonTest {
   void in_a_stream_only_what_is_nullable_stays_null() throws IOException {
     String json =
         "{'Node':{'Meta':{'k':null},'ModifyIndex':1.5,'CreateIndex':null},'Checks':[7],"
-            + "'Service':{'Tags':['a',[]],'Zone':7,'Attributes':{'secure':null},"
+            + "'Service':{'Tags':['a',[]],'Zone':7,"
             + "'TaggedAddresses':{'lan':{'Port':'x'},'wan':null}}}";
 
     HealthEntryJson read = ConsulJson.readResponse(reader(json), HealthEntryJson.class);
@@ -108,7 +108,6 @@ class ConsulJsonTest {
     assertThat(read.checks()).extracting(CheckJson::status).containsExactly("");
     assertThat(read.service().tags()).containsExactly("a", "");
     assertThat(read.service().zone()).isNull();
-    assertThat(read.service().attributes()).containsOnlyKeys("secure").doesNotContainValue("");
     ServiceAddressJson zero = new ServiceAddressJson("", 0);
     assertThat(read.service().taggedAddresses()).isEqualTo(Map.of("lan", zero, "wan", zero));
   }

@@ -140,10 +140,34 @@ final class HealthResponseTest {
   void meta_that_consul_would_refuse_is_refused_here() {
     ServiceInstance.Builder web = ServiceInstance.builder("web").port(0);
     for (Map<String, String> meta :
-        List.of(Map.of("a b", "c"), Map.of("k".repeat(129), ""), Map.of("k", "v".repeat(513)))) {
+        List.of(Map.of("", "c"), Map.of("k".repeat(129), ""), Map.of("k", "v".repeat(513)))) {
       assertThatIllegalArgumentException()
           .isThrownBy(() -> ServiceMeta.write(web.meta(meta).build()));
     }
+  }
+
+  @Test
+  void keys_that_consul_does_not_allow_are_escaped_and_restored() {
+    Map<String, String> meta =
+        Map.of("management.port", "1", "a_2e b$\\", "2", "größe😀", "3", "paceline-process", "4");
+    ServiceInstance.Builder web = ServiceInstance.builder("web").port(0);
+
+    Map<String, String> stored = ServiceMeta.write(web.meta(meta).build());
+    ServiceMeta.read(stored, web.meta(Map.of()));
+
+    assertThat(stored).containsEntry("paceline-key-management_2eport", "1");
+    assertThat(web.build().meta()).isEqualTo(meta);
+  }
+
+  @Test
+  void escape_cannot_forge_a_key_that_consul_allows() {
+    Map<String, String> stored =
+        Map.of("paceline-key-paceline-origin", "pod", "paceline-key-_61", "");
+    ServiceInstance.Builder web = ServiceInstance.builder("web").port(0);
+
+    ServiceMeta.read(stored, web);
+
+    assertThat(web.build().meta()).isEqualTo(stored);
   }
 
   @Test
@@ -159,7 +183,6 @@ final class HealthResponseTest {
     Map<String, String> meta = new LinkedHashMap<>();
     meta.put("paceline-warm-up", "soon");
     meta.put("paceline-draining", "-1");
-    meta.put("paceline-txt-0", "=no key");
     ServiceMeta.read(meta, read);
     assertThat(read.build()).isEqualTo(ServiceInstance.builder("s").port(0).node("n").build());
   }

@@ -7,11 +7,9 @@ import static javax.jmdns.impl.constants.DNSRecordType.TYPE_SRV;
 import static javax.jmdns.impl.constants.DNSRecordType.TYPE_TXT;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.catalog.TxtAttributes;
 import io.paceline.dns.internal.mdns.BrowserCache.RecordKey;
 import io.paceline.dns.internal.records.InstanceName;
 import io.paceline.dns.internal.records.Labels;
-import io.paceline.dns.internal.records.TxtRecords;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.InetAddress;
@@ -232,13 +230,13 @@ final class Browser {
     }
 
     List<DNSRecord> used = new ArrayList<>(List.of(pointer, srv, addresses.get(address)));
-    TxtAttributes attributes = TxtAttributes.NONE;
+    Bytes data = Bytes.EMPTY;
     if (text != null) {
       used.add(text);
-      attributes = TxtRecords.attributes(text.getServiceInfo().getTextBytes());
+      data = Bytes.copyOf(text.getServiceInfo().getTextBytes());
     }
     return new Resolved(
-        new DiscoveredInstance(label, type, host, address, srv.getPort(), attributes), used);
+        new DiscoveredInstance(label, type, host, address, srv.getPort(), data), used);
   }
 
   /**

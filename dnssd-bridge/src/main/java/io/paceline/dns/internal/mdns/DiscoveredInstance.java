@@ -1,15 +1,17 @@
 package io.paceline.dns.internal.mdns;
 
 import io.netty.util.NetUtil;
+import io.paceline.catalog.Bytes;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Transport;
-import io.paceline.catalog.TxtAttributes;
 import io.paceline.dns.internal.records.InstanceName;
+import io.paceline.dns.internal.records.InstanceTxt;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,9 +22,11 @@ import java.util.Optional;
  * @param label the instance name, without the service type
  * @param type the service type, such as {@code _ipp._tcp.local.}
  * @param host the SRV target, in lowercase
+ * @param text the data of the TXT record. It is parsed only on import, because a map of many short
+ *     strings is far larger
  */
 record DiscoveredInstance(
-    String label, String type, String host, InetAddress address, int port, TxtAttributes text) {
+    String label, String type, String host, InetAddress address, int port, Bytes text) {
 
   /**
    * Chooses the address to import, or returns empty if none is usable by any member. Prefers
@@ -79,13 +83,14 @@ record DiscoveredInstance(
    * @throws IllegalArgumentException if the instance cannot be represented in the catalog
    */
   ServiceInstance toInstance() {
+    Map<String, String> meta = new LinkedHashMap<>(InstanceTxt.parse(text));
+    meta.put(InstanceName.META, label);
     return ServiceInstance.builder(service())
         .id(id())
         .address(NetUtil.toAddressString(address))
         .port(port)
         .transport(transport())
-        .attributes(text)
-        .meta(Map.of(InstanceName.META, label))
+        .meta(meta)
         .build();
   }
 }

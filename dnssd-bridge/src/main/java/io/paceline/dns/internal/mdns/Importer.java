@@ -145,7 +145,7 @@ final class Importer {
           present != null
               && present.address().equals(instance.address())
               && present.port() == instance.port()
-              && present.attributes().equals(instance.attributes());
+              && Origin.unmarked(present).meta().equals(instance.meta());
       return same ? Futures.DONE : registry.register(instance);
     } catch (IllegalArgumentException e) {
       return CompletableFuture.failedFuture(e);

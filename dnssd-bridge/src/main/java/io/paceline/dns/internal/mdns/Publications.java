@@ -11,11 +11,11 @@ import io.paceline.catalog.internal.snapshot.Origin;
 import io.paceline.common.internal.validation.Names;
 import io.paceline.dns.MdnsConfig;
 import io.paceline.dns.internal.records.InstanceName;
+import io.paceline.dns.internal.records.InstanceTxt;
 import io.paceline.dns.internal.records.IpAddress;
 import io.paceline.dns.internal.records.Labels;
 import io.paceline.dns.internal.records.ServiceType;
 import io.paceline.dns.internal.records.SrvRecords;
-import io.paceline.dns.internal.records.TxtRecords;
 import java.net.InetAddress;
 import java.text.Normalizer;
 import java.util.LinkedHashMap;
@@ -65,6 +65,7 @@ final class Publications {
   record LocalNode(String name, Name host, List<IpAddress> onLinks) {}
 
   private final LocalNode local;
+  private final List<String> txtKeys;
   private final Map<Name, Publication> hosts = new LinkedHashMap<>();
   private final Map<Name, Publication> instances = new LinkedHashMap<>();
   private final Map<String, String> rejected = new LinkedHashMap<>();
@@ -81,6 +82,7 @@ final class Publications {
       List<LinkAddress> link,
       Function<String, List<ServiceEntry>> catalog) {
     this.local = local;
+    this.txtKeys = config.txtKeys();
     addHost(local.host(), link.stream().map(LinkAddress::ip).toList());
     config.publish().stream().distinct().map(catalog).forEach(this::addAll);
   }
@@ -140,15 +142,11 @@ final class Publications {
     if (name == null) {
       throw new IllegalArgumentException("its name is too long after Unicode normalization (NFC)");
     }
-    LinkRecord text = LinkRecord.of(TxtRecords.of(name, 0, instance.attributes()));
-    require(
-        text.data().size() <= TEXT_BYTES_MAX,
-        "its TXT record has " + text.data().size() + " bytes; the limit is " + TEXT_BYTES_MAX);
 
     Set<LinkRecord> records = new LinkedHashSet<>();
     records.add(LinkRecord.pointer(type, name));
     records.add(LinkRecord.of(SrvRecords.of(name, 0, entry, target(entry))));
-    records.add(text);
+    records.add(LinkRecord.of(InstanceTxt.of(name, 0, instance, txtKeys, TEXT_BYTES_MAX)));
     records.add(LinkRecord.pointer(ALL_TYPES, type));
     for (String tag : instance.tags()) {
       Name subtype =

@@ -18,19 +18,13 @@ import java.util.function.Function;
 
 /**
  * The Instance portion of a service instance name (RFC 6763 section 4.1.1), a single label that may
- * contain any text except control characters. It is taken from the {@value #META} meta key or the
- * {@value #ATTRIBUTE} attribute if that value is valid and unique within the service type.
- * Otherwise it is {@code id@node}, with dots replaced by hyphens. If that causes a collision, the
- * dots are kept; if the names still collide, a digest is appended.
+ * contain any text except control characters. It is taken from the {@value #META} meta key if that
+ * value is valid and unique within the service type. Otherwise it is {@code id@node}, with dots
+ * replaced by hyphens. If that causes a collision, the dots are kept; if the names still collide, a
+ * digest is appended.
  */
 public final class InstanceName {
-  /** The attribute that sets a custom instance name. */
-  public static final String ATTRIBUTE = "dnssd.name";
-
-  /**
-   * The meta key for a custom name. It takes precedence over the attribute, and is not included in
-   * the TXT record.
-   */
+  /** The meta key for a custom name. It is not included in the TXT record. */
   public static final String META = "dnssd-name";
 
   private static final int DIGEST_BYTES = 6;
@@ -85,9 +79,7 @@ public final class InstanceName {
 
   /** Returns the instance's preferred name, before truncation and deduplication. */
   public static String requested(ServiceEntry entry) {
-    ServiceInstance instance = entry.instance();
-    String name =
-        instance.meta().getOrDefault(META, instance.attributes().text(ATTRIBUTE).orElse(""));
+    String name = entry.instance().meta().getOrDefault(META, "");
     return isLegal(name) ? name : defaultName(entry);
   }
 

@@ -1,8 +1,6 @@
 package io.paceline.dns.internal.records;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.catalog.TxtAttributes;
-import io.paceline.catalog.TxtAttributes.Attribute;
 import io.paceline.common.internal.validation.Names;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
@@ -10,7 +8,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.xbill.DNS.DClass;
 import org.xbill.DNS.Name;
 import org.xbill.DNS.Record;
@@ -19,17 +16,12 @@ import org.xbill.DNS.Type;
 /** Creates TXT records from raw bytes, because the dnsjava constructor expects escaped text. */
 public final class TxtRecords {
   /** The maximum length of a TXT string (RFC 1035 section 3.3). */
-  public static final int STRING_BYTES_MAX = 255;
+  static final int STRING_BYTES_MAX = 255;
 
   /** For meta keys with this prefix, only the value is returned, as in Consul. */
   private static final String VERBATIM_PREFIX = "rfc1035-";
 
   private TxtRecords() {}
-
-  /** Creates the TXT record for a service instance (RFC 6763 section 6). */
-  public static Record of(Name owner, long ttl, TxtAttributes attributes) {
-    return of(owner, ttl, attributes.strings());
-  }
 
   /** Creates a TXT record for each node metadata key (RFC 1464). */
   public static List<Record> of(Name owner, long ttl, Map<String, String> meta) {
@@ -65,39 +57,5 @@ public final class TxtRecords {
       data.writeBytes(string.toByteArray());
     }
     return Record.newRecord(owner, Type.TXT, DClass.IN, ttl, data.toByteArray());
-  }
-
-  /**
-   * Reads the data of a TXT record. Strings without a key are ignored (RFC 6763 section 6.4), as
-   * are truncated strings.
-   */
-  public static TxtAttributes attributes(byte[] text) {
-    List<Attribute> attributes = new ArrayList<>();
-    int at = 0;
-    while (at < text.length && at + 1 + (text[at] & 0xff) <= text.length) {
-      int end = at + 1 + (text[at] & 0xff);
-      attribute(Arrays.copyOfRange(text, at + 1, end)).ifPresent(attributes::add);
-      at = end;
-    }
-    return TxtAttributes.of(attributes);
-  }
-
-  private static Optional<Attribute> attribute(byte[] string) {
-    int equals = 0;
-    while (equals < string.length && string[equals] != '=') {
-      if (string[equals] < 0x20 || string[equals] > 0x7e) {
-        return Optional.empty();
-      }
-      equals++;
-    }
-    if (equals == 0) {
-      return Optional.empty();
-    }
-    String key = new String(string, 0, equals, StandardCharsets.US_ASCII);
-    boolean valued = equals < string.length;
-    return Optional.of(
-        valued
-            ? Attribute.of(key, Bytes.wrap(Arrays.copyOfRange(string, equals + 1, string.length)))
-            : Attribute.of(key));
   }
 }

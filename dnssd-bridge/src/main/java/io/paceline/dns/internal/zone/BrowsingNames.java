@@ -7,10 +7,10 @@ import io.paceline.common.internal.validation.Names;
 import io.paceline.dns.DnsConfig;
 import io.paceline.dns.internal.records.CacheDependency;
 import io.paceline.dns.internal.records.InstanceName;
+import io.paceline.dns.internal.records.InstanceTxt;
 import io.paceline.dns.internal.records.Labels;
 import io.paceline.dns.internal.records.ServiceType;
 import io.paceline.dns.internal.records.SrvRecords;
-import io.paceline.dns.internal.records.TxtRecords;
 import io.paceline.dns.internal.zone.Zone.Lookup;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -191,7 +191,9 @@ final class BrowsingNames {
       Name name = Labels.prepend(names.get(i), parent);
       if (name != null && isListed(entry, type.transport())) {
         instances.put(
-            entry, new InstanceRecords(name, lookup, entry, ttl, hosts, candidates.dependency()));
+            entry,
+            new InstanceRecords(
+                name, lookup, entry, ttl, config.txtKeys(), hosts, candidates.dependency()));
       }
     }
     return instances;
@@ -248,6 +250,7 @@ final class BrowsingNames {
       Lookup lookup,
       ServiceEntry entry,
       long ttl,
+      List<String> txtKeys,
       HostNames hosts,
       @Nullable CacheDependency dependency)
       implements NameRecords {
@@ -268,7 +271,7 @@ final class BrowsingNames {
 
     /** Returns a copy whose owner name preserves the case used in the query. */
     InstanceRecords ownedBy(Name queryName) {
-      return new InstanceRecords(queryName, lookup, entry, ttl, hosts, dependency);
+      return new InstanceRecords(queryName, lookup, entry, ttl, txtKeys, hosts, dependency);
     }
 
     /** Returns the SRV record, or an empty list if the instance has no valid target name. */
@@ -278,7 +281,7 @@ final class BrowsingNames {
     }
 
     Record txt() {
-      return TxtRecords.of(owner, ttl, entry.instance().attributes());
+      return InstanceTxt.of(owner, ttl, entry.instance(), txtKeys, InstanceTxt.BYTES_MAX);
     }
 
     List<Record> addresses() {

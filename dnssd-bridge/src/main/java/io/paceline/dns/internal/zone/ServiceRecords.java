@@ -5,6 +5,7 @@ import io.paceline.catalog.HostAndPort;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.dns.DnsConfig;
 import io.paceline.dns.internal.records.CacheDependency;
+import io.paceline.dns.internal.records.InstanceTxt;
 import io.paceline.dns.internal.records.IpAddress;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -134,8 +135,7 @@ record ServiceRecords(
     boolean limited = all.size() > settings.recordsMax();
     Map<Record, Integer> records = new LinkedHashMap<>();
     for (Server server : limited ? onePerEndpoint(all) : all) {
-      Record txt =
-          ServiceTxt.of(server.srv(), server.entry().instance(), settings.txtTagsAndMeta());
+      Record txt = InstanceTxt.of(server.srv(), server.entry().instance(), settings.txtKeys());
       records.putIfAbsent(txt, server.srv().getWeight());
     }
     return new RecordSet(List.copyOf(records.keySet()), List.copyOf(records.values()), List.of());

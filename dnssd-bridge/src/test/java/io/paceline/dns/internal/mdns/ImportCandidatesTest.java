@@ -3,9 +3,9 @@ package io.paceline.dns.internal.mdns;
 import static io.paceline.dns.internal.mdns.VirtualLink.ip;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.TxtAttributes;
 import io.paceline.catalog.internal.snapshot.Cause;
 import io.paceline.catalog.internal.snapshot.Origin;
 import io.paceline.catalog.internal.snapshot.SnapshotBuilder;
@@ -21,7 +21,7 @@ class ImportCandidatesTest {
 
   static DiscoveredInstance seen(String label, String host) {
     return new DiscoveredInstance(
-        label, "_ipp._tcp.local.", host + ".local.", ip("10.0.0.9"), 631, TxtAttributes.NONE);
+        label, "_ipp._tcp.local.", host + ".local.", ip("10.0.0.9"), 631, Bytes.EMPTY);
   }
 
   private static ServiceInstance at(String node, DiscoveredInstance instance) {

@@ -103,12 +103,12 @@ final class MdnsPeer {
         .id(words.get(1))
         .port(Integer.parseInt(words.get(2)))
         .tags(words.subList(3, words.size()))
-        .attributes(Map.of("dnssd.name", words.get(1), "path", "/"));
+        .meta(Map.of("dnssd-name", words.get(1), "path", "/"));
   }
 
   private static String shown(ServiceEntry entry) {
     ServiceInstance instance = entry.instance();
-    String queue = instance.attributes().text("rp").orElse("");
+    String queue = instance.meta().getOrDefault("rp", "");
     return instance.id() + " " + entry.address() + ":" + instance.port() + " " + queue;
   }
 

@@ -13,11 +13,13 @@ import io.paceline.catalog.internal.snapshot.Origin;
 import io.paceline.catalog.internal.snapshot.SnapshotBuilder;
 import io.paceline.dns.MdnsConfig;
 import io.paceline.dns.internal.mdns.Publications.LocalNode;
+import io.paceline.dns.internal.records.InstanceTxt;
 import io.paceline.dns.internal.records.IpAddress;
+import io.paceline.testing.Promise;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,8 +31,8 @@ class PublicationsTest {
   private static final NodeEntry FAR = NodeEntry.builder("far", "10.9.2.1", "dc1").build();
 
   private final SnapshotBuilder catalog = new SnapshotBuilder();
-  private final MdnsConfig config =
-      MdnsConfig.builder().links(List.of(ip("10.9.0.1"))).publish(List.of("web", "a_b")).build();
+  private final MdnsConfig.Builder config =
+      MdnsConfig.builder().links(List.of(ip("10.9.0.1"))).publish(List.of("web", "a_b"));
 
   private List<IpAddress> onLinks = List.of(IpAddress.parse("10.9.0.1"));
 
@@ -43,7 +45,7 @@ class PublicationsTest {
     LocalNode local = new LocalNode("n1", name("h.local."), onLinks);
     List<LinkAddress> link = List.of(new LinkAddress(ip("10.9.0.1"), 23));
     return new Publications(
-        config, local, link, name -> catalog.snapshot().service(name).entries());
+        config.build(), local, link, name -> catalog.snapshot().service(name).entries());
   }
 
   private List<String> targets() {
@@ -95,7 +97,7 @@ class PublicationsTest {
   @Test
   void a_generated_name_has_no_dots_unless_it_needs_them_to_be_unique() {
     for (String id : List.of("10.0.0.1", "a.b", "a-b")) {
-      add(OWN, web(id).attributes(Map.of()));
+      add(OWN, web(id).meta(Map.of()));
     }
     assertThat(targets())
         .containsExactly("10-0-0-1@n1 h.local.", "a-b@n1 h.local.", "a.b@n1 h.local.");
@@ -103,16 +105,32 @@ class PublicationsTest {
 
   @Test
   void an_instance_that_cannot_be_published_is_rejected_with_the_reason() {
-    Map<String, String> text = new HashMap<>();
-    List.of("a", "b", "c", "d", "e").forEach(key -> text.put(key, "x".repeat(238)));
-    add(OWN, web("text").attributes(text));
-
     add(OWN, web("type").service("a_b"));
     add(OWN, web("loopback").address("127.0.0.1"));
     assertThat(targets()).isEmpty();
     assertThat(publications().rejected())
-        .containsOnlyKeys("text", "type", "loopback")
-        .containsEntry("text", "its TXT record has 1205 bytes; the limit is 1200");
+        .containsOnlyKeys("type", "loopback")
+        .containsEntry("type", "its service name is not a valid service type");
+  }
+
+  @Test
+  @Promise("D1")
+  void txt_has_the_selected_meta_that_fits_a_packet() {
+    Map<String, String> meta = new TreeMap<>(Map.of("api-key", "x", "path", "/", "z", ""));
+    List.of("a", "b", "c", "d", "e").forEach(key -> meta.put(key, "x".repeat(238)));
+    add(OWN, web("a").meta(meta));
+    assertThat(txtKeys()).containsExactly("a", "b", "c", "d", "path", "z");
+
+    config.txtKeys(List.of("path", "api-key"));
+    assertThat(txtKeys()).containsExactly("api-key", "path");
+  }
+
+  private List<String> txtKeys() {
+    return publications().all().stream()
+        .flatMap(publication -> publication.records().stream())
+        .filter(record -> record.type() == Type.TXT)
+        .flatMap(record -> InstanceTxt.parse(record.data()).keySet().stream())
+        .toList();
   }
 
   @Test

@@ -195,7 +195,7 @@ final class VirtualLink {
         .id(name)
         .node("n1")
         .port(80)
-        .attributes(Map.of("dnssd.name", name));
+        .meta(Map.of("dnssd-name", name));
   }
 
   static PacketSource source(String address, int port) {

@@ -2,12 +2,9 @@ package io.paceline.dns.internal.zone;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.catalog.Bytes;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Transport;
-import io.paceline.catalog.TxtAttributes;
-import io.paceline.catalog.TxtAttributes.Attribute;
 import io.paceline.dns.ConsulVectorCatalog;
 import io.paceline.dns.DnsConfig;
 import io.paceline.dns.RawQuery;
@@ -15,6 +12,7 @@ import io.paceline.dns.internal.query.WireExchange;
 import io.paceline.dns.internal.records.InstanceName;
 import io.paceline.dns.internal.records.Labels;
 import io.paceline.testing.fakes.FakeSource;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -79,7 +77,7 @@ class ServiceDiscoveryTest {
   @ValueSource(
       strings = {"service.consul.", "service.dc1.consul.", "Service.DC1.dc.Consul.", "consul."})
   void each_domain_with_srv_records_can_be_browsed(String domain) {
-    catalog.instance(web("a").tags("v2").attributes(Map.of("path", "/")));
+    catalog.instance(web("a").tags("v2").meta(Map.of("path", "/")));
     String type = "_web._tcp." + domain;
     String instance = "a@n1." + type;
 
@@ -102,7 +100,7 @@ class ServiceDiscoveryTest {
 
   @Test
   void browsing_gives_the_instances_with_additional_records() {
-    catalog.instance(web("a").attributes(Map.of("path", "/"))).instance(web("b"));
+    catalog.instance(web("a").meta(Map.of("path", "/"))).instance(web("b"));
     Message response = resolve("_web._tcp.svc.example", Type.PTR);
     assertThat(targets("_web._tcp.svc.example"))
         .containsExactly("a@n1._web._tcp.svc.example.", "b@n1._web._tcp.svc.example.");
@@ -136,29 +134,22 @@ class ServiceDiscoveryTest {
   }
 
   @Test
-  void txt_always_exists_and_holds_one_empty_string_without_attributes() {
+  void txt_always_exists_and_holds_one_empty_string_without_meta() {
     catalog.instance(web("a"));
     TXTRecord txt = (TXTRecord) only(resolve("a@n1._web._tcp.svc.example", Type.TXT));
     assertThat(txt.rdataToWireCanonical()).containsExactly(0);
   }
 
   @Test
-  void txt_keeps_binary_values_missing_values_and_the_given_order() {
-    byte[] binary = {0, (byte) 0xff, '"', '\\', ';', (byte) 0x80};
-    TxtAttributes attributes =
-        TxtAttributes.of(
-            List.of(
-                Attribute.of("z", Bytes.copyOf(binary)),
-                Attribute.of("flag"),
-                Attribute.of("empty", Bytes.EMPTY),
-                Attribute.of("FLAG", Bytes.utf8("ignored"))));
-    catalog.instance(web("a").attributes(attributes));
+  void txt_keeps_empty_values_and_the_given_order() {
+    Map<String, String> meta = new LinkedHashMap<>();
+    meta.put("z", "\0\";");
+    meta.put("flag", "");
+    meta.put("FLAG", "ignored");
+    catalog.instance(web("a").meta(meta));
     TXTRecord txt = (TXTRecord) only(resolve("a@n1._web._tcp.svc.example", Type.TXT));
-    byte[] wire = txt.rdataToWireCanonical();
-    assertThat(wire)
-        .containsExactly(
-            8, 'z', '=', 0, 0xff, '"', '\\', ';', 0x80, 4, 'f', 'l', 'a', 'g', 6, 'e', 'm', 'p',
-            't', 'y', '=');
+    assertThat(txt.rdataToWireCanonical())
+        .containsExactly(5, 'z', '=', 0, '"', ';', 5, 'f', 'l', 'a', 'g', '=');
   }
 
   @ParameterizedTest
@@ -168,7 +159,7 @@ class ServiceDiscoveryTest {
         "UPPER lower", "_web", "a@b.c", "\u65e5\u672c\u8a9e"
       })
   void instance_name_may_be_any_text(String name) {
-    catalog.instance(web("a").attributes(Map.of(InstanceName.ATTRIBUTE, name)));
+    catalog.instance(web("a").meta(Map.of(InstanceName.META, name)));
     Name type = WireExchange.name("_web._tcp.svc.example");
     PTRRecord pointer = (PTRRecord) only(resolve("_web._tcp.svc.example", Type.PTR));
     assertThat(Labels.before(pointer.getTarget(), type)).containsExactly(name);
@@ -179,23 +170,23 @@ class ServiceDiscoveryTest {
 
   @Test
   void name_that_two_instances_request_is_given_to_neither() {
-    catalog.instance(web("a").attributes(Map.of(InstanceName.ATTRIBUTE, "Site")));
-    catalog.instance(web("b").attributes(Map.of(InstanceName.ATTRIBUTE, "SITE")));
+    catalog.instance(web("a").meta(Map.of(InstanceName.META, "Site")));
+    catalog.instance(web("b").meta(Map.of(InstanceName.META, "SITE")));
     assertThat(targets("_web._tcp.svc.example"))
         .containsExactly("a@n1._web._tcp.svc.example.", "b@n1._web._tcp.svc.example.");
   }
 
   @Test
   void name_with_control_characters_is_not_used() {
-    catalog.instance(web("a").attributes(Map.of(InstanceName.ATTRIBUTE, "a\nb")));
+    catalog.instance(web("a").meta(Map.of(InstanceName.META, "a\nb")));
     assertThat(targets("_web._tcp.svc.example")).containsExactly("a@n1._web._tcp.svc.example.");
   }
 
   @Test
   void long_names_are_truncated_at_a_code_point_and_stay_different() {
     String common = "\u00e9".repeat(40);
-    catalog.instance(web("a").attributes(Map.of(InstanceName.ATTRIBUTE, common + "1")));
-    catalog.instance(web("b").attributes(Map.of(InstanceName.ATTRIBUTE, common + "2")));
+    catalog.instance(web("a").meta(Map.of(InstanceName.META, common + "1")));
+    catalog.instance(web("b").meta(Map.of(InstanceName.META, common + "2")));
     Name type = WireExchange.name("_web._tcp.svc.example");
     List<String> names =
         resolve("_web._tcp.svc.example", Type.PTR).getSection(Section.ANSWER).stream()
@@ -315,7 +306,7 @@ class ServiceDiscoveryTest {
     catalog.instance(web("x".repeat(70)).port(1));
     String label = targets("_web._tcp.svc.example").get(0).replace("._web._tcp.svc.example.", "");
 
-    catalog.instance(web("a").port(2).attributes(Map.of(InstanceName.ATTRIBUTE, label)));
+    catalog.instance(web("a").port(2).meta(Map.of(InstanceName.META, label)));
 
     assertThat(((SRVRecord) only(resolve(label + "._web._tcp.svc.example", Type.SRV))).getPort())
         .isEqualTo(1);

@@ -4,21 +4,21 @@ import static io.paceline.catalog.HealthStatus.CRITICAL;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.catalog.Bytes;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.TxtAttributes;
-import io.paceline.catalog.TxtAttributes.Attribute;
 import io.paceline.catalog.Weights;
 import io.paceline.dns.ConsulVectorCatalog;
 import io.paceline.dns.DnsConfig;
 import io.paceline.dns.internal.query.WireExchange;
+import io.paceline.dns.internal.records.InstanceTxt;
 import io.paceline.testing.Promise;
 import io.paceline.testing.fakes.FakeSource;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -34,11 +34,11 @@ import org.xbill.DNS.Type;
 /** Verifies that a TXT query for a service describes the same instances as an SRV query. */
 class ServiceTxtTest {
   private static final String WEB = "_web._tcp.service.consul";
+  private static final String INSTANCE = "i80@n1._web._tcp.dnssd.consul";
   private static final String TARGET = "srv-target=n1.node.dc1.consul.";
 
   private final FakeSource catalog = new FakeSource().node("n1", "10.0.0.1", Map.of());
   private final WireExchange server = server(DnsConfig.builder());
-  private final WireExchange revealing = server(DnsConfig.builder().txtTagsAndMeta(true));
 
   @ParameterizedTest
   @ValueSource(
@@ -50,8 +50,8 @@ class ServiceTxtTest {
         "_web._tcp.service.dc1.dc.consul",
         "WEB.sErViCe.CoNsUl"
       })
-  void each_instance_has_a_record_with_its_target_port_and_attributes(String name) {
-    catalog.instance(web(80).attributes(path("/cart"))).instance(web(81).address("10.0.0.5"));
+  void each_instance_has_a_record_with_its_target_port_and_meta(String name) {
+    catalog.instance(web(80).meta(path("/cart"))).instance(web(81).address("10.0.0.5"));
 
     assertThat(txt(server, name))
         .containsExactlyInAnyOrder(
@@ -71,12 +71,12 @@ class ServiceTxtTest {
   }
 
   @Test
-  void cached_response_is_replaced_when_an_attribute_changes() {
-    catalog.instance(web(80).attributes(path("/old")));
+  void cached_response_is_replaced_when_the_meta_changes() {
+    catalog.instance(web(80).meta(path("/old")));
     assertThat(txt(server, WEB)).isEqualTo(txt(server, WEB));
     assertThat(server.counters.cacheHits.sum()).isOne();
 
-    catalog.instance(web(80).attributes(path("/new")));
+    catalog.instance(web(80).meta(path("/new")));
     assertThat(txt(server, WEB)).containsExactly(List.of(TARGET, "srv-port=80", "path=/new"));
   }
 
@@ -97,26 +97,21 @@ class ServiceTxtTest {
   }
 
   @Test
-  void attributes_keep_their_order_and_bytes() {
-    String longest = "x".repeat(250);
-    catalog.instance(
-        web(80)
-            .attributes(
-                TxtAttributes.of(
-                    List.of(
-                        Attribute.of("secure"),
-                        Attribute.of("raw", Bytes.wrap(new byte[] {0, '"', '\\', -1})),
-                        Attribute.of("long", Bytes.utf8(longest))))));
+  void meta_keeps_its_order_and_is_encoded_as_utf_8() {
+    Map<String, String> meta = new LinkedHashMap<>();
+    meta.put("secure", "");
+    meta.put("raw", "\0\"\\é");
+    meta.put("a", "b=c");
+    catalog.instance(web(80).meta(meta));
 
     assertThat(txt(server, WEB))
-        .containsExactly(
-            List.of(TARGET, "srv-port=80", "secure", "raw=\0\"\\\377", "long=" + longest));
+        .containsExactly(List.of(TARGET, "srv-port=80", "secure=", "raw=\0\"\\\303\251", "a=b=c"));
   }
 
   @Test
-  void attribute_cannot_pose_as_the_target_or_port() {
+  void meta_cannot_pose_as_the_target_or_port() {
     var forged = Map.of("SRV-Target", "n2.node.dc1.consul.", "srv-port", "443", "port", "1");
-    catalog.instance(web(80).attributes(TxtAttributes.of(forged)));
+    catalog.instance(web(80).meta(forged));
 
     assertThat(txt(server, WEB)).containsExactly(List.of(TARGET, "srv-port=80", "port=1"));
   }
@@ -124,7 +119,7 @@ class ServiceTxtTest {
   @Test
   void record_of_an_instance_is_the_same_alone_as_beside_others() {
     List<String> alone = List.of(TARGET, "srv-port=80", "path=/cart");
-    catalog.instance(web(80).attributes(path("/cart")));
+    catalog.instance(web(80).meta(path("/cart")));
     assertThat(txt(server, WEB)).containsExactly(alone);
 
     catalog.instance(web(81));
@@ -156,11 +151,11 @@ class ServiceTxtTest {
   }
 
   @Test
-  void instances_with_one_target_and_port_share_an_srv_record_and_keep_their_attributes() {
+  void instances_with_one_target_and_port_share_an_srv_record_and_keep_their_meta() {
     catalog
-        .instance(web(80).id("a").attributes(path("/cart")))
-        .instance(web(80).id("b").attributes(path("/cart")))
-        .instance(web(80).id("c").attributes(path("/admin")).weights(Weights.of(5, 1)));
+        .instance(web(80).id("a").meta(path("/cart")))
+        .instance(web(80).id("b").meta(path("/cart")))
+        .instance(web(80).id("c").meta(path("/admin")).weights(Weights.of(5, 1)));
 
     assertThat(server.tcp(WireExchange.query(WEB, Type.SRV)).getSection(Section.ANSWER)).hasSize(1);
     assertThat(txt(server, WEB))
@@ -169,34 +164,50 @@ class ServiceTxtTest {
             List.of(TARGET, "srv-port=80", "path=/admin"));
   }
 
-  @Test
+  @ParameterizedTest
   @Promise("D1")
-  void tags_and_meta_need_the_option_and_stay_out_of_browsing_domains() {
-    catalog.instance(
-        web(80).attributes(path("/")).tags("v2", "lb.on=true").meta(Map.of("b", "2", "a", "1")));
+  @ValueSource(
+      strings = {"user.password", "DB_PASS", "apiKey", "ssh-keys", "key_id", "X-Token", "secret"})
+  void key_that_suggests_a_secret_is_published_only_by_its_full_name(String key) {
+    catalog.instance(web(80).tags("v2").meta(Map.of(key, "x", "keyspace", "shop")));
+    WireExchange byPrefix = server(DnsConfig.builder().txtKeys(List.of(key + "*", "keyspace")));
 
-    assertThat(txt(server, WEB)).containsExactly(List.of(TARGET, "srv-port=80", "path=/"));
-    assertThat(txt(revealing, WEB))
-        .containsExactly(
-            List.of(
-                TARGET,
-                "srv-port=80",
-                "path=/",
-                "tag.0=v2",
-                "tag.1=lb.on=true",
-                "meta.a=1",
-                "meta.b=2"));
-    assertThat(txt(revealing, "i80@n1._web._tcp.dnssd.consul")).containsExactly(List.of("path=/"));
+    for (WireExchange hiding : List.of(server, byPrefix)) {
+      assertThat(txt(hiding, WEB)).containsExactly(List.of(TARGET, "srv-port=80", "keyspace=shop"));
+      assertThat(txt(hiding, INSTANCE)).containsExactly(List.of("keyspace=shop"));
+    }
+    assertThat(txt(server(DnsConfig.builder().txtKeys(List.of(key))), INSTANCE))
+        .containsExactly(List.of(key + "=x"));
   }
 
   @Test
-  void tags_and_meta_that_are_no_valid_string_are_omitted() {
-    String fits = "x".repeat(255 - "meta.a=".length());
-    var meta = Map.of("a", fits, "b", fits + "x", "c=d", "1", "é", "1", "K", "1", "k", "2");
-    catalog.instance(web(80).tags("é".repeat(125), "v2").meta(meta));
+  @Promise("D1")
+  void patterns_select_the_keys_at_the_service_and_at_the_instance() {
+    catalog.instance(web(80).meta(new TreeMap<>(Map.of("App-a", "1", "path", "/", "owner", "x"))));
+    WireExchange some = server(DnsConfig.builder().txtKeys(List.of("path", "app-*")));
 
-    assertThat(txt(revealing, WEB))
-        .containsExactly(List.of(TARGET, "srv-port=80", "tag.1=v2", "meta.K=1", "meta.a=" + fits));
+    assertThat(txt(some, WEB)).containsExactly(List.of(TARGET, "srv-port=80", "App-a=1", "path=/"));
+    assertThat(txt(some, INSTANCE)).containsExactly(List.of("App-a=1", "path=/"));
+    assertThat(txt(server(DnsConfig.builder().txtKeys(List.of())), INSTANCE))
+        .containsExactly(List.of(""));
+  }
+
+  @Test
+  void keys_that_control_paceline_are_omitted() {
+    catalog.instance(web(80).meta(Map.of("paceline-origin", "pod", "dnssd-name", "Shop")));
+
+    assertThat(txt(server, WEB)).containsExactly(List.of(TARGET, "srv-port=80"));
+  }
+
+  @Test
+  void pairs_that_are_no_valid_string_are_omitted() {
+    String fits = "x".repeat(255 - "a=".length());
+    var meta =
+        Map.of("a", fits, "b", fits + "x", "c=d", "1", "é", "1", "K", "1", "k", "2", "", "1");
+    catalog.instance(web(80).meta(new TreeMap<>(meta)));
+
+    assertThat(txt(server, WEB))
+        .containsExactly(List.of(TARGET, "srv-port=80", "K=1", "a=" + fits));
   }
 
   @Test
@@ -207,16 +218,15 @@ class ServiceTxtTest {
     }
     catalog.instance(web(80).meta(meta));
 
-    Record txt = revealing.tcp(WireExchange.query(WEB, Type.TXT)).getSection(Section.ANSWER).get(0);
-    assertThat(txt.rdataToWireCanonical().length).isBetween(8_600, TxtAttributes.BYTES_MAX);
+    Record txt = server.tcp(WireExchange.query(WEB, Type.TXT)).getSection(Section.ANSWER).get(0);
+    assertThat(txt.rdataToWireCanonical().length).isBetween(8_600, InstanceTxt.BYTES_MAX);
   }
 
   @Test
   void each_client_of_a_large_service_gets_the_instances_of_its_srv_records() throws IOException {
     for (int i = 0; i < 300; i++) {
       // Give 50 of the ports a second instance, and give some instances a weight of 0.
-      catalog.instance(
-          web(i % 250).id("i" + i).attributes(path("/" + i)).weights(Weights.of(i % 7, 0)));
+      catalog.instance(web(i % 250).id("i" + i).meta(path("/" + i)).weights(Weights.of(i % 7, 0)));
     }
 
     assertSameSubsets(server, true, 100);
@@ -241,7 +251,7 @@ class ServiceTxtTest {
   @Test
   void txt_that_does_not_fit_where_srv_does_is_truncated_and_complete_over_tcp() {
     for (int i = 0; i < 5; i++) {
-      catalog.instance(web(i).attributes(path("/".repeat(200))));
+      catalog.instance(web(i).meta(path("/".repeat(200))));
     }
     Message srv = server.udp(WireExchange.query(WEB, Type.SRV));
 
@@ -256,8 +266,7 @@ class ServiceTxtTest {
   void txt_that_exceeds_a_tcp_message_is_a_truncated_part_of_the_same_instances() {
     String value = "x".repeat(250);
     for (int i = 0; i < 150; i++) {
-      catalog.instance(
-          web(i).attributes(TxtAttributes.of(Map.of("a", value, "b", value, "c", value))));
+      catalog.instance(web(i).meta(Map.of("a", value, "b", value, "c", value)));
     }
     Message txt = server.tcp(WireExchange.query(WEB, Type.TXT));
 
@@ -287,8 +296,8 @@ class ServiceTxtTest {
     return ServiceInstance.builder("web").id("i" + port).node("n1").port(port);
   }
 
-  private static TxtAttributes path(String value) {
-    return TxtAttributes.of(Map.of("path", value));
+  private static Map<String, String> path(String value) {
+    return Map.of("path", value);
   }
 
   private static List<List<String>> txt(WireExchange server, String name) {

@@ -7,8 +7,6 @@ import io.paceline.catalog.HostAndPort;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Transport;
-import io.paceline.catalog.TxtAttributes;
-import io.paceline.catalog.TxtAttributes.Attribute;
 import io.paceline.catalog.Weights;
 import io.paceline.common.internal.validation.DisplayText;
 import io.paceline.gossip.internal.wire.MsgpackReader;
@@ -17,7 +15,6 @@ import io.paceline.gossip.internal.wire.WireFormatException;
 import io.paceline.gossip.internal.wire.WireFormatException.Reason;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -50,9 +47,6 @@ public final class RecordCodec {
     }
     if (!instance.tags().isEmpty()) {
       fields.value("g").strings(instance.tags());
-    }
-    if (!instance.attributes().isEmpty()) {
-      writeAttributes(fields.value("t"), instance.attributes().entries());
     }
     if (!instance.meta().isEmpty()) {
       fields.value("m").stringMap(instance.meta());
@@ -102,14 +96,6 @@ public final class RecordCodec {
     }
   }
 
-  private static void writeAttributes(MsgpackWriter out, List<Attribute> attributes) {
-    out.arrayHeader(2 * attributes.size());
-    for (Attribute attribute : attributes) {
-      out.string(attribute.key());
-      attribute.value().ifPresentOrElse(out::bytes, out::nil);
-    }
-  }
-
   private static void writeChecks(MsgpackWriter out, List<CheckReport> checks) {
     out.arrayHeader(checks.size());
     for (CheckReport check : checks) {
@@ -156,7 +142,6 @@ public final class RecordCodec {
       case "p" -> builder.port(in.uint16());
       case "u" -> builder.transport(in.bool() ? Transport.UDP : Transport.TCP);
       case "g" -> builder.tags(in.list(MsgpackReader::string));
-      case "t" -> builder.attributes(readAttributes(in));
       case "m" -> builder.meta(in.stringMap());
       case "w" -> builder.weights(readWeights(in));
       case "z" -> builder.zone(in.string());
@@ -168,18 +153,6 @@ public final class RecordCodec {
       case "o" -> builder.enableTagOverride(in.bool());
       default -> in.skip();
     }
-  }
-
-  private static TxtAttributes readAttributes(MsgpackReader in) throws WireFormatException {
-    List<Attribute> attributes = new ArrayList<>();
-    for (int left = in.arrayHeader(); left > 0; left -= 2) {
-      if (left == 1) {
-        throw new WireFormatException(Reason.MALFORMED, "attribute key without a value");
-      }
-      String key = in.string();
-      attributes.add(in.tryNil() ? Attribute.of(key) : Attribute.of(key, in.bytes()));
-    }
-    return TxtAttributes.of(attributes);
   }
 
   private static void readExternal(MsgpackReader in, ServiceInstance.Builder builder)

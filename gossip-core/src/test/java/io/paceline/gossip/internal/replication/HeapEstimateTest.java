@@ -44,7 +44,7 @@ class HeapEstimateTest {
                 .putCheck(check)),
         Named.of("external", service().externalNode(NODE.toBuilder().meta(pairs).build())),
         Named.of("tags", service().tags(Collections.nCopies(15_000, "a"))),
-        Named.of("attributes", service().attributes(pairs)),
+        Named.of("meta", service().meta(pairs)),
         Named.of("checks", service().checks(Collections.nCopies(500, check))),
         Named.of("wide text", service().tags("€" + "x".repeat(10_000))));
   }

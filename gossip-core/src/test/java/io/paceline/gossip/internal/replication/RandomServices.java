@@ -1,13 +1,10 @@
 package io.paceline.gossip.internal.replication;
 
-import io.paceline.catalog.Bytes;
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Transport;
-import io.paceline.catalog.TxtAttributes;
-import io.paceline.catalog.TxtAttributes.Attribute;
 import io.paceline.catalog.Weights;
 import java.time.Duration;
 import java.time.Instant;
@@ -47,7 +44,6 @@ final class RandomServices {
         .port(random.nextInt(65_536))
         .transport(random.nextBoolean() ? Transport.TCP : Transport.UDP)
         .tags(texts())
-        .attributes(attributes())
         .meta(meta())
         .weights(Weights.of(random.nextInt(65_536), random.nextInt(3)))
         .zone(text(0))
@@ -70,18 +66,6 @@ final class RandomServices {
       texts.add(text(0));
     }
     return texts;
-  }
-
-  private TxtAttributes attributes() {
-    List<Attribute> attributes = new ArrayList<>();
-    for (int i = random.nextInt(20); i > 0; i--) {
-      byte[] value = new byte[random.nextInt(50)];
-      random.nextBytes(value);
-      String key = "key" + i;
-      attributes.add(
-          random.nextInt(4) == 0 ? Attribute.of(key) : Attribute.of(key, Bytes.wrap(value)));
-    }
-    return TxtAttributes.of(attributes);
   }
 
   private Map<String, String> meta() {

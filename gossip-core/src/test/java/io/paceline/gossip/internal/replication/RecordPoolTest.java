@@ -48,7 +48,7 @@ class RecordPoolTest {
 
   @Test
   void the_last_holder_of_a_part_pays_for_all_of_it() {
-    ServiceInstance instance = pod(1).toBuilder().zone("a").attributes(Map.of("path", "/")).build();
+    ServiceInstance instance = pod(1).toBuilder().zone("a").meta(Map.of("path", "/")).build();
     CatalogRecord first = pool.acquire(record(instance));
     long savedAlone = pool.savedBytes();
     pool.acquire(record(instance));

@@ -71,7 +71,7 @@ final class DataDirectoryTest {
             .address("10.0.0.9")
             .port(8080)
             .tags("v1", "blue")
-            .attributes(Map.of("path", "/"))
+            .meta(Map.of("path", "/"))
             .meta(Map.of("team", "shop"))
             .weights(Weights.of(5, 2))
             .zone("east")

@@ -1,12 +1,8 @@
 package io.paceline.http.internal.catalog;
 
-import static java.util.Objects.requireNonNullElse;
-
-import com.google.gson.annotations.JsonAdapter;
 import com.google.gson.annotations.SerializedName;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.consul.internal.json.NullValues;
 import io.paceline.consul.internal.json.ServiceExtras;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +17,6 @@ public record InstanceJson(
     int port,
     String transport,
     List<String> tags,
-    @JsonAdapter(NullValues.class) Map<String, @Nullable String> attributes,
     Map<String, String> meta,
     String status,
     boolean suspect,
@@ -42,7 +37,6 @@ public record InstanceJson(
         instance.port(),
         instance.transport().label(),
         instance.tags(),
-        requireNonNullElse(extras.attributes(), Map.of()),
         instance.meta(),
         instance.health().text(),
         entry.isSuspect(),

@@ -28,7 +28,7 @@ class RegistrationTest {
         read(
             "{'ID':'web-1','Name':'web','Tags':['a','b'],'Address':'10.0.0.5','Port':8080,"
                 + "'Meta':{'k':'v'},'Weights':{'Passing':5,'Warning':2},"
-                + "'Attributes':{'path':'/','secure':null},'Transport':'udp'}");
+                + "'Transport':'udp'}");
     assertThat(instance.id()).isEqualTo("web-1");
     assertThat(instance.service()).isEqualTo("web");
     assertThat(instance.tags()).containsExactly("a", "b");
@@ -36,9 +36,6 @@ class RegistrationTest {
     assertThat(instance.port()).isEqualTo(8080);
     assertThat(instance.meta()).isEqualTo(Map.of("k", "v"));
     assertThat(instance.weights()).isEqualTo(Weights.of(5, 2));
-    assertThat(instance.attributes().text("path")).contains("/");
-    assertThat(instance.attributes().contains("secure")).isTrue();
-    assertThat(instance.attributes().text("secure")).isEmpty();
     assertThat(instance.transport()).isEqualTo(Transport.UDP);
   }
 
@@ -137,9 +134,9 @@ class RegistrationTest {
     assertThatThrownBy(() -> read("{'Name':'x','Port':70000}"))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("port (70000) must be 0 to 65535");
-    assertThatThrownBy(() -> read("{'Name':'x','Attributes':{'a=b':'c'}}"))
+    assertThatThrownBy(() -> read("{'Name':'x','Transport':'sctp'}"))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("RFC 6763");
+        .hasMessageContaining("must be tcp or udp");
   }
 
   @Test

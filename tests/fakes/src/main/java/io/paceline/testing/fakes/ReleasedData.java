@@ -41,7 +41,6 @@ public final class ReleasedData {
           .transport(Transport.UDP)
           .tags("v1", "blue")
           .enableTagOverride(true)
-          .attributes(Map.of("path", "/cart"))
           .meta(Map.of("team", "shop"))
           .weights(Weights.of(5, 2))
           .zone("east-1")

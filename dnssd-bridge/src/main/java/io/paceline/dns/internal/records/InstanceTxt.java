@@ -1,0 +1,173 @@
+package io.paceline.dns.internal.records;
+
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.common.internal.validation.Names;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import org.xbill.DNS.Name;
+import org.xbill.DNS.Record;
+import org.xbill.DNS.SRVRecord;
+
+/**
+ * Converts between an instance's metadata and its TXT record, which has one {@code key=value}
+ * string for each pair (RFC 6763 section 6).
+ *
+ * <p>The catalog accepts any metadata, and the record has the selected pairs that it can represent.
+ * The others are omitted. A pair is never truncated, because a client could not detect the
+ * truncation. Of the keys that differ only in case, the first is kept.
+ */
+public final class InstanceTxt {
+  /** The maximum size of a record's data (RFC 6763 section 6.2). */
+  public static final int BYTES_MAX = 8_900;
+
+  private static final String TARGET = "srv-target";
+  private static final String PORT = "srv-port";
+
+  /** The prefix of the keys that Paceline sets for its own use. */
+  private static final String INTERNAL_PREFIX = "paceline-";
+
+  /** Finds the names that suggest a secret, such as Spring Boot Admin's {@code user.password}. */
+  private static final Pattern SECRET =
+      Pattern.compile(
+          "passw|passphrase|pwd|secret|token|credential|authorization|(key|keys|pass)(?![a-z])");
+
+  private final List<Bytes> strings = new ArrayList<>();
+  private final Set<String> keys = new TreeSet<>(Names.ORDER);
+  private int bytes;
+
+  private InstanceTxt() {}
+
+  /**
+   * Returns the record at an instance's DNS-SD name.
+   *
+   * @param patterns the keys to publish
+   */
+  public static Record of(
+      Name owner, long ttl, ServiceInstance instance, List<String> patterns, int bytesMax) {
+    InstanceTxt txt = new InstanceTxt();
+    txt.addMeta(instance, patterns, bytesMax);
+    return TxtRecords.of(owner, ttl, txt.strings);
+  }
+
+  /**
+   * Returns the record that accompanies an SRV record at the name of a service. All instances share
+   * that name, so the record begins with the target and port, which metadata cannot override (ADR
+   * 57):
+   *
+   * <pre>
+   * "srv-target=n1.node.dc1.consul." "srv-port=8080" "path=/cart"
+   * </pre>
+   *
+   * @param patterns the keys to publish
+   */
+  public static Record of(SRVRecord srv, ServiceInstance instance, List<String> patterns) {
+    InstanceTxt txt = new InstanceTxt();
+    txt.addTargetAndPort(srv);
+    txt.addMeta(instance, patterns, BYTES_MAX);
+    return TxtRecords.of(srv.getName(), srv.getTTL(), txt.strings);
+  }
+
+  /**
+   * Returns the metadata in a record's data. A key without a value gets an empty one. Strings are
+   * ignored if they are truncated, are not UTF-8, or have an invalid or internal key.
+   */
+  public static Map<String, String> parse(Bytes data) {
+    Map<String, String> meta = new LinkedHashMap<>();
+    Set<String> seen = new TreeSet<>(Names.ORDER);
+    for (String string : strings(data)) {
+      String[] pair = string.split("=", 2);
+      if (isKey(pair[0]) && seen.add(pair[0])) {
+        meta.put(pair[0], pair.length == 2 ? pair[1] : "");
+      }
+    }
+    return meta;
+  }
+
+  private static List<String> strings(Bytes data) {
+    List<String> strings = new ArrayList<>();
+    ByteBuffer in = data.asByteBuffer();
+    while (in.hasRemaining()) {
+      byte[] string = new byte[Byte.toUnsignedInt(in.get())];
+      if (string.length > in.remaining()) {
+        break;
+      }
+      in.get(string);
+      utf8(string).ifPresent(strings::add);
+    }
+    return strings;
+  }
+
+  private static Optional<String> utf8(byte[] string) {
+    try {
+      return Optional.of(
+          StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(string)).toString());
+    } catch (CharacterCodingException e) {
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * Adds the target and port. The target is lowercased because it includes the domain from the
+   * query, and some resolvers randomize the case of query names. A long target is split across
+   * several strings with the same key.
+   */
+  private void addTargetAndPort(SRVRecord srv) {
+    String target = Names.lowerCase(srv.getTarget().toString()); // toString escapes non-ASCII bytes
+    int room = TxtRecords.STRING_BYTES_MAX - TARGET.length() - 1;
+    for (int at = 0; at < target.length(); at += room) {
+      append(string(TARGET, target.substring(at, Math.min(target.length(), at + room))));
+    }
+    append(string(PORT, Integer.toString(srv.getPort())));
+    keys.add(TARGET);
+    keys.add(PORT);
+  }
+
+  private void addMeta(ServiceInstance instance, List<String> patterns, int bytesMax) {
+    for (Map.Entry<String, String> pair : instance.meta().entrySet()) {
+      String key = pair.getKey();
+      if (isKey(key) && isSelected(key, patterns) && keys.add(key)) {
+        Bytes string = string(key, pair.getValue());
+        if (string.size() <= TxtRecords.STRING_BYTES_MAX && bytes + 1 + string.size() <= bytesMax) {
+          append(string);
+        }
+      }
+    }
+  }
+
+  private void append(Bytes string) {
+    strings.add(string);
+    bytes += 1 + string.size();
+  }
+
+  private static Bytes string(String key, String value) {
+    return Bytes.utf8(key + "=" + value);
+  }
+
+  /** A key that suggests a secret is selected only by its full name, never by a wildcard. */
+  private static boolean isSelected(String key, List<String> patterns) {
+    boolean secret = SECRET.matcher(Names.lowerCase(key)).find();
+    return patterns.stream()
+        .anyMatch(pattern -> secret ? Names.equal(pattern, key) : Names.matches(pattern, key));
+  }
+
+  /**
+   * Returns whether a key belongs in a TXT record. It must be printable ASCII without an equals
+   * sign (RFC 6763 section 6.4), and must not be one that controls Paceline itself.
+   */
+  private static boolean isKey(String key) {
+    return !key.isEmpty()
+        && key.chars().allMatch(c -> c >= 0x20 && c <= 0x7e && c != '=')
+        && !key.startsWith(INTERNAL_PREFIX)
+        && !key.equals(InstanceName.META);
+  }
+}
