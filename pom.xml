@@ -46,7 +46,6 @@
     <module>adapters/quarkus</module>
     <module>adapters/spring</module>
     <module>tests/spring-boot-4</module>
-    <module>adapters/spring-shaded</module>
     <module>adapters/testkit</module>
     <module>adapters/testkit-spring</module>
     <module>tests/support</module>

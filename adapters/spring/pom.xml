@@ -36,17 +36,13 @@
 
   <dependencies>
     <dependency>
-      <!-- Spring Boot configures Gson and Caffeine when it finds them. Only Consul and DNS need these four: see ADR 106. -->
+      <!-- Spring Boot configures the libraries that it finds. Only Consul and DNS need these three: see ADR 106. -->
       <groupId>io.paceline</groupId>
       <artifactId>paceline</artifactId>
       <exclusions>
         <exclusion>
           <groupId>com.google.code.gson</groupId>
           <artifactId>gson</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>com.github.ben-manes.caffeine</groupId>
-          <artifactId>caffeine</artifactId>
         </exclusion>
         <exclusion>
           <groupId>dnsjava</groupId>
@@ -220,11 +216,6 @@
     <dependency>
       <groupId>com.google.code.gson</groupId>
       <artifactId>gson</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.github.ben-manes.caffeine</groupId>
-      <artifactId>caffeine</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -110,11 +110,6 @@
       </dependency>
       <dependency>
         <groupId>io.paceline</groupId>
-        <artifactId>paceline-spring-shaded</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.paceline</groupId>
         <artifactId>paceline-testkit</artifactId>
         <version>${project.version}</version>
       </dependency>

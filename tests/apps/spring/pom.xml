@@ -145,11 +145,11 @@
       </dependencies>
     </profile>
     <profile>
-      <id>shaded</id>
+      <id>agentless</id>
       <dependencies>
         <dependency>
           <groupId>io.paceline</groupId>
-          <artifactId>paceline-spring-shaded</artifactId>
+          <artifactId>paceline-consul-agentless</artifactId>
         </dependency>
       </dependencies>
     </profile>

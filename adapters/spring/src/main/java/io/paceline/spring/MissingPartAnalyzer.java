@@ -19,8 +19,8 @@ final class MissingPartAnalyzer extends AbstractFailureAnalyzer<ClassNotFoundExc
       List.of(
           new Part(
               "Consul or an agent",
-              "Replace the dependency paceline-spring with paceline-spring-shaded.",
-              List.of("com.google.gson.", "com.github.benmanes.caffeine.")),
+              "Add the dependency io.paceline:paceline-consul-agentless.",
+              List.of("com.google.gson.")),
           new Part(
               "DNS or multicast DNS",
               "Add the dependency io.paceline:paceline-dnssd-bridge.",

@@ -2,13 +2,12 @@ package io.paceline.consul.internal.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.google.gson.Gson;
 import com.google.gson.JsonElement;
-import com.google.gson.JsonNull;
 import com.google.gson.JsonParseException;
 import io.paceline.consul.ConsulException;
 import io.paceline.consul.ConsulException.Kind;
 import io.paceline.consul.internal.json.ConsulJson;
+import io.paceline.consul.internal.json.JsonText;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -24,8 +23,6 @@ import org.jspecify.annotations.Nullable;
  * while it is read, up to a size limit. Immutable.
  */
 public final class ConsulResponse {
-  private static final Gson GSON = new Gson();
-
   /** The multiplier applied to the body size limit when a response is parsed as a stream. */
   private static final long STREAM_FACTOR = 4;
 
@@ -141,8 +138,7 @@ public final class ConsulResponse {
   /** Parses the body as JSON. */
   public JsonElement json() throws ConsulException {
     try {
-      JsonElement json = GSON.fromJson(body(), JsonElement.class);
-      return json == null ? JsonNull.INSTANCE : json;
+      return JsonText.parse(body());
     } catch (JsonParseException e) {
       throw new ConsulException(Kind.BAD_RESPONSE, "the response is not JSON", e);
     }

@@ -55,7 +55,7 @@ public final class DatacenterCheck {
    */
   public static String parse(ConsulResponse response) throws ConsulException {
     if (response.json() instanceof JsonArray all
-        && !all.isEmpty()
+        && all.size() > 0
         && all.get(0) instanceof JsonPrimitive own
         && own.getAsString().matches("[A-Za-z0-9_-]{1,63}")) {
       return own.getAsString();

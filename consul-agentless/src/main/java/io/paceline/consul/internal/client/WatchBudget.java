@@ -7,6 +7,7 @@ import io.paceline.consul.ConsulConfig;
 import io.paceline.consul.ConsulException;
 import io.paceline.consul.ConsulException.Kind;
 import io.paceline.consul.ReadConsistency;
+import io.paceline.consul.internal.json.JsonText;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
@@ -89,7 +90,7 @@ final class WatchBudget {
     request = servers.sendTo(server, read).map(ConsulResponse::json);
     request.onResult(
         json -> {
-          if (json instanceof JsonArray peers && !peers.isEmpty()) {
+          if (json instanceof JsonArray peers && peers.size() > 0) {
             set(isDirect(servers.route(server), peers) ? ConsulConfig.WATCHES_MAX : 0);
           }
         },
@@ -109,7 +110,7 @@ final class WatchBudget {
   static boolean isDirect(ConsulAddress server, JsonArray peers) {
     InetAddress ip = NetUtil.createInetAddressFromIpAddressString(server.destination());
     List<InetAddress> ips =
-        peers.asList().stream()
+        JsonText.elements(peers)
             .filter(JsonElement::isJsonPrimitive)
             .map(peer -> peer.getAsString().replaceFirst(":\\d+$", ""))
             .map(NetUtil::createInetAddressFromIpAddressString)

@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNullElse;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
 import com.google.gson.annotations.SerializedName;
 import io.paceline.catalog.Bytes;
@@ -227,8 +226,7 @@ public record CheckJson(
    * CheckReport#definition}.
    */
   public CheckJson withTimesOf(String given) {
-    return with(
-        ConsulJson.readResponse(JsonParser.parseString(validated(given).text()), Times.class));
+    return with(ConsulJson.readResponse(JsonText.parse(validated(given).text()), Times.class));
   }
 
   /** Returns a copy with the interval and timeout taken from the given local check. */
@@ -287,7 +285,7 @@ public record CheckJson(
         definition == null
             ? new JsonObject()
             : Definition.normalize(
-                Normalizer.object("Definition", JsonParser.parseString(definition.text())));
+                Normalizer.object("Definition", JsonText.parse(definition.text())));
     if (checkId.isEmpty() && name.isEmpty()) {
       throw new IllegalArgumentException("Missing check name");
     }
@@ -297,7 +295,7 @@ public record CheckJson(
         .name(name)
         .notes(notes)
         .output(output)
-        .definition(kept.isEmpty() ? "" : kept.toString())
+        .definition(kept.size() == 0 ? "" : kept.toString())
         .build();
   }
 
@@ -351,15 +349,16 @@ public record CheckJson(
     static JsonObject normalize(JsonObject given) {
       JsonObject json = ConsulJson.toTree(ConsulJson.readRequest(given, Definition.class));
       for (String name : List.of("Interval", "Timeout", "DeregisterCriticalServiceAfter")) {
-        json.asMap().computeIfPresent(name, Definition::duration);
+        if (json.has(name)) {
+          json.add(name, duration(name, json.get(name)));
+        }
       }
-      json.asMap().values().removeIf(Normalizer::isZero);
+      json.entrySet().removeIf(field -> Normalizer.isZero(field.getValue()));
       json.remove("Header");
       json.remove("Body");
-      json.asMap()
-          .computeIfPresent(
-              "HTTP",
-              (name, url) -> new JsonPrimitive(url.getAsString().replaceFirst("//[^/?#]*@", "//")));
+      if (json.has("HTTP")) {
+        json.addProperty("HTTP", json.get("HTTP").getAsString().replaceFirst("//[^/?#]*@", "//"));
+      }
       return json;
     }
 

@@ -1,23 +1,18 @@
 package io.paceline.consul.internal.json;
 
 import com.google.gson.FieldNamingPolicy;
-import com.google.gson.FormattingStyle;
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import com.google.gson.JsonParseException;
-import com.google.gson.JsonParser;
-import com.google.gson.Strictness;
 import com.google.gson.TypeAdapter;
 import com.google.gson.stream.JsonReader;
-import com.google.gson.stream.JsonToken;
 import com.google.gson.stream.JsonWriter;
 import io.paceline.catalog.Bytes;
 import java.io.EOFException;
 import java.io.IOException;
-import java.io.StringReader;
+import java.io.Writer;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -38,29 +33,30 @@ public final class ConsulJson {
    */
   public static final int REQUEST_VALUES_MAX = 20_000;
 
-  private static final int NESTING_MAX = 32;
-
-  private static final Gson COMPACT =
-      new GsonBuilder()
-          .setFieldNamingPolicy(FieldNamingPolicy.UPPER_CAMEL_CASE)
-          .registerTypeAdapter(Duration.class, new DurationAdapter().nullSafe())
-          .disableHtmlEscaping()
-          .create();
-  private static final Gson PRETTY =
-      COMPACT.newBuilder().setFormattingStyle(FormattingStyle.PRETTY.withIndent("    ")).create();
+  private static final Gson EXACT = builder().create();
   private static final Gson LENIENT =
-      COMPACT.newBuilder().registerTypeAdapterFactory(new LenientAdapters()).create();
+      builder().registerTypeAdapterFactory(new LenientAdapters()).create();
 
   private ConsulJson() {}
 
+  private static GsonBuilder builder() {
+    return new GsonBuilder()
+        .setFieldNamingPolicy(FieldNamingPolicy.UPPER_CAMEL_CASE)
+        .registerTypeAdapterFactory(new RecordAdapters())
+        .registerTypeAdapter(Duration.class, new DurationAdapter().nullSafe())
+        .disableHtmlEscaping();
+  }
+
   /** Serializes a record, or a collection or map of records, as compact JSON. */
   public static String write(@Nullable Object value) {
-    return COMPACT.toJson(value);
+    return EXACT.toJson(value);
   }
 
   /** Streams JSON, either compact or indented as Consul does for {@code ?pretty}. */
-  public static void write(@Nullable Object value, boolean pretty, Appendable out) {
-    (pretty ? PRETTY : COMPACT).toJson(value, out);
+  public static void write(@Nullable Object value, boolean pretty, Writer out) {
+    JsonWriter writer = new JsonWriter(out);
+    writer.setIndent(pretty ? "    " : "");
+    EXACT.toJson(value, value == null ? Object.class : value.getClass(), writer);
   }
 
   /**
@@ -83,7 +79,7 @@ public final class ConsulJson {
   /** Reads a Consul response as a list, which is empty unless the response is an array. */
   public static <T extends Record> List<T> readResponses(JsonElement json, Class<T> type) {
     return json instanceof JsonArray array
-        ? array.asList().stream().map(element -> readResponse(element, type)).toList()
+        ? JsonText.elements(array).map(element -> readResponse(element, type)).toList()
         : List.of();
   }
 
@@ -93,7 +89,7 @@ public final class ConsulJson {
    * @throws RuntimeException if the text is anything else
    */
   public static List<String> readStrings(String json) {
-    return List.of(COMPACT.fromJson(json, String[].class));
+    return List.of(EXACT.fromJson(json, String[].class));
   }
 
   /**
@@ -109,7 +105,7 @@ public final class ConsulJson {
 
   /** Like {@link #readRequest(Bytes, Class)}, but for a request that is already parsed. */
   public static <T extends Record> T readRequest(JsonObject json, Class<T> type) {
-    return COMPACT.fromJson(Normalizer.record(json, type), type);
+    return EXACT.fromJson(Normalizer.record(json, type), type);
   }
 
   /**
@@ -126,17 +122,12 @@ public final class ConsulJson {
     if (hasTooManyValues(text)) {
       throw Normalizer.invalid("more than " + REQUEST_VALUES_MAX + " values");
     }
-    try (JsonReader reader = new JsonReader(new StringReader(text))) {
-      reader.setStrictness(Strictness.STRICT);
-      reader.setNestingLimit(NESTING_MAX);
-      JsonElement value = JsonParser.parseReader(reader);
-      if (reader.peek() != JsonToken.END_DOCUMENT) {
-        throw Normalizer.invalid("malformed JSON");
-      }
+    try (JsonReader reader = JsonText.strictReader(text)) {
+      JsonElement value = JsonText.read(reader);
+      JsonText.requireEnd(reader);
       return Normalizer.object("the body", value);
-    } catch (IOException | JsonParseException | NumberFormatException e) {
-      boolean truncated = e instanceof EOFException || e.getCause() instanceof EOFException;
-      throw Normalizer.invalid(truncated ? "unexpected EOF" : "malformed JSON");
+    } catch (IOException | NumberFormatException e) {
+      throw Normalizer.invalid(e instanceof EOFException ? "unexpected EOF" : "malformed JSON");
     }
   }
 
@@ -158,7 +149,7 @@ public final class ConsulJson {
   }
 
   static JsonObject toTree(Record value) {
-    return COMPACT.toJsonTree(value).getAsJsonObject();
+    return EXACT.toJsonTree(value).getAsJsonObject();
   }
 
   /**

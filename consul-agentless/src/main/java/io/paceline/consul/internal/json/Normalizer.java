@@ -7,7 +7,6 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
-import com.google.gson.annotations.SerializedName;
 import com.google.gson.reflect.TypeToken;
 import java.lang.reflect.AnnotatedParameterizedType;
 import java.lang.reflect.AnnotatedType;
@@ -45,7 +44,7 @@ final class Normalizer {
     Schema schema = SCHEMAS.get(type);
     JsonObject normal = new JsonObject();
     if (json instanceof JsonObject object) {
-      object.asMap().forEach((name, value) -> addField(schema, name, value, normal));
+      object.entrySet().forEach(one -> addField(schema, one.getKey(), one.getValue(), normal));
     }
     for (Field field : schema.required) {
       if (!normal.has(field.name)) {
@@ -90,8 +89,8 @@ final class Normalizer {
     } else if (type == Map.class) {
       JsonObject map = new JsonObject();
       object(name, value)
-          .asMap()
-          .forEach((key, one) -> map.add(key, value(name, one, shape.element())));
+          .entrySet()
+          .forEach(one -> map.add(one.getKey(), value(name, one.getValue(), shape.element())));
       return map;
     } else if (type == JsonObject.class) {
       return object(name, value);
@@ -124,10 +123,10 @@ final class Normalizer {
    */
   static boolean isZero(JsonElement value) {
     if (value instanceof JsonObject object) {
-      return object.asMap().values().stream().allMatch(Normalizer::isZero);
+      return object.entrySet().stream().allMatch(field -> isZero(field.getValue()));
     }
     if (value instanceof JsonArray array) {
-      return array.isEmpty();
+      return array.size() == 0;
     }
     return List.of("null", "false", "0", "\"\"").contains(value.toString());
   }
@@ -227,16 +226,10 @@ final class Normalizer {
     }
 
     private void add(RecordComponent component) {
-      SerializedName given = component.getAccessor().getAnnotation(SerializedName.class);
-      String java = component.getName();
-      String name =
-          given != null ? given.value() : Character.toUpperCase(java.charAt(0)) + java.substring(1);
-      Field field = new Field(name, Shape.of(component.getAnnotatedType()));
-      fields.put(name, field);
-      fields.put(key(name), field);
-      if (given != null) {
-        Arrays.stream(given.alternate()).forEach(other -> fields.put(key(other), field));
-      }
+      List<String> names = RecordAdapters.names(component);
+      Field field = new Field(names.get(0), Shape.of(component.getAnnotatedType()));
+      fields.put(field.name, field);
+      names.forEach(name -> fields.put(key(name), field));
       if (!field.shape.nullable) {
         required.add(field);
       }

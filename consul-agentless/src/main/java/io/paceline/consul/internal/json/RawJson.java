@@ -1,7 +1,5 @@
 package io.paceline.consul.internal.json;
 
-import com.google.gson.Gson;
-import com.google.gson.JsonElement;
 import com.google.gson.TypeAdapter;
 import com.google.gson.annotations.JsonAdapter;
 import com.google.gson.stream.JsonReader;
@@ -18,11 +16,6 @@ public record RawJson(String text) {
   public static final RawJson EMPTY_OBJECT = new RawJson("{}");
 
   static final class Adapter extends TypeAdapter<RawJson> {
-    /**
-     * Used instead of {@code JsonParser} because it propagates I/O errors without wrapping them.
-     */
-    private static final TypeAdapter<JsonElement> TREE = new Gson().getAdapter(JsonElement.class);
-
     @Override
     public void write(JsonWriter out, RawJson value) throws IOException {
       out.jsonValue(value.text);
@@ -30,7 +23,7 @@ public record RawJson(String text) {
 
     @Override
     public RawJson read(JsonReader in) throws IOException {
-      return new RawJson(TREE.read(in).toString());
+      return new RawJson(JsonText.read(in).toString());
     }
   }
 }

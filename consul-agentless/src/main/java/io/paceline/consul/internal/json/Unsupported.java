@@ -56,8 +56,8 @@ public @interface Unsupported {
         // Even an empty SidecarService counts, because it requests a proxy with default settings.
         case SIDECAR ->
             set
-                || Normalizer.object(field, value).asMap().values().stream()
-                    .anyMatch(JsonElement::isJsonObject);
+                || Normalizer.object(field, value).entrySet().stream()
+                    .anyMatch(nested -> nested.getValue().isJsonObject());
         default -> set;
       };
     }

@@ -15,6 +15,7 @@ import io.paceline.consul.ConsulException.Kind;
 import io.paceline.consul.internal.json.CheckJson;
 import io.paceline.consul.internal.json.ConsulJson;
 import io.paceline.consul.internal.json.HealthEntryJson;
+import io.paceline.consul.internal.json.JsonText;
 import io.paceline.consul.internal.json.ServiceJson;
 import java.io.IOException;
 import java.io.StringReader;
@@ -71,7 +72,7 @@ public final class HealthResponse {
 
   private static List<ServiceEntry> parse(
       String body, BiConsumer<HealthEntryJson, List<ServiceEntry>> add) throws ConsulException {
-    try (JsonReader in = new JsonReader(new StringReader(body))) {
+    try (JsonReader in = JsonText.reader(new StringReader(body))) {
       List<ServiceEntry> entries = new ArrayList<>();
       in.beginArray();
       for (int count = 0; in.hasNext(); count++) {

@@ -1,9 +1,8 @@
 package io.paceline.consul.internal.proxy;
 
-import com.github.benmanes.caffeine.cache.Cache;
-import com.github.benmanes.caffeine.cache.Caffeine;
 import io.paceline.catalog.Bytes;
 import io.paceline.consul.internal.client.ConsulResponse;
+import io.paceline.consul.internal.client.LruCache;
 import io.paceline.consul.internal.client.RelayedResponse;
 import io.paceline.consul.internal.json.GoDuration;
 import java.time.Duration;
@@ -30,12 +29,8 @@ final class LastResponses {
   /** A response, and the time at which its data was last known to be current. */
   private record Entry(RelayedResponse response, long currentAtNanos) {}
 
-  private final Cache<ForwardedRequest, Entry> entries =
-      Caffeine.newBuilder()
-          .executor(Runnable::run)
-          .maximumWeight(RelayedResponse.BUFFER_BYTES_MAX)
-          .weigher(LastResponses::bytes)
-          .build();
+  private final LruCache<ForwardedRequest, Entry> entries =
+      new LruCache<>(RelayedResponse.BUFFER_BYTES_MAX, LastResponses::bytes);
 
   private static int bytes(ForwardedRequest key, Entry entry) {
     int values = key.query().values().stream().mapToInt(all -> 200 + 50 * all.size()).sum();
@@ -65,17 +60,17 @@ final class LastResponses {
           ConsulResponse.Headers.parse(response.headers()::get).lastContactMillis().orElse(0);
       entries.put(key(request), new Entry(response, nowNanos - lag * 1_000_000));
     } else {
-      entries.invalidate(key(request));
+      entries.remove(key(request));
     }
   }
 
   boolean contains(ForwardedRequest request) {
-    return request.acceptsStale() && entries.asMap().containsKey(key(request));
+    return request.acceptsStale() && entries.get(key(request)) != null;
   }
 
   /** Returns the stored response, marked as stale, unless it is older than the request allows. */
   Optional<RelayedResponse> stale(ForwardedRequest request, long nowNanos) {
-    Entry entry = request.acceptsStale() ? entries.getIfPresent(key(request)) : null;
+    Entry entry = request.acceptsStale() ? entries.get(key(request)) : null;
     if (entry == null) {
       return Optional.empty();
     }

@@ -1,17 +1,20 @@
 package io.paceline.consul.internal.read;
 
-import com.github.benmanes.caffeine.cache.Cache;
-import com.github.benmanes.caffeine.cache.Caffeine;
-import com.github.benmanes.caffeine.cache.Policy.FixedExpiration;
+import static java.util.Comparator.comparingLong;
+
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks the services that clients are watching or have recently looked up. Names are lowercase.
@@ -27,21 +30,32 @@ final class Interest {
    * Caps the tracked names, because DNS clients can query any name. An evicted name is reloaded on
    * its next lookup.
    */
-  private static final int LOOKUPS_MAX = 4_096;
+  static final int LOOKUPS_MAX = 4_096;
+
+  /** Names are evicted in batches, because ranking them takes a pass over all of them. */
+  private static final int EVICTED_AT_ONCE = LOOKUPS_MAX / 8;
+
+  /** A recently looked-up name. */
+  private static final class Usage {
+    /** Whether the first response is pending. */
+    final AtomicBoolean pending = new AtomicBoolean(true);
+
+    final LongAdder count = new LongAdder();
+    volatile long lastNanos;
+
+    Usage(long nowNanos) {
+      lastNanos = nowNanos;
+    }
+  }
 
   private final Map<String, Integer> watches = new ConcurrentHashMap<>();
-
-  /** Maps each recently looked-up name to whether its first response is pending. */
-  private final Cache<String, AtomicBoolean> lookups;
+  private final Map<String, Usage> lookups = new ConcurrentHashMap<>();
+  private final Duration idle;
+  private final LongSupplier nanoTime;
 
   Interest(Duration idle, LongSupplier nanoTime) {
-    lookups =
-        Caffeine.newBuilder()
-            .expireAfterAccess(idle)
-            .maximumSize(LOOKUPS_MAX)
-            .ticker(nanoTime::getAsLong)
-            .executor(Runnable::run)
-            .build();
+    this.idle = idle;
+    this.nanoTime = nanoTime;
   }
 
   /**
@@ -50,19 +64,55 @@ final class Interest {
    * @param onFirst called with the name if it has not been looked up recently
    */
   boolean onLookup(String name, Consumer<String> onFirst) {
-    AtomicBoolean known = lookups.getIfPresent(name);
+    long nowNanos = nanoTime.getAsLong();
+    Usage known = recent(name, nowNanos);
     if (known != null) {
-      return known.get();
+      known.lastNanos = nowNanos;
+      known.count.increment();
+      return known.pending.get();
     }
     if (!canFollow(name)) {
       return false;
     }
-    known = lookups.asMap().putIfAbsent(name, new AtomicBoolean(true));
+    known = addIfAbsent(name, nowNanos);
     if (known != null) {
-      return known.get();
+      return known.pending.get();
     }
     onFirst.accept(name);
     return true;
+  }
+
+  private @Nullable Usage recent(String name, long nowNanos) {
+    Usage usage = lookups.get(name);
+    return usage == null || nowNanos - usage.lastNanos >= idle.toNanos() ? null : usage;
+  }
+
+  /** Adds a name, or returns its usage if another thread has just added it. */
+  private synchronized @Nullable Usage addIfAbsent(String name, long nowNanos) {
+    Usage known = recent(name, nowNanos);
+    if (known == null) {
+      if (lookups.size() >= LOOKUPS_MAX) {
+        makeRoom(nowNanos);
+      }
+      lookups.put(name, new Usage(nowNanos));
+    }
+    return known;
+  }
+
+  /**
+   * Evicts the least frequently used names, so that a flood of random names does not displace the
+   * services that clients depend on.
+   */
+  private void makeRoom(long nowNanos) {
+    record Rank(String name, long count, long recencyNanos) {}
+    forget(any -> true, idle);
+    List<Rank> ranks = new ArrayList<>();
+    lookups.forEach(
+        (name, usage) -> ranks.add(new Rank(name, usage.count.sum(), usage.lastNanos - nowNanos)));
+    ranks.stream()
+        .sorted(comparingLong(Rank::count).thenComparingLong(Rank::recencyNanos))
+        .limit(Math.max(0, ranks.size() - (LOOKUPS_MAX - EVICTED_AT_ONCE)))
+        .forEach(rank -> lookups.remove(rank.name));
   }
 
   /**
@@ -70,12 +120,13 @@ final class Interest {
    * unaffected.
    */
   void forget(Predicate<String> names, Duration idle) {
-    FixedExpiration<String, ?> expiry = lookups.policy().expireAfterAccess().orElseThrow();
-    for (String name : lookups.asMap().keySet()) {
-      if (expiry.ageOf(name).orElse(Duration.ZERO).compareTo(idle) >= 0 && names.test(name)) {
-        lookups.invalidate(name);
-      }
-    }
+    long nowNanos = nanoTime.getAsLong();
+    lookups.forEach(
+        (name, usage) -> {
+          if (nowNanos - usage.lastNanos >= idle.toNanos() && names.test(name)) {
+            lookups.remove(name, usage);
+          }
+        });
   }
 
   static boolean canFollow(String name) {
@@ -87,7 +138,7 @@ final class Interest {
    * as a lookup.
    */
   boolean contains(String name) {
-    return watches.containsKey(name) || lookups.policy().getIfPresentQuietly(name) != null;
+    return watches.containsKey(name) || recent(name, nanoTime.getAsLong()) != null;
   }
 
   void onWatch(String name) {
@@ -100,8 +151,9 @@ final class Interest {
 
   /** Returns a snapshot of all tracked names, possibly including {@link #ALL}. */
   Set<String> names() {
+    forget(any -> true, idle);
     Set<String> names = new TreeSet<>(watches.keySet());
-    names.addAll(lookups.asMap().keySet());
+    names.addAll(lookups.keySet());
     return names;
   }
 
@@ -112,7 +164,7 @@ final class Interest {
    * @return whether a lookup may be waiting
    */
   boolean settle(String name) {
-    AtomicBoolean pending = lookups.policy().getIfPresentQuietly(name);
-    return pending != null && pending.getAndSet(false);
+    Usage usage = recent(name, nanoTime.getAsLong());
+    return usage != null && usage.pending.getAndSet(false);
   }
 }

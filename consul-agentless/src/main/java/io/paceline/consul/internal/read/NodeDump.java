@@ -2,11 +2,8 @@ package io.paceline.consul.internal.read;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.google.gson.Gson;
-import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
-import com.google.gson.TypeAdapter;
 import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonToken;
 import io.paceline.catalog.CheckReport;
@@ -17,6 +14,7 @@ import io.paceline.catalog.internal.snapshot.NodeChecks;
 import io.paceline.common.internal.validation.Names;
 import io.paceline.consul.internal.json.CheckJson;
 import io.paceline.consul.internal.json.ConsulJson;
+import io.paceline.consul.internal.json.JsonText;
 import io.paceline.consul.internal.json.NodeJson;
 import io.paceline.consul.internal.json.ServiceJson;
 import io.paceline.consul.internal.mapping.HealthResponse;
@@ -41,7 +39,6 @@ import org.slf4j.LoggerFactory;
  */
 final class NodeDump {
   private static final Logger log = LoggerFactory.getLogger(NodeDump.class);
-  private static final TypeAdapter<JsonElement> JSON = new Gson().getAdapter(JsonElement.class);
 
   private final String datacenter;
   private final Map<ServiceEntry, ServiceEntry> known = new HashMap<>();
@@ -70,7 +67,7 @@ final class NodeDump {
   }
 
   void read(InputStream body) throws IOException {
-    JsonReader in = new JsonReader(new InputStreamReader(body, UTF_8));
+    JsonReader in = JsonText.reader(new InputStreamReader(body, UTF_8));
     in.beginArray();
     while (in.hasNext()) {
       Node node = new Node();
@@ -136,8 +133,8 @@ final class NodeDump {
           case "Checks" -> each(in, CheckJson.class, this::onCheck);
           case "PeerName" ->
               imported =
-                  JSON.read(in) instanceof JsonPrimitive peer && !peer.getAsString().isEmpty();
-          default -> fields.add(field, JSON.read(in));
+                  JsonText.read(in) instanceof JsonPrimitive peer && !peer.getAsString().isEmpty();
+          default -> fields.add(field, JsonText.read(in));
         }
       }
       in.endObject();

@@ -2,8 +2,6 @@ package io.paceline.consul.internal.read;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import com.github.benmanes.caffeine.cache.Cache;
-import com.github.benmanes.caffeine.cache.Caffeine;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import io.paceline.catalog.NodeEntry;
@@ -18,9 +16,11 @@ import io.paceline.consul.internal.client.Alarm;
 import io.paceline.consul.internal.client.ConsulAddress;
 import io.paceline.consul.internal.client.ConsulRequest;
 import io.paceline.consul.internal.client.ConsulResponse;
+import io.paceline.consul.internal.client.LruCache;
 import io.paceline.consul.internal.client.Pending;
 import io.paceline.consul.internal.client.ServerGroup;
 import io.paceline.consul.internal.json.GoDuration;
+import io.paceline.consul.internal.json.JsonText;
 import io.paceline.consul.internal.json.NodeServicesJson;
 import io.paceline.consul.internal.json.QueryResultJson;
 import io.paceline.consul.internal.mapping.HealthResponse;
@@ -72,10 +72,10 @@ final class ServerLookups implements ForwardedLookups {
 
   private final Set<Lookup<?>> open = ConcurrentHashMap.newKeySet();
   private volatile boolean closed;
-  private final Cache<Key, CompletableFuture<List<String>>> lists;
-  private final Cache<Key, CompletableFuture<List<ServiceEntry>>> services;
-  private final Cache<Key, CompletableFuture<Optional<NodeEntry>>> nodes;
-  private final Cache<Key, CompletableFuture<PreparedQueryResult>> queries;
+  private final Recent<List<String>> lists = new Recent<>();
+  private final Recent<List<ServiceEntry>> services = new Recent<>();
+  private final Recent<Optional<NodeEntry>> nodes = new Recent<>();
+  private final Recent<PreparedQueryResult> queries = new Recent<>();
   private volatile @Nullable List<String> lastDatacenters;
 
   /**
@@ -89,25 +89,12 @@ final class ServerLookups implements ForwardedLookups {
     this.probedServer = probedServer;
     this.servers = servers;
     this.consistency = consistency;
-    this.lists = recent();
-    this.services = recent();
-    this.nodes = recent();
-    this.queries = recent();
-  }
-
-  private <T> Cache<Key, CompletableFuture<T>> recent() {
-    return Caffeine.newBuilder()
-        .expireAfterWrite(CACHE_TTL)
-        .maximumSize(CACHED_MAX)
-        .ticker(servers::nanoTime)
-        .executor(Runnable::run)
-        .build();
   }
 
   @Override
   public CompletableFuture<List<String>> datacenters() {
     return lists
-        .get(new Key("", ""), key -> submit(this::readDatacenters))
+        .get(new Key("", ""), this::readDatacenters)
         .exceptionallyCompose(
             failure -> {
               List<String> last = lastDatacenters;
@@ -131,12 +118,9 @@ final class ServerLookups implements ForwardedLookups {
   }
 
   private <T> CompletableFuture<T> lookUp(
-      Cache<Key, CompletableFuture<T>> recent,
-      Key wanted,
-      T absent,
-      Function<Key, Pending<T>> read) {
+      Recent<T> recent, Key wanted, T absent, Function<Key, Pending<T>> read) {
     return OneService.canRead(wanted.name()) && !wanted.name().contains("/")
-        ? recent.get(wanted, key -> submit(() -> read.apply(key))).copy()
+        ? recent.get(wanted, () -> read.apply(wanted)).copy()
         : completedFuture(absent);
   }
 
@@ -148,7 +132,7 @@ final class ServerLookups implements ForwardedLookups {
                 throw new ConsulException(
                     Kind.BAD_RESPONSE, "the response is not a list of datacenters");
               }
-              List<String> names = list.asList().stream().map(JsonElement::getAsString).toList();
+              List<String> names = JsonText.elements(list).map(JsonElement::getAsString).toList();
               lastDatacenters = names;
               return names;
             });
@@ -220,6 +204,23 @@ final class ServerLookups implements ForwardedLookups {
   void close() {
     closed = true;
     open.forEach(Lookup::abandon);
+  }
+
+  /** The lookups of one kind that were started within the cache's TTL. Thread-safe. */
+  private final class Recent<T> {
+    private record Started<T>(CompletableFuture<T> result, long atNanos) {}
+
+    private final LruCache<Key, Started<T>> lookups = new LruCache<>(CACHED_MAX, (key, any) -> 1);
+
+    synchronized CompletableFuture<T> get(Key key, Supplier<Pending<T>> read) {
+      long nowNanos = servers.nanoTime();
+      Started<T> lookup = lookups.get(key);
+      if (lookup == null || nowNanos - lookup.atNanos >= CACHE_TTL.toNanos()) {
+        lookup = new Started<>(submit(read), nowNanos);
+        lookups.put(key, lookup);
+      }
+      return lookup.result;
+    }
   }
 
   /**

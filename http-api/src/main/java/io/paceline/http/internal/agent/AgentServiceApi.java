@@ -3,7 +3,6 @@ package io.paceline.http.internal.agent;
 import static java.util.Objects.requireNonNullElse;
 
 import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
 import com.google.gson.annotations.JsonAdapter;
 import com.google.gson.annotations.SerializedName;
 import io.paceline.catalog.Bytes;
@@ -13,6 +12,7 @@ import io.paceline.catalog.internal.snapshot.DrainCheck;
 import io.paceline.consul.internal.json.AgentServiceJson;
 import io.paceline.consul.internal.json.CheckJson;
 import io.paceline.consul.internal.json.ConsulJson;
+import io.paceline.consul.internal.json.JsonText;
 import io.paceline.consul.internal.json.NullIfEmpty;
 import io.paceline.consul.internal.json.RawJson;
 import io.paceline.consul.internal.proxy.AclPermission;
@@ -195,7 +195,7 @@ public final class AgentServiceApi {
     if (reply.status() != 200) {
       return Stream.empty();
     }
-    JsonObject json = JsonParser.parseString(reply.body().utf8()).getAsJsonObject();
+    JsonObject json = JsonText.parse(reply.body().utf8()).getAsJsonObject();
     return Stream.of(json.get("Service").getAsString());
   }
 

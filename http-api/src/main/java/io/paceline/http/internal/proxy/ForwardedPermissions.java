@@ -1,14 +1,13 @@
 package io.paceline.http.internal.proxy;
 
-import com.google.gson.Strictness;
 import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonToken;
 import io.paceline.catalog.Bytes;
 import io.paceline.common.internal.concurrent.Futures;
+import io.paceline.consul.internal.json.JsonText;
 import io.paceline.http.internal.access.Permission;
 import io.paceline.http.internal.routing.HttpCall;
 import java.io.IOException;
-import java.io.StringReader;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -85,8 +84,7 @@ final class ForwardedPermissions {
    * duplicate fields are checked too.
    */
   private static boolean hasOnlyKeys(Bytes transaction) {
-    try (JsonReader json = new JsonReader(new StringReader(transaction.utf8()))) {
-      json.setStrictness(Strictness.STRICT);
+    try (JsonReader json = JsonText.strictReader(transaction.utf8())) {
       for (json.beginArray(); json.hasNext(); json.endObject()) {
         for (json.beginObject(); json.hasNext(); json.skipValue()) {
           if (!json.nextName().equalsIgnoreCase("KV") && json.peek() != JsonToken.NULL) {
@@ -95,7 +93,7 @@ final class ForwardedPermissions {
         }
       }
       return true;
-    } catch (IOException | IllegalStateException e) {
+    } catch (IOException | IllegalStateException | NumberFormatException e) {
       // Fail closed, because Consul might parse the body differently.
       return false;
     }

@@ -45,8 +45,9 @@ class SpringThroughAgentsIT {
       "paceline.agent=" + agents.get(0).url("") + "," + agents.get(1).url(""),
       "paceline.agent.token-file=" + token
     };
-    SampleProcess caller = launcher.spring("shaded", "orders", Ports.free(), properties);
-    SampleProcess other = launcher.spring("shaded", "orders", Ports.free(), properties);
+    SampleProcess caller =
+        launcher.spring("paceline,agentless", "orders", Ports.free(), properties);
+    SampleProcess other = launcher.spring("paceline,agentless", "orders", Ports.free(), properties);
     caller.awaitInstances("orders", caller, other);
 
     try (SteadyCalls calls = new SteadyCalls(caller, "orders")) {
