@@ -70,6 +70,12 @@
       <version>${spring-cloud-4-commons.version}</version>
     </dependency>
     <dependency>
+      <!-- Applications rely on the Eureka and Consul starters for this, and so also on their replacement. -->
+      <groupId>org.springframework.cloud</groupId>
+      <artifactId>spring-cloud-starter-loadbalancer</artifactId>
+      <version>${spring-cloud-4-commons.version}</version>
+    </dependency>
+    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
@@ -103,17 +109,6 @@
     <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-core</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
-      <groupId>io.projectreactor</groupId>
-      <artifactId>reactor-core</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
-      <groupId>org.springframework.cloud</groupId>
-      <artifactId>spring-cloud-loadbalancer</artifactId>
-      <version>${spring-cloud-4-commons.version}</version>
       <optional>true</optional>
     </dependency>
     <dependency>

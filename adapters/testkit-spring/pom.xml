@@ -40,6 +40,13 @@
       <groupId>io.paceline</groupId>
       <artifactId>paceline-spring</artifactId>
       <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <!-- slf4j-simple is already on the class path. -->
+          <groupId>org.springframework.boot</groupId>
+          <artifactId>spring-boot-starter-logging</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>

@@ -15,6 +15,7 @@
     <maven.compiler.parameters>true</maven.compiler.parameters>
     <!-- A profile selects the program to compile. Without one, the result is only a class path. -->
     <sources>none</sources>
+    <gateway.starter>spring-cloud-starter-gateway-server-webflux</gateway.starter>
   </properties>
 
   <dependencyManagement>
@@ -84,15 +85,16 @@
     <profile>
       <id>boot-oldest</id>
       <properties>
-        <boot.version>3.5.0</boot.version>
-        <cloud.version>2025.0.0</cloud.version>
+        <boot.version>3.1.0</boot.version>
+        <cloud.version>2022.0.3</cloud.version>
+        <gateway.starter>spring-cloud-starter-gateway</gateway.starter>
       </properties>
     </profile>
     <profile>
       <id>boot-unsupported</id>
       <properties>
-        <boot.version>3.4.5</boot.version>
-        <cloud.version>2024.0.1</cloud.version>
+        <boot.version>2.7.18</boot.version>
+        <cloud.version>2021.0.9</cloud.version>
       </properties>
     </profile>
   </profiles>

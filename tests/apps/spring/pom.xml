@@ -35,10 +35,6 @@
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-actuator</artifactId>
     </dependency>
-    <dependency>
-      <groupId>org.springframework.cloud</groupId>
-      <artifactId>spring-cloud-starter-loadbalancer</artifactId>
-    </dependency>
   </dependencies>
 
   <profiles>
@@ -89,6 +85,10 @@
           <groupId>org.springframework.cloud</groupId>
           <artifactId>spring-cloud-starter-openfeign</artifactId>
         </dependency>
+        <dependency>
+          <groupId>org.springframework.cloud</groupId>
+          <artifactId>spring-cloud-starter-loadbalancer</artifactId>
+        </dependency>
       </dependencies>
     </profile>
     <profile>
@@ -99,7 +99,51 @@
       <dependencies>
         <dependency>
           <groupId>org.springframework.cloud</groupId>
-          <artifactId>spring-cloud-starter-gateway-server-webflux</artifactId>
+          <artifactId>${gateway.starter}</artifactId>
+        </dependency>
+        <dependency>
+          <groupId>org.springframework.cloud</groupId>
+          <artifactId>spring-cloud-starter-loadbalancer</artifactId>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <id>calls</id>
+      <properties>
+        <sources>app/Calls.java</sources>
+      </properties>
+      <dependencies>
+        <dependency>
+          <groupId>org.springframework.boot</groupId>
+          <artifactId>spring-boot-starter-web</artifactId>
+        </dependency>
+        <dependency>
+          <groupId>org.springframework.cloud</groupId>
+          <artifactId>spring-cloud-starter-openfeign</artifactId>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <id>routes</id>
+      <properties>
+        <sources>app/Routes.java</sources>
+      </properties>
+      <dependencies>
+        <dependency>
+          <groupId>org.springframework.cloud</groupId>
+          <artifactId>${gateway.starter}</artifactId>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <id>registrations</id>
+      <properties>
+        <sources>app/Registrations.java</sources>
+      </properties>
+      <dependencies>
+        <dependency>
+          <groupId>org.springframework.boot</groupId>
+          <artifactId>spring-boot-starter-web</artifactId>
         </dependency>
       </dependencies>
     </profile>

@@ -33,10 +33,20 @@ public final class GossipMeters implements MeterBinder {
   private record Key(String name, Map<String, String> tags) {}
 
   private final GossipNode node;
+  private final String nodeTag;
 
   /** Creates the binder. It reads no metrics until {@link #bindTo} is called. */
   public GossipMeters(GossipNode node) {
+    this(node, node.name());
+  }
+
+  /**
+   * Creates a binder whose {@code node} tag has the given value instead of the node's name. Use it
+   * if the name is random, so that a restart does not create new time series.
+   */
+  public GossipMeters(GossipNode node, String nodeTag) {
     this.node = node;
+    this.nodeTag = nodeTag;
   }
 
   @Override
@@ -105,7 +115,7 @@ public final class GossipMeters implements MeterBinder {
     }
 
     private Meter register(Metric metric, Key key) {
-      Tags tags = Tags.of("node", node.name());
+      Tags tags = Tags.of("node", nodeTag);
       for (Map.Entry<String, String> tag : metric.tags().entrySet()) {
         tags = tags.and(tag.getKey(), tag.getValue());
       }

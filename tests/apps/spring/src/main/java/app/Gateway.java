@@ -1,6 +1,7 @@
 package app;
 
 import org.springframework.boot.SpringApplication;
+import org.springframework.boot.SpringBootVersion;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.web.reactive.function.client.WebClient;
@@ -14,7 +15,9 @@ import org.springframework.web.reactive.function.client.WebClient;
 public class Gateway {
   public static void main(String[] args) throws Exception {
     Observer observer = new Observer();
-    String route = "spring.cloud.gateway.server.webflux.routes[0].";
+    // Spring Cloud 2025.0 renamed the gateway's properties.
+    boolean isRenamed = SpringBootVersion.getVersion().compareTo("3.5") > 0;
+    String route = "spring.cloud.gateway." + (isRenamed ? "server.webflux." : "") + "routes[0].";
     System.setProperty(route + "id", "observer");
     System.setProperty(route + "uri", observer.url());
     System.setProperty(route + "predicates[0]", "Path=/**");

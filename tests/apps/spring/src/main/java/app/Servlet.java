@@ -7,10 +7,10 @@ import org.springframework.cloud.openfeign.EnableFeignClients;
 import org.springframework.cloud.openfeign.FeignClient;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
-import org.springframework.web.client.RestClient;
+import org.springframework.web.client.RestTemplate;
 
 /**
- * A servlet application that has caching enabled and calls a fixed URL with both RestClient and
+ * A servlet application that has caching enabled and calls a fixed URL with both RestTemplate and
  * Feign.
  */
 @EnableAutoConfiguration
@@ -28,11 +28,10 @@ public class Servlet {
     System.setProperty("observer", observer.url());
     try {
       var context = SpringApplication.run(Servlet.class, args);
-      RestClient rest = RestClient.create(observer.url());
+      RestTemplate rest = new RestTemplate();
       observer.observe(
-          "RestClient",
-          (status, order) ->
-              rest.post().uri("/" + status).body(order).retrieve().toBodilessEntity());
+          "RestTemplate",
+          (status, order) -> rest.postForEntity(observer.url() + "/" + status, order, Void.class));
       observer.observe("Feign", context.getBean(Api.class)::post);
       observer.finish(context);
     } finally {

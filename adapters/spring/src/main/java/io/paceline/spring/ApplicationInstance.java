@@ -1,19 +1,42 @@
 package io.paceline.spring;
 
+import io.netty.util.NetUtil;
+import io.paceline.Paceline;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Weights;
+import java.net.InetAddress;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.cloud.commons.util.InetUtils;
+import org.springframework.cloud.commons.util.InetUtilsProperties;
+import org.springframework.context.ApplicationContext;
 import org.springframework.core.env.Environment;
+import org.springframework.util.StringUtils;
 
 /**
- * Builds the application's service instance from its properties. The instance is rebuilt on every
- * use, because the web server's port is assigned after the beans are created and changes on each
- * restart.
+ * Builds the application's service instance from its properties, following the conventions of
+ * Eureka's starter. The instance is rebuilt on every use, because the web server's port is assigned
+ * after the beans are created and changes on each restart.
  */
 final class ApplicationInstance {
+  private static final Logger LOG = LoggerFactory.getLogger(ApplicationInstance.class);
+
+  private static final int CONTAINER_PORT = 8080;
+  private static final String ACTUATOR_PATH = "/actuator";
+
   private final PacelineProperties properties;
+  private final ApplicationContext context;
   private final Environment environment;
+  private final PacelineLifecycle lifecycle;
+
+  // An empty address stands for the node's address.
+  private final Supplier<String> currentAddress;
+  private volatile String lastAddress;
 
   /**
    * The instance's metadata. Beans may add entries before the application is registered, as with
@@ -21,30 +44,28 @@ final class ApplicationInstance {
    */
   private final Map<String, String> metadata;
 
-  ApplicationInstance(PacelineProperties properties, Environment environment) {
+  ApplicationInstance(
+      PacelineProperties properties, ApplicationContext context, PacelineLifecycle lifecycle) {
     this.properties = properties;
-    this.environment = environment;
+    this.context = context;
+    this.environment = context.getEnvironment();
+    this.lifecycle = lifecycle;
+    this.lastAddress = properties.registration().address();
     this.metadata = new LinkedHashMap<>(properties.registration().metadata());
     if (properties.registration().secure()) {
       metadata.put(PacelineServiceInstance.SECURE, "true");
     }
     ProcessMark.of(environment).ifPresent(mark -> metadata.put(ProcessMark.KEY, mark));
+    this.currentAddress = lifecycle.derived(this::selectAddress);
   }
 
-  PacelineRegistration asRegistration(PacelineLifecycle lifecycle) {
-    String address = properties.registration().address();
-    return new PacelineRegistration(
-        this::build, () -> address.isEmpty() ? lifecycle.paceline().address() : address, metadata);
+  PacelineRegistration asRegistration() {
+    return new PacelineRegistration(this::build, this::host, metadata);
   }
 
-  /**
-   * Returns the application's port, or 0 if no port is configured and no web server has started.
-   */
-  private int port() {
-    int configured = properties.registration().port();
-    return configured != 0
-        ? configured
-        : Math.max(0, environment.getProperty("local.server.port", Integer.class, 0));
+  private String host() {
+    String address = address();
+    return address.isEmpty() ? lifecycle.paceline().address() : address;
   }
 
   private ServiceInstance build() {
@@ -55,13 +76,113 @@ final class ApplicationInstance {
             : what.service();
     return ServiceInstance.builder(service)
         .id(what.id().isEmpty() ? service : what.id())
-        .address(what.address())
-        .port(port())
+        .address(address())
+        .port(what.port() != 0 ? what.port() : serverPort())
         .tags(what.tags())
-        .meta(metadata)
+        .meta(meta())
         .weights(Weights.of(what.weight(), what.weight()))
         .zone(properties.zone())
         .warmUp(what.warmUp())
         .build();
+  }
+
+  private String address() {
+    if (lifecycle.isRunning()) {
+      lastAddress = currentAddress.get();
+    }
+    return lastAddress;
+  }
+
+  private String selectAddress(Paceline node) {
+    String configured = properties.registration().address();
+    return configured.isEmpty()
+        ? serverAddress(node).or(this::preferredAddress).map(NetUtil::toAddressString).orElse("")
+        : configured;
+  }
+
+  /** Returns the only address that the web server listens on, unless peers cannot reach it. */
+  private Optional<InetAddress> serverAddress(Paceline node) {
+    InetAddress bound =
+        Binder.get(environment).bind("server.address", InetAddress.class).orElse(null);
+    if (bound == null || bound.isAnyLocalAddress()) {
+      return Optional.empty();
+    }
+    InetAddress advertised = NetUtil.createInetAddressFromIpAddressString(node.address());
+    if (bound.isLoopbackAddress() && (advertised == null || !advertised.isLoopbackAddress())) {
+      LOG.warn(
+          "server.address is a loopback address, which other hosts cannot reach, so it is not"
+              + " registered; unless a proxy forwards the requests, remove that property or set"
+              + " paceline.registration.address");
+      return Optional.empty();
+    }
+    return Optional.of(bound);
+  }
+
+  /**
+   * Returns the address that {@code spring.cloud.inetutils.*} selects. Without such rules the
+   * node's address is better, because Spring often picks a Docker bridge.
+   */
+  private Optional<InetAddress> preferredAddress() {
+    InetUtilsProperties rules =
+        Binder.get(environment).bindOrCreate(InetUtilsProperties.PREFIX, InetUtilsProperties.class);
+    if (rules.getPreferredNetworks().isEmpty()
+        && rules.getIgnoredInterfaces().isEmpty()
+        && !rules.isUseOnlySiteLocalInterfaces()) {
+      return Optional.empty();
+    }
+    try (InetUtils addresses = new InetUtils(rules)) {
+      return Optional.ofNullable(addresses.findFirstNonLoopbackAddress());
+    }
+  }
+
+  /** Returns the web server's port, or 0 if there is no server or it has not picked a port yet. */
+  private int serverPort() {
+    Integer bound = environment.getProperty("local.server.port", Integer.class);
+    if (bound != null) {
+      return Math.max(0, bound);
+    }
+    // A servlet container does not tell a WAR its port. A test's mock container has none.
+    boolean hasContainer =
+        context.containsBean("servletContext") && !TestIsolation.appliesTo(environment);
+    return hasContainer
+        ? Math.max(0, environment.getProperty("server.port", Integer.class, CONTAINER_PORT))
+        : 0;
+  }
+
+  private Map<String, String> meta() {
+    Map<String, String> all = managementMetadata();
+    all.putAll(metadata);
+    return all;
+  }
+
+  /** Returns the entries that tell Spring Boot Admin and similar tools where Actuator is. */
+  private Map<String, String> managementMetadata() {
+    Map<String, String> entries = new LinkedHashMap<>();
+    int serverPort = serverPort();
+    int port =
+        environment.getProperty(
+            "local.management.port",
+            Integer.class,
+            environment.getProperty("management.server.port", Integer.class, serverPort));
+    if (port > 0) {
+      entries.put("management.port", Integer.toString(port));
+      String root =
+          port == serverPort
+              ? path("server.servlet.context-path", "")
+                  + path("spring.mvc.servlet.path", "")
+                  + path("spring.webflux.base-path", "")
+              : path("management.server.base-path", "");
+      String path = root + path("management.endpoints.web.base-path", ACTUATOR_PATH);
+      if (!path.equals(ACTUATOR_PATH)) {
+        entries.put("management.context-path", path.isEmpty() ? "/" : path);
+      }
+    }
+    Optional.ofNullable(environment.getProperty("com.sun.management.jmxremote.port"))
+        .ifPresent(jmx -> entries.put("jmx.port", jmx));
+    return entries;
+  }
+
+  private String path(String property, String byDefault) {
+    return StringUtils.trimTrailingCharacter(environment.getProperty(property, byDefault), '/');
   }
 }

@@ -58,18 +58,16 @@ final class CalledService {
 
   private final String host;
   private final String name;
-  private final boolean verifiesAddress;
+  private final DiscoveryRules rules;
   private final List<CallRouter> routers;
   private final LoadBalancerClientFactory balancers;
   private volatile DefaultHint defaultHint = new DefaultHint(Selection.EMPTY, false);
 
   /** Creates the service from the child context that Spring has created for the host. */
   CalledService(ApplicationContext context) {
-    PacelineProperties.Discovery properties =
-        context.getBean(DiscoveryRules.class).properties().discovery();
     this.host = requireNonNull(LoadBalancerClientFactory.getName(context.getEnvironment()));
     this.name = context.getBean(HOSTS_BEAN, ServiceHosts.class).serviceOf(host).orElse(host);
-    this.verifiesAddress = properties.verifyInstanceAddress();
+    this.rules = context.getBean(DiscoveryRules.class);
     this.routers = context.getBeanProvider(CallRouter.class).orderedStream().toList();
     this.balancers = context.getBean(LoadBalancerClientFactory.class);
   }
@@ -79,9 +77,15 @@ final class CalledService {
     return name;
   }
 
+  /** Converts one of the service's instances to Spring's representation. */
+  ServiceInstance describe(ServiceEntry entry) {
+    return PacelineServiceInstance.of(entry, rules);
+  }
+
   /** Returns the name that TLS must verify instead of the URL's host, if any. */
   Optional<TlsName> tlsName(URI url) {
-    return Names.equal(url.getScheme(), "https") && !verifiesAddress
+    return Names.equal(url.getScheme(), "https")
+            && !rules.properties().discovery().verifyInstanceAddress()
         ? Optional.of(new TlsName(host, url.getHost()))
         : Optional.empty();
   }

@@ -53,15 +53,12 @@ final class CatalogLoadBalancer implements ReactorServiceInstanceLoadBalancer {
           Balancer chooser = balancer.get();
           Routing routing = service.routing(request, chooser);
           Optional<Chosen> chosen = pick(chooser, request, routing);
-          return chosen.isPresent()
-              ? found(chooser, request, chosen.get())
-              : afterLoading(request, routing);
+          return chosen.isPresent() ? found(request, chosen.get()) : afterLoading(request, routing);
         });
   }
 
-  private Mono<Response<ServiceInstance>> found(
-      Balancer chooser, Request<?> request, Chosen chosen) {
-    return service.found(request, new ChosenInstance(chosen, chooser.catalog(), service));
+  private Mono<Response<ServiceInstance>> found(Request<?> request, Chosen chosen) {
+    return service.found(request, new ChosenInstance(chosen, service));
   }
 
   /**
@@ -87,7 +84,7 @@ final class CatalogLoadBalancer implements ReactorServiceInstanceLoadBalancer {
                 () -> {
                   Balancer chooser = balancer.get();
                   return pick(chooser, request, routing)
-                      .map(chosen -> found(chooser, request, chosen))
+                      .map(chosen -> found(request, chosen))
                       .orElseGet(() -> fromOthers(request, routing));
                 }));
   }

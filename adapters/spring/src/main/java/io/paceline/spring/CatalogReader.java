@@ -6,8 +6,10 @@ import io.paceline.catalog.balancer.ServiceChooser;
 import io.paceline.catalog.internal.adapter.ServiceChoosers;
 import io.paceline.catalog.internal.balancer.Selection;
 import io.paceline.catalog.internal.front.CatalogFront;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.springframework.cloud.client.ServiceInstance;
@@ -19,14 +21,21 @@ final class CatalogReader {
   /** The service that lists the members or Consul servers. Gateways must not route to it. */
   static final String MEMBERS = "consul";
 
+  /** The longest wait for the list of services. A heartbeat event announces a later answer. */
+  private static final Duration LIST_TIMEOUT = Duration.ofSeconds(5);
+
   private final CatalogFront catalog;
+  private final DiscoveryRules rules;
   private final ServiceChoosers choosers;
+
+  private final AtomicBoolean retainsAll = new AtomicBoolean();
 
   // Guarded by this.
   private List<String> lastServices = List.of();
 
   CatalogReader(CatalogFront catalog, DiscoveryRules rules) {
     this.catalog = catalog;
+    this.rules = rules;
     this.choosers =
         new ServiceChoosers(
             service -> rules.restrict(ServiceChooser.builder(catalog, service)).build());
@@ -51,20 +60,30 @@ final class CatalogReader {
       throw new ServiceUnknownException(service, selection.freshness());
     }
     return selection.entries().stream()
-        .map(entry -> PacelineServiceInstance.of(entry, catalog))
+        .map(entry -> PacelineServiceInstance.of(entry, rules))
         .toList();
   }
 
   /**
-   * Returns the service names. Previously seen names are retained while the catalog is out of date.
-   * This method never fails, because Spring's health indicator and gateways call it during startup.
+   * Returns the names of all services. Consul and agents send a service only on demand, so the
+   * first call starts to watch their entire catalog, until the node closes. The future never fails,
+   * because gateways list the services during startup.
    */
-  synchronized List<String> services() {
+  CompletableFuture<List<String>> services() {
+    if (!retainsAll.getAndSet(true)) {
+      catalog.retainAll();
+    }
+    return catalog.loadAll(LIST_TIMEOUT).thenApply(loaded -> loadedServices());
+  }
+
+  /** Previously seen names are retained while the catalog is out of date. */
+  private synchronized List<String> loadedServices() {
     CatalogSnapshot snapshot = catalog.snapshot();
     Stream<String> shown =
         snapshot.services().stream()
             .map(ServiceView::service)
-            .filter(name -> !name.equals(MEMBERS));
+            .filter(name -> !name.equals(MEMBERS))
+            .map(rules::listedName);
     if (snapshot.freshness().isCurrent()) {
       lastServices = shown.toList();
       return lastServices;

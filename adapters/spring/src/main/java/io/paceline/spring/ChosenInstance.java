@@ -5,7 +5,6 @@ import io.paceline.catalog.balancer.CallOutcome;
 import io.paceline.catalog.internal.balancer.CallAttempt;
 import io.paceline.catalog.internal.balancer.CallAttempt.Delivery;
 import io.paceline.catalog.internal.balancer.Chosen;
-import io.paceline.catalog.internal.front.CatalogFront;
 import io.paceline.common.internal.validation.Names;
 import java.io.IOException;
 import java.net.URI;
@@ -27,15 +26,13 @@ final class ChosenInstance implements ServiceInstance {
   }
 
   private final Chosen chosen;
-  private final CatalogFront catalog;
   private final CalledService service;
   // Created lazily, because few requests need the details.
   private volatile @Nullable ServiceInstance details;
   private volatile @Nullable CallAttempt lastAttempt;
 
-  ChosenInstance(Chosen chosen, CatalogFront catalog, CalledService service) {
+  ChosenInstance(Chosen chosen, CalledService service) {
     this.chosen = chosen;
-    this.catalog = catalog;
     this.service = service;
   }
 
@@ -89,9 +86,7 @@ final class ChosenInstance implements ServiceInstance {
   /** Records {@code attempt} as the latest attempt and returns its target instance. */
   ServiceInstance target(CallAttempt attempt) {
     lastAttempt = attempt;
-    return attempt.entry().equals(chosen.entry())
-        ? this
-        : PacelineServiceInstance.of(attempt.entry(), catalog);
+    return attempt.entry().equals(chosen.entry()) ? this : service.describe(attempt.entry());
   }
 
   @Override
@@ -133,7 +128,7 @@ final class ChosenInstance implements ServiceInstance {
   private ServiceInstance details() {
     ServiceInstance known = details;
     if (known == null) {
-      known = PacelineServiceInstance.of(chosen.entry(), catalog);
+      known = service.describe(chosen.entry());
       details = known;
     }
     return known;

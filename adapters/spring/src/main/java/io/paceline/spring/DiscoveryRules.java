@@ -1,6 +1,8 @@
 package io.paceline.spring;
 
 import io.paceline.catalog.balancer.ServiceChooser;
+import io.paceline.common.internal.validation.Names;
+import java.util.Locale;
 
 /** The discovery rules configured by {@code paceline.discovery.*} and {@code paceline.zone}. */
 record DiscoveryRules(PacelineProperties properties) {
@@ -10,6 +12,18 @@ record DiscoveryRules(PacelineProperties properties) {
       chooser.zone(properties.zone());
     }
     return chooser.onlyPassing(properties.discovery().onlyPassing());
+  }
+
+  /** Returns the service ID that an instance of the service reports to Spring. */
+  String serviceId(String service) {
+    return properties.discovery().upperCaseServiceIds()
+        ? service.toUpperCase(Locale.ROOT)
+        : service;
+  }
+
+  /** Returns the name under which the service is listed. Eureka lists names in lower case. */
+  String listedName(String service) {
+    return properties.discovery().upperCaseServiceIds() ? Names.lowerCase(service) : service;
   }
 
   /** Returns the discovery client's order. Clients with a lower order take precedence. */

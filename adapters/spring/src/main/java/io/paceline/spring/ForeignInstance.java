@@ -18,11 +18,10 @@ import java.util.Set;
 /**
  * An instance reported by another discovery client.
  *
- * @param serviceId the service name as it appears in the other registry
  * @param endpoints the host:port strings for the instance's host name and each of its resolved
  *     addresses
  */
-record ForeignInstance(ServiceEntry entry, String serviceId, Set<String> endpoints) {
+record ForeignInstance(ServiceEntry entry, Set<String> endpoints) {
   /**
    * Converts a Spring Cloud instance. Blocks while resolving its host name.
    *
@@ -43,10 +42,7 @@ record ForeignInstance(ServiceEntry entry, String serviceId, Set<String> endpoin
             .meta(meta)
             .build();
     NodeEntry node = NodeEntry.builder(host, Hosts.require("host", host), datacenter).build();
-    return new ForeignInstance(
-        ServiceEntry.of(instance, node),
-        requireNonNullElse(listed.getServiceId(), service),
-        resolve(host, listed.getPort()));
+    return new ForeignInstance(ServiceEntry.of(instance, node), resolve(host, listed.getPort()));
   }
 
   static String endpoint(String host, int port) {

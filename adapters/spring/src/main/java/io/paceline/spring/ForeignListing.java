@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -41,11 +40,6 @@ final class ForeignListing {
     ForeignListing next = new ForeignListing(instances);
     next.joined.addAll(joined);
     return next;
-  }
-
-  /** Returns the service name as it appears in the other registry. Eureka uses upper case. */
-  Optional<String> serviceId() {
-    return listed.stream().map(ForeignInstance::serviceId).findFirst();
   }
 
   boolean isEmpty() {

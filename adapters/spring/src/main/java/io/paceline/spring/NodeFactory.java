@@ -25,6 +25,7 @@ final class NodeFactory {
   private final List<PacelineCustomizer> customizers;
 
   private volatile boolean hasSeeds;
+  private volatile String randomName = "";
 
   NodeFactory(
       MemberProperties properties, String application, List<PacelineCustomizer> customizers) {
@@ -74,11 +75,17 @@ final class NodeFactory {
     return hasSeeds;
   }
 
+  /** Returns the node's name, or the application's name and address if that name is random. */
+  String stableName(Paceline node) {
+    return node.name().equals(randomName) ? application + "@" + node.address() : node.name();
+  }
+
   private void addDefaults(SettingValues values) {
     // Add a random suffix, because replicas share the same properties. With a data directory, the
     // name must be stable, so the builder derives it from the path.
     if (!values.has(Settings.NODE) && !values.has(Settings.DATA_DIR)) {
-      values.set(Settings.NODE, application + "-" + UUID.randomUUID().toString().substring(0, 8));
+      randomName = application + "-" + UUID.randomUUID().toString().substring(0, 8);
+      values.set(Settings.NODE, randomName);
     }
     if (Stream.of(Settings.JOIN, Settings.BIND, Settings.CONSUL, Settings.AGENT)
         .noneMatch(values::has)) {

@@ -1,7 +1,6 @@
 package io.paceline.spring;
 
 import io.micrometer.core.instrument.MeterRegistry;
-import io.paceline.Paceline;
 import io.paceline.gossip.GossipMeters;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
@@ -24,9 +23,12 @@ final class NodeMeters implements SmartLifecycle {
 
   @Override
   public void start() {
-    Paceline paceline = lifecycle.paceline();
-    paceline.gossip().ifPresent(node -> registries.ifUnique(new GossipMeters(node)::bindTo));
-    boundNode = paceline.name();
+    String name = lifecycle.stableName();
+    lifecycle
+        .paceline()
+        .gossip()
+        .ifPresent(node -> registries.ifUnique(new GossipMeters(node, name)::bindTo));
+    boundNode = name;
   }
 
   @Override

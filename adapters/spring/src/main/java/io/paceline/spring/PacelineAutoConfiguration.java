@@ -1,5 +1,7 @@
 package io.paceline.spring;
 
+import io.paceline.Paceline;
+import io.paceline.catalog.ServiceCatalog;
 import io.paceline.internal.settings.Settings;
 import java.util.List;
 import java.util.Optional;
@@ -7,7 +9,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Value;
+import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
@@ -15,6 +19,8 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyS
 import org.springframework.cloud.client.ConditionalOnDiscoveryEnabled;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Scope;
+import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
 
 /**
@@ -29,11 +35,15 @@ public class PacelineAutoConfiguration {
   private static final Logger LOG = LoggerFactory.getLogger(PacelineAutoConfiguration.class);
 
   @Bean
+  static PropertyDefaults pacelinePropertyDefaults(ConfigurableEnvironment environment) {
+    return new PropertyDefaults(environment);
+  }
+
+  @Bean
   PacelineLifecycle pacelineLifecycle(
       ApplicationContext context,
       ObjectProvider<PacelineCustomizer> customizers,
       @Value("${spring.application.name:application}") String application) {
-    SupportedSpring.require();
     Environment environment = context.getEnvironment();
     boolean isTest = TestIsolation.appliesTo(environment);
     MemberProperties properties =
@@ -47,6 +57,23 @@ public class PacelineAutoConfiguration {
       changes = List.of();
     }
     return new PacelineLifecycle(context, new NodeFactory(properties, application, changes));
+  }
+
+  /**
+   * A prototype, because restarting the context replaces the node, and Spring must not close it.
+   */
+  @Bean
+  @Scope(BeanDefinition.SCOPE_PROTOTYPE)
+  @ConditionalOnMissingBean
+  Paceline pacelineNode(PacelineLifecycle lifecycle) {
+    return lifecycle.paceline();
+  }
+
+  @Bean
+  @Scope(BeanDefinition.SCOPE_PROTOTYPE)
+  @ConditionalOnMissingBean
+  ServiceCatalog pacelineCatalog(PacelineLifecycle lifecycle) {
+    return lifecycle.paceline().catalog();
   }
 
   @Bean

@@ -1,5 +1,10 @@
 package io.paceline.spring;
 
+import io.paceline.catalog.HostAndPort;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.cloud.client.discovery.event.InstancePreRegisteredEvent;
 import org.springframework.cloud.client.discovery.event.InstanceRegisteredEvent;
 import org.springframework.cloud.client.serviceregistry.AutoServiceRegistration;
@@ -15,6 +20,10 @@ import org.springframework.context.SmartLifecycle;
  * event type differ between Spring Boot 3 and 4.
  */
 final class PacelineAutoServiceRegistration implements AutoServiceRegistration, SmartLifecycle {
+  private static final Logger LOG = LoggerFactory.getLogger(PacelineAutoServiceRegistration.class);
+
+  private static final Pattern URL_HOST = Pattern.compile("[A-Za-z0-9.-]+");
+
   private final PacelineServiceRegistry registry;
   private final ApplicationContext context;
   private final PacelineRegistration registration;
@@ -35,9 +44,15 @@ final class PacelineAutoServiceRegistration implements AutoServiceRegistration, 
 
   @Override
   public void start() {
+    if (!properties.registration().enabled()) {
+      LOG.info("the application is not registered, because paceline.registration.enabled is false");
+      return;
+    }
     try {
       if (registration.getPort() == 0) {
-        // An application without a web server is only a client, so there is nothing to register.
+        LOG.info(
+            "the application is not registered, because it has no web server with a known port;"
+                + " set paceline.registration.port to register it");
         return;
       }
       context.publishEvent(new InstancePreRegisteredEvent(this, registration));
@@ -49,7 +64,30 @@ final class PacelineAutoServiceRegistration implements AutoServiceRegistration, 
           e,
           "Correct spring.application.name or the paceline.registration.* properties.");
     }
+    logRegistration();
     context.publishEvent(new InstanceRegisteredEvent<>(this, properties.registration()));
+  }
+
+  private void logRegistration() {
+    String service = registration.getServiceId();
+    LOG.info(
+        "callers reach {} at {}",
+        service,
+        HostAndPort.of(registration.getHost(), registration.getPort()));
+    if (properties.registration().port() == 0
+        && Stream.of("local.server.port", "server.port")
+            .noneMatch(context.getEnvironment()::containsProperty)) {
+      LOG.warn(
+          "assuming that the servlet container listens on port {}; set server.port to its port",
+          registration.getPort());
+    }
+    if (!URL_HOST.matcher(service).matches()) {
+      LOG.warn(
+          "Spring cannot call {} by name, because that is not a valid host name; set"
+              + " paceline.registration.service, for example to {} as Consul's starter would",
+          service,
+          service.replaceAll("[^A-Za-z0-9]+", "-"));
+    }
   }
 
   @Override

@@ -31,8 +31,6 @@ public class PacelineDiscoveryAutoConfiguration {
   @Bean
   @ConditionalOnMissingBean
   PacelineHeartbeats pacelineHeartbeats(PacelineLifecycle lifecycle, ApplicationContext context) {
-    // A gateway's route locator creates a route for every service, even unused ones.
-    boolean hasLocator = context.containsBean("discoveryClientRouteDefinitionLocator");
-    return new PacelineHeartbeats(lifecycle, context, hasLocator);
+    return new PacelineHeartbeats(lifecycle, context);
   }
 }

@@ -6,10 +6,7 @@ import java.util.function.Supplier;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 
-/**
- * Finds services in the catalog. A lookup blocks only while the service is loading, and for at most
- * one second. Thread-safe.
- */
+/** Finds services in the catalog. A lookup blocks only while its data is loading. Thread-safe. */
 final class PacelineDiscoveryClient implements DiscoveryClient {
   private final Supplier<CatalogReader> reader;
   private final int order;
@@ -35,7 +32,7 @@ final class PacelineDiscoveryClient implements DiscoveryClient {
 
   @Override
   public List<String> getServices() {
-    return reader.get().services();
+    return reader.get().services().join();
   }
 
   /** Does nothing, because the catalog is in memory and always available. */

@@ -2,18 +2,20 @@ package io.paceline.spring;
 
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.internal.front.CatalogFront;
 import io.paceline.common.internal.concurrent.LoggingScheduler;
 import io.paceline.internal.wiring.PacelineInternals;
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.client.discovery.event.HeartbeatEvent;
 import org.springframework.context.ApplicationEventPublisher;
@@ -31,26 +33,21 @@ final class PacelineHeartbeats implements SmartLifecycle {
   /** The minimum interval between events, which matches Eureka's. */
   private static final Duration INTERVAL = Duration.ofSeconds(30);
 
-  /** The minimum interval between events when the set of available services has changed. */
-  private final Duration servicesInterval;
+  /**
+   * The minimum interval between events when a service's availability has changed. It is short
+   * because a gateway's discovery locator responds with 404 for a new service until the next event.
+   */
+  private static final Duration AVAILABILITY_INTERVAL = Duration.ofSeconds(1);
 
   private final PacelineLifecycle lifecycle;
   private final ApplicationEventPublisher publisher;
-  private final boolean hasLocator;
   private final AtomicLong beats = new AtomicLong();
 
   private @Nullable Subscription running; // guarded by this
 
-  /**
-   * @param hasLocator whether a gateway has a route for each available service. Such a gateway
-   *     responds with 404 for a new service until the next event.
-   */
-  PacelineHeartbeats(
-      PacelineLifecycle lifecycle, ApplicationEventPublisher publisher, boolean hasLocator) {
+  PacelineHeartbeats(PacelineLifecycle lifecycle, ApplicationEventPublisher publisher) {
     this.lifecycle = lifecycle;
     this.publisher = publisher;
-    this.hasLocator = hasLocator;
-    this.servicesInterval = hasLocator ? Duration.ZERO : Duration.ofSeconds(5);
   }
 
   @Override
@@ -58,11 +55,7 @@ final class PacelineHeartbeats implements SmartLifecycle {
     if (running == null) {
       CatalogFront catalog = PacelineInternals.runtime(lifecycle.paceline()).catalog();
       Pacer pacer = new Pacer();
-      Subscription watch =
-          hasLocator
-              ? catalog.watchAll(pacer::onChange, pacer.thread)
-              : catalog.watchLoaded(pacer::onChange, pacer.thread);
-      running = watch.and(pacer.thread::shutdownNow);
+      running = catalog.watchLoaded(pacer::onChange, pacer.thread).and(pacer.thread::shutdownNow);
     }
   }
 
@@ -85,15 +78,15 @@ final class PacelineHeartbeats implements SmartLifecycle {
   private final class Pacer {
     final ScheduledExecutorService thread = new LoggingScheduler(PacelineHeartbeats::thread);
 
-    private Map<String, Boolean> available = Map.of();
+    private Map<String, Availability> available = Map.of();
     private long lastBeatNanos = System.nanoTime() - INTERVAL.toNanos();
     private @Nullable Future<?> nextBeat;
 
     void onChange(CatalogSnapshot snapshot) {
-      Map<String, Boolean> before = available;
+      Map<String, Availability> before = available;
       available = availableServices(snapshot);
       if (!available.equals(before)) {
-        scheduleBeat(servicesInterval);
+        scheduleBeat(AVAILABILITY_INTERVAL);
       } else if (nextBeat == null) {
         scheduleBeat(INTERVAL);
       }
@@ -115,19 +108,35 @@ final class PacelineHeartbeats implements SmartLifecycle {
   }
 
   /**
-   * Returns a map keyed by available service name. The value is true if the service would also be
-   * available with {@code only-passing} set.
+   * How well an instance can take calls, best first. A suspect instance is still discovered if it
+   * is the last one, so its later removal needs an event of its own.
    */
-  private static Map<String, Boolean> availableServices(CatalogSnapshot snapshot) {
-    return snapshot.services().stream()
-        .filter(service -> has(service, HealthStatus.PASSING) || has(service, HealthStatus.WARNING))
-        .collect(
-            Collectors.toMap(ServiceView::service, service -> has(service, HealthStatus.PASSING)));
+  enum Availability {
+    PASSING,
+    WARNING,
+    SUSPECT
   }
 
-  private static boolean has(ServiceView service, HealthStatus health) {
-    return service.entries().stream()
-        .anyMatch(entry -> entry.instance().health() == health && !entry.isSuspect());
+  /** Returns the availability of each service's best instance. Critical ones do not count. */
+  static Map<String, Availability> availableServices(CatalogSnapshot snapshot) {
+    Map<String, Availability> available = new HashMap<>();
+    for (ServiceView service : snapshot.services()) {
+      service.entries().stream()
+          .filter(entry -> entry.instance().health() != HealthStatus.CRITICAL)
+          .map(PacelineHeartbeats::availability)
+          .min(Comparator.naturalOrder())
+          .ifPresent(best -> available.put(service.service(), best));
+    }
+    return available;
+  }
+
+  private static Availability availability(ServiceEntry entry) {
+    if (entry.isSuspect()) {
+      return Availability.SUSPECT;
+    }
+    return entry.instance().health() == HealthStatus.PASSING
+        ? Availability.PASSING
+        : Availability.WARNING;
   }
 
   private static Thread thread(Runnable task) {

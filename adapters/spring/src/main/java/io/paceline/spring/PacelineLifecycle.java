@@ -24,9 +24,9 @@ import org.springframework.core.SpringProperties;
 
 /**
  * The bean that owns the application's {@link Paceline}. Stopping the context closes the node and
- * all its sockets; restarting it creates a new node with the same registrations. Because the node
- * can change, inject this bean and call {@link #paceline} each time you need it. Listeners do not
- * survive a restart.
+ * all its sockets; restarting it creates a new node with the same registrations. An injected {@code
+ * Paceline} or catalog is closed after a restart, so an application that restarts its context
+ * should inject this bean and call {@link #paceline} each time. Listeners do not survive a restart.
  *
  * <p>This bean starts before other beans and stops after them, because they may call other
  * services. Thread-safe.
@@ -93,6 +93,11 @@ public final class PacelineLifecycle
   /** Returns whether seeds are configured, meaning that the node should have peers. */
   boolean hasSeeds() {
     return factory.hasSeeds();
+  }
+
+  /** Returns a name for the node's metrics that, unlike a generated name, survives a restart. */
+  String stableName() {
+    return factory.stableName(paceline());
   }
 
   private void requireNotStopped() {

@@ -10,8 +10,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -35,6 +37,7 @@ import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.core.env.Environment;
 import reactor.netty.http.client.HttpClient;
 
 /**
@@ -53,6 +56,8 @@ import reactor.netty.http.client.HttpClient;
 @ConditionalOnBean({DiscoveryRules.class, LoadBalancerClientFactory.class})
 @LoadBalancerClients(defaultConfiguration = ServiceContextConfiguration.class)
 public class PacelineLoadBalancerAutoConfiguration {
+  private static final String CACHE_WARNING = "caffeineWarnLogger";
+
   /** Parses the hosts eagerly, so that an invalid property fails at startup. */
   @Bean(name = CalledService.HOSTS_BEAN, autowireCandidate = false)
   ServiceHosts pacelineServiceHosts(PacelineProperties properties) {
@@ -71,6 +76,18 @@ public class PacelineLoadBalancerAutoConfiguration {
           e,
           "Correct paceline.discovery.domains or paceline.discovery.aliases.");
     }
+  }
+
+  /** Removes Spring's advice to add Caffeine, unless the application uses the instance cache. */
+  @Bean
+  static BeanFactoryPostProcessor pacelineCacheWarningRemover(Environment environment) {
+    return beans -> {
+      if (beans instanceof BeanDefinitionRegistry registry
+          && registry.containsBeanDefinition(CACHE_WARNING)
+          && !ServiceContextConfiguration.hasCacheProperties(environment)) {
+        registry.removeBeanDefinition(CACHE_WARNING);
+      }
+    };
   }
 
   @Bean
@@ -98,7 +115,7 @@ public class PacelineLoadBalancerAutoConfiguration {
   }
 
   @Configuration(proxyBeanMethods = false)
-  @ConditionalOnClass(name = "org.springframework.web.client.RestClient")
+  @ConditionalOnClass(name = "org.springframework.http.client.ClientHttpRequestExecution")
   static class ForRestClient {
     @Bean
     @ConditionalOnMissingBean

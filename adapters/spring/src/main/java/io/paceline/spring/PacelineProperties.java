@@ -45,9 +45,12 @@ record PacelineProperties(
    * The application's registration. It takes place after the web server has started, unless {@code
    * spring.cloud.service-registry.auto-registration.enabled} is false.
    *
+   * @param enabled Whether the application registers itself. If false, it only calls other
+   *     services.
    * @param service Service name. Defaults to the application name.
    * @param id Instance ID, which must be unique on this node. Defaults to the service name.
-   * @param address IP address or host name that clients connect to. Defaults to the node's address.
+   * @param address IP address or host name that clients connect to. Defaults to server.address,
+   *     then to the address that spring.cloud.inetutils selects, and then to the node's address.
    * @param port Port that clients connect to. If this is 0, the web server's port is used. An
    *     application without a web server is registered only if you set a port.
    * @param secure Whether clients should use HTTPS.
@@ -59,6 +62,7 @@ record PacelineProperties(
    *     startup.
    */
   record Registration(
+      @DefaultValue("true") boolean enabled,
       @DefaultValue("") String service,
       @DefaultValue("") String id,
       @DefaultValue("") String address,
@@ -86,6 +90,9 @@ record PacelineProperties(
    * @param verifyInstanceAddress Whether the reactive Spring Cloud Gateway verifies an instance's
    *     certificate against the instance's registered address, as Spring does without Paceline. If
    *     false, the certificate must match the route's host name instead.
+   * @param upperCaseServiceIds Whether discovered instances report their service name in upper
+   *     case, as with Eureka. A gateway's discovery locator derives its paths from that name. The
+   *     default is true if the application has Eureka's starter or any Eureka property.
    */
   record Discovery(
       @DefaultValue("false") boolean onlyPassing,
@@ -93,5 +100,6 @@ record PacelineProperties(
       @DefaultValue("-1") int order,
       @DefaultValue List<String> domains,
       @DefaultValue Map<String, String> aliases,
-      @DefaultValue("true") boolean verifyInstanceAddress) {}
+      @DefaultValue("true") boolean verifyInstanceAddress,
+      @DefaultValue("false") boolean upperCaseServiceIds) {}
 }

@@ -28,7 +28,7 @@ final class PacelineReactiveDiscoveryClient implements ReactiveDiscoveryClient {
 
   @Override
   public Flux<String> getServices() {
-    return Flux.defer(() -> Flux.fromIterable(reader.get().services()));
+    return Mono.fromFuture(() -> reader.get().services()).flatMapMany(Flux::fromIterable);
   }
 
   @Override

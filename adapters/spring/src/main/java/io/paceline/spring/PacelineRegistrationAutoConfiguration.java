@@ -1,14 +1,21 @@
 package io.paceline.spring;
 
+import java.util.List;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.cloud.client.serviceregistry.AutoServiceRegistration;
 import org.springframework.cloud.client.serviceregistry.AutoServiceRegistrationAutoConfiguration;
 import org.springframework.cloud.client.serviceregistry.AutoServiceRegistrationConfiguration;
 import org.springframework.cloud.client.serviceregistry.Registration;
@@ -18,17 +25,14 @@ import org.springframework.cloud.client.serviceregistry.endpoint.ServiceRegistry
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.context.annotation.Fallback;
 import org.springframework.context.annotation.Import;
 import org.springframework.core.env.ConfigurableEnvironment;
-import org.springframework.core.env.Environment;
 
 /**
  * Configures the service registry and automatic registration.
  *
- * <p>Spring Cloud injects only one registry and one registration. These beans are marked as
- * fallbacks so that an application that also uses Eureka or Consul still starts and keeps using its
- * existing beans.
+ * <p>Spring Cloud injects only one registry and one registration. If the application also uses
+ * Eureka or Consul, that starter's beans become primary, so that the application keeps using them.
  */
 @AutoConfiguration(
     after = PacelineAutoConfiguration.class,
@@ -39,29 +43,29 @@ import org.springframework.core.env.Environment;
 @Import(AutoServiceRegistrationConfiguration.class)
 @ConditionalOnBean(PacelineLifecycle.class)
 public class PacelineRegistrationAutoConfiguration {
+  private static final Logger LOG =
+      LoggerFactory.getLogger(PacelineRegistrationAutoConfiguration.class);
+
   private static final String REGISTRATION = "pacelineRegistration";
+  private static final String AUTO_REGISTRATION =
+      "spring.cloud.service-registry.auto-registration.enabled";
 
   @Bean
-  @Fallback
   @ConditionalOnMissingBean
   PacelineServiceRegistry pacelineServiceRegistry(PacelineLifecycle lifecycle) {
     return new PacelineServiceRegistry(lifecycle);
   }
 
   @Bean(REGISTRATION)
-  @Fallback
   @ConditionalOnMissingBean(name = REGISTRATION)
   PacelineRegistration pacelineRegistration(
-      PacelineLifecycle lifecycle, PacelineProperties properties, Environment environment) {
-    return new ApplicationInstance(properties, environment).asRegistration(lifecycle);
+      PacelineLifecycle lifecycle, PacelineProperties properties, ApplicationContext context) {
+    return new ApplicationInstance(properties, context, lifecycle).asRegistration();
   }
 
   @Bean
-  @Fallback
   @ConditionalOnMissingBean
-  @ConditionalOnProperty(
-      value = "spring.cloud.service-registry.auto-registration.enabled",
-      matchIfMissing = true)
+  @ConditionalOnProperty(value = AUTO_REGISTRATION, matchIfMissing = true)
   PacelineAutoServiceRegistration pacelineAutoServiceRegistration(
       PacelineServiceRegistry registry,
       ApplicationContext context,
@@ -71,12 +75,40 @@ public class PacelineRegistrationAutoConfiguration {
   }
 
   @Bean
-  static BeanFactoryPostProcessor pacelineProcessMarker(ConfigurableEnvironment environment) {
+  static BeanFactoryPostProcessor pacelineRegistryArbiter(ConfigurableEnvironment environment) {
     return beans -> {
       if (beans.getBeanNamesForType(ServiceRegistry.class, true, false).length > 1) {
         ProcessMark.addTo(environment);
       }
+      yieldToOther(beans, ServiceRegistry.class, "pacelineServiceRegistry");
+      yieldToOther(beans, Registration.class, REGISTRATION);
+      yieldToOther(beans, AutoServiceRegistration.class, "pacelineAutoServiceRegistration");
+      if ("false".equalsIgnoreCase(environment.getProperty(AUTO_REGISTRATION))) {
+        LOG.info("the application is not registered, because {} is false", AUTO_REGISTRATION);
+      }
     };
+  }
+
+  /**
+   * Makes the only other bean of the type primary. This has the effect of {@code @Fallback}, which
+   * needs Spring Boot 3.4.
+   */
+  private static void yieldToOther(
+      ConfigurableListableBeanFactory beans, Class<?> type, String own) {
+    List<String> others =
+        Stream.of(beans.getBeanNamesForType(type, true, false))
+            // Eureka's registration is a proxy for a refresh-scoped bean.
+            .map(
+                name ->
+                    ScopedProxyUtils.isScopedTarget(name)
+                        ? ScopedProxyUtils.getOriginalBeanName(name)
+                        : name)
+            .filter(name -> !name.equals(own) && beans.containsBeanDefinition(name))
+            .distinct()
+            .toList();
+    if (others.size() == 1) {
+      beans.getBeanDefinition(others.get(0)).setPrimary(true);
+    }
   }
 
   @Configuration(proxyBeanMethods = false)

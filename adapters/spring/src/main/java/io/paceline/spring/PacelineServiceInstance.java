@@ -3,7 +3,6 @@ package io.paceline.spring;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.internal.front.CatalogFront;
 import io.paceline.common.internal.validation.Names;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -24,25 +23,15 @@ final class PacelineServiceInstance {
   private PacelineServiceInstance() {}
 
   static org.springframework.cloud.client.ServiceInstance of(
-      ServiceEntry entry, CatalogFront catalog) {
+      ServiceEntry entry, DiscoveryRules rules) {
     ServiceInstance instance = entry.instance();
     return new DefaultServiceInstance(
         entry.node().name() + "/" + instance.id(),
-        serviceId(instance.service(), catalog),
+        rules.serviceId(instance.service()),
         Names.urlHost(entry.address()), // Spring inserts the host into a URI unchanged
         instance.port(),
         Boolean.parseBoolean(instance.meta().get(SECURE)),
         metadata(instance));
-  }
-
-  /**
-   * Returns the service name as it appears in the other registry. The case matters because gateways
-   * derive their public paths from this name.
-   */
-  private static String serviceId(String service, CatalogFront catalog) {
-    return catalog.source() instanceof UnionSource union
-        ? union.snapshot().serviceId(service)
-        : service;
   }
 
   private static Map<String, String> metadata(ServiceInstance instance) {

@@ -1,10 +1,15 @@
 package io.paceline.spring;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.SearchStrategy;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.cache.support.NoOpCacheManager;
@@ -17,6 +22,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Condition;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.context.annotation.Conditional;
+import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
 /**
@@ -66,11 +72,10 @@ public final class ServiceContextConfiguration {
 
   /**
    * Overrides the parent context's 35-second instance cache with a no-op cache, so that custom load
-   * balancers also see changes immediately. The missing-bean condition ignores the parent's default
-   * cache because it is not an autowire candidate.
+   * balancers also see changes immediately.
    */
   @Bean
-  @ConditionalOnMissingBean
+  @ConditionalOnMissingBean(search = SearchStrategy.CURRENT)
   @Conditional(CacheIsNotConfigured.class)
   LoadBalancerCacheManager pacelineLoadBalancerCache() {
     return new NoCache();
@@ -81,10 +86,20 @@ public final class ServiceContextConfiguration {
   static final class CacheIsNotConfigured implements Condition {
     @Override
     public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
-      Bindable<Map<String, String>> any = Bindable.mapOf(String.class, String.class);
-      return !Binder.get(context.getEnvironment())
-          .bind("spring.cloud.loadbalancer.cache", any)
-          .isBound();
+      return !hasCacheProperties(context.getEnvironment())
+          && !(requireNonNull(context.getBeanFactory()).getParentBeanFactory()
+                  instanceof ConfigurableListableBeanFactory parent
+              && hasOwnCacheManager(parent));
     }
+
+    private static boolean hasOwnCacheManager(ConfigurableListableBeanFactory beans) {
+      return Stream.of(beans.getBeanNamesForType(LoadBalancerCacheManager.class, true, false))
+          .anyMatch(name -> !SpringDefaults.include(beans, name));
+    }
+  }
+
+  static boolean hasCacheProperties(Environment environment) {
+    Bindable<Map<String, String>> any = Bindable.mapOf(String.class, String.class);
+    return Binder.get(environment).bind("spring.cloud.loadbalancer.cache", any).isBound();
   }
 }

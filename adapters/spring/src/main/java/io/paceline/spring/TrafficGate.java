@@ -45,7 +45,7 @@ final class TrafficGate
   /** A check that is always critical, because no result is ever reported for it. */
   private static final HealthCheck NOT_READY =
       HealthCheck.ttl(Duration.ofDays(365))
-          .id("spring:readiness")
+          .id("spring:not-ready")
           .name("readiness")
           .notes("the application does not accept traffic")
           .build();

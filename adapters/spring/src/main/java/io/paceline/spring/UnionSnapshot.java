@@ -26,17 +26,6 @@ record UnionSnapshot(CatalogSnapshot own, Map<String, ForeignListing> listings, 
     return listing == null ? own.service(name) : listing.addTo(own.service(name));
   }
 
-  /**
-   * Returns the service name as it appears in another registry, or {@code name} if no other
-   * registry lists the service.
-   */
-  String serviceId(String name) {
-    return Optional.ofNullable(listings.get(Names.lowerCase(name)))
-        .flatMap(ForeignListing::serviceId)
-        .filter(id -> Names.equal(id, name))
-        .orElse(name);
-  }
-
   @Override
   public long version() {
     return own.version() + changes;

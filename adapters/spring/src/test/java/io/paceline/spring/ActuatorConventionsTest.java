@@ -85,7 +85,7 @@ class ActuatorConventionsTest {
     assertThat(context.getBean(MeterRegistry.class).getMeters())
         .filteredOn(meter -> meter.getId().getName().startsWith("paceline."))
         .extracting(meter -> meter.getId().getTag("node"))
-        .containsOnly(context.getBean(PacelineLifecycle.class).paceline().name());
+        .containsOnly("orders@127.0.0.1");
   }
 
   private static void setStatus(RestClient endpoint, String status) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.Paceline;
+import io.paceline.catalog.ServiceCatalog;
 import io.paceline.testing.ConsulProcess;
 import io.paceline.testing.Interop;
 import java.time.Duration;
@@ -75,6 +76,18 @@ class AgentlessApplicationTest {
       awaitPort(shop, "legacy", 70);
       assertThat(peer.service("shop").await(TIMEOUT).instance().port()).isEqualTo(9090);
       assertThat(shop.getBean(DiscoveryClient.class).getInstances("stock")).isEmpty();
+    }
+  }
+
+  @Test
+  void lists_services_that_are_not_in_use_and_keeps_following_them() throws Exception {
+    try (ConfigurableApplicationContext admin = start("admin")) {
+      DiscoveryClient discovery = admin.getBean(DiscoveryClient.class);
+      await().until(() -> discovery.getServices().contains("legacy"));
+
+      ServiceCatalog catalog = admin.getBean(ServiceCatalog.class);
+      consul.put("/v1/agent/service/register", "{\"Name\":\"later\",\"Port\":72}");
+      await().until(() -> !catalog.snapshot().service("later").isEmpty());
     }
   }
 

@@ -42,6 +42,19 @@ class CatalogReaderTest {
   }
 
   @Test
+  void the_list_of_services_waits_for_the_whole_catalog_to_load() {
+    FakeSource source = new FakeSource();
+    source.pending(true);
+    CatalogReader reader = new CatalogReader(source.front(), new DiscoveryRules(properties));
+
+    var names =
+        new PacelineReactiveDiscoveryClient(() -> reader, 0).getServices().collectList().toFuture();
+    source.put("n", WEB).pending(false);
+
+    assertThat(names.join()).containsExactly("web");
+  }
+
+  @Test
   void unknown_service_keeps_its_instances_or_else_fails_with_the_reason() {
     SnapshotBuilder builder = new SnapshotBuilder();
     MemorySource catalog = new MemorySource();

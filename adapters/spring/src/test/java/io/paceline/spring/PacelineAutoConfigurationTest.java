@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.Paceline;
+import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceFilter;
 import io.paceline.gossip.GossipNode;
@@ -103,6 +104,20 @@ class PacelineAutoConfigurationTest {
             context ->
                 assertThat(context.getBean(DiscoveryClient.class).getServices())
                     .containsExactly("application"));
+  }
+
+  @Test
+  void the_running_node_and_its_catalog_can_be_injected() {
+    runner.run(
+        context -> {
+          Paceline first = context.getBean(Paceline.class);
+          context.stop();
+          context.start();
+
+          Paceline running = context.getBean(PacelineLifecycle.class).paceline();
+          assertThat(context.getBean(Paceline.class)).isSameAs(running).isNotSameAs(first);
+          assertThat(context.getBean(ServiceCatalog.class)).isSameAs(running.catalog());
+        });
   }
 
   /** Spring 7 pauses a cached test context; Spring 6 can only stop it. */

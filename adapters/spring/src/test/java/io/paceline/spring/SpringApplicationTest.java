@@ -43,12 +43,6 @@ class SpringApplicationTest {
     Heartbeats heartbeats() {
       return new Heartbeats();
     }
-
-    /** Paceline recognizes a gateway's discovery locator by this name. */
-    @Bean
-    String discoveryClientRouteDefinitionLocator() {
-      return "locator";
-    }
   }
 
   static final class Heartbeats {

@@ -35,6 +35,7 @@ class StartupFailureAnalyzerTest {
     "paceline.data-dir=pom.xml, pom.xml, paceline.data-dir",
     "paceline.dc=a.b, paceline.dc: , Correct",
     "paceline.consul.max-stale=1m, paceline.consul.max-stale needs paceline.consul, Correct",
+    "spring.config.import=consul:, names Consul, spring-cloud-starter-consul-config",
     "paceline.registration.port=70000, 70000, paceline.registration"
   })
   void names_the_problem_and_the_property_to_change(

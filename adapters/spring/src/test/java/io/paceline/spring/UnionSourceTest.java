@@ -85,16 +85,6 @@ class UnionSourceTest {
   }
 
   @Test
-  void a_service_keeps_the_spelling_of_the_other_registry() {
-    register(1, Map.of());
-    list(listed(LOOPBACK, 1, Map.of()), listed(LOOPBACK, 2, Map.of()));
-
-    assertThat(union.lookup("orders").entries())
-        .extracting(entry -> PacelineServiceInstance.of(entry, union).getServiceId())
-        .containsExactly("ORDERS", "ORDERS");
-  }
-
-  @Test
   void the_view_is_not_replaced_if_only_the_order_changes() {
     list(listed(LOOPBACK, 1, Map.of()), listed(LOOPBACK, 2, Map.of()));
     Object before = union.lookup("orders");

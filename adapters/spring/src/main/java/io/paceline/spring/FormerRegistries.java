@@ -1,0 +1,204 @@
+package io.paceline.spring;
+
+import io.paceline.common.internal.validation.DisplayText;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyState;
+import org.springframework.core.env.Environment;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Reads the properties of the Eureka and Consul starters, so that an application that swaps its
+ * starter for Paceline's keeps its registration. A property with a Paceline equivalent becomes that
+ * property's default. Any other property that changes which instances get traffic causes a warning.
+ */
+final class FormerRegistries {
+  private static final Logger LOG = LoggerFactory.getLogger(FormerRegistries.class);
+
+  private static final String EUREKA = "eureka.instance.";
+  private static final String CONSUL = "spring.cloud.consul.discovery.";
+  private static final String REGISTRATION = "paceline.registration.";
+
+  private final Environment environment;
+  private final Binder binder;
+  private final Map<String, Object> defaults = new LinkedHashMap<>();
+
+  FormerRegistries(Environment environment) {
+    this.environment = environment;
+    this.binder = Binder.get(environment);
+  }
+
+  /** Returns the defaults. If both starters are configured, Eureka's properties win. */
+  Map<String, Object> defaults() {
+    inheritFromEureka();
+    inheritFromConsul();
+    return defaults;
+  }
+
+  private void inheritFromEureka() {
+    inherit(REGISTRATION + "enabled", "eureka.client.register-with-eureka");
+    inherit(REGISTRATION + "service", EUREKA + "virtual-host-name");
+    inheritAddress(EUREKA);
+    boolean isSecure = isTrue(EUREKA + "secure-port-enabled");
+    inherit(REGISTRATION + "secure", EUREKA + "secure-port-enabled");
+    inherit(REGISTRATION + "port", EUREKA + (isSecure ? "secure-port" : "non-secure-port"));
+    inheritMetadata(EUREKA + "metadata-map");
+    if (hasEurekaStarter() || isSet("eureka.client") || isSet("eureka.instance")) {
+      inherit("paceline.discovery.upper-case-service-ids", "true", "Eureka");
+    }
+  }
+
+  private void inheritFromConsul() {
+    inherit(REGISTRATION + "enabled", CONSUL + "register");
+    inherit(REGISTRATION + "service", CONSUL + "service-name");
+    inheritAddress(CONSUL);
+    if (text(CONSUL + "scheme").filter("https"::equalsIgnoreCase).isPresent()) {
+      inherit(REGISTRATION + "secure", "true", CONSUL + "scheme");
+    }
+    inherit(REGISTRATION + "port", CONSUL + "port");
+    inheritZone(CONSUL + "instance-zone");
+    inherit(REGISTRATION + "metadata.group", CONSUL + "instance-group");
+    inheritMetadata(CONSUL + "metadata");
+    inherit("paceline.discovery.only-passing", CONSUL + "query-passing");
+
+    List<String> tags =
+        binder.bind(CONSUL + "tags", Bindable.listOf(String.class)).orElse(List.of());
+    if (!tags.isEmpty() && !isSet(REGISTRATION + "tags")) {
+      for (int i = 0; i < tags.size(); i++) {
+        defaults.put(REGISTRATION + "tags[" + i + "]", tags.get(i));
+      }
+      LOG.info("{}tags defaults to {}tags", REGISTRATION, CONSUL);
+    }
+  }
+
+  private void inheritAddress(String prefix) {
+    if (!isTrue(prefix + "prefer-ip-address")) {
+      inherit(REGISTRATION + "address", prefix + "hostname");
+    }
+    inherit(REGISTRATION + "address", prefix + "ip-address");
+  }
+
+  private void inheritZone(String former) {
+    inherit("paceline.zone", former);
+    // Both starters pass their zone on to Spring's zone-preference configuration.
+    inherit("spring.cloud.loadbalancer.zone", former);
+  }
+
+  /** Logs only the keys, because metadata can hold the credentials for Spring Boot Admin. */
+  private void inheritMetadata(String former) {
+    Map<String, String> metadata =
+        binder.bind(former, Bindable.mapOf(String.class, String.class)).orElse(Map.of());
+    if (metadata.isEmpty()) {
+      return;
+    }
+    metadata.forEach(
+        (key, value) -> defaults.putIfAbsent(REGISTRATION + "metadata[" + key + "]", value));
+    LOG.info("{}metadata includes {} from {}", REGISTRATION, metadata.keySet(), former);
+    inheritZone(former + ".zone");
+    inherit(REGISTRATION + "weight", former + ".weight");
+  }
+
+  private void inherit(String property, String former) {
+    text(former).ifPresent(value -> inherit(property, value, former));
+  }
+
+  private void inherit(String property, String value, String origin) {
+    if (!isSet(property) && defaults.putIfAbsent(property, value) == null) {
+      LOG.info("{} defaults to {}, as with {}", property, DisplayText.excerpt(value), origin);
+    }
+  }
+
+  /** Warns about each property that the user probably expects to have an effect, but has none. */
+  void warnAboutIgnoredProperties() {
+    for (String enabled :
+        List.of("eureka.client.enabled", "spring.cloud.consul.enabled", CONSUL + "enabled")) {
+      if (text(enabled).isPresent() && !isTrue(enabled) && !isSet("paceline.enabled")) {
+        warn(enabled, "set paceline.enabled to say whether Paceline should run");
+      }
+    }
+    if (Stream.of("join", "bind", "consul", "agent").noneMatch(it -> isSet("paceline." + it))) {
+      warnIfSet(
+          "to find applications on other hosts, set paceline.join or paceline.consul",
+          "eureka.client.service-url",
+          "spring.cloud.consul.host");
+    }
+    if (isTrue("eureka.client.healthcheck.enabled") && !isSet("paceline.health.group")) {
+      warn("eureka.client.healthcheck.enabled", "name a health group in paceline.health.group");
+    }
+    if (!isSet("paceline.health.group")) {
+      warnIfSet(
+          "name a health group in paceline.health.group",
+          CONSUL + "health-check-path",
+          CONSUL + "health-check-url");
+    }
+    if (!isSet("paceline.consul.token") && !isSet("paceline.consul.token-file")) {
+      warnIfSet("set paceline.consul.token", CONSUL + "acl-token");
+    }
+    warnIfSet(
+        "filter the instances with a ChooserCustomizer bean",
+        CONSUL + "default-query-tag",
+        CONSUL + "server-list-query-tags");
+    warnIfSet("it finds only the instances in its own datacenter", CONSUL + "datacenters");
+    if (importsConsul() && !hasConsulConfig()) {
+      LOG.warn(
+          "spring.config.import names Consul, but no configuration is loaded from it; add the"
+              + " dependency spring-cloud-starter-consul-config, or remove the import");
+    }
+  }
+
+  private boolean importsConsul() {
+    return binder
+        .bind("spring.config.import", Bindable.listOf(String.class))
+        .orElse(List.of())
+        .stream()
+        .anyMatch(location -> location.matches("(optional:)?consul:.*"));
+  }
+
+  private void warnIfSet(String remedy, String... properties) {
+    Stream.of(properties).filter(this::isSet).forEach(property -> warn(property, remedy));
+  }
+
+  private static void warn(String property, String remedy) {
+    LOG.warn("Paceline ignores {}; {}", property, remedy);
+  }
+
+  static boolean hasConsulConfig() {
+    return ClassUtils.isPresent(
+        "org.springframework.cloud.consul.config.ConsulConfigProperties", null);
+  }
+
+  private static boolean hasEurekaStarter() {
+    return ClassUtils.isPresent(
+        "org.springframework.cloud.netflix.eureka.EurekaClientAutoConfiguration", null);
+  }
+
+  private Optional<String> text(String property) {
+    return Optional.ofNullable(binder.bind(property, String.class).orElse(null))
+        .filter(value -> !value.isBlank());
+  }
+
+  private boolean isTrue(String property) {
+    return text(property).filter("true"::equalsIgnoreCase).isPresent();
+  }
+
+  /** Returns whether the property, or any property below it, is set. */
+  private boolean isSet(String property) {
+    ConfigurationPropertyName name = ConfigurationPropertyName.of(property);
+    for (var source : ConfigurationPropertySources.get(environment)) {
+      if (source.getConfigurationProperty(name) != null
+          || source.containsDescendantOf(name) == ConfigurationPropertyState.PRESENT) {
+        return true;
+      }
+    }
+    return false;
+  }
+}

@@ -1,0 +1,49 @@
+package io.paceline.spring;
+
+import java.lang.module.ModuleDescriptor.Version;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.boot.SpringBootVersion;
+import org.springframework.context.ApplicationContextInitializer;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.env.Environment;
+
+/**
+ * Reports why Paceline cannot or will not run. The checks run before any configuration class is
+ * loaded, because on Spring Boot 2 those fail with a {@code NoClassDefFoundError}. Spring Cloud
+ * checks its own compatibility with Spring Boot.
+ */
+final class StartupChecks implements ApplicationContextInitializer<ConfigurableApplicationContext> {
+  private static final Logger LOG = LoggerFactory.getLogger(StartupChecks.class);
+
+  private static final Version OLDEST_POSSIBLE = Version.parse("3.0");
+  private static final Version OLDEST_TESTED = Version.parse("3.1");
+
+  @Override
+  public void initialize(ConfigurableApplicationContext context) {
+    Environment environment = context.getEnvironment();
+    if (isFalse(environment, "paceline.enabled")) {
+      LOG.info("Paceline is disabled, because paceline.enabled is false");
+    } else if (isFalse(environment, "spring.cloud.discovery.enabled")) {
+      LOG.info("Paceline is disabled, because spring.cloud.discovery.enabled is false");
+    } else if (SpringBootVersion.getVersion() != null) {
+      checkVersion(Version.parse(SpringBootVersion.getVersion()));
+    }
+  }
+
+  private static boolean isFalse(Environment environment, String property) {
+    return "false".equalsIgnoreCase(environment.getProperty(property));
+  }
+
+  private static void checkVersion(Version version) {
+    if (version.compareTo(OLDEST_POSSIBLE) < 0) {
+      throw new StartupException(
+          "needs Spring Boot " + OLDEST_TESTED + " or later, but the application has " + version,
+          "Upgrade Spring Boot, and import the matching spring-cloud-dependencies BOM. Until then,"
+              + " remove paceline-spring and keep the Eureka or Consul starter.");
+    }
+    if (version.compareTo(OLDEST_TESTED) < 0) {
+      LOG.warn("Paceline is tested with Spring Boot {} and later, not {}", OLDEST_TESTED, version);
+    }
+  }
+}

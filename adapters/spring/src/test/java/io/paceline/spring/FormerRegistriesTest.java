@@ -1,0 +1,104 @@
+package io.paceline.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.paceline.catalog.ServiceCatalog;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.cloud.client.ServiceInstance;
+import org.springframework.cloud.client.discovery.DiscoveryClient;
+import org.springframework.context.ConfigurableApplicationContext;
+
+/**
+ * Tests an application that still has the properties of its former starter. {@code
+ * tests/system/spring/run} compares the registration with that of Eureka's real client.
+ */
+@ExtendWith(OutputCaptureExtension.class)
+class FormerRegistriesTest {
+  @ImportAutoConfiguration({
+    PacelineAutoConfiguration.class,
+    PacelineDiscoveryAutoConfiguration.class,
+    PacelineRegistrationAutoConfiguration.class
+  })
+  static class App {}
+
+  @Test
+  void consuls_properties_describe_the_instance() {
+    try (var context =
+        start(
+            "spring.cloud.consul.discovery.serviceName=billing",
+            "spring.cloud.consul.discovery.hostname=billing.example.com",
+            "spring.cloud.consul.discovery.scheme=https",
+            "spring.cloud.consul.discovery.port=8443",
+            "spring.cloud.consul.discovery.instance-zone=b",
+            "spring.cloud.consul.discovery.tags=v1,blue",
+            "spring.cloud.consul.discovery.metadata.team=red")) {
+      ServiceInstance instance = instance(context, "billing");
+
+      assertThat(instance.getServiceId()).isEqualTo("billing");
+      assertThat(instance.getUri()).hasToString("https://billing.example.com:8443");
+      assertThat(instance.getMetadata()).containsEntry("zone", "b").containsEntry("team", "red");
+      assertThat(context.getBean(ServiceCatalog.class).lookup("billing").entries())
+          .flatExtracting(entry -> entry.instance().tags())
+          .containsExactly("v1", "blue");
+    }
+  }
+
+  @Test
+  void pacelines_properties_win_and_metadata_is_merged_but_not_logged(CapturedOutput output) {
+    try (var context =
+        start(
+            "eureka.instance.hostname=old.example.com",
+            "eureka.instance.non-secure-port=80",
+            "eureka.instance.metadata-map.team=old",
+            "eureka.instance.metadata-map.user.password=hunter2",
+            "paceline.registration.address=new.example.com",
+            "paceline.registration.metadata.team=new")) {
+      ServiceInstance instance = instance(context, "orders");
+
+      assertThat(instance.getServiceId()).isEqualTo("ORDERS");
+      assertThat(instance.getUri()).hasToString("http://new.example.com:80");
+      assertThat(instance.getMetadata())
+          .containsEntry("team", "new")
+          .containsEntry("user.password", "hunter2");
+      assertThat(output).contains("eureka.instance.non-secure-port").doesNotContain("hunter2");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "server.port=8080, not registered, paceline.registration.port",
+    "eureka.client.register-with-eureka=false, register-with-eureka, not registered",
+    "spring.cloud.consul.discovery.register=false, discovery.register, not registered",
+    "spring.cloud.service-registry.auto-registration.enabled=false, not registered, auto-reg",
+    "spring.cloud.discovery.enabled=false, is disabled, spring.cloud.discovery.enabled",
+    "eureka.client.enabled=false, ignores eureka.client.enabled, paceline.enabled",
+    "eureka.client.healthcheck.enabled=true, ignores eureka.client.health, paceline.health.group",
+    "spring.cloud.consul.discovery.default-query-tag=v1, default-query-tag, ChooserCustomizer",
+    "spring.config.import=optional:consul:, names Consul, spring-cloud-starter-consul-config"
+  })
+  void the_log_explains_what_does_not_happen(
+      String property, String first, String second, CapturedOutput output) {
+    start(property).close();
+    assertThat(output).containsSubsequence(first, second);
+  }
+
+  private static ServiceInstance instance(ConfigurableApplicationContext context, String service) {
+    return context.getBean(DiscoveryClient.class).getInstances(service).get(0);
+  }
+
+  private static ConfigurableApplicationContext start(String... properties) {
+    return new SpringApplicationBuilder(App.class)
+        .web(WebApplicationType.NONE)
+        .properties("spring.application.name=orders", "paceline.bind=127.0.0.1:0")
+        .run(Stream.of(properties).map("--"::concat).toArray(String[]::new));
+  }
+}
