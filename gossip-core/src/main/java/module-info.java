@@ -52,6 +52,7 @@ module io.paceline.gossip {
       io.paceline.simulator;
   exports io.paceline.gossip.internal.serf to
       io.paceline,
+      io.paceline.consul,
       io.paceline.http,
       io.paceline.simulator;
   exports io.paceline.gossip.internal.swim to

@@ -168,7 +168,7 @@ class EntryPointTest {
 
       assertThat(Thread.interrupted()).isTrue();
       await().atMost(PATIENCE).until(() -> !isUp(peer, name));
-      assertThat(peer.gossip().orElseThrow().members())
+      assertThat(peer.gossip().orElseThrow().formerMembers())
           .extracting(Member::status)
           .contains(MemberStatus.LEFT);
     }
@@ -233,7 +233,11 @@ class EntryPointTest {
           .atMost(PATIENCE)
           .until(
               () ->
-                  billing.gossip().orElseThrow().member(orders.name()).orElseThrow().status()
+                  PacelineInternals.runtime(billing)
+                          .gossipNode()
+                          .serfMember(orders.name())
+                          .orElseThrow()
+                          .status()
                       == MemberStatus.LEFT);
     }
   }
@@ -369,7 +373,7 @@ class EntryPointTest {
           Stream.<Consumer<Runnable>>of(
                   call -> paceline.catalog().watch("web", event -> call.run()),
                   call -> paceline.catalog().watchAll(snapshot -> call.run()),
-                  call -> paceline.gossip().orElseThrow().listen(event -> call.run()),
+                  call -> paceline.gossip().orElseThrow().onMembership(event -> call.run()),
                   call -> paceline.gossip().orElseThrow().handleQuery("q", query -> call.run()))
               .map(subscribe -> loaderOfListener(own, subscribe))
               .toList();

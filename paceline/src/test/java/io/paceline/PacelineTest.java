@@ -50,7 +50,9 @@ class PacelineTest {
         assertThat(a.catalog().lookup("consul").entries()).as("the members").hasSize(2);
       }
       eventually(
-          () -> a.gossip().orElseThrow().member("b").orElseThrow().status() == MemberStatus.LEFT);
+          () ->
+              PacelineInternals.runtime(a).gossipNode().serfMember("b").orElseThrow().status()
+                  == MemberStatus.LEFT);
       eventually(() -> srv(a, "web").isEmpty());
     }
   }
@@ -119,10 +121,12 @@ class PacelineTest {
   void peers_see_a_shutdown_as_a_failure() throws Exception {
     try (Paceline a = member(gossip("a")).start();
         Paceline b = member(gossip("b").join(address(a))).start()) {
-      eventually(() -> a.gossip().orElseThrow().member("b").isPresent());
+      eventually(() -> PacelineInternals.runtime(a).gossipNode().serfMember("b").isPresent());
       b.abort();
       eventually(
-          () -> a.gossip().orElseThrow().member("b").orElseThrow().status() == MemberStatus.FAILED);
+          () ->
+              PacelineInternals.runtime(a).gossipNode().serfMember("b").orElseThrow().status()
+                  == MemberStatus.FAILED);
     }
   }
 
@@ -132,13 +136,13 @@ class PacelineTest {
         Paceline b = member(gossip("b").join(address(a))).consul(UNREACHABLE_CONSUL).prepare()) {
       ConsulIntegration consul = PacelineInternals.runtime(b).consul().orElseThrow();
       assertThat(srv(b, "web")).isEmpty();
-      assertThat(a.gossip().orElseThrow().member("b")).isEmpty();
+      assertThat(PacelineInternals.runtime(a).gossipNode().serfMember("b")).isEmpty();
       assertThat(consul.registration()).isEmpty();
 
       b.activate();
       assertThat(consul.registration()).isPresent();
-      eventually(() -> a.gossip().orElseThrow().member("b").isPresent());
-      assertThat(a.gossip().orElseThrow().member("b").orElseThrow().tags())
+      eventually(() -> PacelineInternals.runtime(a).gossipNode().serfMember("b").isPresent());
+      assertThat(PacelineInternals.runtime(a).gossipNode().serfMember("b").orElseThrow().tags())
           .containsEntry("dc", "dc1")
           .containsEntry(ClusterMember.ACCESS_TAG, "dc1");
       assertThatIllegalStateException().isThrownBy(b::activate);
@@ -154,10 +158,10 @@ class PacelineTest {
       int taken = a.dnsAddress().orElseThrow().getPort();
       assertThatThrownBy(member(b).consul(UNREACHABLE_CONSUL).dns(taken)::start)
           .isInstanceOf(BindException.class);
-      assertThat(a.gossip().orElseThrow().member("b")).isEmpty();
+      assertThat(PacelineInternals.runtime(a).gossipNode().serfMember("b")).isEmpty();
 
       try (Paceline again = member(b).start()) {
-        eventually(() -> again.gossip().orElseThrow().member("a").isPresent());
+        eventually(() -> PacelineInternals.runtime(again).gossipNode().serfMember("a").isPresent());
       }
     }
   }
@@ -246,7 +250,7 @@ class PacelineTest {
         Paceline b = member(gossip("b").join(address(a))).consul(consul.http()).start()) {
       b.register("web", 8080);
       eventually(() -> consul.get("/v1/health/service/web?passing").contains("paceline-b"));
-      eventually(() -> a.gossip().orElseThrow().member("b").isPresent());
+      eventually(() -> PacelineInternals.runtime(a).gossipNode().serfMember("b").isPresent());
 
       b.abort();
       DeadPeerReaper reaper =

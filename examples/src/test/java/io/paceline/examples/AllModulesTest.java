@@ -50,8 +50,10 @@ class AllModulesTest {
       assertThat(consul.get("/v1/health/service/web")).isEqualToIgnoringWhitespace("[]");
       eventually(
           () ->
-              peer.gossip().orElseThrow().member("shop").orElseThrow().status()
-                  == MemberStatus.LEFT);
+              peer.gossip().orElseThrow().formerMembers().stream()
+                  .anyMatch(
+                      member ->
+                          member.name().equals("shop") && member.status() == MemberStatus.LEFT));
     }
   }
 

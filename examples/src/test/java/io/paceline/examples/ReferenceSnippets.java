@@ -1,8 +1,7 @@
 package io.paceline.examples;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.paceline.Paceline;
+import io.paceline.catalog.Bytes;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceFilter;
@@ -16,11 +15,8 @@ import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.KeyringReport;
 import io.paceline.gossip.cluster.Member;
-import io.paceline.gossip.cluster.MembershipEvent;
-import io.paceline.gossip.cluster.MembershipListener;
-import io.paceline.gossip.cluster.QueryProgress;
 import io.paceline.gossip.cluster.QueryRequest;
-import io.paceline.gossip.cluster.UserEvent;
+import io.paceline.gossip.cluster.QueryResult;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -51,36 +47,28 @@ final class ReferenceSnippets {
 
   static Subscription members(GossipNode node) {
     for (Member member : node.members()) {
-      System.out.println(member.name() + " " + member.status() + " " + member.tags());
+      System.out.println(member.name() + " " + member.tags());
     }
 
-    Subscription subscription =
-        node.listen(
-            new MembershipListener() {
-              @Override
-              public void onMembership(MembershipEvent event) {
-                System.out.println(event);
-              }
-
-              @Override
-              public void onUserEvent(UserEvent event) {
-                System.out.println("event " + event.name());
-              }
-            });
-    return subscription;
+    return node.onMembership(event -> System.out.println(event));
   }
 
   static void events(GossipNode node) {
-    boolean coalesce = true; // a receiver may skip all but the latest event of this name
-    node.fireEvent("deploy", "v2".getBytes(UTF_8), coalesce).join();
+    node.onEvent(event -> System.out.println(event.name() + " " + event.payload().utf8()));
+    node.fireEvent("deploy", Bytes.utf8("v2")).join();
+  }
+
+  static void messages(GossipNode node) {
+    node.onMessage((sender, payload) -> System.out.println(sender + ": " + payload.utf8()));
+    node.send("orders-2", Bytes.utf8("hello")).join();
   }
 
   static void queries(GossipNode node) {
-    node.handleQuery("uptime", query -> query.respond("3 days".getBytes(UTF_8)));
+    node.handleQuery("uptime", query -> query.respond(Bytes.utf8("3 days")));
 
     QueryRequest request = QueryRequest.builder("uptime").filterTag("role", "^orders$").build();
-    QueryProgress.Finished finished = node.query(request).join(); // completes at the timeout
-    finished.responses().forEach((member, response) -> System.out.println(member + " responded"));
+    QueryResult result = node.query(request).join(); // completes at the timeout
+    result.responses().forEach((member, response) -> System.out.println(member + " responded"));
   }
 
   static void tags(GossipNode node) {

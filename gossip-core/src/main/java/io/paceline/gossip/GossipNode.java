@@ -1,5 +1,6 @@
 package io.paceline.gossip;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.registry.ServiceRegistry;
@@ -8,13 +9,12 @@ import io.paceline.gossip.cluster.GossipProfile;
 import io.paceline.gossip.cluster.KeyringReport;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MembershipEvent;
-import io.paceline.gossip.cluster.MembershipListener;
 import io.paceline.gossip.cluster.Metric;
 import io.paceline.gossip.cluster.Query;
-import io.paceline.gossip.cluster.QueryProgress;
-import io.paceline.gossip.cluster.QueryProgress.Finished;
 import io.paceline.gossip.cluster.QueryRequest;
+import io.paceline.gossip.cluster.QueryResult;
 import io.paceline.gossip.cluster.SeedProvider;
+import io.paceline.gossip.cluster.UserEvent;
 import io.paceline.gossip.internal.embedded.DefaultGossipNode;
 import io.paceline.gossip.internal.embedded.GossipConfig;
 import io.paceline.gossip.internal.host.LocalAddress;
@@ -28,7 +28,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -38,9 +38,12 @@ import org.jspecify.annotations.Nullable;
  * Nodes are thread-safe, and several may run in one JVM. Do not implement this interface, as future
  * releases may add methods.
  *
+ * <p>Each listener and handler runs on a shared daemon thread, one call at a time. It may block
+ * without delaying the others. If it throws, the exception is logged and delivery continues.
+ *
  * <p>Callbacks on the returned futures run on a shared daemon thread unless you specify an
  * executor. Methods throw immediately if an argument is invalid. A future fails if the node's state
- * does not allow the operation, or if adding the Lamport timestamp (up to 8 bytes) pushes a message
+ * does not allow the operation, or if adding the Lamport timestamp (up to 8 bytes) pushes a query
  * over its size limit.
  */
 public interface GossipNode extends AutoCloseable {
@@ -78,19 +81,29 @@ public interface GossipNode extends AutoCloseable {
   CompletableFuture<Integer> join(List<String> seeds);
 
   /**
-   * Returns the other process's address if this node shut down after losing a name conflict. See
-   * {@link MembershipListener#onNameLost}.
+   * Returns a future that completes if another process wins a conflict over this node's name. The
+   * value is that process's address. Like a Serf agent, the node then shuts down. Restart it under
+   * a different name.
    */
-  Optional<InetSocketAddress> nameConflictWinner();
+  CompletableFuture<InetSocketAddress> nameLost();
 
-  /** Returns all members regardless of status, ordered by name. */
+  /**
+   * Returns the current members, including this one, ordered by name. A member is removed when it
+   * leaves, crashes or is declared dead. If it turns out to be running, it joins again.
+   */
   List<Member> members();
+
+  /** Returns the member with the given name, if it is among the {@link #members}. */
+  Optional<Member> member(String name);
 
   /** Returns the local member. */
   Member localMember();
 
-  /** Returns the member with the given name, if it is known. */
-  Optional<Member> member(String name);
+  /**
+   * Returns the members that have failed or left, ordered by name. By default, they are remembered
+   * for a day.
+   */
+  List<Member> formerMembers();
 
   /**
    * Returns the service catalog shared by the cluster's Paceline members. It excludes services on
@@ -102,63 +115,82 @@ public interface GossipNode extends AutoCloseable {
   ServiceRegistry registry();
 
   /**
-   * Adds a listener. It first receives {@link MembershipEvent.Joined} for every alive or leaving
-   * member, then every change. It runs on a shared daemon thread and may block.
+   * Adds a listener for changes in {@link #members}. It first receives a {@code JOINED} event for
+   * each current member, including this one. If it falls far behind, its events are coalesced per
+   * member.
    */
-  Subscription listen(MembershipListener listener);
-
-  /** Like {@link #listen(MembershipListener)}, but on the given executor. */
-  Subscription listen(MembershipListener listener, Executor executor);
+  Subscription onMembership(Consumer<? super MembershipEvent> listener);
 
   /**
    * Replaces the local member's tags; peers see them after the next gossip round.
    *
-   * @throws IllegalArgumentException if the tags exceed 512 bytes when encoded
+   * @throws IllegalArgumentException if the tags exceed 512 bytes when encoded, or a name is
+   *     {@linkplain Member#tags reserved}
    */
   CompletableFuture<Void> setTags(Map<String, String> tags);
 
   /**
-   * Sends a user event to all members.
+   * Sends a user event to all members, including this one. The future completes when the event has
+   * been sent. A cluster carries about 50 small events per second, and further events wait in a
+   * queue. The future fails with {@link IllegalStateException} if 4,096 events are already waiting,
+   * or if the node is closed first.
    *
-   * @param coalesce whether receivers may keep only the latest of several events with this name
-   * @throws IllegalArgumentException if the encoded event exceeds 512 bytes
+   * <p>If the future succeeds and no packet is lost, each of the current {@link #members} receives
+   * the event exactly once. In a cluster of more than 128 members, that is very likely but not
+   * certain. Lost packets are repaired by gossip and by periodic state exchanges, which cover the
+   * cluster's last 512 events. A member that is unreachable for longer than that misses events.
+   * Events may arrive out of order, and identical events that two members fire concurrently may
+   * count as one.
+   *
+   * @throws IllegalArgumentException if the encoded event exceeds 512 bytes, of which about 40 are
+   *     overhead
    */
-  CompletableFuture<Void> fireEvent(String name, byte[] payload, boolean coalesce);
+  CompletableFuture<Void> fireEvent(String name, Bytes payload);
 
   /**
-   * Sends a query to the cluster, including this node. When the request's timeout elapses, the
-   * future completes with the responses received. It fails if 256 queries are already running.
+   * Adds a listener for user events, including those that this node fires. If it falls behind by 8
+   * MiB, further events are dropped and a warning is logged.
+   */
+  Subscription onEvent(Consumer<? super UserEvent> listener);
+
+  /**
+   * Sends a message to one member, which may be this one, over TCP (memberlist: {@code
+   * SendReliable}). Messages to the same member arrive in order and at most once. The future
+   * completes when the member has queued the message for {@linkplain #onMessage a listener}.
+   *
+   * <p>The future fails with an {@link IOException} if the recipient is not among the {@link
+   * #members}, has no listener with room for the message, or does not confirm it. In the last case,
+   * the message may still have arrived. It fails with {@link IllegalStateException} if 8 MiB of
+   * messages are already waiting to be sent, or if the node is closed first.
+   *
+   * <p>Members that do not run Paceline send no confirmation, so the future completes when they
+   * close the connection. A Serf agent logs the message as unknown and discards it.
+   *
+   * @throws IllegalArgumentException if the payload exceeds 1 MiB
+   */
+  CompletableFuture<Void> send(String member, Bytes payload);
+
+  /** Adds a listener for messages to this member. It receives the sender's name and the payload. */
+  Subscription onMessage(BiConsumer<? super String, ? super Bytes> listener);
+
+  /**
+   * Sends a query to the cluster, including this node. The future completes with the responses when
+   * the request's timeout elapses, or when all {@linkplain QueryRequest.Builder#filterNodes named
+   * members} have responded. It fails if 256 queries are already running.
    *
    * @throws IllegalArgumentException if the encoded query exceeds 1,024 bytes or has a reserved
    *     name
    */
-  CompletableFuture<Finished> query(QueryRequest request);
-
-  /**
-   * Like {@link #query(QueryRequest)}, but also reports each ack, each response and the end of the
-   * query to a listener. The listener runs on a shared daemon thread, in order, one call at a time.
-   */
-  CompletableFuture<Finished> query(QueryRequest request, Consumer<? super QueryProgress> listener);
-
-  /** Like {@link #query(QueryRequest, Consumer)}, but on the given executor. */
-  CompletableFuture<Finished> query(
-      QueryRequest request, Consumer<? super QueryProgress> listener, Executor executor);
+  CompletableFuture<QueryResult> query(QueryRequest request);
 
   /**
    * Registers a handler for incoming queries with the given name. Close the subscription to remove
    * it. Queries without a handler are still acknowledged. If 256 handler calls are already pending,
-   * further queries are dropped. The handler runs on a shared daemon thread, one query at a time.
-   * It may respond later, from another thread, or not at all. Any exceptions it throws are logged.
+   * further queries are dropped. The handler may respond later, from another thread, or not at all.
    *
    * @throws IllegalArgumentException if the name is reserved or already has a handler
    */
   Subscription handleQuery(String name, Consumer<? super Query> handler);
-
-  /**
-   * Like {@link #handleQuery(String, Consumer)}, but runs the handler on the given executor. Calls
-   * may be concurrent.
-   */
-  Subscription handleQuery(String name, Consumer<? super Query> handler, Executor executor);
 
   /**
    * Lists the gossip keys installed across the cluster.

@@ -54,7 +54,7 @@ class CrashWatchTest {
     DefaultGossipNode agent = nodes.start(config("agent").agent(true), a);
     awaitWatches(agent, 1);
     LoopbackNodes.awaitStatus(a, agent, MemberStatus.ALIVE);
-    assertThat(a.member("agent").orElseThrow().tags()).containsKey("pl_agent");
+    assertThat(a.serfMember("agent").orElseThrow().tags()).containsKey("pl_agent");
     assertThat(LoopbackNodes.swimCount(a, "watches_opened")).isZero();
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.cluster.Metric;
 import io.paceline.gossip.internal.embedded.DefaultGossipNode;
 import io.paceline.gossip.internal.embedded.GossipConfig;
@@ -52,7 +53,7 @@ final class GossipMetersTest {
     GossipNode a = start("a");
     GossipNode b = start("b");
     b.join(List.of("127.0.0.1:" + a.address().getPort())).join();
-    b.fireEvent("deploy", new byte[0], false).join();
+    b.fireEvent("deploy", Bytes.EMPTY).join();
     try (DatagramSocket stranger = new DatagramSocket()) {
       stranger.send(new DatagramPacket(new byte[] {99}, 1, a.address()));
     }

@@ -13,9 +13,9 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Subscription;
 import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.cluster.MembershipEvent;
-import io.paceline.gossip.cluster.MembershipEvent.Joined;
-import io.paceline.gossip.cluster.MembershipListener;
 import io.paceline.gossip.cluster.UserEvent;
+import io.paceline.gossip.internal.embedded.DefaultGossipNode;
+import io.paceline.gossip.internal.serf.SerfMemberEvent;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,12 +44,12 @@ final class GossipNodeListenersTest {
 
   @Test
   void a_user_event_reaches_listeners_of_every_node_once() throws Exception {
-    GossipNode a = nodes.start(config("a"));
-    GossipNode b = nodes.start(config("b"), a);
+    DefaultGossipNode a = nodes.start(config("a"));
+    DefaultGossipNode b = nodes.start(config("b"), a);
     BlockingQueue<UserEvent> atA = userEvents(a);
     BlockingQueue<UserEvent> atB = userEvents(b);
 
-    a.fireEvent("deploy", new byte[] {1, 2}, false).join();
+    a.fireEvent("deploy", Bytes.wrap(new byte[] {1, 2})).join();
 
     for (BlockingQueue<UserEvent> events : List.of(atA, atB)) {
       UserEvent event = events.poll(30, TimeUnit.SECONDS);
@@ -62,32 +62,22 @@ final class GossipNodeListenersTest {
 
   private BlockingQueue<UserEvent> userEvents(GossipNode node) {
     BlockingQueue<UserEvent> events = new LinkedBlockingQueue<>();
-    node.listen(
-        new MembershipListener() {
-          @Override
-          public void onMembership(MembershipEvent event) {}
-
-          @Override
-          public void onUserEvent(UserEvent event) {
-            events.add(event);
-          }
-        },
-        executor);
+    node.onEvent(events::add);
     return events;
   }
 
   @Test
   void a_new_listener_first_receives_the_live_members() throws Exception {
-    GossipNode a = nodes.start(config("a"));
-    GossipNode b = nodes.start(config("b"), a);
+    DefaultGossipNode a = nodes.start(config("a"));
+    DefaultGossipNode b = nodes.start(config("b"), a);
     BlockingQueue<MembershipEvent> events = new LinkedBlockingQueue<>();
 
-    b.listen(events::add, executor);
+    b.onMembership(events::add);
 
     List<String> names = new ArrayList<>();
     for (int i = 0; i < 2; i++) {
       MembershipEvent event = events.poll(30, TimeUnit.SECONDS);
-      assertThat(event).isInstanceOf(Joined.class);
+      assertThat(event).extracting(MembershipEvent::kind).isEqualTo(MembershipEvent.Kind.JOINED);
       names.add(event.member().name());
     }
     assertThat(names).containsExactlyInAnyOrder("a", "b");
@@ -99,11 +89,11 @@ final class GossipNodeListenersTest {
    */
   @Test
   void faulty_listeners_affect_neither_the_node_nor_other_listeners() throws IOException {
-    GossipNode a = nodes.start(config("a"));
+    DefaultGossipNode a = nodes.start(config("a"));
     CountDownLatch never = new CountDownLatch(1);
     Executor inPlace = Runnable::run;
-    a.listen(event -> awaitQuietly(never), executor);
-    a.listen(event -> awaitQuietly(never), inPlace);
+    a.onSerfMembership(event -> awaitQuietly(never), executor);
+    a.onSerfMembership(event -> awaitQuietly(never), inPlace);
     a.catalog()
         .watch(
             "web",
@@ -114,15 +104,15 @@ final class GossipNodeListenersTest {
               }
             },
             inPlace);
-    a.listen(
+    a.onSerfMembership(
         event -> {
           throw new IllegalStateException("thrown by the test");
         },
         executor);
-    BlockingQueue<MembershipEvent> good = new LinkedBlockingQueue<>();
-    a.listen(good::add, executor);
+    BlockingQueue<SerfMemberEvent> good = new LinkedBlockingQueue<>();
+    a.onSerfMembership(good::add, executor);
 
-    GossipNode b = nodes.start(config("b"), a);
+    DefaultGossipNode b = nodes.start(config("b"), a);
 
     awaitStatus(a, b, MemberStatus.ALIVE);
     await()
@@ -143,8 +133,8 @@ final class GossipNodeListenersTest {
 
   @Test
   void a_watcher_sees_a_service_come_and_go() throws Exception {
-    GossipNode a = nodes.start(config("a"));
-    GossipNode b = nodes.start(config("b"), a);
+    DefaultGossipNode a = nodes.start(config("a"));
+    DefaultGossipNode b = nodes.start(config("b"), a);
     BlockingQueue<CatalogEvent> events = new LinkedBlockingQueue<>();
 
     // Wait until the catalog is ready, so that the watcher doesn't also receive a freshness event.

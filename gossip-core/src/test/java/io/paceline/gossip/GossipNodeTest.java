@@ -43,7 +43,7 @@ final class GossipNodeTest {
 
     awaitStatus(c, b, MemberStatus.ALIVE);
     awaitStatus(b, c, MemberStatus.ALIVE);
-    assertThat(c.member("b").orElseThrow().tags()).containsEntry("role", "web").containsKey("pl_v");
+    assertThat(c.member("b").orElseThrow().tags()).containsExactly(Map.entry("role", "web"));
     assertThat(c.member("b").orElseThrow().address()).isEqualTo(b.address());
     assertThat(a.members()).extracting(Member::name).containsExactly("a", "b", "c");
   }

@@ -48,7 +48,13 @@ public final class LoopbackNodes {
   public static void awaitStatus(GossipNode seenBy, GossipNode member, MemberStatus status) {
     await(member.name() + " is " + status + " at " + seenBy.name())
         .atMost(PATIENCE)
-        .until(() -> seenBy.member(member.name()).map(Member::status).orElse(null) == status);
+        .until(
+            () ->
+                ((DefaultGossipNode) seenBy)
+                        .serfMember(member.name())
+                        .map(Member::status)
+                        .orElse(null)
+                    == status);
   }
 
   static long swimCount(GossipNode node, String event) {

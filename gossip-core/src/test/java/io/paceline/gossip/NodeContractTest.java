@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 import io.paceline.catalog.Bytes;
 import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.cluster.Query;
-import io.paceline.gossip.cluster.QueryProgress;
 import io.paceline.gossip.cluster.QueryRequest;
 import io.paceline.gossip.internal.embedded.DefaultGossipNode;
 import io.paceline.gossip.internal.embedded.GossipConfig;
@@ -53,7 +52,13 @@ final class NodeContractTest {
   }
 
   private static void awaitLeft(GossipNode observer, String name) {
-    await().until(() -> observer.member(name).orElseThrow().status() == MemberStatus.LEFT);
+    await()
+        .until(
+            () ->
+                observer.formerMembers().stream()
+                    .anyMatch(
+                        member ->
+                            member.name().equals(name) && member.status() == MemberStatus.LEFT));
   }
 
   private static boolean isStopped(GossipNode node) {
@@ -105,11 +110,11 @@ final class NodeContractTest {
   }
 
   @Test
-  void a_listener_without_an_executor_can_close_the_node() throws Exception {
+  void a_listener_can_close_the_node() throws Exception {
     GossipNode a = start(config("a"));
     CompletableFuture<Boolean> stopped = new CompletableFuture<>();
 
-    a.listen(
+    a.onMembership(
         event -> {
           a.close();
           stopped.complete(isStopped(a));
@@ -125,7 +130,7 @@ final class NodeContractTest {
     GossipNode peer = peerOf(a);
 
     // The executor is invoked on the event loop, so close() runs there.
-    a.listen(event -> {}, task -> a.close());
+    ((DefaultGossipNode) a).onSerfMembership(event -> {}, task -> a.close());
 
     awaitLeft(peer, "a");
     await().until(() -> isStopped(a));
@@ -136,7 +141,6 @@ final class NodeContractTest {
     GossipNode a = start(config("a"));
     CompletableFuture<Void> gate = new CompletableFuture<>();
     List<String> handled = new CopyOnWriteArrayList<>();
-    List<QueryProgress> progress = new CopyOnWriteArrayList<>();
     a.handleQuery(
         "q",
         query -> {
@@ -148,12 +152,11 @@ final class NodeContractTest {
 
     QueryRequest.Builder request = QueryRequest.builder("q").timeout(Duration.ofMillis(20));
     a.query(request.payload(Bytes.utf8("1")).build()).get();
-    QueryProgress finished = a.query(request.payload(Bytes.utf8("2")).build(), progress::add).get();
+    a.query(request.payload(Bytes.utf8("2")).build()).get();
     gate.complete(null);
 
-    await().until(() -> handled.size() == 2 && progress.size() == 2);
+    await().until(() -> handled.size() == 2);
     assertThat(handled).containsExactly("1", "2");
-    assertThat(progress).containsExactly(QueryProgress.Acknowledged.of("a"), finished);
   }
 
   @Test
@@ -167,9 +170,11 @@ final class NodeContractTest {
     QueryRequest large = request.payload(Bytes.wrap(new byte[1024])).build();
 
     assertRejected(() -> a.setTags(Map.of("k", "x".repeat(512))), "512");
-    assertRejected(() -> a.fireEvent("e", new byte[512], false), "512");
+    assertRejected(() -> a.fireEvent("e", Bytes.wrap(new byte[512])), "512");
+    assertRejected(() -> a.setTags(Map.of("pl_v", "9")), "reserved");
+    assertRejected(() -> a.send("a", Bytes.wrap(new byte[(1 << 20) + 1])), "1 MiB");
     assertRejected(() -> a.query(large), "1024");
-    assertRejected(() -> query.respond(new byte[1024]), "1024");
+    assertRejected(() -> query.respond(Bytes.wrap(new byte[1024])), "1024");
     assertRejected(() -> a.query(QueryRequest.builder("_serf_ping").build()), "reserved");
     assertRejected(() -> a.handleQuery("_serf_ping", received::complete), "reserved");
     assertRejected(() -> a.installKey(new byte[3]), "has 3");

@@ -9,11 +9,8 @@ import io.paceline.catalog.Subscription;
 import io.paceline.gossip.cluster.KeyringReport;
 import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.cluster.Query;
-import io.paceline.gossip.cluster.QueryProgress;
-import io.paceline.gossip.cluster.QueryProgress.Acknowledged;
-import io.paceline.gossip.cluster.QueryProgress.Finished;
-import io.paceline.gossip.cluster.QueryProgress.Responded;
 import io.paceline.gossip.cluster.QueryRequest;
+import io.paceline.gossip.cluster.QueryResult;
 import io.paceline.gossip.internal.embedded.DefaultGossipNode;
 import io.paceline.gossip.internal.embedded.GossipConfig;
 import io.paceline.gossip.internal.swim.SuspicionEvent;
@@ -23,13 +20,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
-import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -43,7 +37,6 @@ final class NodeOperationsTest {
   private static final byte[] OTHER_KEY = "sixteen bytes no".getBytes(StandardCharsets.US_ASCII);
 
   private final List<DefaultGossipNode> nodes = new ArrayList<>();
-  private final ExecutorService executor = Executors.newCachedThreadPool();
 
   /** Starts a node that detects failures in a third of the usual time. */
   private DefaultGossipNode start(String name, DefaultGossipNode... seeds) throws IOException {
@@ -64,18 +57,16 @@ final class NodeOperationsTest {
   @AfterEach
   void close() {
     nodes.forEach(DefaultGossipNode::abort);
-    executor.shutdownNow();
   }
 
   private static void awaitMembers(int count, DefaultGossipNode... seenBy) {
     for (DefaultGossipNode node : seenBy) {
-      await(node.name() + " knows " + count).until(() -> node.members().size() == count);
+      await(node.name() + " knows " + count).until(() -> node.serfMembers().size() == count);
     }
   }
 
   private Subscription answerWithName(DefaultGossipNode node) {
-    return node.handleQuery(
-        "who", query -> query.respond(node.name().getBytes(StandardCharsets.UTF_8)), executor);
+    return node.handleQuery("who", query -> query.respond(Bytes.utf8(node.name())));
   }
 
   // ---- queries ----
@@ -88,7 +79,6 @@ final class NodeOperationsTest {
     awaitMembers(3, a, b, c);
     answerWithName(a);
     answerWithName(b);
-    List<QueryProgress> progress = Collections.synchronizedList(new ArrayList<>());
 
     QueryRequest request =
         QueryRequest.builder("who")
@@ -96,14 +86,10 @@ final class NodeOperationsTest {
             .filterTag("role", "^web$")
             .timeout(Duration.ofSeconds(2))
             .build();
-    Finished finished = a.query(request, progress::add, executor).join();
+    QueryResult finished = a.query(request).join();
 
     assertThat(finished.acknowledged()).containsExactlyInAnyOrder("b", "c");
     assertThat(finished.responses()).containsOnlyKeys("b").containsEntry("b", Bytes.utf8("b"));
-    await().until(() -> progress.size() == 4);
-    assertThat(progress)
-        .contains(Acknowledged.of("b"), Acknowledged.of("c"), Responded.of("b", Bytes.utf8("b")))
-        .endsWith(finished);
   }
 
   @Test
@@ -112,7 +98,7 @@ final class NodeOperationsTest {
     DefaultGossipNode b = start("b", a);
     awaitMembers(2, a, b);
     BlockingQueue<Query> asked = new LinkedBlockingQueue<>();
-    b.handleQuery("who", asked::add, executor);
+    b.handleQuery("who", asked::add);
 
     a.query(
         QueryRequest.builder("who")
@@ -133,17 +119,17 @@ final class NodeOperationsTest {
   void a_handler_may_retry_an_oversized_response_but_responds_only_once() throws Exception {
     DefaultGossipNode a = start("a");
     BlockingQueue<Query> asked = new LinkedBlockingQueue<>();
-    a.handleQuery("who", asked::add, executor);
-    CompletableFuture<Finished> result =
+    a.handleQuery("who", asked::add);
+    CompletableFuture<QueryResult> result =
         a.query(QueryRequest.builder("who").timeout(Duration.ofSeconds(2)).build());
     Query query = asked.poll(30, TimeUnit.SECONDS);
     assertThat(query).isNotNull();
 
-    assertThatThrownBy(() -> query.respond(new byte[1024]))
+    assertThatThrownBy(() -> query.respond(Bytes.wrap(new byte[1024])))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("1024");
-    query.respond(new byte[] {1}).join();
-    assertThatThrownBy(() -> query.respond(new byte[] {2}).join())
+    query.respond(Bytes.wrap(new byte[] {1})).join();
+    assertThatThrownBy(() -> query.respond(Bytes.wrap(new byte[] {2})).join())
         .hasCauseInstanceOf(IllegalStateException.class)
         .hasMessageContaining("already answered");
 
@@ -175,48 +161,39 @@ final class NodeOperationsTest {
     first.close();
     answerWithName(a);
 
-    assertThat(firstResponse(a).from()).isEqualTo("a");
+    assertThat(askSelf(a).responses()).containsOnlyKeys("a");
   }
 
-  /**
-   * Sends a query and returns the first response. Since it doesn't wait for the query to finish,
-   * the timeout can be generous enough for a busy host.
-   */
-  private Responded firstResponse(DefaultGossipNode node) {
-    CompletableFuture<Responded> first = new CompletableFuture<>();
-    node.query(
-        QueryRequest.builder("who").timeout(Duration.ofMinutes(5)).build(),
-        progress -> {
-          if (progress instanceof Responded response) {
-            first.complete(response);
-          }
-        },
-        executor);
-    return first.orTimeout(1, TimeUnit.MINUTES).join();
+  /** Queries the node by its name, so that the query ends long before its timeout. */
+  private static QueryResult askSelf(DefaultGossipNode node) {
+    return node.query(
+            QueryRequest.builder("who")
+                .filterNodes(node.name())
+                .timeout(Duration.ofHours(1))
+                .build())
+        .join();
   }
 
   @Test
-  void a_handler_that_throws_or_uses_a_direct_executor_does_not_affect_the_node()
-      throws IOException {
+  void a_handler_that_throws_or_blocks_does_not_affect_the_node() throws IOException {
     DefaultGossipNode a = start("a");
     a.handleQuery(
         "who",
         query -> {
           // This would deadlock if the handler ran on the engine thread.
-          query.respond(new byte[] {7}).join();
+          query.respond(Bytes.wrap(new byte[] {7})).join();
           throw new IllegalStateException("thrown by the test");
-        },
-        Runnable::run);
+        });
 
     for (int i = 0; i < 2; i++) {
-      assertThat(firstResponse(a).from()).isEqualTo("a");
+      assertThat(askSelf(a).responses()).containsOnlyKeys("a");
     }
   }
 
   @Test
   void closing_ends_the_queries_that_run() throws IOException {
     DefaultGossipNode a = start("a");
-    CompletableFuture<Finished> result =
+    CompletableFuture<QueryResult> result =
         a.query(QueryRequest.builder("who").timeout(Duration.ofMinutes(5)).build());
     // Make a round trip to the engine to ensure that it has accepted the query.
     a.coordinates().join();
@@ -290,7 +267,7 @@ final class NodeOperationsTest {
     DefaultGossipNode c = start("c", a);
     awaitMembers(3, a, b, c);
     a.forceLeave("b", false).join();
-    await().until(() -> a.member("b").orElseThrow().status() == MemberStatus.ALIVE);
+    await().until(() -> a.serfMember("b").orElseThrow().status() == MemberStatus.ALIVE);
     assertThatThrownBy(() -> a.forceLeave("absent-member", false).join())
         .hasCauseInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("absent-member");
@@ -298,12 +275,12 @@ final class NodeOperationsTest {
     await()
         .until(
             () ->
-                a.member("b").orElseThrow().status() == MemberStatus.FAILED
-                    && c.member("b").orElseThrow().status() == MemberStatus.FAILED);
+                a.serfMember("b").orElseThrow().status() == MemberStatus.FAILED
+                    && c.serfMember("b").orElseThrow().status() == MemberStatus.FAILED);
 
     a.forceLeave("b", false).join();
-    assertThat(a.member("b").orElseThrow().status()).isEqualTo(MemberStatus.LEFT);
-    await().until(() -> c.member("b").orElseThrow().status() == MemberStatus.LEFT);
+    assertThat(a.serfMember("b").orElseThrow().status()).isEqualTo(MemberStatus.LEFT);
+    await().until(() -> c.serfMember("b").orElseThrow().status() == MemberStatus.LEFT);
 
     c.forceLeave("b", true).join();
     awaitMembers(2, c, a);
@@ -319,14 +296,14 @@ final class NodeOperationsTest {
         start(GossipConfig.local("b").bind("127.0.0.1", 0).agent(true), a);
     awaitMembers(2, a, b);
     b.abort();
-    await().until(() -> a.member("b").orElseThrow().status() == MemberStatus.FAILED);
+    await().until(() -> a.serfMember("b").orElseThrow().status() == MemberStatus.FAILED);
 
     // Check only the last suspicion, because b may have refuted earlier ones on a busy machine.
     List<SuspicionEvent> all = a.suspicionHistory("b").join();
     int suspected =
         all.stream().map(SuspicionEvent::kind).toList().lastIndexOf(SuspicionEvent.Kind.SUSPECTED);
     List<SuspicionEvent> why = all.subList(suspected - 1, all.size());
-    long incarnation = a.member("b").orElseThrow().incarnation();
+    long incarnation = a.serfMember("b").orElseThrow().incarnation();
 
     assertThat(why)
         .extracting(SuspicionEvent::kind)

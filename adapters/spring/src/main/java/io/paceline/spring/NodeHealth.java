@@ -8,6 +8,7 @@ import io.paceline.gossip.cluster.MemberStatus;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The node's health, independent of the Actuator version. Failed peers are counted in the details
@@ -38,12 +39,14 @@ record NodeHealth<S>(S status, Map<String, Object> details) {
     }
     GossipNode node = paceline.gossip().orElseThrow();
     List<Member> members = node.members();
-    long alive = members.stream().filter(member -> member.status().isUp()).count();
+    long alive = members.size();
     details.put("up", alive);
     details.put("suspect", members.stream().filter(Member::suspect).count());
-    details.put("failed", members.stream().filter(m -> m.status() == MemberStatus.FAILED).count());
+    details.put(
+        "failed",
+        node.formerMembers().stream().filter(m -> m.status() == MemberStatus.FAILED).count());
     var winner =
-        node.nameConflictWinner()
+        Optional.ofNullable(node.nameLost().getNow(null))
             .map(at -> HostAndPort.parse(at.getAddress().getHostAddress(), at.getPort()));
     if (winner.isPresent()) {
       details.put(

@@ -132,7 +132,12 @@ class SpringApplicationTest {
     awaitInstances(shop, "orders", 0);
     var node = shop.getBean(PacelineLifecycle.class).paceline().gossip().orElseThrow();
     await("the leave, which follows the deregistration")
-        .until(() -> node.member(name).orElseThrow().status() == MemberStatus.LEFT);
+        .until(
+            () ->
+                node.formerMembers().stream()
+                    .anyMatch(
+                        member ->
+                            member.name().equals(name) && member.status() == MemberStatus.LEFT));
   }
 
   private static @Nullable List<ServiceInstance> reactive(ConfigurableApplicationContext context) {

@@ -65,7 +65,7 @@ class TestIsolationTest {
       assertThat(paceline.gossip().orElseThrow().address().getPort())
           .isNotEqualTo(GossipConfig.DEFAULT_PORT);
       assertThat(PacelineInternals.runtime(paceline).consul()).isEmpty();
-      assertThat(paceline.gossip().orElseThrow().localMember().tags())
+      assertThat(PacelineInternals.runtime(paceline).gossipNode().localSerfMember().tags())
           .containsEntry("role", "web")
           .containsEntry("dc", Paceline.DEFAULT_DATACENTER);
     }

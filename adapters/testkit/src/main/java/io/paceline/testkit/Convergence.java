@@ -130,7 +130,7 @@ final class Convergence {
   }
 
   private Optional<Member> member(TestNode node) {
-    return observer.paceline().gossip().orElseThrow().member(node.name());
+    return PacelineInternals.runtime(observer.paceline()).gossipNode().serfMember(node.name());
   }
 
   private static String state(Member member) {

@@ -98,7 +98,7 @@ public final class TestCluster implements AutoCloseable {
           application.name() + " was started without TestCluster.isolate(builder)");
     }
     if (TestNode.driverOf(application).isClosed()
-        || application.gossip().orElseThrow().members().size() > 1) {
+        || PacelineInternals.runtime(application).gossipNode().serfMembers().size() > 1) {
       throw new IllegalArgumentException(
           application.name() + " is closed, or is still in another cluster");
     }
@@ -387,7 +387,7 @@ public final class TestCluster implements AutoCloseable {
   }
 
   private static List<String> peers(TestNode node) {
-    return node.paceline().gossip().orElseThrow().members().stream()
+    return PacelineInternals.runtime(node.paceline()).gossipNode().serfMembers().stream()
         .map(Member::name)
         .filter(name -> !name.equals(node.name()))
         .toList();

@@ -170,7 +170,7 @@ class TestClusterTest {
       String seed = "127.0.0.1:" + other.start("there").address().port();
 
       assertThat(here.paceline().gossip().orElseThrow().join(List.of(seed))).failsWithin(PATIENCE);
-      assertThat(here.paceline().gossip().orElseThrow().members()).hasSize(1);
+      assertThat(PacelineInternals.runtime(here.paceline()).gossipNode().serfMembers()).hasSize(1);
     }
   }
 
@@ -220,7 +220,7 @@ class TestClusterTest {
           assertThatIllegalArgumentException().isThrownBy(() -> TestCluster.around(application));
           cluster.partition(cluster.application());
         }
-        assertThat(application.gossip().orElseThrow().members()).hasSize(1);
+        assertThat(PacelineInternals.runtime(application).gossipNode().serfMembers()).hasSize(1);
         assertThat(application.catalog().lookup("orders").isAbsent()).isTrue();
       }
     } finally {
@@ -238,11 +238,9 @@ class TestClusterTest {
   }
 
   private static MemberStatus status(TestNode observer, TestNode node) {
-    return observer
-        .paceline()
-        .gossip()
-        .orElseThrow()
-        .member(node.name())
+    return PacelineInternals.runtime(observer.paceline())
+        .gossipNode()
+        .serfMember(node.name())
         .map(Member::status)
         .orElseThrow();
   }

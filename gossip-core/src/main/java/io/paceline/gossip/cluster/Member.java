@@ -33,7 +33,10 @@ public abstract class Member {
   /** Returns the address at which the member listens for gossip. It is always resolved. */
   public abstract InetSocketAddress address();
 
-  /** Returns the member's tags, which take at most 512 bytes when encoded. */
+  /**
+   * Returns the member's tags. The name {@code pl} and the prefix {@code pl_} are reserved for
+   * Paceline, and such tags are not shown.
+   */
   public abstract Map<String, String> tags();
 
   /** Returns the member's Serf status. */
@@ -46,8 +49,7 @@ public abstract class Member {
 
   /**
    * Returns whether the member is suspect and appears to have crashed, meaning that its connections
-   * were closed and it is not sending acks. Its instances are hidden until it refutes the
-   * suspicion.
+   * were closed and it is not sending acks. It counts as failed until it refutes the suspicion.
    */
   public abstract boolean crashed();
 

@@ -10,7 +10,7 @@ public enum MemberStatus {
   LEAVING,
   /** The member has left gracefully. */
   LEFT,
-  /** The failure detector has declared the member dead. */
+  /** The member has crashed, or the failure detector has declared it dead. */
   FAILED;
 
   /** Returns whether the member is alive or leaving, in which case its services are visible. */

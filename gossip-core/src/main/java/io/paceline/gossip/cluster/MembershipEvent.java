@@ -1,111 +1,39 @@
 package io.paceline.gossip.cluster;
 
-import static java.util.Objects.requireNonNull;
+import com.google.auto.value.AutoValue;
 
-import org.jspecify.annotations.Nullable;
+/** A change in {@code GossipNode.members()}. Immutable. */
+@AutoValue
+public abstract class MembershipEvent {
 
-/** A membership change. Events are delivered in the order in which the local node observes them. */
-public abstract sealed class MembershipEvent {
-  private final Member member;
+  MembershipEvent() {}
 
-  private MembershipEvent(Member member) {
-    this.member = requireNonNull(member, "member");
+  /** Creates an event, for example to test a listener. */
+  public static MembershipEvent of(Kind kind, Member member) {
+    return new AutoValue_MembershipEvent(kind, member);
   }
+
+  /** Returns what happened. */
+  public abstract Kind kind();
 
   /** Returns the member's state after the event. */
-  public final Member member() {
-    return member;
-  }
+  public abstract Member member();
 
-  @Override
-  public final boolean equals(@Nullable Object other) {
-    return other instanceof MembershipEvent that
-        && getClass() == that.getClass()
-        && member.equals(that.member);
-  }
-
-  @Override
-  public final int hashCode() {
-    return member.hashCode();
-  }
-
+  /** Returns a one-line summary for logs, such as {@code JOINED a at 10.0.0.1:7946 (alive)}. */
   @Override
   public final String toString() {
-    return getClass().getSimpleName() + "[member=" + member + "]";
+    return kind() + " " + member();
   }
 
-  /** A member joined, or rejoined after failing or leaving (Serf: member-join). */
-  public static final class Joined extends MembershipEvent {
-    private Joined(Member member) {
-      super(member);
-    }
-
-    /** Creates an event, for example to test a listener. */
-    public static Joined of(Member member) {
-      return new Joined(member);
-    }
-  }
-
-  /** A member's tags or address have changed (Serf: member-update). */
-  public static final class Updated extends MembershipEvent {
-    private Updated(Member member) {
-      super(member);
-    }
-
-    /** Creates an event, for example to test a listener. */
-    public static Updated of(Member member) {
-      return new Updated(member);
-    }
-  }
-
-  /**
-   * A member has become suspect, was suspected again at a later incarnation, has {@linkplain
-   * Member#crashed crashed}, or is no longer suspect. Serf has no such event.
-   */
-  public static final class SuspicionChanged extends MembershipEvent {
-    private SuspicionChanged(Member member) {
-      super(member);
-    }
-
-    /** Creates an event, for example to test a listener. */
-    public static SuspicionChanged of(Member member) {
-      return new SuspicionChanged(member);
-    }
-  }
-
-  /** A member was declared dead (Serf: member-failed). */
-  public static final class Failed extends MembershipEvent {
-    private Failed(Member member) {
-      super(member);
-    }
-
-    /** Creates an event, for example to test a listener. */
-    public static Failed of(Member member) {
-      return new Failed(member);
-    }
-  }
-
-  /** A member has left gracefully, or was forced to leave (Serf: member-leave). */
-  public static final class Left extends MembershipEvent {
-    private Left(Member member) {
-      super(member);
-    }
-
-    /** Creates an event, for example to test a listener. */
-    public static Left of(Member member) {
-      return new Left(member);
-    }
-  }
-
-  /** A member was removed from the list, some time after it failed or left (Serf: member-reap). */
-  public static final class Reaped extends MembershipEvent {
-    private Reaped(Member member) {
-      super(member);
-    }
-
-    /** Creates an event, for example to test a listener. */
-    public static Reaped of(Member member) {
-      return new Reaped(member);
-    }
+  /** The kinds of change. */
+  public enum Kind {
+    /** The member was added to the list. It may have failed or left before. */
+    JOINED,
+    /** The member's tags or address have changed. */
+    UPDATED,
+    /** The member was removed from the list because it left gracefully. */
+    LEFT,
+    /** The member was removed from the list because it crashed or stopped responding. */
+    FAILED
   }
 }

@@ -23,14 +23,13 @@ public interface Query {
   Duration timeLeft();
 
   /**
-   * Sends a response directly to the query's source; the payload is copied. The future completes
-   * when the response is sent; UDP does not guarantee delivery. It fails with {@link
-   * IllegalStateException} if the query already has a response, its deadline has passed, or the
-   * node is closed.
+   * Sends a response directly to the query's source. The future completes when the response is
+   * sent; UDP does not guarantee delivery. It fails with {@link IllegalStateException} if the query
+   * already has a response, its deadline has passed, or the node is closed.
    *
    * @throws IllegalArgumentException if the response exceeds 1,024 bytes including its envelope,
    *     which takes about 50 bytes plus this node's name. The caller may then send a shorter
    *     response
    */
-  CompletableFuture<Void> respond(byte[] payload);
+  CompletableFuture<Void> respond(Bytes payload);
 }

@@ -82,7 +82,8 @@ public abstract class QueryRequest {
     public abstract Builder payload(Bytes value);
 
     /**
-     * Restricts the query to members with the given names. Repeated calls add to the list.
+     * Restricts the query to members with the given names. The query then ends as soon as they have
+     * all responded. Repeated calls add to the list.
      *
      * @throws IllegalArgumentException if no name is given
      */

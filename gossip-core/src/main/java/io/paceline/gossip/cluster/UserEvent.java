@@ -23,6 +23,9 @@ public abstract class UserEvent {
   /** Returns the application's payload. */
   public abstract Bytes payload();
 
-  /** Returns whether only the latest event with this name matters. */
+  /**
+   * Returns whether a Serf agent fired the event with coalescing, in which case earlier events with
+   * this name may have been skipped.
+   */
   public abstract boolean coalesce();
 }

@@ -4,9 +4,9 @@ import static io.paceline.gossip.interop.MixedCluster.awaitStatus;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
+import io.paceline.gossip.internal.embedded.DefaultGossipNode;
 import io.paceline.gossip.internal.message.Message;
 import io.paceline.gossip.internal.message.Message.Ack;
 import io.paceline.gossip.internal.message.Message.Alive;
@@ -69,7 +69,7 @@ final class FaultsOfMemberlistInteropTest {
     stranger.send(new DatagramPacket(packet, packet.length, to.toSocketAddress()));
   }
 
-  private static PeerAddress addressOf(GossipNode seenBy, String member) {
+  private static PeerAddress addressOf(DefaultGossipNode seenBy, String member) {
     return seenBy.member(member).map(Member::address).map(PeerAddress::of).orElseThrow();
   }
 
@@ -78,11 +78,11 @@ final class FaultsOfMemberlistInteropTest {
   }
 
   /** A cluster of two Serf agents and one Paceline node. */
-  private record Trio(SerfAgent agent, SerfAgent victim, GossipNode node) {
+  private record Trio(SerfAgent agent, SerfAgent victim, DefaultGossipNode node) {
     static Trio start(MixedCluster cluster) throws IOException {
       SerfAgent agent = cluster.agent("agent");
       SerfAgent victim = cluster.agent("victim");
-      GossipNode node = cluster.node("node", config -> config.join(agent.seed()));
+      DefaultGossipNode node = cluster.node("node", config -> config.join(agent.seed()));
       victim.join(agent.seed());
       awaitStatus(node, "victim", MemberStatus.ALIVE);
       agent.awaitStatus("victim", "alive");
@@ -108,7 +108,8 @@ final class FaultsOfMemberlistInteropTest {
 
       // The agent accepts the forged death and also gossips it to the node.
       trio.agent.awaitStatus("victim", "failed");
-      assertThat(trio.node.member("victim").orElseThrow().status()).isEqualTo(MemberStatus.ALIVE);
+      assertThat(trio.node.serfMember("victim").orElseThrow().status())
+          .isEqualTo(MemberStatus.ALIVE);
     }
   }
 
@@ -123,7 +124,7 @@ final class FaultsOfMemberlistInteropTest {
       SerfAgent newAgent = cluster.agent("new");
       SerfAgent oldAgent = old.agent("old");
       oldAgent.join(newAgent.seed());
-      GossipNode node = cluster.node("node", config -> config.join(newAgent.seed()));
+      DefaultGossipNode node = cluster.node("node", config -> config.join(newAgent.seed()));
       oldAgent.awaitStatus("node", "alive");
       awaitStatus(node, "old", MemberStatus.ALIVE);
 
@@ -151,7 +152,7 @@ final class FaultsOfMemberlistInteropTest {
           .pollInterval(Duration.ofMillis(50))
           .until(
               () -> {
-                long incarnation = trio.node.member("victim").orElseThrow().incarnation();
+                long incarnation = trio.node.serfMember("victim").orElseThrow().incarnation();
                 for (String deceived : List.of("agent", "node")) {
                   PeerAddress to =
                       deceived.equals("node")
@@ -177,7 +178,7 @@ final class FaultsOfMemberlistInteropTest {
       Trio trio = Trio.start(cluster);
       PeerAddress home = trio.address("victim");
       List<PeerAddress> both = List.of(trio.address("agent"), PeerAddress.of(trio.node.address()));
-      long incarnation = trio.node.member("victim").orElseThrow().incarnation();
+      long incarnation = trio.node.serfMember("victim").orElseThrow().incarnation();
       trio.victim.kill();
 
       for (PeerAddress to : both) {
@@ -196,7 +197,8 @@ final class FaultsOfMemberlistInteropTest {
       // The agent accepts the stale alive message and gossips it to the node.
       trio.agent.awaitStatus("victim", "alive");
       awaitProcessed(both);
-      assertThat(trio.node.member("victim").orElseThrow().status()).isEqualTo(MemberStatus.FAILED);
+      assertThat(trio.node.serfMember("victim").orElseThrow().status())
+          .isEqualTo(MemberStatus.FAILED);
     }
   }
 
@@ -219,7 +221,7 @@ final class FaultsOfMemberlistInteropTest {
       throws Exception {
     try (MixedCluster cluster = new MixedCluster(serf, folder)) {
       SerfAgent agent = cluster.agent("agent");
-      GossipNode node = cluster.node("node", config -> config.join(agent.seed()));
+      DefaultGossipNode node = cluster.node("node", config -> config.join(agent.seed()));
       awaitStatus(node, "agent", MemberStatus.ALIVE);
       for (int parts : List.of(2, 127, 128, 200, 255)) {
         List<Message> before = Collections.nCopies(parts - 1, new Nack(7));

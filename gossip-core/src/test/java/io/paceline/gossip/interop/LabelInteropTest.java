@@ -5,7 +5,6 @@ import static io.paceline.gossip.interop.MixedCluster.seed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.internal.embedded.DefaultGossipNode;
@@ -50,9 +49,10 @@ final class LabelInteropTest {
     ends.forEach(Runnable::run);
   }
 
-  private GossipNode node(String ip, String label, boolean encrypted) throws IOException {
+  private DefaultGossipNode node(String ip, String label, boolean encrypted) throws IOException {
     GossipConfig.Builder config = GossipConfig.local("node").bind(ip, 7946).cluster(label);
-    GossipNode node = DefaultGossipNode.start((encrypted ? config.key(KEY) : config).build());
+    DefaultGossipNode node =
+        DefaultGossipNode.start((encrypted ? config.key(KEY) : config).build());
     ends.add(node::abort);
     return node;
   }
@@ -69,11 +69,11 @@ final class LabelInteropTest {
     return peer;
   }
 
-  private static void join(GossipNode node, MemberlistPeer seed) throws Exception {
+  private static void join(DefaultGossipNode node, MemberlistPeer seed) throws Exception {
     assertThat(node.join(List.of(seed.seed())).get(60, TimeUnit.SECONDS)).isEqualTo(1);
   }
 
-  private static void assertAlone(GossipNode node) {
+  private static void assertAlone(DefaultGossipNode node) {
     assertThat(node.members()).extracting(Member::name).containsExactly(node.name());
   }
 
@@ -83,7 +83,7 @@ final class LabelInteropTest {
   void members_with_one_label_form_a_cluster_in_either_join_direction(boolean encrypted)
       throws Exception {
     MemberlistPeer joined = peer("joined", net.nextIp(), "blue", encrypted);
-    GossipNode node = node(net.nextIp(), "blue", encrypted);
+    DefaultGossipNode node = node(net.nextIp(), "blue", encrypted);
     join(node, joined);
     MemberlistPeer joins = peer("joins", net.nextIp(), "blue", encrypted, "-join", seed(node));
 
@@ -111,7 +111,7 @@ final class LabelInteropTest {
   })
   void clusters_of_different_labels_never_merge(String ours, String theirs, boolean encrypted)
       throws Exception {
-    GossipNode node = node(net.nextIp(), ours, encrypted);
+    DefaultGossipNode node = node(net.nextIp(), ours, encrypted);
     MemberlistPeer peer = peer("peer", net.nextIp(), theirs, encrypted, "-join", seed(node));
 
     peer.awaitLine("not joined");
@@ -130,7 +130,7 @@ final class LabelInteropTest {
   @Test
   void a_peer_that_comes_back_with_another_label_drops_what_its_old_cluster_sends()
       throws Exception {
-    GossipNode node = node(net.nextIp(), "blue", true);
+    DefaultGossipNode node = node(net.nextIp(), "blue", true);
     String ip = net.nextIp();
     MemberlistPeer before = peer("peer", ip, "blue", true, "-join", seed(node));
     awaitStatus(node, "peer", MemberStatus.ALIVE);
@@ -146,11 +146,11 @@ final class LabelInteropTest {
   void a_node_that_comes_back_with_another_label_drops_what_its_old_cluster_sends()
       throws Exception {
     String ip = net.nextIp();
-    GossipNode before = node(ip, "blue", true);
+    DefaultGossipNode before = node(ip, "blue", true);
     peer("peer", net.nextIp(), "blue", true, "-join", seed(before)).awaitMembers("node", "peer");
     before.abort();
 
-    GossipNode after = node(ip, "green", true);
+    DefaultGossipNode after = node(ip, "green", true);
 
     awaitCount(after, "faults", Map.of("kind", "malformed packet: BAD_LABEL"));
     assertAlone(after);
@@ -160,7 +160,7 @@ final class LabelInteropTest {
   @Test
   @Promise("G6")
   void a_peer_without_a_delegate_protocol_is_rejected_with_a_reason() throws Exception {
-    GossipNode node = node(net.nextIp(), "blue", false);
+    DefaultGossipNode node = node(net.nextIp(), "blue", false);
     MemberlistPeer peer =
         peer("peer", net.nextIp(), "blue", false, "-delegate=false", "-join", seed(node));
 
@@ -170,11 +170,11 @@ final class LabelInteropTest {
     assertAlone(node);
   }
 
-  private static void awaitCount(GossipNode node, String name, Map<String, String> tags) {
+  private static void awaitCount(DefaultGossipNode node, String name, Map<String, String> tags) {
     await(name + " " + tags).until(() -> count(node, name, tags) > 0);
   }
 
-  private static long count(GossipNode node, String name, Map<String, String> tags) {
+  private static long count(DefaultGossipNode node, String name, Map<String, String> tags) {
     return node.metrics().join().stream()
         .filter(metric -> metric.name().equals("paceline.gossip." + name))
         .filter(metric -> metric.tags().equals(tags))

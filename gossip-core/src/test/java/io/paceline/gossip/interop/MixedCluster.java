@@ -68,10 +68,10 @@ final class MixedCluster implements AutoCloseable {
     return node.address().getAddress().getHostAddress() + ":" + node.address().getPort();
   }
 
-  static void awaitStatus(GossipNode seenBy, String member, MemberStatus status) {
+  static void awaitStatus(DefaultGossipNode seenBy, String member, MemberStatus status) {
     await(member + " is " + status + " at " + seenBy.name())
         .atMost(Duration.ofSeconds(60))
-        .until(() -> seenBy.member(member).map(Member::status).orElse(null) == status);
+        .until(() -> seenBy.serfMember(member).map(Member::status).orElse(null) == status);
   }
 
   @Override

@@ -9,8 +9,8 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import io.paceline.catalog.Bytes;
 import io.paceline.gossip.GossipNode;
-import io.paceline.gossip.cluster.QueryProgress.Finished;
 import io.paceline.gossip.cluster.QueryRequest;
+import io.paceline.gossip.cluster.QueryResult;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
@@ -81,7 +81,7 @@ final class RepeatedQueries {
   }
 
   /** Retries the query until all addressed members respond. */
-  Finished query(Set<String> targets, QueryRequest request) {
+  QueryResult query(Set<String> targets, QueryRequest request) {
     return await()
         .atMost(patience)
         .until(

@@ -8,12 +8,12 @@ import io.paceline.catalog.Bytes;
 import io.paceline.gossip.LoopbackNodes;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
-import io.paceline.gossip.cluster.MembershipEvent;
-import io.paceline.gossip.cluster.MembershipListener;
 import io.paceline.gossip.cluster.UserEvent;
 import io.paceline.gossip.internal.embedded.DefaultGossipNode;
 import io.paceline.gossip.internal.message.PeerAddress;
+import io.paceline.gossip.internal.message.SerfMessage.UserEventMessage;
 import io.paceline.gossip.internal.swim.SuspicionEvent;
+import io.paceline.gossip.internal.wire.SerfCodec;
 import io.paceline.testing.Interop;
 import io.paceline.testing.RealProgram;
 import java.nio.charset.StandardCharsets;
@@ -23,10 +23,10 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -273,43 +273,73 @@ final class SerfInteropTest {
   @ParameterizedTest
   @EnumSource(names = {"SERF", "SERF_OLD"})
   void user_events_go_both_ways(RealProgram serf) throws Exception {
-    try (MixedCluster cluster = cluster(serf);
-        Events events = new Events()) {
+    try (MixedCluster cluster = cluster(serf)) {
       SerfAgent agent = cluster.agent("agent");
       DefaultGossipNode node = cluster.node("node");
       node.join(List.of(agent.seed())).join();
       agent.awaitStatus("node", "alive");
-      node.listen(events, events.executor);
+      BlockingQueue<UserEvent> events = new LinkedBlockingQueue<>();
+      node.onEvent(events::add);
 
       agent.fireEvent("deploy", "1.2.3");
 
-      UserEvent received = events.received.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+      UserEvent received = events.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS);
       assertThat(received).isNotNull();
       assertThat(received.name()).isEqualTo("deploy");
       assertThat(received.payload()).isEqualTo(Bytes.utf8("1.2.3"));
 
-      node.fireEvent("rollback", "1.2.2".getBytes(StandardCharsets.UTF_8), false).join();
+      node.fireEvent("rollback", Bytes.utf8("1.2.2")).join();
 
       await().until(() -> agent.logLines().stream().anyMatch(line -> line.contains("rollback")));
     }
   }
 
-  /** Records the user events that a node receives. */
-  private static final class Events implements MembershipListener, AutoCloseable {
-    final BlockingQueue<UserEvent> received = new LinkedBlockingQueue<>();
-    final ExecutorService executor = Executors.newSingleThreadExecutor();
+  /** The payload is a valid Serf message, which the agent would act on if it were sent as it is. */
+  @ParameterizedTest
+  @EnumSource(names = {"SERF", "SERF_OLD"})
+  void an_agent_discards_a_message_whatever_its_payload(RealProgram serf) throws Exception {
+    try (MixedCluster cluster = cluster(serf)) {
+      SerfAgent agent = cluster.agent("agent");
+      DefaultGossipNode node = cluster.node("node");
+      node.join(List.of(agent.seed())).join();
+      awaitStatus(node, "agent", MemberStatus.ALIVE);
 
-    @Override
-    public void onMembership(MembershipEvent event) {}
+      node.send("agent", SerfCodec.encode(new UserEventMessage(9, "smuggled", Bytes.EMPTY, false)))
+          .join();
 
-    @Override
-    public void onUserEvent(UserEvent event) {
-      received.add(event);
+      await().until(() -> !agent.warningsAbout("unknown type: 193").isEmpty());
+      assertThat(agent.logLines()).noneMatch(line -> line.contains("smuggled"));
+      agent.awaitStatus("node", "alive");
     }
+  }
 
-    @Override
-    public void close() {
-      executor.shutdownNow();
+  /** The burst is longer than the 512 Lamport ticks for which an agent accepts events. */
+  @ParameterizedTest
+  @EnumSource(names = {"SERF", "SERF_OLD"})
+  void agents_receive_every_event_of_a_burst(RealProgram serf) throws Exception {
+    try (MixedCluster cluster = cluster(serf)) {
+      List<SerfAgent> agents = List.of(cluster.agent("first"), cluster.agent("second"));
+      DefaultGossipNode node = cluster.node("node");
+      node.join(agents.stream().map(SerfAgent::seed).toList()).join();
+      awaitStatus(node, "first", MemberStatus.ALIVE);
+      awaitStatus(node, "second", MemberStatus.ALIVE);
+
+      IntStream.range(0, 1_000)
+          .mapToObj(i -> node.fireEvent("evict", Bytes.utf8("key-" + i)))
+          .toList()
+          .forEach(CompletableFuture::join);
+
+      for (SerfAgent agent : agents) {
+        await()
+            .atMost(PATIENCE)
+            .untilAsserted(
+                () ->
+                    assertThat(
+                            agent.logLines().stream()
+                                .filter(line -> line.contains("user-event: evict"))
+                                .count())
+                        .isEqualTo(1_000));
+      }
     }
   }
 
@@ -344,7 +374,7 @@ final class SerfInteropTest {
 
       await().until(() -> !first.isRunning());
 
-      assertThat(second.nameConflictWinner()).isEmpty();
+      assertThat(second.nameLost()).isNotDone();
     }
   }
 }

@@ -3,6 +3,7 @@ package io.paceline.gossip.interop;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.GossipProfile;
@@ -56,7 +57,7 @@ final class SerfLogsInteropTest {
       node.registry().register(ServiceInstance.builder("web").port(80).build()).join();
       await().until(() -> !other.catalog().lookup("web").entries().isEmpty());
       node.setTags(Map.of("role", "web")).join();
-      other.fireEvent("deploy", new byte[0], false).join();
+      other.fireEvent("deploy", Bytes.EMPTY).join();
       awaitPushPull(agents, List.of(node, other));
 
       for (SerfAgent agent : agents) {

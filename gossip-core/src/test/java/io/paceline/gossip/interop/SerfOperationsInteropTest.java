@@ -13,15 +13,12 @@ import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.Subscription;
 import io.paceline.gossip.cluster.KeyringReport;
 import io.paceline.gossip.cluster.MemberStatus;
-import io.paceline.gossip.cluster.MembershipEvent;
-import io.paceline.gossip.cluster.MembershipListener;
-import io.paceline.gossip.cluster.QueryProgress.Finished;
+import io.paceline.gossip.cluster.QueryResult;
 import io.paceline.gossip.cluster.UserEvent;
 import io.paceline.gossip.internal.embedded.DefaultGossipNode;
 import io.paceline.testing.Interop;
 import io.paceline.testing.RealProgram;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,8 +28,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -72,7 +67,6 @@ final class SerfOperationsInteropTest {
   @Parameter
   private RealProgram serf;
 
-  private ExecutorService executor;
   private Path folder;
   private MixedCluster cluster;
   private SerfAgent agent;
@@ -82,7 +76,6 @@ final class SerfOperationsInteropTest {
 
   @BeforeParameterizedClassInvocation
   void start(RealProgram serf) throws IOException {
-    executor = Executors.newCachedThreadPool();
     folder = Files.createTempDirectory("paceline-interop-" + serf);
     cluster = new MixedCluster(serf, folder);
     agent = agent("agent", "-tag", "role=db");
@@ -90,8 +83,7 @@ final class SerfOperationsInteropTest {
     other.join(agent.seed());
     node = node("node");
     queries = new RepeatedQueries(agent, node, PATIENCE);
-    node.handleQuery(
-        "who", query -> query.respond(answer("node", query.payload()).toByteArray()), executor);
+    node.handleQuery("who", query -> query.respond(answer("node", query.payload())));
     for (SerfAgent seenBy : List.of(agent, other)) {
       seenBy.awaitStatus("node", "alive");
     }
@@ -124,7 +116,6 @@ final class SerfOperationsInteropTest {
   @AfterParameterizedClassInvocation
   void end() {
     cluster.close();
-    executor.shutdown();
   }
 
   // ---- queries ----
@@ -153,14 +144,14 @@ final class SerfOperationsInteropTest {
 
   @Test
   void a_local_query_is_acknowledged_and_answered_by_the_handlers_of_agents() {
-    Finished result = queries.query(ALL, request());
+    QueryResult result = queries.query(ALL, request());
     assertThat(result.responses()).containsEntry("agent", Bytes.utf8("agent:are you"));
   }
 
   @Test
   void a_local_query_reaches_only_agents_that_its_filters_match_and_not_all_need_acknowledge() {
     queries.query(Set.of("agent"), request().toBuilder().filterTag("role", "^d").build());
-    Finished quiet =
+    QueryResult quiet =
         queries.query(
             Set.of("other"), request().toBuilder().filterNodes("other").ack(false).build());
     assertThat(quiet.acknowledged()).isEmpty();
@@ -168,16 +159,16 @@ final class SerfOperationsInteropTest {
 
   @Test
   void responses_of_agents_that_also_come_by_relays_count_once() {
-    Finished result = queries.query(ALL, request().toBuilder().relayFactor(2).build());
+    QueryResult result = queries.query(ALL, request().toBuilder().relayFactor(2).build());
     assertThat(result.acknowledged()).containsExactlyInAnyOrderElementsOf(ALL);
   }
 
   // ---- events ----
 
   @Test
-  void events_that_may_be_coalesced_reach_paceline_and_agents_as_the_latest() throws Exception {
+  void only_events_that_an_agent_marks_for_it_are_coalesced() throws Exception {
     BlockingQueue<UserEvent> received = new LinkedBlockingQueue<>();
-    Subscription listening = node.listen(new Events(received), executor);
+    Subscription listening = node.onEvent(received::add);
     for (int i = 1; i <= 4; i++) {
       agent.runSuccessfully("event", "-coalesce=true", "fold", "v" + i);
     }
@@ -187,12 +178,10 @@ final class SerfOperationsInteropTest {
     listening.close();
 
     for (int i = 1; i <= 4; i++) {
-      node.fireEvent("deploy", ("v" + i).getBytes(StandardCharsets.UTF_8), true).join();
+      node.fireEvent("deploy", Bytes.utf8("v" + i)).join();
     }
-    node.fireEvent("deploy", "single".getBytes(StandardCharsets.UTF_8), false).join();
     for (String name : List.of("agent", "other")) {
-      await().until(() -> linesOf(eventsOf(name)).containsAll(List.of("single", "v4")));
-      assertThat(linesOf(eventsOf(name))).as(name).hasSizeLessThan(5);
+      await().until(() -> linesOf(eventsOf(name)).containsAll(List.of("v1", "v2", "v3", "v4")));
     }
   }
 
@@ -202,16 +191,6 @@ final class SerfOperationsInteropTest {
 
   private static List<String> linesOf(Path file) throws IOException {
     return Files.exists(file) ? Files.readAllLines(file) : List.of();
-  }
-
-  private record Events(BlockingQueue<UserEvent> received) implements MembershipListener {
-    @Override
-    public void onMembership(MembershipEvent event) {}
-
-    @Override
-    public void onUserEvent(UserEvent event) {
-      received.add(event);
-    }
   }
 
   // ---- keys ----
@@ -304,7 +283,7 @@ final class SerfOperationsInteropTest {
         .until(
             () -> {
               agent.runSuccessfully("force-leave", "-prune", "second");
-              return node.member("second").isEmpty();
+              return node.serfMember("second").isEmpty();
             });
   }
 
@@ -312,9 +291,7 @@ final class SerfOperationsInteropTest {
   @Order(Integer.MAX_VALUE - 1)
   void the_later_member_loses_a_name_conflict_in_both_implementations() throws IOException {
     DefaultGossipNode twin = node("agent");
-    BlockingQueue<String> lost = new LinkedBlockingQueue<>();
-    twin.listen(new NameLost(lost), executor);
-    await().until(() -> !lost.isEmpty());
+    assertThat(twin.nameLost()).succeedsWithin(PATIENCE);
     assertThat(agent.isRunning()).isTrue();
 
     SerfAgent twinAgent = agent("node");
@@ -338,15 +315,5 @@ final class SerfOperationsInteropTest {
     sameName.runSuccessfully("leave");
     MixedCluster.awaitStatus(node, "NODE", MemberStatus.LEFT);
     assertThat(node.catalog().snapshot().node("NODE").map(NodeEntry::name)).contains("node");
-  }
-
-  private record NameLost(BlockingQueue<String> lost) implements MembershipListener {
-    @Override
-    public void onMembership(MembershipEvent event) {}
-
-    @Override
-    public void onNameLost(InetSocketAddress winner) {
-      lost.add("lost");
-    }
   }
 }

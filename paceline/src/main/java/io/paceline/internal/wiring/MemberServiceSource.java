@@ -110,7 +110,7 @@ final class MemberServiceSource implements CatalogSource {
   private final class Snapshot implements CatalogSnapshot {
     private final long version;
     private final CatalogSnapshot registered = gossip.snapshot();
-    private final List<Member> members = node.members();
+    private final List<Member> members = node.serfMembers();
     private volatile @Nullable ServiceView view;
 
     Snapshot(long version) {
@@ -119,7 +119,7 @@ final class MemberServiceSource implements CatalogSource {
 
     @SuppressWarnings("ReferenceEquality") // both objects are reused until their contents change
     boolean isCurrent() {
-      return registered == gossip.snapshot() && members == node.members();
+      return registered == gossip.snapshot() && members == node.serfMembers();
     }
 
     @Override

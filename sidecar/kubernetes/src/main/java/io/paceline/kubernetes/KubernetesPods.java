@@ -162,7 +162,7 @@ public final class KubernetesPods implements AutoCloseable {
             thread)
         .join();
     joined.thenRun(passes::wake);
-    member.listen(event -> passes.wake());
+    member.onSerfMembership(event -> passes.wake());
     thread.scheduleWithFixedDelay(passes::wake, PASS_MILLIS, PASS_MILLIS, TimeUnit.MILLISECONDS);
   }
 
@@ -198,7 +198,7 @@ public final class KubernetesPods implements AutoCloseable {
   }
 
   private PodFacts observe(Target to) {
-    NodeAgents agents = new NodeAgents(cluster, to.member().members());
+    NodeAgents agents = new NodeAgents(cluster, to.member().serfMembers());
     Node ownNode = observe(own, !nodeShutdown, /* deleted= */ false, agents, to);
     List<Node> others =
         standIns.values().stream()

@@ -526,6 +526,6 @@ class KubernetesPodsTest {
     api.deleteNode(other.name);
     other.close();
 
-    await(() -> member.member(other.name).orElseThrow().status() == MemberStatus.LEFT);
+    await(() -> member.serfMember(other.name).orElseThrow().status() == MemberStatus.LEFT);
   }
 }

@@ -107,7 +107,8 @@ public final class Agent implements AutoCloseable {
       parts.add(pods).registerIn(paceline);
       paceline
           .gossipNode()
-          .listen(new MemberLog(paceline.gossipNode()::suspicionHistory, left::countDown));
+          .onSerfMembership(new MemberLog(paceline.gossipNode()::suspicionHistory));
+      paceline.gossipNode().nameLost().thenRun(left::countDown);
       history = ServiceHistory.follow(paceline.gossipNode(), paceline.gossipNode().catalog());
       Optional<Path> data = options.get(Settings.DATA_DIR);
       Optional<DefinedServices> defined =
@@ -398,7 +399,7 @@ public final class Agent implements AutoCloseable {
 
   /** Returns the address of the winning process if the agent stopped because of a name conflict. */
   public Optional<InetSocketAddress> nameConflictWinner() {
-    return paceline.gossipNode().nameConflictWinner();
+    return Optional.ofNullable(paceline.gossipNode().nameLost().getNow(null));
   }
 
   /**

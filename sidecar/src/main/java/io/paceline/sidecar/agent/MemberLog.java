@@ -1,15 +1,14 @@
 package io.paceline.sidecar.agent;
 
 import io.paceline.gossip.cluster.Member;
-import io.paceline.gossip.cluster.MembershipEvent;
-import io.paceline.gossip.cluster.MembershipListener;
 import io.paceline.gossip.internal.message.PeerAddress;
+import io.paceline.gossip.internal.serf.SerfMemberEvent;
 import io.paceline.gossip.internal.swim.SuspicionEvent;
 import io.paceline.http.internal.changes.History;
 import io.paceline.sidecar.api.MemberDiagnosis;
-import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,26 +17,23 @@ import org.slf4j.LoggerFactory;
  * Logs one line per member event, using Serf's event names. A member failure is logged as a warning
  * that includes the cause.
  */
-final class MemberLog implements MembershipListener {
+final class MemberLog implements Consumer<SerfMemberEvent> {
   private static final Logger log = LoggerFactory.getLogger(MemberLog.class);
 
   private final Function<String, CompletableFuture<List<SuspicionEvent>>> histories;
-  private final Runnable end;
 
   /**
    * Creates the listener.
    *
    * @param histories returns the suspicion history of a member
-   * @param end stops the agent after it has lost a name conflict
    */
-  MemberLog(Function<String, CompletableFuture<List<SuspicionEvent>>> histories, Runnable end) {
+  MemberLog(Function<String, CompletableFuture<List<SuspicionEvent>>> histories) {
     this.histories = histories;
-    this.end = end;
   }
 
   @Override
-  public void onMembership(MembershipEvent event) {
-    if (event instanceof MembershipEvent.Failed) {
+  public void accept(SerfMemberEvent event) {
+    if (event instanceof SerfMemberEvent.Failed) {
       // Wait for the history so that log lines stay in event order. Listeners are allowed to block.
       List<SuspicionEvent> history =
           histories.apply(event.member().name()).exceptionally(stopped -> List.of()).join();
@@ -47,12 +43,7 @@ final class MemberLog implements MembershipListener {
     }
   }
 
-  @Override
-  public void onNameLost(InetSocketAddress winner) {
-    end.run();
-  }
-
-  static String line(MembershipEvent event) {
+  static String line(SerfMemberEvent event) {
     Member member = event.member();
     return History.word(event) + ": " + member.name() + " " + PeerAddress.of(member.address());
   }

@@ -2,8 +2,8 @@ package io.paceline.sidecar.api;
 
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.ServiceCatalog;
-import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.Metric;
+import io.paceline.gossip.internal.embedded.DefaultGossipNode;
 import io.paceline.http.internal.access.Permission;
 import io.paceline.http.internal.routing.HttpCall;
 import io.paceline.http.internal.routing.HttpReply;
@@ -29,7 +29,7 @@ public final class MetricsApi {
   private static final Pattern PROMETHEUS_TYPES =
       Pattern.compile("(?i)application/openmetrics-text|text/plain *; *version=");
 
-  private final GossipNode node;
+  private final DefaultGossipNode node;
   private final ServiceCatalog catalog;
   private final Supplier<List<Metric>> others;
   private final Supplier<Optional<String>> startupWait;
@@ -42,7 +42,7 @@ public final class MetricsApi {
    *     if any
    */
   public MetricsApi(
-      GossipNode node,
+      DefaultGossipNode node,
       ServiceCatalog catalog,
       Supplier<List<Metric>> others,
       Supplier<Optional<String>> startupWait) {

@@ -78,7 +78,7 @@ public final class OverviewApi {
 
   private CompletableFuture<List<FailureJson>> failures() {
     List<CompletableFuture<FailureJson>> each =
-        node.members().stream()
+        node.serfMembers().stream()
             .filter(member -> member.status() == MemberStatus.FAILED || member.crashed())
             .limit(CAUSES_MAX)
             .map(Member::name)

@@ -6,9 +6,9 @@ import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.internal.snapshot.Difference;
-import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
+import io.paceline.gossip.internal.embedded.DefaultGossipNode;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -80,10 +80,10 @@ public final class ServiceHistory {
    * Tracks a node's gossip catalog until the node is closed. This would not work with Consul's
    * catalog, which keeps failed nodes until they are deregistered.
    */
-  public static ServiceHistory follow(GossipNode node, ServiceCatalog gossip) {
+  public static ServiceHistory follow(DefaultGossipNode node, ServiceCatalog gossip) {
     Predicate<String> hasLeft =
         name ->
-            node.member(name)
+            node.serfMember(name)
                 .map(Member::status)
                 .map(status -> status == MemberStatus.LEFT || status == MemberStatus.LEAVING)
                 .orElse(true);

@@ -10,10 +10,10 @@ import io.paceline.catalog.internal.front.CatalogFront;
 import io.paceline.common.internal.concurrent.Futures;
 import io.paceline.common.internal.hash.RendezvousRank;
 import io.paceline.common.internal.validation.Names;
-import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.cluster.Metric;
+import io.paceline.gossip.internal.embedded.DefaultGossipNode;
 import io.paceline.gossip.internal.metrics.MetricFamily;
 import io.paceline.gossip.internal.replication.CatalogProtocol;
 import java.util.ArrayList;
@@ -61,9 +61,10 @@ public final class ServiceMetrics {
    * @param catalog the catalog that clients read, which may include additional instances from
    *     Consul
    */
-  public static List<Metric> of(GossipNode node, ServiceHistory history, CatalogFront catalog) {
+  public static List<Metric> of(
+      DefaultGossipNode node, ServiceHistory history, CatalogFront catalog) {
     List<String> agents =
-        node.members().stream()
+        node.serfMembers().stream()
             .filter(member -> member.status() == MemberStatus.ALIVE)
             .filter(member -> member.tags().containsKey(CatalogProtocol.AGENT_TAG))
             .map(Member::name)

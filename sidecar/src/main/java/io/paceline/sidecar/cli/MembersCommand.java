@@ -3,6 +3,7 @@ package io.paceline.sidecar.cli;
 import com.google.gson.JsonObject;
 import io.paceline.catalog.HostAndPort;
 import io.paceline.gossip.internal.replication.CatalogProtocol;
+import io.paceline.gossip.internal.serf.Members;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -66,7 +67,7 @@ final class MembersCommand implements Runnable {
   /** Returns a member's tags, without Paceline's internal ones. */
   private static List<String> tags(JsonObject member) {
     return member.getAsJsonObject("Tags").entrySet().stream()
-        .filter(tag -> !tag.getKey().equals("pl") && !tag.getKey().startsWith("pl_"))
+        .filter(tag -> !Members.isReservedTag(tag.getKey()))
         .map(tag -> tag.getKey() + "=" + tag.getValue().getAsString())
         .toList();
   }

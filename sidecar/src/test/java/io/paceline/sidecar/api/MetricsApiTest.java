@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.internal.embedded.DefaultGossipNode;
 import io.paceline.gossip.internal.embedded.GossipConfig;
 import io.paceline.http.internal.access.AuditLog;
@@ -24,14 +23,14 @@ class MetricsApiTest {
   @Test
   void an_agent_whose_seed_lists_only_itself_is_ready() throws IOException {
     int port = Ports.free();
-    try (GossipNode node = node(port, port)) {
+    try (DefaultGossipNode node = node(port, port)) {
       await().until(() -> readiness(node) == 200);
     }
   }
 
   @Test
   void an_agent_that_has_reached_no_seed_is_not_ready() throws IOException {
-    try (GossipNode node = node(0, 1)) {
+    try (DefaultGossipNode node = node(0, 1)) {
       assertThat(readiness(node)).isEqualTo(503);
       await()
           .until(
@@ -42,7 +41,7 @@ class MetricsApiTest {
 
   @Test
   void consuls_path_has_json_unless_prometheus_asks() throws IOException {
-    try (GossipNode node = DefaultGossipNode.start(config(0).build())) {
+    try (DefaultGossipNode node = DefaultGossipNode.start(config(0).build())) {
       for (String accept : List.of("*/*", "text/plain", "application/json, text/plain, */*")) {
         assertThat(get(node, "/v1/agent/metrics", accept).body().utf8()).startsWith("{");
       }
@@ -60,15 +59,15 @@ class MetricsApiTest {
     return GossipConfig.lan("a").bind("127.0.0.1", port);
   }
 
-  private static GossipNode node(int port, int seedPort) throws IOException {
+  private static DefaultGossipNode node(int port, int seedPort) throws IOException {
     return DefaultGossipNode.start(config(port).join("127.0.0.1:" + seedPort).build());
   }
 
-  private static int readiness(GossipNode node) {
+  private static int readiness(DefaultGossipNode node) {
     return get(node, "/readyz", "*/*").status();
   }
 
-  private static HttpReply get(GossipNode node, String path, String accept) {
+  private static HttpReply get(DefaultGossipNode node, String path, String accept) {
     Router.Builder routes = Router.builder();
     new MetricsApi(node, node.catalog(), List::of, Optional::empty).addTo(routes);
     HttpCaller caller =

@@ -1,10 +1,10 @@
 package io.paceline.simulator;
 
 import io.paceline.catalog.CatalogSnapshot;
-import io.paceline.gossip.cluster.MembershipEvent;
 import io.paceline.gossip.internal.engine.Command;
 import io.paceline.gossip.internal.engine.EngineEvent;
 import io.paceline.gossip.internal.message.Message;
+import io.paceline.gossip.internal.serf.SerfMemberEvent;
 import java.util.List;
 
 /**
@@ -31,7 +31,7 @@ public interface Checker {
   default void onCommand(VirtualNode node, Command command) {}
 
   /** Called for each membership event that the node's last input produced. */
-  default void onMembership(VirtualNode node, MembershipEvent event) {}
+  default void onMembership(VirtualNode node, SerfMemberEvent event) {}
 
   /** Called for each event of any kind that the node's last input produced. */
   default void onEvent(VirtualNode node, EngineEvent event) {}

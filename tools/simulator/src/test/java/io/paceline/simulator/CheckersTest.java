@@ -14,13 +14,13 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.internal.snapshot.SnapshotBuilder;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
-import io.paceline.gossip.cluster.MembershipEvent;
 import io.paceline.gossip.cluster.UserEvent;
 import io.paceline.gossip.internal.engine.Command;
 import io.paceline.gossip.internal.engine.EngineEvent;
 import io.paceline.gossip.internal.message.Message;
 import io.paceline.gossip.internal.message.Message.Dead;
 import io.paceline.gossip.internal.message.Message.UserMessage;
+import io.paceline.gossip.internal.serf.SerfMemberEvent;
 import io.paceline.simulator.check.BroadcastsStop;
 import io.paceline.simulator.check.DeathNeedsSuspicion;
 import io.paceline.simulator.check.EventsMatchMembers;
@@ -52,74 +52,74 @@ class CheckersTest {
   void a_view_that_goes_back_to_an_older_incarnation_is_detected() {
     watch(IncarnationsNeverDecrease::new);
     incarnationOfB(3);
-    log(MembershipEvent.Joined.of(b(ALIVE, false, 3)));
-    broken(() -> log(MembershipEvent.Updated.of(b(ALIVE, false, 2))), "back from incarnation 3");
+    log(SerfMemberEvent.Joined.of(b(ALIVE, false, 3)));
+    broken(() -> log(SerfMemberEvent.Updated.of(b(ALIVE, false, 2))), "back from incarnation 3");
   }
 
   @Test
   void an_incarnation_that_its_owner_never_had_is_detected() {
     watch(IncarnationsNeverDecrease::new);
     incarnationOfB(3);
-    broken(() -> log(MembershipEvent.Joined.of(b(ALIVE, false, 4))), "whose highest was 3");
+    broken(() -> log(SerfMemberEvent.Joined.of(b(ALIVE, false, 4))), "whose highest was 3");
   }
 
   @Test
   void a_purged_member_may_start_over() {
     watch(IncarnationsNeverDecrease::new);
     incarnationOfB(3);
-    log(MembershipEvent.Joined.of(b(ALIVE, false, 3)));
-    log(MembershipEvent.Failed.of(b(FAILED, false, 3)));
+    log(SerfMemberEvent.Joined.of(b(ALIVE, false, 3)));
+    log(SerfMemberEvent.Failed.of(b(FAILED, false, 3)));
     world.simulation.run(Duration.ofSeconds(31));
-    fine(() -> log(MembershipEvent.Joined.of(b(ALIVE, false, 1))));
+    fine(() -> log(SerfMemberEvent.Joined.of(b(ALIVE, false, 1))));
   }
 
   @Test
   void a_death_without_a_suspicion_is_detected() {
     watch(DeathNeedsSuspicion::new);
-    log(MembershipEvent.Joined.of(b(ALIVE, false, 1)));
-    broken(() -> log(MembershipEvent.Failed.of(b(FAILED, false, 1))), "had not suspected it");
+    log(SerfMemberEvent.Joined.of(b(ALIVE, false, 1)));
+    broken(() -> log(SerfMemberEvent.Failed.of(b(FAILED, false, 1))), "had not suspected it");
   }
 
   @Test
   void a_death_after_too_short_a_suspicion_is_detected() {
     watch(DeathNeedsSuspicion::new);
-    log(MembershipEvent.SuspicionChanged.of(b(ALIVE, true, 1)));
+    log(SerfMemberEvent.SuspicionChanged.of(b(ALIVE, true, 1)));
     // The LAN profile's minimum suspicion timeout is 4 s.
     world.simulation.run(Duration.ofMillis(3_999));
-    broken(() -> log(MembershipEvent.Failed.of(b(FAILED, false, 1))), "at least 4000 ms");
+    broken(() -> log(SerfMemberEvent.Failed.of(b(FAILED, false, 1))), "at least 4000 ms");
   }
 
   @Test
   void a_death_after_a_full_suspicion_timeout_is_valid_and_peers_may_accept_it() {
     watch(DeathNeedsSuspicion::new);
     world.up("c");
-    log(MembershipEvent.SuspicionChanged.of(b(ALIVE, true, 1)));
+    log(SerfMemberEvent.SuspicionChanged.of(b(ALIVE, true, 1)));
     world.simulation.run(Duration.ofSeconds(4));
-    fine(() -> log(MembershipEvent.Failed.of(b(FAILED, false, 1))));
-    fine(() -> log("c", MembershipEvent.Failed.of(b(FAILED, false, 1))));
+    fine(() -> log(SerfMemberEvent.Failed.of(b(FAILED, false, 1))));
+    fine(() -> log("c", SerfMemberEvent.Failed.of(b(FAILED, false, 1))));
   }
 
   @Test
   void a_suspicion_of_an_older_incarnation_does_not_count() {
     watch(DeathNeedsSuspicion::new);
-    log(MembershipEvent.SuspicionChanged.of(b(ALIVE, true, 1)));
+    log(SerfMemberEvent.SuspicionChanged.of(b(ALIVE, true, 1)));
     world.simulation.run(Duration.ofSeconds(5));
-    broken(() -> log(MembershipEvent.Failed.of(b(FAILED, false, 2))), "had not suspected it");
+    broken(() -> log(SerfMemberEvent.Failed.of(b(FAILED, false, 2))), "had not suspected it");
   }
 
   @Test
   void an_unrequested_leave_is_detected() {
     watch(DeathNeedsSuspicion::new);
-    broken(() -> log(MembershipEvent.Left.of(b(LEFT, false, 1))), "which it did not");
+    broken(() -> log(SerfMemberEvent.Left.of(b(LEFT, false, 1))), "which it did not");
     // As a side effect, act() sends b a Leave command.
     world.act("b", out -> {});
-    fine(() -> log(MembershipEvent.Left.of(b(LEFT, false, 1))));
+    fine(() -> log(SerfMemberEvent.Left.of(b(LEFT, false, 1))));
   }
 
   @Test
   void a_suspicion_in_a_run_without_faults_is_detected() {
     watch(NoFalseFailures::new);
-    broken(() -> log(MembershipEvent.SuspicionChanged.of(b(ALIVE, true, 1))), "without a fault");
+    broken(() -> log(SerfMemberEvent.SuspicionChanged.of(b(ALIVE, true, 1))), "without a fault");
   }
 
   @Test
@@ -142,7 +142,7 @@ class CheckersTest {
         // us.
         new Dead(1, "b", "a");
     sendTimes(8, broadcast);
-    log(MembershipEvent.Joined.of(b(ALIVE, false, 1)));
+    log(SerfMemberEvent.Joined.of(b(ALIVE, false, 1)));
     fine(() -> sendTimes(7, broadcast));
     fine(
         () ->
@@ -152,9 +152,9 @@ class CheckersTest {
                   out.packet(
                       world.simulation.node("b").address(), List.of(broadcast, broadcast), false);
                   out.event(
-                      new EngineEvent.Membership(MembershipEvent.Failed.of(b(FAILED, false, 1))));
+                      new EngineEvent.Membership(SerfMemberEvent.Failed.of(b(FAILED, false, 1))));
                 }));
-    log(MembershipEvent.Joined.of(b(ALIVE, false, 1)));
+    log(SerfMemberEvent.Joined.of(b(ALIVE, false, 1)));
     fine(() -> sendTimes(8, broadcast));
     broken(() -> send(broadcast), "for the 9th time");
   }
@@ -171,7 +171,7 @@ class CheckersTest {
   @Test
   void a_membership_change_without_an_event_is_detected() {
     watch(EventsMatchMembers::new);
-    log(MembershipEvent.Joined.of(b(ALIVE, false, 1)));
+    log(SerfMemberEvent.Joined.of(b(ALIVE, false, 1)));
     // An incarnation bump alone doesn't require an event.
     world.engine("a").members = List.of(b(ALIVE, false, 2));
     fine(() -> world.simulation.run(Duration.ofSeconds(1)));
@@ -182,9 +182,9 @@ class CheckersTest {
   @Test
   void an_invalid_state_transition_is_detected() {
     watch(EventsMatchMembers::new);
-    log(MembershipEvent.Joined.of(b(ALIVE, false, 1)));
-    broken(() -> log(MembershipEvent.Joined.of(b(ALIVE, false, 1))), "of a member that was");
-    broken(() -> log(MembershipEvent.Reaped.of(b(ALIVE, false, 1))), "of a member that was");
+    log(SerfMemberEvent.Joined.of(b(ALIVE, false, 1)));
+    broken(() -> log(SerfMemberEvent.Joined.of(b(ALIVE, false, 1))), "of a member that was");
+    broken(() -> log(SerfMemberEvent.Reaped.of(b(ALIVE, false, 1))), "of a member that was");
   }
 
   @Test
@@ -235,7 +235,7 @@ class CheckersTest {
   @Test
   void a_duplicate_or_never_fired_user_event_is_detected() {
     watch(UserEventsArriveOnce::new);
-    world.simulation.node("b").command(new Command.FireEvent("deploy", Bytes.EMPTY, false));
+    world.simulation.node("b").command(new Command.FireEvent(0, "deploy", Bytes.EMPTY));
     fine(() -> deliver("deploy"));
     broken(() -> deliver("deploy"), "receives an event twice");
     broken(() -> deliver("burn"), "that was never fired");
@@ -300,11 +300,11 @@ class CheckersTest {
     return FakeEngine.member("b", status, suspect, incarnation);
   }
 
-  private void log(MembershipEvent event) {
+  private void log(SerfMemberEvent event) {
     log("a", event);
   }
 
-  private void log(String name, MembershipEvent event) {
+  private void log(String name, SerfMemberEvent event) {
     world.act(name, out -> out.event(new EngineEvent.Membership(event)));
   }
 

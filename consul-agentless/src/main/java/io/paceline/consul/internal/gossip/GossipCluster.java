@@ -6,17 +6,16 @@ import io.paceline.catalog.internal.registry.ManagedRegistry;
 import io.paceline.consul.internal.cluster.Cluster;
 import io.paceline.consul.internal.cluster.ClusterMember;
 import io.paceline.consul.internal.cluster.ClusterMember.Status;
-import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.Member;
-import io.paceline.gossip.cluster.MembershipEvent;
 import io.paceline.gossip.internal.embedded.DefaultGossipNode;
+import io.paceline.gossip.internal.serf.SerfMemberEvent;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-/** A {@link GossipNode}'s view of its cluster. Thread-safe. */
+/** A {@link DefaultGossipNode}'s view of its cluster. Thread-safe. */
 public final class GossipCluster implements Cluster {
   private record Snapshot(String name, Map<String, String> tags, Status status)
       implements ClusterMember {}
@@ -42,17 +41,17 @@ public final class GossipCluster implements Cluster {
 
   @Override
   public List<ClusterMember> members() {
-    return node.members().stream().map(GossipCluster::snapshot).toList();
+    return node.serfMembers().stream().map(GossipCluster::snapshot).toList();
   }
 
   @Override
   public Optional<ClusterMember> member(String name) {
-    return node.member(name).map(GossipCluster::snapshot);
+    return node.serfMember(name).map(GossipCluster::snapshot);
   }
 
   @Override
   public Subscription listen(Consumer<ClusterMember> listener, Executor executor) {
-    return node.listen(event -> listener.accept(after(event)), executor);
+    return node.onSerfMembership(event -> listener.accept(after(event)), executor);
   }
 
   @Override
@@ -70,8 +69,8 @@ public final class GossipCluster implements Cluster {
     return node.registry();
   }
 
-  static ClusterMember after(MembershipEvent event) {
-    return event instanceof MembershipEvent.Reaped
+  static ClusterMember after(SerfMemberEvent event) {
+    return event instanceof SerfMemberEvent.Reaped
         ? new Snapshot(event.member().name(), event.member().tags(), Status.REAPED)
         : snapshot(event.member());
   }

@@ -7,7 +7,7 @@ import io.paceline.catalog.internal.registry.ManagedRegistry;
 import io.paceline.catalog.internal.source.MemorySource;
 import io.paceline.consul.internal.cluster.Cluster;
 import io.paceline.consul.internal.cluster.ClusterMember;
-import io.paceline.gossip.cluster.MembershipEvent;
+import io.paceline.gossip.internal.serf.SerfMemberEvent;
 import io.paceline.simulator.Checker;
 import io.paceline.simulator.VirtualNode;
 import java.lang.reflect.Proxy;
@@ -40,7 +40,7 @@ public final class VirtualCluster implements Cluster, Checker {
   }
 
   @Override
-  public void onMembership(VirtualNode at, MembershipEvent event) {
+  public void onMembership(VirtualNode at, SerfMemberEvent event) {
     if (at.equals(node) && isUp()) {
       List.copyOf(listeners).forEach(listener -> listener.accept(GossipCluster.after(event)));
     }

@@ -1,8 +1,10 @@
 package io.paceline.gossip.internal.embedded;
 
 import io.paceline.catalog.Bytes;
+import io.paceline.common.internal.validation.Arguments;
 import io.paceline.gossip.internal.engine.LayeredEngine;
 import io.paceline.gossip.internal.replication.CatalogProtocol;
+import io.paceline.gossip.internal.serf.Members;
 import io.paceline.gossip.internal.wire.WireLimits;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,11 +37,8 @@ final class AnnouncedTags {
   private Map<String, String> own;
   private final Map<String, Set<String>> incompleteBySource = new TreeMap<>();
 
-  /**
-   * The reserved tags. An empty value means that the tag is absent but users still cannot set it.
-   */
-  private Map<String, String> reserved =
-      new TreeMap<>(Map.of(CatalogProtocol.INCOMPLETE_TAG, "", CatalogProtocol.RESTART_TAG, ""));
+  /** The reserved tags. An empty value means that the tag is absent. */
+  private Map<String, String> reserved = new TreeMap<>();
 
   /**
    * Creates the tag set. {@code withFixedTags} also validates each update; if it throws, the tags
@@ -49,13 +48,24 @@ final class AnnouncedTags {
       Map<String, String> own,
       UnaryOperator<Map<String, String>> withFixedTags,
       Function<Map<String, String>, CompletableFuture<Void>> announcer) {
-    this.own = own;
+    this.own = new LinkedHashMap<>(own);
+    this.own.keySet().removeIf(Members::isReservedTag);
+    reserved.putAll(own);
+    reserved.keySet().removeAll(this.own.keySet());
     this.withFixedTags = withFixedTags;
     this.announcer = announcer;
   }
 
   synchronized CompletableFuture<Void> setOwn(Map<String, String> tags) {
-    return announce(new LinkedHashMap<>(tags), reserved);
+    Map<String, String> changed = new LinkedHashMap<>(tags);
+    for (String name : changed.keySet()) {
+      Arguments.require(
+          !Members.isReservedTag(name),
+          "tag name",
+          name,
+          "not be pl or start with pl_, which are reserved");
+    }
+    return announce(changed, reserved);
   }
 
   synchronized CompletableFuture<Void> setIncomplete(String source, Set<String> services) {

@@ -16,13 +16,14 @@ import io.paceline.common.internal.validation.RequiredLibraries;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.KeyringReport;
 import io.paceline.gossip.cluster.Member;
-import io.paceline.gossip.cluster.MembershipListener;
+import io.paceline.gossip.cluster.MembershipEvent;
 import io.paceline.gossip.cluster.Metric;
 import io.paceline.gossip.cluster.Query;
-import io.paceline.gossip.cluster.QueryProgress;
-import io.paceline.gossip.cluster.QueryProgress.Finished;
 import io.paceline.gossip.cluster.QueryRequest;
+import io.paceline.gossip.cluster.QueryResult;
+import io.paceline.gossip.cluster.UserEvent;
 import io.paceline.gossip.internal.engine.Command;
+import io.paceline.gossip.internal.engine.DirectMessages;
 import io.paceline.gossip.internal.engine.EngineConfig;
 import io.paceline.gossip.internal.engine.GossipEngine;
 import io.paceline.gossip.internal.engine.LayeredEngine;
@@ -32,6 +33,8 @@ import io.paceline.gossip.internal.message.Coordinate;
 import io.paceline.gossip.internal.message.PeerAddress;
 import io.paceline.gossip.internal.node.AddressMonitor;
 import io.paceline.gossip.internal.node.GossipSecurity;
+import io.paceline.gossip.internal.node.MemberLists;
+import io.paceline.gossip.internal.node.MembershipChanges;
 import io.paceline.gossip.internal.node.NodeCatalog;
 import io.paceline.gossip.internal.node.NodeEvents;
 import io.paceline.gossip.internal.node.NodeMetrics;
@@ -41,6 +44,7 @@ import io.paceline.gossip.internal.serf.KeyManager;
 import io.paceline.gossip.internal.serf.KeyOperation;
 import io.paceline.gossip.internal.serf.Members;
 import io.paceline.gossip.internal.serf.RequestRules;
+import io.paceline.gossip.internal.serf.SerfMemberEvent;
 import io.paceline.gossip.internal.serf.Vivaldi;
 import io.paceline.gossip.internal.storage.NodeStore;
 import io.paceline.gossip.internal.storage.StoredKeys;
@@ -61,6 +65,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
@@ -82,17 +87,18 @@ public final class DefaultGossipNode implements GossipNode {
   private final NodeQueries queries;
   private final boolean hasKeys;
   private final AddressMonitor addresses;
-  private final RequestRules rules;
   private final AnnouncedTags announcedTags;
   private final SharedThreads.Lease sharedThreads;
 
   /** Whether gossip has started. Until then, a leave would not reach any peer. */
   private volatile boolean gossiping;
 
+  private volatile MemberLists memberLists = MemberLists.of(List.of());
+
   private DefaultGossipNode(GossipConfig config, NodeStore store) throws IOException {
     this.config = config;
     this.store = store;
-    this.events = new NodeEvents(store, this::onNameLost);
+    this.events = new NodeEvents(store, this::onNameLost, this::answer);
     Optional<StoredKeys> keys = store.keys(config.keys());
     this.driver = NettyDriver.bind(config.driver(keys.map(StoredKeys::ring)), events);
     this.catalog =
@@ -103,8 +109,7 @@ public final class DefaultGossipNode implements GossipNode {
             config.tags(),
             config::announced,
             tags -> driver.command(new Command.SetTags(tags), () -> null));
-    this.rules = new RequestRules(config.node());
-    this.queries = new NodeQueries(driver, events, rules);
+    this.queries = new NodeQueries(driver, events, new RequestRules(config.node()));
     this.hasKeys = keys.isPresent();
     this.addresses =
         new AddressMonitor(
@@ -206,7 +211,7 @@ public final class DefaultGossipNode implements GossipNode {
 
   @Override
   public InetSocketAddress address() {
-    return localMember().address();
+    return localSerfMember().address();
   }
 
   @Override
@@ -226,24 +231,58 @@ public final class DefaultGossipNode implements GossipNode {
   }
 
   @Override
-  public Optional<InetSocketAddress> nameConflictWinner() {
-    return events.nameConflictWinner();
+  public CompletableFuture<InetSocketAddress> nameLost() {
+    return events.nameLost();
   }
 
   @Override
   public List<Member> members() {
-    return events.state().members();
-  }
-
-  @Override
-  public Member localMember() {
-    return events.state().localMember();
+    return memberLists().current();
   }
 
   @Override
   public Optional<Member> member(String name) {
-    requireNonNull(name, "name");
-    return Members.find(members(), name);
+    return serfMember(name).filter(Members::isCurrent).map(Members::forApplication);
+  }
+
+  @Override
+  public Member localMember() {
+    return Members.forApplication(localSerfMember());
+  }
+
+  @Override
+  public List<Member> formerMembers() {
+    return memberLists().former();
+  }
+
+  @SuppressWarnings("ReferenceEquality") // the engine returns the same list if nothing changed
+  private MemberLists memberLists() {
+    List<Member> all = serfMembers();
+    MemberLists lists = memberLists;
+    if (lists.all() != all) {
+      lists = MemberLists.of(all);
+      memberLists = lists;
+    }
+    return lists;
+  }
+
+  /**
+   * Returns the members as Serf and the agent show them: in any status, with the reserved tags, and
+   * ordered by name. A crashed member is alive here until it is declared dead. The same instance is
+   * returned until something changes.
+   */
+  public List<Member> serfMembers() {
+    return events.state().members();
+  }
+
+  /** Returns one of the {@link #serfMembers}. */
+  public Optional<Member> serfMember(String name) {
+    return Members.find(serfMembers(), requireNonNull(name, "name"));
+  }
+
+  /** Returns the local member's entry in the {@link #serfMembers}. */
+  public Member localSerfMember() {
+    return events.state().localMember();
   }
 
   @Override
@@ -274,12 +313,21 @@ public final class DefaultGossipNode implements GossipNode {
   }
 
   @Override
-  public Subscription listen(MembershipListener listener) {
-    return listen(listener, SharedThreads.EXECUTOR);
+  public Subscription onMembership(Consumer<? super MembershipEvent> listener) {
+    return onSerfMembership(new MembershipChanges(listener));
   }
 
-  @Override
-  public Subscription listen(MembershipListener listener, Executor executor) {
+  /**
+   * Adds a listener for changes in {@link #serfMembers}. It first receives a join event for each
+   * alive or leaving member.
+   */
+  public Subscription onSerfMembership(Consumer<? super SerfMemberEvent> listener) {
+    return onSerfMembership(listener, SharedThreads.EXECUTOR);
+  }
+
+  /** Like {@link #onSerfMembership(Consumer)}, but on the given executor. */
+  public Subscription onSerfMembership(
+      Consumer<? super SerfMemberEvent> listener, Executor executor) {
     return events.listen(listener, executor, driver);
   }
 
@@ -307,37 +355,37 @@ public final class DefaultGossipNode implements GossipNode {
   }
 
   @Override
-  public CompletableFuture<Void> fireEvent(String name, byte[] payload, boolean coalesce) {
-    Bytes copy = Bytes.copyOf(payload);
-    rules.requireEvent(name, copy);
-    return driver.command(new Command.FireEvent(name, copy, coalesce), () -> null);
+  public CompletableFuture<Void> fireEvent(String name, Bytes payload) {
+    RequestRules.requireEvent(name, payload);
+    return events.sends().start(driver, token -> new Command.FireEvent(token, name, payload));
   }
 
   @Override
-  public CompletableFuture<Finished> query(QueryRequest request) {
+  public Subscription onEvent(Consumer<? super UserEvent> listener) {
+    return events.userEvents().add(listener);
+  }
+
+  @Override
+  public CompletableFuture<Void> send(String member, Bytes payload) {
+    requireNonNull(member, "member");
+    DirectMessages.requirePayload(payload);
+    return events.sends().start(driver, token -> new Command.Send(token, member, payload));
+  }
+
+  @Override
+  public Subscription onMessage(BiConsumer<? super String, ? super Bytes> listener) {
+    requireNonNull(listener, "listener");
+    return events.messages().add(message -> listener.accept(message.from(), message.payload()));
+  }
+
+  @Override
+  public CompletableFuture<QueryResult> query(QueryRequest request) {
     return queries.send(request);
-  }
-
-  @Override
-  public CompletableFuture<Finished> query(
-      QueryRequest request, Consumer<? super QueryProgress> listener) {
-    return query(request, listener, SharedThreads.EXECUTOR);
-  }
-
-  @Override
-  public CompletableFuture<Finished> query(
-      QueryRequest request, Consumer<? super QueryProgress> listener, Executor executor) {
-    return queries.send(request, listener, executor);
   }
 
   @Override
   public Subscription handleQuery(String name, Consumer<? super Query> handler) {
     return queries.handle(name, handler);
-  }
-
-  @Override
-  public Subscription handleQuery(String name, Consumer<? super Query> handler, Executor executor) {
-    return queries.handle(name, handler, executor);
   }
 
   @Override
@@ -413,7 +461,7 @@ public final class DefaultGossipNode implements GossipNode {
 
   @Override
   public CompletableFuture<List<Metric>> metrics() {
-    return driver.read(engine -> NodeMetrics.of(engine.metrics(), driver, members(), catalog));
+    return driver.read(engine -> NodeMetrics.of(engine.metrics(), driver, serfMembers(), catalog));
   }
 
   /**
@@ -523,6 +571,10 @@ public final class DefaultGossipNode implements GossipNode {
   @Override
   public String toString() {
     return "GossipNode[" + name() + "]";
+  }
+
+  private void answer(Command.AnswerMessage answer) {
+    driver.command(answer, () -> null);
   }
 
   private void onNameLost(PeerAddress winner) {

@@ -6,6 +6,7 @@ import io.paceline.common.internal.collect.OrderedMap;
 import io.paceline.gossip.cluster.QueryRequest;
 import io.paceline.gossip.internal.message.PeerAddress;
 import io.paceline.gossip.internal.serf.KeyOperation;
+import io.paceline.gossip.internal.swim.StreamId;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -111,11 +112,27 @@ public sealed interface Command {
    */
   record Delivered(Set<String> owners) implements Command {}
 
-  /** Sends a user event to all members. */
-  record FireEvent(String name, Bytes payload, boolean coalesce) implements Command {}
+  /**
+   * Queues a user event for all members. {@link EngineEvent.Sent} reports when it has been sent.
+   * Rejected with an {@link IllegalStateException} if the queue is full.
+   *
+   * @param token a caller-chosen correlation ID
+   */
+  record FireEvent(long token, String name, Bytes payload) implements Command {}
 
   /**
-   * Sends a query. {@link EngineEvent.QueryProgressed} reports the results.
+   * Queues a message for one member. {@link EngineEvent.Sent} reports the result. Rejected with an
+   * {@link IllegalStateException} if the queue is full.
+   *
+   * @param token a caller-chosen correlation ID
+   */
+  record Send(long token, String member, Bytes payload) implements Command {}
+
+  /** Tells the sender of an {@link EngineEvent.MessageReceived} whether a listener will get it. */
+  record AnswerMessage(StreamId stream, boolean accepted) implements Command {}
+
+  /**
+   * Sends a query. {@link EngineEvent.QueryFinished} reports the results.
    *
    * @param token a caller-chosen correlation ID
    */

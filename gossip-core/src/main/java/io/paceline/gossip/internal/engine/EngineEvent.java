@@ -1,23 +1,41 @@
 package io.paceline.gossip.internal.engine;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.catalog.Transport;
 import io.paceline.catalog.registry.Acknowledgements;
 import io.paceline.gossip.cluster.KeyringReport;
-import io.paceline.gossip.cluster.MembershipEvent;
-import io.paceline.gossip.cluster.QueryProgress;
+import io.paceline.gossip.cluster.QueryResult;
 import io.paceline.gossip.cluster.UserEvent;
 import io.paceline.gossip.internal.message.PeerAddress;
 import io.paceline.gossip.internal.serf.ReceivedQuery;
+import io.paceline.gossip.internal.serf.SerfMemberEvent;
+import io.paceline.gossip.internal.swim.StreamId;
 import java.util.Optional;
 import java.util.Set;
 
 /** An event that the engine reports to its owner. Events are reported in order. */
 public sealed interface EngineEvent {
   /** A membership change occurred. */
-  record Membership(MembershipEvent event) implements EngineEvent {}
+  record Membership(SerfMemberEvent event) implements EngineEvent {}
 
   /** A user event was received from a peer or fired locally. */
   record UserEventReceived(UserEvent event) implements EngineEvent {}
+
+  /**
+   * A message for this member was received.
+   *
+   * @param stream the stream that waits for a {@link Command.AnswerMessage}, or empty if the
+   *     message came in a packet
+   */
+  record MessageReceived(String from, Bytes payload, Optional<StreamId> stream)
+      implements EngineEvent {}
+
+  /**
+   * The result of a {@link Command.FireEvent} or a {@link Command.Send}.
+   *
+   * @param error the error message, or empty on success
+   */
+  record Sent(long token, Optional<String> error) implements EngineEvent {}
 
   /**
    * An attempt to join through one of a seed's addresses has finished.
@@ -49,8 +67,8 @@ public sealed interface EngineEvent {
   /** A query was received. It can be answered with {@link Command.Respond}. */
   record QueryReceived(ReceivedQuery query) implements EngineEvent {}
 
-  /** Progress of a query that this node sent. */
-  record QueryProgressed(long token, QueryProgress progress) implements EngineEvent {}
+  /** The result of a {@link Command.Ask}. */
+  record QueryFinished(long token, QueryResult result) implements EngineEvent {}
 
   /** The result of a {@link Command.OperateKeys}. */
   record KeysOperated(long token, KeyringReport report) implements EngineEvent {}

@@ -8,8 +8,7 @@ import io.paceline.common.internal.memory.HeapAccount;
 import io.paceline.common.internal.memory.HeapBudget;
 import io.paceline.common.internal.memory.HeapShare;
 import io.paceline.gossip.cluster.Member;
-import io.paceline.gossip.cluster.MembershipEvent;
-import io.paceline.gossip.cluster.QueryProgress;
+import io.paceline.gossip.cluster.QueryResult;
 import io.paceline.gossip.cluster.UserEvent;
 import io.paceline.gossip.internal.message.Coordinate;
 import io.paceline.gossip.internal.message.Message;
@@ -24,6 +23,7 @@ import io.paceline.gossip.internal.replication.ReplicationConfig;
 import io.paceline.gossip.internal.serf.KeyManager;
 import io.paceline.gossip.internal.serf.ReceivedQuery;
 import io.paceline.gossip.internal.serf.SerfEvents;
+import io.paceline.gossip.internal.serf.SerfMemberEvent;
 import io.paceline.gossip.internal.serf.SerfProtocol;
 import io.paceline.gossip.internal.swim.CloseReason;
 import io.paceline.gossip.internal.swim.MemberKind;
@@ -39,6 +39,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ObjLongConsumer;
@@ -69,6 +70,7 @@ public final class LayeredEngine implements GossipEngine {
   private final SwimProtocol swim;
   private final SerfProtocol serf;
   private final CatalogProtocol catalog;
+  private final DirectMessages messages;
   private final SeedJoiner seeds;
   private final Rejoiner rejoiner;
   private final RestartingPeers restarting = new RestartingPeers();
@@ -135,6 +137,7 @@ public final class LayeredEngine implements GossipEngine {
             random,
             new CatalogOutput(),
             heap);
+    messages = new DirectMessages(swim, serf, out);
     seeds = new SeedJoiner(serf, swim, random, out);
     rejoiner = new Rejoiner(serf, swim, seeds, random);
     freshness = new CatalogFreshness(swim, serf, catalog, new ClusterSearch(seeds, rejoiner));
@@ -218,19 +221,21 @@ public final class LayeredEngine implements GossipEngine {
         && !advertised.ip().isLoopbackAddress();
   }
 
-  private void onMessages(long nowNanos, PeerAddress from, List<Message> messages) {
-    for (Message message : messages) {
-      if (message instanceof UserMessage user) {
-        onUserMessage(nowNanos, from, user.body());
-      } else {
+  private void onMessages(long nowNanos, PeerAddress from, List<Message> parts) {
+    for (Message message : parts) {
+      if (!(message instanceof UserMessage user)) {
         swim.onMessage(nowNanos, from, message);
+      } else if (DirectMessages.isMessage(user.body())) {
+        messages.onMessage(user.body(), Optional.empty());
+      } else {
+        onUserMessage(nowNanos, from, user.body());
       }
     }
   }
 
   /**
-   * Handles a user message. Returns the response to send on its stream, or an empty body if there
-   * is no response.
+   * Handles a Serf or catalog message. Returns the response to send on its stream, or an empty body
+   * if there is no response.
    */
   private Bytes onUserMessage(long nowNanos, @Nullable PeerAddress from, Bytes body) {
     if (!body.isEmpty() && body.at(0) == CatalogProtocol.FIRST_BYTE) {
@@ -245,10 +250,12 @@ public final class LayeredEngine implements GossipEngine {
     input(
         nowNanos,
         () -> {
-          if (message instanceof UserMessage user && !stream.outgoing()) {
-            swim.replyToUser(stream, onUserMessage(nowNanos, null, user.body()));
-          } else {
+          if (!(message instanceof UserMessage user) || stream.outgoing()) {
             swim.onStream(nowNanos, stream, message);
+          } else if (DirectMessages.isMessage(user.body())) {
+            messages.onMessage(user.body(), Optional.of(stream));
+          } else {
+            swim.replyToUser(stream, onUserMessage(nowNanos, null, user.body()));
           }
         });
   }
@@ -329,6 +336,10 @@ public final class LayeredEngine implements GossipEngine {
           nowNanos, outcome -> out.event(new EngineEvent.Acknowledged(await.token(), outcome)));
     } else if (command instanceof Command.Delivered delivered) {
       deliveries.onDelivered(delivered.owners());
+    } else if (command instanceof Command.Send send) {
+      messages.send(send);
+    } else if (command instanceof Command.AnswerMessage answer) {
+      messages.answer(answer);
     } else {
       onSerfCommand(nowNanos, command);
     }
@@ -336,12 +347,12 @@ public final class LayeredEngine implements GossipEngine {
 
   private void onSerfCommand(long nowNanos, Command command) {
     if (command instanceof Command.FireEvent fire) {
-      serf.fireEvent(nowNanos, fire.name(), fire.payload(), fire.coalesce());
+      serf.fireEvent(nowNanos, fire.token(), fire.name(), fire.payload());
     } else if (command instanceof Command.Ask ask) {
       serf.ask(nowNanos, ask.token(), ask.request());
       queriesSent++;
     } else if (command instanceof Command.Respond respond) {
-      if (!serf.respond(nowNanos, respond.query(), respond.payload())) {
+      if (!serf.respond(respond.query(), respond.payload())) {
         throw new IllegalStateException("the query was already answered or has timed out");
       }
     } else if (command instanceof Command.OperateKeys operate) {
@@ -569,8 +580,8 @@ public final class LayeredEngine implements GossipEngine {
   private final class SerfOutput implements SerfEvents {
 
     @Override
-    public void membership(MembershipEvent event) {
-      if (event instanceof MembershipEvent.Left || event instanceof MembershipEvent.Reaped) {
+    public void membership(SerfMemberEvent event) {
+      if (event instanceof SerfMemberEvent.Left || event instanceof SerfMemberEvent.Reaped) {
         catalog.onMemberGone(event.member().name());
       }
       out.event(new EngineEvent.Membership(event));
@@ -589,8 +600,13 @@ public final class LayeredEngine implements GossipEngine {
     }
 
     @Override
-    public void queryProgress(long token, QueryProgress progress) {
-      out.event(new EngineEvent.QueryProgressed(token, progress));
+    public void queryFinished(long token, QueryResult result) {
+      out.event(new EngineEvent.QueryFinished(token, result));
+    }
+
+    @Override
+    public void eventSent(long token) {
+      out.event(new EngineEvent.Sent(token, Optional.empty()));
     }
 
     @Override
@@ -615,7 +631,7 @@ public final class LayeredEngine implements GossipEngine {
 
     @Override
     public void exchange(PeerAddress to, Bytes body, ObjLongConsumer<Bytes> response) {
-      swim.exchangeUser(to, body, response);
+      swim.requestUser(to, body, response, (failure, now) -> response.accept(Bytes.EMPTY, now));
     }
 
     @Override

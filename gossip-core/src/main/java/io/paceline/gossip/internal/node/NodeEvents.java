@@ -8,11 +8,12 @@ import io.paceline.catalog.internal.source.MemorySource;
 import io.paceline.common.internal.concurrent.ListenerExecutor;
 import io.paceline.common.internal.concurrent.SharedThreads;
 import io.paceline.gossip.cluster.Member;
-import io.paceline.gossip.cluster.MembershipEvent;
-import io.paceline.gossip.cluster.MembershipListener;
 import io.paceline.gossip.cluster.UserEvent;
+import io.paceline.gossip.internal.engine.Command;
 import io.paceline.gossip.internal.engine.EngineEvent;
+import io.paceline.gossip.internal.engine.EngineEvent.MessageReceived;
 import io.paceline.gossip.internal.message.PeerAddress;
+import io.paceline.gossip.internal.serf.SerfMemberEvent;
 import io.paceline.gossip.internal.storage.NodeStore;
 import io.paceline.gossip.internal.transport.EngineOwner;
 import io.paceline.gossip.internal.transport.NettyDriver;
@@ -21,10 +22,8 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -35,8 +34,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Holds the engine's latest state and dispatches its events to listeners. Everything but {@link
- * #state}, {@link #catalog}, {@link #coordinates} and the query handlers is confined to the
- * engine's thread.
+ * #state}, {@link #catalog}, {@link #coordinates}, the payload listeners and the query handlers is
+ * confined to the engine's thread.
  */
 public final class NodeEvents implements EngineOwner {
   private static final Logger LOG = LoggerFactory.getLogger(NodeEvents.class);
@@ -48,28 +47,37 @@ public final class NodeEvents implements EngineOwner {
   private final FreshnessLog freshnessLog = new FreshnessLog();
   private final QueryTracker queries = new QueryTracker();
   private final List<ListenerFeed> feeds = new ArrayList<>();
+  private final SendTracker sends = new SendTracker();
+  private final PayloadListeners<UserEvent> userEvents =
+      new PayloadListeners<>(
+          "an event listener",
+          event -> event.name().length() + event.payload().size(),
+          SharedThreads.EXECUTOR);
+  private final PayloadListeners<MessageReceived> messages =
+      new PayloadListeners<>(
+          "a message listener",
+          message -> message.from().length() + message.payload().size(),
+          SharedThreads.EXECUTOR);
 
-  /**
-   * User events buffered for listeners whose registration is still queued. Events can arrive first
-   * because the engine thread reads its socket before running queued tasks.
-   */
-  private final Map<ListenerFeed, List<UserEvent>> earlyEvents = new ConcurrentHashMap<>();
-
+  private final CompletableFuture<InetSocketAddress> nameLost = new CompletableFuture<>();
   private final CompletableFuture<Void> left = new CompletableFuture<>();
 
   private final CountDownLatch leftOrClosed = new CountDownLatch(1);
   private final NodeStore store;
   private final Consumer<PeerAddress> onNameLost;
+  private final Consumer<Command.AnswerMessage> answers;
 
   private volatile @Nullable NodeState state;
   private volatile @Nullable AckTracker acks;
-  private volatile @Nullable InetSocketAddress nameConflictWinner;
 
   /**
    * Creates the dispatcher. If this node loses a name conflict, {@code onNameLost} is called on the
-   * engine thread with the winner's address.
+   * engine thread with the winner's address. {@code answers} passes a command to the engine without
+   * blocking.
    */
-  public NodeEvents(NodeStore store, Consumer<PeerAddress> onNameLost) {
+  public NodeEvents(
+      NodeStore store, Consumer<PeerAddress> onNameLost, Consumer<Command.AnswerMessage> answers) {
+    this.answers = answers;
     this.store = store;
     this.onNameLost = onNameLost;
   }
@@ -100,12 +108,17 @@ public final class NodeEvents implements EngineOwner {
     if (event instanceof EngineEvent.Membership membership) {
       feeds.forEach(feed -> feed.offer(membership.event()));
     } else if (event instanceof EngineEvent.UserEventReceived received) {
-      feeds.forEach(feed -> feed.offer(received.event()));
-      earlyEvents.values().forEach(early -> early.add(received.event()));
+      userEvents.offer(received.event());
+    } else if (event instanceof MessageReceived message) {
+      boolean queued = messages.offer(message);
+      message.stream()
+          .ifPresent(stream -> answers.accept(new Command.AnswerMessage(stream, queued)));
+    } else if (event instanceof EngineEvent.Sent sent) {
+      sends.onSent(sent);
     } else if (event instanceof EngineEvent.QueryReceived received) {
       queries.onQuery(received.query());
-    } else if (event instanceof EngineEvent.QueryProgressed progressed) {
-      queries.onProgress(progressed.token(), progressed.progress());
+    } else if (event instanceof EngineEvent.QueryFinished finished) {
+      queries.onFinished(finished.token(), finished.result());
     } else if (event instanceof EngineEvent.KeysOperated operated) {
       queries.onKeysOperated(operated.token(), operated.report());
     } else if (event instanceof EngineEvent.Acknowledged acknowledged) {
@@ -132,9 +145,8 @@ public final class NodeEvents implements EngineOwner {
       leftOrClosed.countDown();
       SharedThreads.complete(left, null);
     } else if (event instanceof EngineEvent.NameLost lost) {
-      nameConflictWinner = lost.winner().toSocketAddress();
-      feeds.forEach(feed -> feed.offerNameLost(lost.winner().toSocketAddress()));
       onNameLost.accept(lost.winner());
+      SharedThreads.complete(nameLost, lost.winner().toSocketAddress());
     } else if (event instanceof EngineEvent.EpochChosen chosen) {
       store.keepEpoch(chosen.epoch());
     } else if (event instanceof EngineEvent.TransportBlocked blocked) {
@@ -180,6 +192,18 @@ public final class NodeEvents implements EngineOwner {
     return seeds;
   }
 
+  public SendTracker sends() {
+    return sends;
+  }
+
+  public PayloadListeners<UserEvent> userEvents() {
+    return userEvents;
+  }
+
+  public PayloadListeners<MessageReceived> messages() {
+    return messages;
+  }
+
   QueryTracker queries() {
     return queries;
   }
@@ -195,21 +219,14 @@ public final class NodeEvents implements EngineOwner {
   }
 
   /** Adds a listener. Thread-safe. */
-  public Subscription listen(MembershipListener listener, Executor executor, NettyDriver driver) {
+  public Subscription listen(
+      Consumer<? super SerfMemberEvent> listener, Executor executor, NettyDriver driver) {
     ListenerFeed feed =
         new ListenerFeed(
             requireNonNull(listener, "listener"),
             new ListenerExecutor(executor),
             closed -> driver.execute(() -> feeds.remove(closed)));
-    earlyEvents.put(feed, new ArrayList<>());
-    driver
-        .execute(() -> add(feed))
-        .exceptionally(
-            stopped -> {
-              earlyEvents.remove(feed);
-              offerNameLost(feed);
-              return null;
-            });
+    driver.execute(() -> add(feed));
     return feed;
   }
 
@@ -220,22 +237,15 @@ public final class NodeEvents implements EngineOwner {
   private void add(ListenerFeed feed) {
     for (Member member : state().members()) {
       if (member.status().isUp()) {
-        feed.offer(MembershipEvent.Joined.of(member));
+        feed.offer(SerfMemberEvent.Joined.of(member));
       }
     }
-    requireNonNull(earlyEvents.remove(feed)).forEach(feed::offer);
     feeds.add(feed);
-    offerNameLost(feed);
   }
 
-  /** Reports a lost name conflict to a listener that was added after the conflict. Thread-safe. */
-  private void offerNameLost(ListenerFeed feed) {
-    nameConflictWinner().ifPresent(feed::offerNameLost);
-  }
-
-  /** Returns the winner's address if this node has lost a name conflict. Thread-safe. */
-  public Optional<InetSocketAddress> nameConflictWinner() {
-    return Optional.ofNullable(nameConflictWinner);
+  /** Returns a future for the winner's address, in case this node loses a name conflict. */
+  public CompletableFuture<InetSocketAddress> nameLost() {
+    return nameLost;
   }
 
   public void close() {
@@ -244,6 +254,7 @@ public final class NodeEvents implements EngineOwner {
       joins.close();
       queries.close();
     }
+    sends.close();
     // Don't fail the future if the leave has finished: it is being completed asynchronously.
     if (leftOrClosed.getCount() > 0) {
       leftOrClosed.countDown();

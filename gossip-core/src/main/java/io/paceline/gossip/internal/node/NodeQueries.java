@@ -5,14 +5,11 @@ import static java.util.Objects.requireNonNull;
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.Subscription;
 import io.paceline.common.internal.concurrent.CoalescedTask;
-import io.paceline.common.internal.concurrent.ContextLoader;
-import io.paceline.common.internal.concurrent.ListenerExecutor;
 import io.paceline.common.internal.concurrent.SharedThreads;
 import io.paceline.gossip.cluster.KeyringReport;
 import io.paceline.gossip.cluster.Query;
-import io.paceline.gossip.cluster.QueryProgress;
-import io.paceline.gossip.cluster.QueryProgress.Finished;
 import io.paceline.gossip.cluster.QueryRequest;
+import io.paceline.gossip.cluster.QueryResult;
 import io.paceline.gossip.internal.engine.Command;
 import io.paceline.gossip.internal.message.PeerAddress;
 import io.paceline.gossip.internal.serf.KeyOperation;
@@ -22,13 +19,9 @@ import io.paceline.gossip.internal.transport.NettyDriver;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.Semaphore;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,23 +45,10 @@ public final class NodeQueries {
     this.events = events;
   }
 
-  public CompletableFuture<Finished> send(QueryRequest request) {
-    return send(request, null);
-  }
-
-  public CompletableFuture<Finished> send(
-      QueryRequest request, Consumer<? super QueryProgress> listener, Executor executor) {
-    return send(
-        request, new QueryFeed<QueryProgress>(listener, new ListenerExecutor(executor))::offer);
-  }
-
-  private CompletableFuture<Finished> send(
-      QueryRequest request, @Nullable Consumer<QueryProgress> listener) {
+  public CompletableFuture<QueryResult> send(QueryRequest request) {
     rules.requireQuery(request, PeerAddress.of(events.state().localMember().address()));
     long token = tokens.incrementAndGet();
-    return run(
-        new Command.Ask(token, request),
-        result -> events.queries().addQuery(token, result, listener));
+    return run(new Command.Ask(token, request), result -> events.queries().addQuery(token, result));
   }
 
   public CompletableFuture<KeyringReport> operateKeys(KeyOperation operation, Bytes key) {
@@ -95,14 +75,9 @@ public final class NodeQueries {
   }
 
   public Subscription handle(String name, Consumer<? super Query> handler) {
-    QueryFeed<Runnable> serial = new QueryFeed<>(Runnable::run, SharedThreads.EXECUTOR);
-    return handle(name, handler, serial::offer);
-  }
-
-  public Subscription handle(String name, Consumer<? super Query> handler, Executor executor) {
     RequestRules.requireUnreserved(name);
     requireNonNull(handler, "handler");
-    Dispatcher dispatcher = new Dispatcher(name, handler, new ListenerExecutor(executor));
+    Dispatcher dispatcher = new Dispatcher(name, handler);
     if (!events.queries().addHandler(name, dispatcher)) {
       throw new IllegalArgumentException("query \"" + name + "\" already has a handler");
     }
@@ -113,37 +88,29 @@ public final class NodeQueries {
   private final class Dispatcher implements Consumer<ReceivedQuery> {
     private final String name;
     private final Consumer<? super Query> handler;
-    private final Executor executor;
-    private final ContextLoader subscriber = ContextLoader.capture();
-    private final Semaphore room = new Semaphore(HANDLED_AT_ONCE_MAX);
+    private final CoalescedTask task;
+    private final Queue<Query> waiting = new LinkedBlockingQueue<>(HANDLED_AT_ONCE_MAX);
 
-    Dispatcher(String name, Consumer<? super Query> handler, Executor executor) {
+    Dispatcher(String name, Consumer<? super Query> handler) {
       this.name = name;
       this.handler = handler;
-      this.executor = executor;
+      this.task =
+          new CoalescedTask("handler of query " + name, this::handle, SharedThreads.EXECUTOR);
     }
 
     @Override
     public void accept(ReceivedQuery received) {
-      if (!room.tryAcquire()) {
+      if (waiting.offer(new Received(received))) {
+        task.wake();
+      } else {
         LOG.debug("handler of query {} is too slow; dropping the query", name);
-        return;
-      }
-      try {
-        executor.execute(() -> handle(new Received(received)));
-      } catch (RejectedExecutionException e) {
-        room.release();
-        LOG.warn("executor rejected the handler of query {}; dropping the query", name, e);
       }
     }
 
-    private void handle(Query query) {
-      try {
-        subscriber.run(() -> handler.accept(query));
-      } catch (RuntimeException | Error e) {
-        LOG.error("handler of query {} failed; it keeps receiving queries", name, e);
-      } finally {
-        room.release();
+    private void handle() {
+      while (!waiting.isEmpty()) {
+        Query query = waiting.remove();
+        task.call(() -> handler.accept(query));
       }
     }
   }
@@ -176,43 +143,14 @@ public final class NodeQueries {
     }
 
     @Override
-    public CompletableFuture<Void> respond(byte[] payload) {
-      Bytes copy = Bytes.copyOf(payload);
-      rules.requireResponse(copy);
-      return driver.command(new Command.Respond(query.number(), copy), () -> null);
+    public CompletableFuture<Void> respond(Bytes payload) {
+      rules.requireResponse(payload);
+      return driver.command(new Command.Respond(query.number(), payload), () -> null);
     }
 
     @Override
     public String toString() {
       return "Query[" + name() + " from " + source() + ", " + payload().size() + " bytes]";
-    }
-  }
-
-  /**
-   * Delivers a query's progress events, or a handler's calls, in order. The queue needs no limit of
-   * its own, because each member acks and responds only once and pending handler calls are already
-   * capped. Thread-safe.
-   */
-  private static final class QueryFeed<T> {
-    private final Consumer<? super T> listener;
-    private final CoalescedTask task;
-    private final Queue<T> waiting = new ConcurrentLinkedQueue<>();
-
-    QueryFeed(Consumer<? super T> listener, Executor executor) {
-      this.listener = requireNonNull(listener, "listener");
-      this.task = new CoalescedTask("a query listener", this::deliver, executor);
-    }
-
-    void offer(T item) {
-      waiting.add(item);
-      task.wake();
-    }
-
-    private void deliver() {
-      while (!waiting.isEmpty()) {
-        T item = waiting.remove();
-        task.call(() -> listener.accept(item));
-      }
     }
   }
 }

@@ -2,53 +2,35 @@ package io.paceline.gossip.internal.node;
 
 import io.paceline.common.internal.concurrent.SharedThreads;
 import io.paceline.gossip.cluster.KeyringReport;
-import io.paceline.gossip.cluster.QueryProgress;
-import io.paceline.gossip.cluster.QueryProgress.Finished;
+import io.paceline.gossip.cluster.QueryResult;
 import io.paceline.gossip.internal.serf.ReceivedQuery;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks this node's pending queries and key operations, and the handlers of incoming queries.
  * Confined to the engine's thread, except for the handlers.
  */
 final class QueryTracker {
-  private record Running(
-      CompletableFuture<Finished> result, @Nullable Consumer<QueryProgress> listener) {}
-
-  private final Map<Long, Running> queries = new LinkedHashMap<>();
+  private final Map<Long, CompletableFuture<QueryResult>> queries = new LinkedHashMap<>();
   private final Map<Long, CompletableFuture<KeyringReport>> keyOperations = new LinkedHashMap<>();
   private final Map<String, Consumer<ReceivedQuery>> handlers = new ConcurrentHashMap<>();
 
-  /**
-   * Tracks a query.
-   *
-   * @param listener receives each progress event; must not block
-   */
-  void addQuery(
-      long token, CompletableFuture<Finished> result, @Nullable Consumer<QueryProgress> listener) {
-    queries.put(token, new Running(result, listener));
+  void addQuery(long token, CompletableFuture<QueryResult> result) {
+    queries.put(token, result);
   }
 
   void addKeyOperation(long token, CompletableFuture<KeyringReport> result) {
     keyOperations.put(token, result);
   }
 
-  void onProgress(long token, QueryProgress progress) {
-    Running running = queries.get(token);
-    if (running == null) {
-      return;
-    }
-    if (running.listener != null) {
-      running.listener.accept(progress);
-    }
-    if (progress instanceof Finished finished) {
-      queries.remove(token);
-      SharedThreads.complete(running.result, finished);
+  void onFinished(long token, QueryResult finished) {
+    CompletableFuture<QueryResult> result = queries.remove(token);
+    if (result != null) {
+      SharedThreads.complete(result, finished);
     }
   }
 
@@ -80,7 +62,7 @@ final class QueryTracker {
   }
 
   void close() {
-    queries.values().forEach(running -> fail(running.result));
+    queries.values().forEach(QueryTracker::fail);
     queries.clear();
     keyOperations.values().forEach(QueryTracker::fail);
     keyOperations.clear();

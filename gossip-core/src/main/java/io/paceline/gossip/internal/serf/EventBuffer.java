@@ -3,6 +3,7 @@ package io.paceline.gossip.internal.serf;
 import io.paceline.gossip.internal.message.SerfMessage.SerfState.Event;
 import io.paceline.gossip.internal.message.SerfMessage.SerfState.EventsAt;
 import io.paceline.gossip.internal.message.SerfMessage.UserEventMessage;
+import io.paceline.gossip.internal.wire.WireLimits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +21,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class EventBuffer {
   static final int SLOTS = 512;
-  static final int EVENTS_PER_SLOT_MAX = 64;
+
+  /** Members that fire events concurrently give them the same Lamport time. */
+  static final int EVENTS_PER_SLOT_MAX = 256;
+
+  /** Peers reject a push/pull state with more events than this. */
+  static final int EVENTS_MAX = WireLimits.SERF_STATE_EVENTS;
+
   static final int BYTES_MAX = 4 << 20;
 
   /** The classification of a received event. */
@@ -38,6 +45,7 @@ final class EventBuffer {
   private final NavigableMap<Long, List<Event>> byTime = new TreeMap<>();
   private @Nullable List<EventsAt> view;
   private long floor;
+  private int count;
   private int bytes;
 
   /**
@@ -59,9 +67,11 @@ final class EventBuffer {
     }
     view = null;
     slot.add(event);
+    count++;
     bytes += size(event);
-    while (bytes > BYTES_MAX || byTime.firstKey() < clock - SLOTS) {
+    while (count > EVENTS_MAX || bytes > BYTES_MAX || byTime.firstKey() < clock - SLOTS) {
       Map.Entry<Long, List<Event>> oldest = byTime.pollFirstEntry();
+      count -= oldest.getValue().size();
       bytes -= oldest.getValue().stream().mapToInt(EventBuffer::size).sum();
       raiseFloor(oldest.getKey() + 1);
     }

@@ -2,9 +2,6 @@ package io.paceline.gossip.internal.serf;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.gossip.cluster.KeyringReport;
-import io.paceline.gossip.cluster.QueryProgress;
-import io.paceline.gossip.cluster.QueryProgress.Finished;
-import io.paceline.gossip.cluster.QueryProgress.Responded;
 import io.paceline.gossip.cluster.QueryRequest;
 import io.paceline.gossip.internal.message.KeyResponse;
 import io.paceline.gossip.internal.message.SerfMessage.QueryMessage;
@@ -67,45 +64,12 @@ final class KeyQueries {
             .payload(SerfCodec.encodeKeyRequest(key))
             .ack(false)
             .build();
-    Tally tally = new Tally(directory.up(), out);
-    tally.begun(nowNanos, queries.ask(nowNanos, request, tally));
-  }
-
-  private final class Tally implements Queries.Listener {
-    private final int membersUp;
-    private final Consumer<KeyringReport> out;
-    private int responses;
-    private @Nullable QueryMessage query;
-
-    Tally(int membersUp, Consumer<KeyringReport> out) {
-      this.membersUp = membersUp;
-      this.out = out;
-    }
-
-    /**
-     * Records the sent query and finishes it if all members have already responded. This can happen
-     * because the local response arrives before this call.
-     */
-    void begun(long nowNanos, QueryMessage begun) {
-      query = begun;
-      finishIfAll(nowNanos);
-    }
-
-    @Override
-    public void onProgress(long nowNanos, QueryProgress progress) {
-      if (progress instanceof Responded) {
-        responses++;
-        finishIfAll(nowNanos);
-      } else if (progress instanceof Finished finished) {
-        out.accept(report(finished.responses()));
-      }
-    }
-
-    private void finishIfAll(long nowNanos) {
-      if (query != null && responses >= membersUp) {
-        queries.finish(nowNanos, query);
-      }
-    }
+    int membersUp = directory.up();
+    queries.ask(
+        nowNanos,
+        request,
+        responded -> responded.size() >= membersUp,
+        result -> out.accept(report(result.responses())));
   }
 
   private List<String> unresponsive(Set<String> responded) {
@@ -170,7 +134,7 @@ final class KeyQueries {
   void answer(long nowNanos, QueryMessage query, KeyOperation operation) {
     KeyResponse response =
         operation == KeyOperation.LIST ? list(query) : change(nowNanos, operation, query);
-    queries.reply(nowNanos, query, 0, SerfCodec.encodeKeyResponse(response));
+    queries.reply(query, 0, SerfCodec.encodeKeyResponse(response));
   }
 
   private KeyResponse change(long nowNanos, KeyOperation operation, QueryMessage query) {

@@ -1,15 +1,14 @@
 package io.paceline.gossip.internal.serf;
 
 import io.paceline.gossip.cluster.MemberStatus;
-import io.paceline.gossip.cluster.MembershipEvent;
-import io.paceline.gossip.cluster.MembershipEvent.Failed;
-import io.paceline.gossip.cluster.MembershipEvent.Joined;
-import io.paceline.gossip.cluster.MembershipEvent.Left;
-import io.paceline.gossip.cluster.MembershipEvent.Reaped;
-import io.paceline.gossip.cluster.MembershipEvent.SuspicionChanged;
-import io.paceline.gossip.cluster.MembershipEvent.Updated;
 import io.paceline.gossip.internal.message.SwimState;
 import io.paceline.gossip.internal.serf.RecentIntents.Recent;
+import io.paceline.gossip.internal.serf.SerfMemberEvent.Failed;
+import io.paceline.gossip.internal.serf.SerfMemberEvent.Joined;
+import io.paceline.gossip.internal.serf.SerfMemberEvent.Left;
+import io.paceline.gossip.internal.serf.SerfMemberEvent.Reaped;
+import io.paceline.gossip.internal.serf.SerfMemberEvent.SuspicionChanged;
+import io.paceline.gossip.internal.serf.SerfMemberEvent.Updated;
 import io.paceline.gossip.internal.swim.SwimMember;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +36,7 @@ final class MemberStates {
   private final MemberDirectory directory;
   private final KnownTags tags;
   private final int membersMax;
-  private final Consumer<MembershipEvent> events;
+  private final Consumer<SerfMemberEvent> events;
   private final Consumer<String> forgotten;
 
   /**
@@ -49,7 +48,7 @@ final class MemberStates {
       MemberDirectory directory,
       KnownTags tags,
       int membersMax,
-      Consumer<MembershipEvent> events,
+      Consumer<SerfMemberEvent> events,
       Consumer<String> forgotten) {
     this.directory = directory;
     this.tags = tags;

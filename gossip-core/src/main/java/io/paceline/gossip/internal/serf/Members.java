@@ -7,6 +7,7 @@ import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.internal.message.PeerAddress;
 import io.paceline.gossip.internal.message.Versions;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,6 +38,34 @@ public final class Members {
   /** Returns the differences between two lists that are ordered by name. */
   public static List<Difference<Member>> differences(List<Member> before, List<Member> after) {
     return Difference.between(before, after, Comparator.comparing(Member::name));
+  }
+
+  /**
+   * Returns whether an application can use a member. A crashed member is excluded at the same
+   * moment as its service instances, without waiting for it to be declared dead.
+   */
+  public static boolean isCurrent(Member member) {
+    return member.status().isUp() && !member.crashed();
+  }
+
+  /**
+   * Returns a member as applications see it: without reserved tags, and failed if it has crashed.
+   */
+  public static Member forApplication(Member member) {
+    Map<String, String> tags = new LinkedHashMap<>(member.tags());
+    tags.keySet().removeIf(Members::isReservedTag);
+    Member.Builder shown = member.toBuilder().tags(tags);
+    if (member.status().isUp() && member.crashed()) {
+      // The same status that the member will have once it is declared dead.
+      shown.status(
+          member.status() == MemberStatus.LEAVING ? MemberStatus.LEFT : MemberStatus.FAILED);
+    }
+    return shown.build();
+  }
+
+  /** Returns whether a tag name is reserved for Paceline's own use. */
+  public static boolean isReservedTag(String name) {
+    return name.equals("pl") || name.startsWith("pl_");
   }
 
   /** Creates a member with the given values. */

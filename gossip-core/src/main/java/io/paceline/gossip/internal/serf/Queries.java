@@ -2,8 +2,8 @@ package io.paceline.gossip.internal.serf;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.gossip.cluster.MemberStatus;
-import io.paceline.gossip.cluster.QueryProgress;
 import io.paceline.gossip.cluster.QueryRequest;
+import io.paceline.gossip.cluster.QueryResult;
 import io.paceline.gossip.internal.message.ConflictResponse;
 import io.paceline.gossip.internal.message.PeerAddress;
 import io.paceline.gossip.internal.message.SerfMessage.QueryMessage;
@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -105,22 +106,28 @@ final class Queries {
   /**
    * Sends a query to the cluster, including this member.
    *
+   * @param isComplete tests the names of the members that have responded; if it returns true, the
+   *     query ends before its timeout
+   * @param onFinished called once, when the query ends
    * @throws IllegalArgumentException if the request is invalid, in which case the call has no
    *     effect
    */
-  QueryMessage ask(long nowNanos, QueryRequest request, Listener listener) {
+  void ask(
+      long nowNanos,
+      QueryRequest request,
+      Predicate<Set<String>> isComplete,
+      Consumer<QueryResult> onFinished) {
     if (running.size() >= RUNNING_MAX) {
       throw new IllegalArgumentException(RUNNING_MAX + " queries are already running");
     }
     QueryMessage query = query(request);
     Bytes body = SerfCodec.encode(query);
     RequestRules.requireSize("query", body, BYTES_MAX);
-    running.put(query.lTime(), new Running(nowNanos, query, listener));
+    running.put(query.lTime(), new Running(nowNanos, query, isComplete, onFinished));
     broadcasts.query(body);
     clock.tick();
     buffer.offer(query.lTime(), query.id(), clock.time());
     respondIfTargeted(nowNanos, query);
-    return query;
   }
 
   private QueryMessage query(QueryRequest request) {
@@ -143,51 +150,42 @@ final class Queries {
 
   // ---- collecting responses ----
 
-  // Acks and responses are collected until the timeout, and relayed duplicates are counted once.
-
-  /** Receives progress updates for a query. */
-  @FunctionalInterface
-  interface Listener {
-    void onProgress(long nowNanos, QueryProgress progress);
-  }
+  // Acks and responses are collected until the query ends, and relayed duplicates are counted once.
 
   private final class Running {
     final QueryMessage query;
-    final Listener listener;
+    final Predicate<Set<String>> isComplete;
+    final Consumer<QueryResult> onFinished;
     final Timer timeout;
     final Set<String> acknowledged = new LinkedHashSet<>();
     final Map<String, Bytes> responses = new LinkedHashMap<>();
 
-    Running(long nowNanos, QueryMessage query, Listener listener) {
+    Running(
+        long nowNanos,
+        QueryMessage query,
+        Predicate<Set<String>> isComplete,
+        Consumer<QueryResult> onFinished) {
       this.query = query;
-      this.listener = listener;
-      this.timeout = swim.timers().at(nowNanos + query.timeoutNanos(), this::finish);
+      this.isComplete = isComplete;
+      this.onFinished = onFinished;
+      this.timeout = swim.timers().at(nowNanos + query.timeoutNanos(), now -> finish());
     }
 
-    void onResponse(long nowNanos, QueryResponse response) {
-      boolean ack = (response.flags() & QueryResponse.FLAG_ACK) != 0;
-      if (ack && acknowledged.add(response.from())) {
-        listener.onProgress(nowNanos, QueryProgress.Acknowledged.of(response.from()));
-      } else if (!ack && !responses.containsKey(response.from())) {
-        responses.put(response.from(), response.payload());
-        listener.onProgress(
-            nowNanos, QueryProgress.Responded.of(response.from(), response.payload()));
+    void onResponse(QueryResponse response) {
+      if ((response.flags() & QueryResponse.FLAG_ACK) != 0) {
+        acknowledged.add(response.from());
+        return;
+      }
+      responses.putIfAbsent(response.from(), response.payload());
+      if (isComplete.test(responses.keySet())) {
+        finish();
       }
     }
 
-    void finish(long nowNanos) {
+    private void finish() {
       timeout.cancel();
-      if (running.remove(query.lTime()) != null) {
-        listener.onProgress(nowNanos, QueryProgress.Finished.of(acknowledged, responses));
-      }
-    }
-  }
-
-  /** Finishes a query without waiting for its timeout. */
-  void finish(long nowNanos, QueryMessage query) {
-    Running found = running.get(query.lTime());
-    if (found != null) {
-      found.finish(nowNanos);
+      running.remove(query.lTime());
+      onFinished.accept(QueryResult.of(acknowledged, responses));
     }
   }
 
@@ -195,14 +193,14 @@ final class Queries {
    * Handles a query response. Responses from non-members are dropped, so a query can collect only a
    * bounded number of them.
    */
-  void onResponse(long nowNanos, QueryResponse response) {
+  void onResponse(QueryResponse response) {
     Running found = running.get(response.lTime());
     if (found == null || found.query.id() != response.id()) {
       drops.increment(SerfDrop.UNSOLICITED);
     } else if (directory.get(response.from()) == null) {
       drops.increment(SerfDrop.NON_MEMBER);
     } else {
-      found.onResponse(nowNanos, response);
+      found.onResponse(response);
     }
   }
 
@@ -231,7 +229,7 @@ final class Queries {
       return;
     }
     if ((query.flags() & QueryMessage.FLAG_ACK) != 0) {
-      reply(nowNanos, query, QueryResponse.FLAG_ACK, Bytes.EMPTY);
+      reply(query, QueryResponse.FLAG_ACK, Bytes.EMPTY);
     }
     if (query.name().startsWith(INTERNAL)) {
       handleInternal(nowNanos, query);
@@ -246,7 +244,7 @@ final class Queries {
    */
   private void handleInternal(long nowNanos, QueryMessage query) {
     if (query.name().equals(CONFLICT)) {
-      answerConflict(nowNanos, query);
+      answerConflict(query);
     }
     for (KeyOperation operation : KeyOperation.values()) {
       if (query.name().equals(operation.queryName())) {
@@ -287,12 +285,12 @@ final class Queries {
    * @return false if the query has timed out or already has a response
    * @throws IllegalArgumentException if the response is too large; the caller may respond again
    */
-  boolean respond(long nowNanos, long id, Bytes payload) {
+  boolean respond(long id, Bytes payload) {
     Pending found = pending.get(id);
     if (found == null) {
       return false;
     }
-    reply(nowNanos, found.query, 0, payload);
+    reply(found.query, 0, payload);
     drop(id);
     return true;
   }
@@ -316,7 +314,7 @@ final class Queries {
    * Responds to a name conflict query. The local member abstains if the query is about its own
    * name.
    */
-  private void answerConflict(long nowNanos, QueryMessage query) {
+  private void answerConflict(QueryMessage query) {
     String name = query.payload().utf8();
     if (name.equals(swim.local().name())) {
       return;
@@ -325,7 +323,7 @@ final class Queries {
         Optional.ofNullable(directory.get(name)).map(Queries::describe);
     Bytes payload = SerfCodec.encodeConflictResponse(owner);
     if (fits(query, payload)) {
-      reply(nowNanos, query, 0, payload);
+      reply(query, 0, payload);
     }
   }
 
@@ -357,14 +355,14 @@ final class Queries {
    *
    * @throws IllegalArgumentException if the response is too large; nothing is sent
    */
-  void reply(long nowNanos, QueryMessage query, long flags, Bytes payload) {
+  void reply(QueryMessage query, long flags, Bytes payload) {
     SwimMember local = swim.local();
     QueryResponse response =
         new QueryResponse(query.lTime(), query.id(), local.name(), flags, payload);
     Bytes body = SerfCodec.encode(response);
     RequestRules.requireSize("query response", body, BYTES_MAX);
     if (query.source().equals(local.address())) {
-      onResponse(nowNanos, response);
+      onResponse(response);
     } else if (isMember(query.sourceNode(), query.source())) {
       swim.sendUser(query.source(), body);
       relay(query, body);

@@ -11,8 +11,8 @@ import java.time.Duration;
 
 /**
  * Validates an application's events, queries and responses on the caller's thread. Each method
- * throws {@link IllegalArgumentException} if its input is invalid. The engine checks sizes again,
- * because the Lamport time can add up to 8 bytes.
+ * throws {@link IllegalArgumentException} if its input is invalid. The engine checks the sizes of
+ * queries and responses again, because the Lamport time can add up to 8 bytes.
  */
 public record RequestRules(String nodeName) {
   private static final long FIRST_LTIME = 1;
@@ -26,11 +26,11 @@ public record RequestRules(String nodeName) {
     }
   }
 
-  /** Rejects an oversized user event. */
-  public void requireEvent(String name, Bytes payload) {
+  /** Rejects a user event that could be oversized, depending on the Lamport time that it gets. */
+  public static void requireEvent(String name, Bytes payload) {
     requireSize(
         "user event",
-        SerfCodec.encode(new UserEventMessage(FIRST_LTIME, name, payload, false)),
+        SerfCodec.encode(new UserEventMessage(Long.MAX_VALUE, name, payload, false)),
         UserEvents.BYTES_MAX);
   }
 

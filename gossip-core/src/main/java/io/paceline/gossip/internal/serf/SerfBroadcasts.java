@@ -38,8 +38,13 @@ final class SerfBroadcasts {
     queries.add(null, new UserMessage(body));
   }
 
-  void event(Bytes body) {
-    events.add(null, new UserMessage(body));
+  Broadcast event(Bytes body) {
+    return events.add(null, new UserMessage(body));
+  }
+
+  /** Returns the number of events that this member is gossiping, including those of its peers. */
+  int eventsQueued() {
+    return events.size();
   }
 
   /**

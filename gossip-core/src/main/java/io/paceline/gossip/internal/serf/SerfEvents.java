@@ -1,7 +1,6 @@
 package io.paceline.gossip.internal.serf;
 
-import io.paceline.gossip.cluster.MembershipEvent;
-import io.paceline.gossip.cluster.QueryProgress;
+import io.paceline.gossip.cluster.QueryResult;
 import io.paceline.gossip.cluster.UserEvent;
 
 /**
@@ -10,15 +9,18 @@ import io.paceline.gossip.cluster.UserEvent;
  * the Serf layer.
  */
 public interface SerfEvents {
-  void membership(MembershipEvent event);
+  void membership(SerfMemberEvent event);
 
   void userEvent(UserEvent event);
+
+  /** Reports that the queued user event identified by {@code token} has been sent. */
+  void eventSent(long token);
 
   /** Delivers a query to the application, which may call {@link SerfProtocol#respond}. */
   void query(ReceivedQuery query);
 
-  /** Reports progress on the outgoing query identified by {@code token}. */
-  void queryProgress(long token, QueryProgress progress);
+  /** Reports the result of the outgoing query identified by {@code token}. */
+  void queryFinished(long token, QueryResult result);
 
   /** Called when the leave broadcasts have finished or timed out. */
   void leaveFinished();

@@ -49,7 +49,8 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>{@link MemberStates} tracks member status (alive, leaving, left or failed), and {@link
  *       Intents} handles join and leave intents.
- *   <li>{@link UserEvents} and {@link EventBuffer} deliver and deduplicate user events.
+ *   <li>{@link EventSender} paces outgoing user events. {@link UserEvents} and {@link EventBuffer}
+ *       deliver and deduplicate them.
  *   <li>{@link Queries} handles queries and responses.
  *   <li>{@link Vivaldi} computes network coordinates.
  *   <li>{@link Reconnects} and {@link LeaveSequence} run timer-driven tasks.
@@ -77,6 +78,7 @@ public final class SerfProtocol {
   private final MemberStates states;
   private final Intents intents;
   private final UserEvents userEvents;
+  private final EventSender eventSender;
   private final Queries queries;
 
   private final NetworkCoordinates coordinates;
@@ -129,6 +131,15 @@ public final class SerfProtocol {
     intents = new Intents(localName, directory, states, recent, broadcasts, drops, limit);
 
     userEvents = new UserEvents(broadcasts, swim.timers(), drops, limit, events::userEvent);
+    eventSender =
+        new EventSender(
+            swim,
+            swimConfig.gossip().interval(),
+            directory,
+            userEvents,
+            broadcasts,
+            random,
+            events::eventSent);
     queries =
         new Queries(
             swim,
@@ -192,18 +203,20 @@ public final class SerfProtocol {
   }
 
   /**
-   * Sends an event to all members, including this one.
+   * Queues an event for all members, including this one. {@link SerfEvents#eventSent} is called
+   * when it has been sent. If this method throws, the call has no effect.
    *
-   * @throws IllegalArgumentException if the event is too large, in which case the call has no
-   *     effect
+   * @param token a caller-chosen identifier for this event
+   * @throws IllegalArgumentException if the event is too large
+   * @throws IllegalStateException if too many events are waiting
    */
-  public void fireEvent(long nowNanos, String name, Bytes payload, boolean coalesce) {
-    userEvents.fire(nowNanos, name, payload, coalesce);
+  public void fireEvent(long nowNanos, long token, String name, Bytes payload) {
+    eventSender.fire(nowNanos, token, name, payload);
   }
 
   /**
-   * Sends a query to the cluster, including this member. Results are reported to {@link
-   * SerfEvents#queryProgress}.
+   * Sends a query to the cluster, including this member. The result is reported to {@link
+   * SerfEvents#queryFinished}.
    *
    * @param token a caller-chosen identifier for this query
    * @throws IllegalArgumentException if the request is invalid, in which case the call has no
@@ -211,7 +224,12 @@ public final class SerfProtocol {
    */
   public void ask(long nowNanos, long token, QueryRequest request) {
     RequestRules.requireUnreserved(request.name());
-    queries.ask(nowNanos, request, (now, progress) -> events.queryProgress(token, progress));
+    List<String> named = request.nodeFilter();
+    queries.ask(
+        nowNanos,
+        request,
+        responded -> !named.isEmpty() && responded.containsAll(named),
+        result -> events.queryFinished(token, result));
   }
 
   /**
@@ -220,8 +238,8 @@ public final class SerfProtocol {
    * @return false if the query has timed out or was already answered
    * @throws IllegalArgumentException if the response is too large; the caller may respond again
    */
-  public boolean respond(long nowNanos, long query, Bytes payload) {
-    return queries.respond(nowNanos, query, payload);
+  public boolean respond(long query, Bytes payload) {
+    return queries.respond(query, payload);
   }
 
   /**
@@ -318,7 +336,7 @@ public final class SerfProtocol {
       case JOIN_INTENT -> intents.onJoin(nowNanos, (JoinIntent) message, body);
       case USER_EVENT -> userEvents.onEvent(nowNanos, (UserEventMessage) message, body);
       case QUERY -> queries.onQuery(nowNanos, (QueryMessage) message, body);
-      case QUERY_RESPONSE -> queries.onResponse(nowNanos, (QueryResponse) message);
+      case QUERY_RESPONSE -> queries.onResponse((QueryResponse) message);
       case RELAY -> queries.onRelay((Relay) message);
       case STATE -> drops.increment(SerfDrop.MALFORMED); // only valid in a push/pull
     }

@@ -18,8 +18,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends and receives user events. Each member delivers an event once and rebroadcasts it unchanged.
- * Events are not reordered, so delivery only roughly follows Lamport time order.
+ * Receives user events. Each member delivers an event once and rebroadcasts it unchanged. Events
+ * are not reordered, so delivery only roughly follows Lamport time order.
  */
 final class UserEvents {
 
@@ -73,18 +73,11 @@ final class UserEvents {
     this.clock = new LamportClock(limit);
   }
 
-  /**
-   * Sends an event to all members, including this one.
-   *
-   * @throws IllegalArgumentException if the event is too large, in which case the call has no
-   *     effect
-   */
-  void fire(long nowNanos, String name, Bytes payload, boolean coalesce) {
-    UserEventMessage event = new UserEventMessage(clock.time(), name, payload, coalesce);
-    Bytes body = SerfCodec.encode(event);
-    RequestRules.requireSize("user event", body, BYTES_MAX);
+  /** Gives a local event its Lamport time, delivers it to this member, and returns its encoding. */
+  Bytes originate(long nowNanos, String name, Bytes payload) {
+    UserEventMessage event = new UserEventMessage(clock.time(), name, payload, false);
     handleUserEvent(nowNanos, event);
-    broadcasts.event(body);
+    return SerfCodec.encode(event);
   }
 
   /** Handles a gossiped event, rebroadcasting it if it is new. */

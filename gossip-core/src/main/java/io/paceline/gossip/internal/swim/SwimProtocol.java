@@ -322,16 +322,20 @@ public final class SwimProtocol implements SwimView {
   }
 
   /**
-   * Sends an upper-layer message over a stream and reads the response. The callback receives the
-   * response body and the current time; the body is empty if the stream closes without a response.
+   * Sends an upper-layer message over a stream and reads the response. Exactly one of the callbacks
+   * is invoked, with the current time as its second argument.
    */
-  public void exchangeUser(PeerAddress to, Bytes body, ObjLongConsumer<Bytes> response) {
+  public void requestUser(
+      PeerAddress to,
+      Bytes body,
+      ObjLongConsumer<Bytes> onResponse,
+      ObjLongConsumer<StreamFailure> onFailure) {
     streams.request(
         to,
         new UserMessage(body),
         UserMessage.class,
-        (user, now) -> response.accept(user.body(), now),
-        (failure, now) -> response.accept(Bytes.EMPTY, now));
+        (user, now) -> onResponse.accept(user.body(), now),
+        onFailure);
   }
 
   /**

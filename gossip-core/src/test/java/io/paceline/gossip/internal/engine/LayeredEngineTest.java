@@ -118,7 +118,7 @@ class LayeredEngineTest {
   @Test
   void a_user_event_is_delivered_once_to_every_member() {
     awaitCluster();
-    a.command(new Command.FireEvent("deploy", Bytes.utf8("7"), false));
+    a.command(new Command.FireEvent(0, "deploy", Bytes.utf8("7")));
     net.until(() -> events(c) == 1 && events(b) == 1 && events(a) == 1, 5);
   }
 

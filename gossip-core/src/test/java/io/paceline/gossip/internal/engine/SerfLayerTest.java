@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.paceline.catalog.Bytes;
 import io.paceline.gossip.cluster.KeyringReport;
 import io.paceline.gossip.cluster.MemberStatus;
-import io.paceline.gossip.cluster.QueryProgress.Finished;
 import io.paceline.gossip.cluster.QueryRequest;
+import io.paceline.gossip.cluster.QueryResult;
 import io.paceline.gossip.internal.engine.EngineEvent.KeysOperated;
-import io.paceline.gossip.internal.engine.EngineEvent.QueryProgressed;
+import io.paceline.gossip.internal.engine.EngineEvent.QueryFinished;
 import io.paceline.gossip.internal.engine.EngineEvent.QueryReceived;
 import io.paceline.gossip.internal.engine.EngineEvent.UserEventReceived;
 import io.paceline.gossip.internal.serf.KeyOperation;
@@ -34,7 +34,7 @@ class SerfLayerTest {
     net.until(() -> all.stream().allMatch(n -> n.engine.members().size() == 3), 5);
   }
 
-  private Finished ask(QueryRequest request) {
+  private QueryResult ask(QueryRequest request) {
     a.command(new Command.Ask(1, request));
     net.until(
         () -> {
@@ -45,12 +45,10 @@ class SerfLayerTest {
     return finished().orElseThrow();
   }
 
-  private Optional<Finished> finished() {
+  private Optional<QueryResult> finished() {
     return a.emitted.stream()
-        .filter(QueryProgressed.class::isInstance)
-        .map(event -> ((QueryProgressed) event).progress())
-        .filter(Finished.class::isInstance)
-        .map(Finished.class::cast)
+        .filter(QueryFinished.class::isInstance)
+        .map(event -> ((QueryFinished) event).result())
         .findFirst();
   }
 
@@ -67,7 +65,7 @@ class SerfLayerTest {
 
   @Test
   void a_query_is_acknowledged_and_answered_by_every_member() {
-    Finished result = ask(QueryRequest.builder("who").payload(QUESTION).build());
+    QueryResult result = ask(QueryRequest.builder("who").payload(QUESTION).build());
     assertThat(result.acknowledged()).containsExactlyInAnyOrder("a", "b", "c");
     assertThat(result.responses())
         .containsOnly(
@@ -78,7 +76,7 @@ class SerfLayerTest {
 
   @Test
   void a_query_reaches_only_members_that_match_its_filters() {
-    Finished result =
+    QueryResult result =
         ask(QueryRequest.builder("who").payload(QUESTION).filterTag("role", "^[bc]$").build());
     assertThat(result.acknowledged()).containsExactlyInAnyOrder("b", "c");
     assertThat(result.responses()).containsOnlyKeys("b", "c");
@@ -86,10 +84,10 @@ class SerfLayerTest {
 
   @Test
   void responses_that_also_come_by_relays_count_once() {
-    Finished result = ask(QueryRequest.builder("who").payload(QUESTION).relayFactor(2).build());
+    QueryResult result = ask(QueryRequest.builder("who").payload(QUESTION).relayFactor(2).build());
     assertThat(result.acknowledged()).hasSize(3);
     assertThat(result.responses()).hasSize(3);
-    assertThat(a.emitted.stream().filter(QueryProgressed.class::isInstance)).hasSize(7);
+    assertThat(a.emitted.stream().filter(QueryFinished.class::isInstance)).hasSize(1);
   }
 
   @Test
@@ -137,13 +135,13 @@ class SerfLayerTest {
 
   @Test
   void events_from_before_its_join_are_not_delivered_to_a_new_member() {
-    a.command(new Command.FireEvent("before", Bytes.EMPTY, false));
+    a.command(new Command.FireEvent(0, "before", Bytes.EMPTY));
     // Wait until b has received the event too. Otherwise b would fire its own event with the same
     // Lamport time.
     net.until(() -> all.stream().allMatch(n -> eventsOf(n).contains("before")), 5);
     EngineNet.Node late = net.start("late", "a");
     net.until(() -> late.engine.members().size() == 4, 5);
-    b.command(new Command.FireEvent("after", Bytes.EMPTY, false));
+    b.command(new Command.FireEvent(0, "after", Bytes.EMPTY));
     net.until(() -> eventsOf(late).contains("after"), 5);
     assertThat(eventsOf(late)).containsExactly("after");
   }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.gossip.cluster.MemberStatus;
-import io.paceline.gossip.cluster.MembershipEvent;
+import io.paceline.gossip.internal.serf.SerfMemberEvent;
 import io.paceline.gossip.internal.wire.Keyring;
 import io.paceline.gossip.internal.wire.WireOptions;
 import io.paceline.testing.Promise;
@@ -157,7 +157,7 @@ final class WireTransitionTest {
   private void pass(int seconds) {
     for (int second = 0; second < seconds; second++) {
       for (EngineNet.Node node : nodes.values()) {
-        node.command(new Command.FireEvent(node.name, key(64, second), false));
+        node.command(new Command.FireEvent(0, node.name, key(64, second)));
         node.command(new Command.SetTags(Map.of("second", String.valueOf(second))));
       }
       net.run(1);
@@ -178,7 +178,7 @@ final class WireTransitionTest {
    */
   private boolean isSuspicion(EngineEvent emitted) {
     return emitted instanceof EngineEvent.Membership membership
-        && membership.event() instanceof MembershipEvent.SuspicionChanged suspicion
+        && membership.event() instanceof SerfMemberEvent.SuspicionChanged suspicion
         && suspicion.member().suspect();
   }
 }

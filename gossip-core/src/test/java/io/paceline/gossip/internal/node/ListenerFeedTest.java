@@ -2,18 +2,14 @@ package io.paceline.gossip.internal.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.catalog.Bytes;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
-import io.paceline.gossip.cluster.MembershipEvent;
-import io.paceline.gossip.cluster.MembershipEvent.Failed;
-import io.paceline.gossip.cluster.MembershipEvent.Joined;
-import io.paceline.gossip.cluster.MembershipEvent.Updated;
-import io.paceline.gossip.cluster.MembershipListener;
-import io.paceline.gossip.cluster.UserEvent;
 import io.paceline.gossip.internal.message.PeerAddress;
 import io.paceline.gossip.internal.message.Versions;
 import io.paceline.gossip.internal.serf.Members;
+import io.paceline.gossip.internal.serf.SerfMemberEvent.Failed;
+import io.paceline.gossip.internal.serf.SerfMemberEvent.Joined;
+import io.paceline.gossip.internal.serf.SerfMemberEvent.Updated;
 import java.net.InetAddress;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -28,19 +24,7 @@ import org.junit.jupiter.api.Test;
 final class ListenerFeedTest {
   private final Deque<Runnable> tasks = new ArrayDeque<>();
   private final List<Object> received = new ArrayList<>();
-  private final ListenerFeed feed = new ListenerFeed(new Recorder(), tasks::add, closed -> {});
-
-  private final class Recorder implements MembershipListener {
-    @Override
-    public void onMembership(MembershipEvent event) {
-      received.add(event);
-    }
-
-    @Override
-    public void onUserEvent(UserEvent event) {
-      received.add(event);
-    }
-  }
+  private final ListenerFeed feed = new ListenerFeed(received::add, tasks::add, closed -> {});
 
   private static Member member(String name, long incarnation) {
     return Members.of(
@@ -97,20 +81,6 @@ final class ListenerFeedTest {
   }
 
   @Test
-  void of_too_many_user_events_the_newest_are_kept() {
-    int count = 10 * ListenerFeed.EVENTS_MAX;
-    for (int i = 1; i <= count; i++) {
-      feed.offer(UserEvent.of(i, "tick", Bytes.EMPTY, false));
-    }
-
-    runAll();
-
-    assertThat(received).hasSizeBetween(ListenerFeed.USER_EVENTS_MAX, ListenerFeed.EVENTS_MAX);
-    assertThat(received.get(received.size() - 1))
-        .isEqualTo(UserEvent.of(count, "tick", Bytes.EMPTY, false));
-  }
-
-  @Test
   void a_closed_feed_delivers_no_events() {
     feed.offer(Joined.of(member("b", 1)));
     feed.close();
@@ -131,7 +101,7 @@ final class ListenerFeedTest {
           }
           task.run();
         };
-    ListenerFeed retried = new ListenerFeed(new Recorder(), executor, closed -> {});
+    ListenerFeed retried = new ListenerFeed(received::add, executor, closed -> {});
 
     retried.offer(Joined.of(member("b", 1)));
     retried.offer(Failed.of(member("b", 1)));

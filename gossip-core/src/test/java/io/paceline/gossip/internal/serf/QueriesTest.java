@@ -4,10 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.gossip.cluster.QueryProgress.Acknowledged;
-import io.paceline.gossip.cluster.QueryProgress.Finished;
-import io.paceline.gossip.cluster.QueryProgress.Responded;
 import io.paceline.gossip.cluster.QueryRequest;
+import io.paceline.gossip.cluster.QueryResult;
 import io.paceline.gossip.internal.message.PeerAddress;
 import io.paceline.gossip.internal.message.QueryFilter;
 import io.paceline.gossip.internal.message.SerfMessage.QueryMessage;
@@ -15,7 +13,7 @@ import io.paceline.gossip.internal.message.SerfMessage.QueryResponse;
 import io.paceline.gossip.internal.message.SerfMessage.Relay;
 import io.paceline.gossip.internal.message.SwimState;
 import io.paceline.gossip.internal.message.Versions;
-import io.paceline.gossip.internal.serf.RecordingSerfEvents.Progress;
+import io.paceline.gossip.internal.serf.RecordingSerfEvents.Finished;
 import io.paceline.gossip.internal.wire.SerfCodec;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -63,7 +61,7 @@ class QueriesTest {
     long deadline = a.nowNanos + asked.timeout.toNanos();
     assertThat(a.events.queries)
         .containsExactly(new ReceivedQuery(0, "load", QUESTION, "b", deadline));
-    assertThat(a.serf.respond(a.nowNanos, 0, ANSWER)).isTrue();
+    assertThat(a.serf.respond(0, ANSWER)).isTrue();
     assertThat(a.sentTo(TestSerf.B)).containsExactly(response(asked.message(), "a", false));
   }
 
@@ -117,10 +115,10 @@ class QueriesTest {
     a.receive(asked.message());
     asked.lTime = 6;
     a.receive(asked.message());
-    assertThat(a.serf.respond(a.nowNanos, 0, ANSWER)).isTrue();
-    assertThat(a.serf.respond(a.nowNanos, 0, ANSWER)).isFalse();
+    assertThat(a.serf.respond(0, ANSWER)).isTrue();
+    assertThat(a.serf.respond(0, ANSWER)).isFalse();
     a.pass(Duration.ofSeconds(3));
-    assertThat(a.serf.respond(a.nowNanos, 1, ANSWER)).isFalse();
+    assertThat(a.serf.respond(1, ANSWER)).isFalse();
     assertThat(a.swim.sent).hasSize(1);
   }
 
@@ -128,11 +126,11 @@ class QueriesTest {
   void an_oversized_response_is_rejected_and_may_be_retried() {
     a.receive(asked.message());
     Bytes large = Bytes.wrap(new byte[1024]);
-    assertThatThrownBy(() -> a.serf.respond(a.nowNanos, 0, large))
+    assertThatThrownBy(() -> a.serf.respond(0, large))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("at most 1024");
     assertThat(a.swim.sent).isEmpty();
-    assertThat(a.serf.respond(a.nowNanos, 0, ANSWER)).isTrue();
+    assertThat(a.serf.respond(0, ANSWER)).isTrue();
   }
 
   @Test
@@ -140,7 +138,7 @@ class QueriesTest {
     asked.source = TestSerf.address("x");
     asked.flags = QueryMessage.FLAG_ACK;
     a.receive(asked.message());
-    a.serf.respond(a.nowNanos, 0, ANSWER);
+    a.serf.respond(0, ANSWER);
     assertThat(a.swim.sent).isEmpty();
     assertThat(a.serf.drops().count(SerfDrop.NON_MEMBER)).isEqualTo(2);
   }
@@ -151,8 +149,8 @@ class QueriesTest {
       asked.lTime = 5L + i;
       a.receive(asked.message());
     }
-    assertThat(a.serf.respond(a.nowNanos, 0, ANSWER)).as("the oldest gave way").isFalse();
-    assertThat(a.serf.respond(a.nowNanos, 1, ANSWER)).isTrue();
+    assertThat(a.serf.respond(0, ANSWER)).as("the oldest gave way").isFalse();
+    assertThat(a.serf.respond(1, ANSWER)).isTrue();
   }
 
   @Test
@@ -244,12 +242,12 @@ class QueriesTest {
       // Grow the cluster to ten members.
       a.up(String.valueOf(name));
     }
-    a.events.progress.clear();
+    a.events.finished.clear();
     a.serf.ask(a.nowNanos, 43, request("load"));
     a.pass(Duration.ofMillis(3200));
-    assertThat(a.events.progress).extracting(Progress::token).containsExactly(42L);
+    assertThat(a.events.finished).extracting(Finished::token).containsExactly(42L);
     a.pass(Duration.ofMillis(3200));
-    assertThat(a.events.progress).extracting(Progress::token).containsExactly(42L, 43L);
+    assertThat(a.events.finished).extracting(Finished::token).containsExactly(42L, 43L);
   }
 
   @Test
@@ -264,12 +262,23 @@ class QueriesTest {
     Map<String, Bytes> answers = new LinkedHashMap<>();
     answers.put("b", ANSWER);
     answers.put("c", ANSWER);
-    assertThat(a.events.progress)
+    assertThat(a.events.finished)
+        .containsExactly(new Finished(42, QueryResult.of(Set.of("b"), answers)));
+  }
+
+  @Test
+  void a_query_to_named_members_ends_when_all_of_them_have_responded() {
+    QueryMessage query = ask(QueryRequest.builder("load").filterNodes("b", "c", "b").build());
+    a.receive(response(query, "b", false));
+    a.receive(response(query, "c", true));
+    assertThat(a.events.finished).isEmpty();
+
+    a.receive(response(query, "c", false));
+    assertThat(a.events.finished)
         .containsExactly(
-            new Progress(42, Acknowledged.of("b")),
-            new Progress(42, Responded.of("b", ANSWER)),
-            new Progress(42, Responded.of("c", ANSWER)),
-            new Progress(42, Finished.of(Set.of("b"), answers)));
+            new Finished(42, QueryResult.of(Set.of("c"), Map.of("b", ANSWER, "c", ANSWER))));
+    a.pass(Duration.ofSeconds(4));
+    assertThat(a.events.finished).hasSize(1);
   }
 
   @Test
@@ -280,10 +289,10 @@ class QueriesTest {
     long deadline = a.nowNanos + patience.toNanos();
     assertThat(a.events.queries)
         .containsExactly(new ReceivedQuery(0, "load", QUESTION, "a", deadline));
-    a.serf.respond(a.nowNanos, 0, ANSWER);
-    assertThat(a.events.progress)
-        .containsExactly(
-            new Progress(42, Acknowledged.of("a")), new Progress(42, Responded.of("a", ANSWER)));
+    a.serf.respond(0, ANSWER);
+    a.pass(patience);
+    assertThat(a.events.finished)
+        .containsExactly(new Finished(42, QueryResult.of(Set.of("a"), Map.of("a", ANSWER))));
     assertThat(a.swim.sent).isEmpty();
   }
 
@@ -303,15 +312,17 @@ class QueriesTest {
     a.pass(Duration.ofSeconds(4));
     a.receive(response(query, "b", false));
     assertThat(a.serf.drops().count(SerfDrop.UNSOLICITED)).isEqualTo(3);
-    assertThat(a.events.progress)
-        .containsExactly(new Progress(42, Finished.of(new LinkedHashSet<>(), Map.of())));
+    assertThat(a.events.finished)
+        .containsExactly(new Finished(42, QueryResult.of(new LinkedHashSet<>(), Map.of())));
   }
 
   @Test
   void a_response_from_an_unknown_member_is_ignored() {
     QueryMessage query = ask(request("load"));
     a.receive(response(query, "x", false));
-    assertThat(a.events.progress).isEmpty();
+    a.pass(Duration.ofSeconds(4));
+    assertThat(a.events.finished)
+        .containsExactly(new Finished(42, QueryResult.of(Set.of(), Map.of())));
     assertThat(a.serf.drops().count(SerfDrop.NON_MEMBER)).isEqualTo(1);
   }
 

@@ -1,23 +1,23 @@
 package io.paceline.gossip.internal.serf;
 
-import io.paceline.gossip.cluster.MembershipEvent;
-import io.paceline.gossip.cluster.QueryProgress;
+import io.paceline.gossip.cluster.QueryResult;
 import io.paceline.gossip.cluster.UserEvent;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Records the events that the Serf layer emits. */
 final class RecordingSerfEvents implements SerfEvents {
-  record Progress(long token, QueryProgress progress) {}
+  record Finished(long token, QueryResult result) {}
 
-  final List<MembershipEvent> membership = new ArrayList<>();
+  final List<SerfMemberEvent> membership = new ArrayList<>();
   final List<UserEvent> userEvents = new ArrayList<>();
   final List<ReceivedQuery> queries = new ArrayList<>();
-  final List<Progress> progress = new ArrayList<>();
+  final List<Finished> finished = new ArrayList<>();
+  final List<Long> eventsSent = new ArrayList<>();
   int leavesFinished;
 
   @Override
-  public void membership(MembershipEvent event) {
+  public void membership(SerfMemberEvent event) {
     membership.add(event);
   }
 
@@ -32,8 +32,13 @@ final class RecordingSerfEvents implements SerfEvents {
   }
 
   @Override
-  public void queryProgress(long token, QueryProgress step) {
-    progress.add(new Progress(token, step));
+  public void queryFinished(long token, QueryResult result) {
+    finished.add(new Finished(token, result));
+  }
+
+  @Override
+  public void eventSent(long token) {
+    eventsSent.add(token);
   }
 
   @Override

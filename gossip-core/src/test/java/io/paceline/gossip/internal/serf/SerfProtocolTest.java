@@ -54,7 +54,7 @@ class SerfProtocolTest {
       a.receive(Bytes.wrap(body));
       a.serf.mergeState(a.nowNanos, Bytes.wrap(body), random.nextBoolean());
     }
-    a.serf.fireEvent(a.nowNanos, "deploy", Bytes.EMPTY, false);
+    a.serf.fireEvent(a.nowNanos, 0, "deploy", Bytes.EMPTY);
     a.pass(Duration.ofMinutes(10));
     assertThat(a.events.userEventNames()).as("seed %d", seed).contains("deploy");
   }

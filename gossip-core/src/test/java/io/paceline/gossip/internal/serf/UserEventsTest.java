@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 class UserEventsTest {
   private static final Bytes PAYLOAD = Bytes.utf8("v2");
 
-  private final TestSerf a = new TestSerf();
+  private final TestSerf a = new TestSerf().knows("b");
 
   private static UserEventMessage event(long lTime, String name) {
     return new UserEventMessage(lTime, name, PAYLOAD, false);
@@ -28,7 +28,7 @@ class UserEventsTest {
 
   @Test
   void an_event_that_is_fired_is_delivered_here_and_spread() {
-    a.serf.fireEvent(a.nowNanos, "deploy", PAYLOAD, false);
+    a.serf.fireEvent(a.nowNanos, 0, "deploy", PAYLOAD);
     assertThat(a.events.userEvents).containsExactly(UserEvent.of(1, "deploy", PAYLOAD, false));
     assertThat(a.spread()).containsExactly(event(1, "deploy"));
     assertThat(a.localState().eventLTime()).isEqualTo(2);
@@ -73,7 +73,7 @@ class UserEventsTest {
   @Test
   void an_event_that_is_too_large_is_rejected_where_it_is_fired() {
     Bytes large = Bytes.wrap(new byte[500]);
-    assertThatThrownBy(() -> a.serf.fireEvent(a.nowNanos, "deploy", large, false))
+    assertThatThrownBy(() -> a.serf.fireEvent(a.nowNanos, 0, "deploy", large))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("at most 512");
     assertThat(a.events.userEvents).isEmpty();

@@ -4,8 +4,8 @@ import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.internal.front.CatalogFront;
-import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.Member;
+import io.paceline.gossip.internal.embedded.DefaultGossipNode;
 import io.paceline.http.internal.access.Permission;
 import io.paceline.http.internal.routing.HttpCall;
 import io.paceline.http.internal.routing.HttpProblem;
@@ -37,20 +37,21 @@ public final class ChangesApi {
   // Keys are compared by identity.
   private final Map<HttpStream, ChangeFeed> feeds = new ConcurrentHashMap<>();
 
-  public ChangesApi(GossipNode node, CatalogFront services, Executor executor) {
+  public ChangesApi(DefaultGossipNode node, CatalogFront services, Executor executor) {
     History history = new History(this::onChange);
     this.source = new NodeSource(node, services, history);
     this.services = services;
     this.executor = executor;
-    node.listen(history, executor);
+    node.onSerfMembership(history::onMembership, executor);
+    node.onEvent(history::onUserEvent);
     services.watchLoaded(snapshot -> onChange(), executor);
   }
 
-  private record NodeSource(GossipNode node, ServiceCatalog services, History history)
+  private record NodeSource(DefaultGossipNode node, ServiceCatalog services, History history)
       implements ChangeFeed.Source {
     @Override
     public List<Member> members() {
-      return node.members();
+      return node.serfMembers();
     }
 
     @Override

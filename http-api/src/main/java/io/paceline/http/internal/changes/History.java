@@ -1,10 +1,9 @@
 package io.paceline.http.internal.changes;
 
 import io.paceline.gossip.cluster.Member;
-import io.paceline.gossip.cluster.MembershipEvent;
-import io.paceline.gossip.cluster.MembershipListener;
 import io.paceline.gossip.cluster.UserEvent;
 import io.paceline.gossip.internal.message.PeerAddress;
+import io.paceline.gossip.internal.serf.SerfMemberEvent;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
@@ -16,7 +15,7 @@ import java.util.List;
  * Keeps the most recent member events and user events, up to {@value #KEPT_MAX} of each. They are
  * stored separately so that one kind cannot evict the other. Thread-safe.
  */
-public final class History implements MembershipListener {
+public final class History {
   static final int KEPT_MAX = 256;
 
   /**
@@ -41,15 +40,13 @@ public final class History implements MembershipListener {
     this.onAdded = onAdded;
   }
 
-  @Override
-  public void onMembership(MembershipEvent event) {
+  void onMembership(SerfMemberEvent event) {
     Member member = event.member();
     add(ofMembers, word(event), member.name(), PeerAddress.of(member.address()).toString());
     onAdded.run();
   }
 
-  @Override
-  public void onUserEvent(UserEvent event) {
+  void onUserEvent(UserEvent event) {
     String payload = Base64.getEncoder().encodeToString(event.payload().toByteArray());
     add(events, "user-event", event.name(), payload);
     onAdded.run();
@@ -78,19 +75,19 @@ public final class History implements MembershipListener {
   }
 
   /** Returns the Serf name for the event, or a Paceline-specific name if Serf has no equivalent. */
-  public static String word(MembershipEvent event) {
-    if (event instanceof MembershipEvent.Joined) {
+  public static String word(SerfMemberEvent event) {
+    if (event instanceof SerfMemberEvent.Joined) {
       return "member-join";
-    } else if (event instanceof MembershipEvent.Updated) {
+    } else if (event instanceof SerfMemberEvent.Updated) {
       return "member-update";
-    } else if (event instanceof MembershipEvent.SuspicionChanged changed) {
+    } else if (event instanceof SerfMemberEvent.SuspicionChanged changed) {
       if (changed.member().crashed()) {
         return "member-crashed";
       }
       return changed.member().suspect() ? "member-suspect" : "member-cleared";
-    } else if (event instanceof MembershipEvent.Failed) {
+    } else if (event instanceof SerfMemberEvent.Failed) {
       return "member-failed";
-    } else if (event instanceof MembershipEvent.Left) {
+    } else if (event instanceof SerfMemberEvent.Left) {
       return "member-leave";
     }
     return "member-reap";

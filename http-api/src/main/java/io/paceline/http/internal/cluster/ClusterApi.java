@@ -3,8 +3,8 @@ package io.paceline.http.internal.cluster;
 import io.paceline.consul.internal.json.ConsulJson;
 import io.paceline.consul.internal.json.GoDuration;
 import io.paceline.consul.internal.json.Ignored;
-import io.paceline.gossip.cluster.QueryProgress.Finished;
 import io.paceline.gossip.cluster.QueryRequest;
+import io.paceline.gossip.cluster.QueryResult;
 import io.paceline.gossip.internal.embedded.DefaultGossipNode;
 import io.paceline.gossip.internal.swim.SuspicionEvent;
 import io.paceline.http.internal.access.Permission;
@@ -47,7 +47,7 @@ public final class ClusterApi {
   }
 
   private CompletionStage<HttpReply> forceLeave(HttpCall call) {
-    if (node.member(call.rest()).isEmpty()) { // same status code and message as Consul
+    if (node.serfMember(call.rest()).isEmpty()) { // same status code and message as Consul
       throw new HttpProblem(500, "agent: No node found with name '" + call.rest() + "'");
     }
     return node.forceLeave(call.rest(), call.has("prune")).thenApply(left -> HttpReply.empty());
@@ -59,7 +59,7 @@ public final class ClusterApi {
    */
   private CompletionStage<HttpReply> members(HttpCall call) {
     return CompletableFuture.completedStage(
-        HttpReply.json(call, node.members().stream().map(MemberJson::of).toList()));
+        HttpReply.json(call, node.serfMembers().stream().map(MemberJson::of).toList()));
   }
 
   /** Returns a member's suspicion history, even if the member has been reaped. */
@@ -138,7 +138,7 @@ public final class ClusterApi {
   }
 
   private record Answers(Collection<String> acks, List<Answer> responses) {
-    static Answers of(Finished done) {
+    static Answers of(QueryResult done) {
       List<Answer> responses = new ArrayList<>();
       done.responses()
           .forEach(
@@ -183,7 +183,7 @@ public final class ClusterApi {
   }
 
   private void requireMember(String name) {
-    if (node.member(name).isEmpty()) {
+    if (node.serfMember(name).isEmpty()) {
       throw new HttpProblem(404, "no member is named \"" + name + "\"");
     }
   }

@@ -3,8 +3,8 @@ package io.paceline.http.internal.cluster;
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.HostAndPort;
 import io.paceline.consul.internal.proxy.AclPermission;
-import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.Member;
+import io.paceline.gossip.internal.embedded.DefaultGossipNode;
 import io.paceline.gossip.internal.message.PeerAddress;
 import io.paceline.http.internal.access.Permission;
 import io.paceline.http.internal.filter.ConsulFilters;
@@ -22,10 +22,10 @@ import java.util.function.Predicate;
 /** Serves Consul's member list, status and join endpoints. */
 public final class MembersApi {
   private final LocalAgent agent;
-  private final GossipNode node;
+  private final DefaultGossipNode node;
   private final ConsulMemberView view;
 
-  public MembersApi(LocalAgent agent, GossipNode node, ConsulMemberView view) {
+  public MembersApi(LocalAgent agent, DefaultGossipNode node, ConsulMemberView view) {
     this.agent = agent;
     this.node = node;
     this.view = view;
@@ -54,7 +54,7 @@ public final class MembersApi {
   private CompletionStage<HttpReply> members(HttpCall call) {
     Predicate<MemberJson> filter = ConsulFilters.of(call, MemberJson.FILTER);
     return call.replyWithReadable(
-        call.has("wan") ? List.<Member>of() : List.copyOf(node.members()),
+        call.has("wan") ? List.<Member>of() : List.copyOf(node.serfMembers()),
         member -> AclPermission.readNode(member.name()),
         readable -> readable.map(view::show).filter(filter).toList());
   }
@@ -85,7 +85,7 @@ public final class MembersApi {
     return HttpReply.json(call, leader(agent, node));
   }
 
-  static String leader(LocalAgent agent, GossipNode node) {
+  static String leader(LocalAgent agent, DefaultGossipNode node) {
     Freshness sources = agent.catalog().sourceFreshness();
     // When backed by Consul, report a leader even if the catalog is partial. Only gossip data can
     // be partial, and it has no bearing on whether Consul has a leader.
@@ -98,7 +98,7 @@ public final class MembersApi {
     Datacenters.requireKnown(call, agent);
     return HttpReply.json(
         call,
-        node.members().stream()
+        node.serfMembers().stream()
             .filter(member -> member.status().isUp())
             .map(MembersApi::address)
             .toList());

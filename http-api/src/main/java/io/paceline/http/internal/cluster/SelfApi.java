@@ -3,9 +3,9 @@ package io.paceline.http.internal.cluster;
 import com.google.gson.annotations.SerializedName;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.consul.internal.json.RawJson;
-import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
+import io.paceline.gossip.internal.embedded.DefaultGossipNode;
 import io.paceline.gossip.internal.message.PeerAddress;
 import io.paceline.http.internal.access.Permission;
 import io.paceline.http.internal.local.LocalAgent;
@@ -30,14 +30,14 @@ public final class SelfApi {
   private static final int PORT_DISABLED = -1;
 
   private final LocalAgent agent;
-  private final GossipNode node;
+  private final DefaultGossipNode node;
   private final ConsulMemberView view;
   private final String pacelineVersion;
   private final InetAddress clientAddress;
 
   public SelfApi(
       LocalAgent agent,
-      GossipNode node,
+      DefaultGossipNode node,
       ConsulMemberView view,
       String pacelineVersion,
       InetAddress clientAddress) {
@@ -105,7 +105,7 @@ public final class SelfApi {
       boolean enableDebug) {}
 
   private HttpReply self(HttpCall call) {
-    Member self = node.localMember();
+    Member self = node.localSerfMember();
     MemberJson member = view.show(self);
     Config config =
         new Config(
@@ -137,7 +137,7 @@ public final class SelfApi {
 
   /** Returns the statistics for {@code consul info}. As in Consul, all values are strings. */
   private Map<String, Map<String, String>> stats() {
-    List<Member> members = node.members();
+    List<Member> members = node.serfMembers();
     Map<String, Map<String, String>> stats = new TreeMap<>();
     stats.put(
         "agent",

@@ -36,7 +36,7 @@ public final class EventApi {
     this.node = node;
     this.blocking = blocking;
     this.log = new EventLog(topic -> topic.isFor(agent), blocking::onChange);
-    node.listen(log);
+    node.onEvent(log::onUserEvent);
   }
 
   public void addTo(Router.Builder routes) {
@@ -58,7 +58,7 @@ public final class EventApi {
     // Fire the event inside the future chain, so that the delivery future is canceled even if
     // fireEvent throws.
     return CompletableFuture.completedFuture(name)
-        .thenCompose(named -> node.fireEvent(named, call.body().toByteArray(), false))
+        .thenCompose(named -> node.fireEvent(named, call.body()))
         .thenCompose(fired -> delivered.orTimeout(DELIVERY_SECONDS_MAX, TimeUnit.SECONDS))
         .whenComplete((entry, failure) -> delivered.cancel(false))
         .thenApply(entry -> HttpReply.json(call, Event.of(entry)));

@@ -1,8 +1,6 @@
 package io.paceline.http.internal.events;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.gossip.cluster.MembershipEvent;
-import io.paceline.gossip.cluster.MembershipListener;
 import io.paceline.gossip.cluster.UserEvent;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -16,7 +14,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 
 /** The last {@value #EVENTS_MAX} user events, oldest first. Thread-safe. */
-final class EventLog implements MembershipListener {
+final class EventLog {
   static final int EVENTS_MAX = 256; // as in Consul
 
   private final Deque<Entry> entries = new ArrayDeque<>(); // guarded by this
@@ -55,11 +53,7 @@ final class EventLog implements MembershipListener {
     }
   }
 
-  @Override
-  public void onMembership(MembershipEvent event) {}
-
-  @Override
-  public void onUserEvent(UserEvent event) {
+  void onUserEvent(UserEvent event) {
     Entry entry = Entry.of(event);
     if (listed.test(entry.topic())) {
       add(entry);

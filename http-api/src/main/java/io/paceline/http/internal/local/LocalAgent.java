@@ -6,8 +6,8 @@ import io.paceline.catalog.internal.front.CatalogFront;
 import io.paceline.catalog.internal.registry.ManagedRegistry;
 import io.paceline.catalog.internal.source.RoundTrips;
 import io.paceline.common.internal.concurrent.SharedThreads;
-import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.Member;
+import io.paceline.gossip.internal.embedded.DefaultGossipNode;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -28,7 +28,7 @@ public record LocalAgent(
     String datacenter,
     CatalogFront services,
     ManagedRegistry registry,
-    Optional<? extends GossipNode> gossip,
+    Optional<DefaultGossipNode> gossip,
     Function<String, RoundTrips> roundTripsFrom,
     PoolDatacenters poolDatacenters) {
 
@@ -39,7 +39,7 @@ public record LocalAgent(
 
   /** Returns the members sorted by name, or an empty list if gossip is disabled. */
   public List<Member> members() {
-    return gossip.isPresent() ? gossip.get().members() : List.of();
+    return gossip.isPresent() ? gossip.get().serfMembers() : List.of();
   }
 
   /** Runs the listener whenever the catalog or this node's registrations change. */

@@ -169,7 +169,7 @@ class AgentRegistrationTest {
         agent.registry().registrations(),
         agent.registry().nodeChecks(),
         agent.node.catalog().snapshot().version(),
-        agent.node.localMember());
+        agent.node.localSerfMember());
   }
 
   private void rejected(String path, String body, String reason) {

@@ -12,10 +12,10 @@ import io.paceline.catalog.internal.snapshot.Cause;
 import io.paceline.catalog.internal.snapshot.SnapshotBuilder;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
-import io.paceline.gossip.cluster.MembershipEvent;
 import io.paceline.gossip.internal.message.PeerAddress;
 import io.paceline.gossip.internal.message.Versions;
 import io.paceline.gossip.internal.serf.Members;
+import io.paceline.gossip.internal.serf.SerfMemberEvent;
 import io.paceline.http.internal.changes.ChangeFeed.Topic;
 import io.paceline.http.internal.routing.HttpStream;
 import io.paceline.http.internal.routing.StreamedChunks;
@@ -60,7 +60,7 @@ class ChangeFeedTest implements ChangeFeed.Source {
 
     put("web", "w2", 81);
     members = List.of(member("a", MemberStatus.FAILED), member("b", MemberStatus.ALIVE));
-    history.onMembership(MembershipEvent.Failed.of(members.get(0)));
+    history.onMembership(SerfMemberEvent.Failed.of(members.get(0)));
     assertThat(changes(feed))
         .containsExactly("member a", "member b", "service w2", "happened member-failed a");
 
@@ -91,7 +91,7 @@ class ChangeFeedTest implements ChangeFeed.Source {
   void one_service_and_topics_are_chosen() {
     put("web", "w1", 80);
     put("api", "a1", 80);
-    history.onMembership(MembershipEvent.Joined.of(members.get(0)));
+    history.onMembership(SerfMemberEvent.Joined.of(members.get(0)));
     assertThat(changes(new ChangeFeed(this, EnumSet.of(Topic.SERVICES), "WEB", stream)))
         .containsExactly("service w1", "ready");
     assertThat(changes(new ChangeFeed(this, EnumSet.of(Topic.HISTORY), "", stream)))
@@ -103,7 +103,7 @@ class ChangeFeedTest implements ChangeFeed.Source {
   @Test
   void history_keeps_a_bounded_number() {
     for (int i = 0; i < 2 * History.KEPT_MAX; i++) {
-      history.onMembership(MembershipEvent.Joined.of(members.get(0)));
+      history.onMembership(SerfMemberEvent.Joined.of(members.get(0)));
     }
     assertThat(history.ofMembersAfter(0)).hasSize(History.KEPT_MAX);
     assertThat(history.ofMembersAfter(history.last() - 1)).hasSize(1);

@@ -47,7 +47,7 @@ public final class PacelineMember {
             .join(seeds)
             .start();
     GossipNode node = member.gossip().orElseThrow();
-    node.listen(event -> printView(name, node));
+    node.onMembership(event -> printView(name, node));
     member.catalog().watch(CHANGES, event -> printChange(name, event));
     member.register(instance("app", name));
     return member;

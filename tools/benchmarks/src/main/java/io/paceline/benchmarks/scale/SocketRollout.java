@@ -2,10 +2,10 @@ package io.paceline.benchmarks.scale;
 
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.NodeEntry;
-import io.paceline.gossip.cluster.MembershipEvent;
 import io.paceline.gossip.cluster.Metric;
 import io.paceline.gossip.internal.embedded.DefaultGossipNode;
 import io.paceline.gossip.internal.embedded.GossipConfig;
+import io.paceline.gossip.internal.serf.SerfMemberEvent;
 import io.paceline.simulator.scale.FleetRun;
 import io.paceline.simulator.scale.SampleFleet;
 import java.io.IOException;
@@ -95,9 +95,9 @@ final class SocketRollout {
     }
     DefaultGossipNode node = DefaultGossipNode.bind(config.build());
     nodes.add(node);
-    node.listen(
+    node.onSerfMembership(
         event -> {
-          if (event instanceof MembershipEvent.Failed) {
+          if (event instanceof SerfMemberEvent.Failed) {
             failed.add(event.member().name());
           }
         });

@@ -1,7 +1,7 @@
 package io.paceline.simulator.check;
 
-import io.paceline.gossip.cluster.MembershipEvent;
 import io.paceline.gossip.internal.engine.Command;
+import io.paceline.gossip.internal.serf.SerfMemberEvent;
 import io.paceline.simulator.Checker;
 import io.paceline.simulator.Simulation;
 import io.paceline.simulator.VirtualNode;
@@ -40,7 +40,7 @@ public final class AloneIsNotCurrent implements Checker {
   }
 
   @Override
-  public void onMembership(VirtualNode node, MembershipEvent event) {
+  public void onMembership(VirtualNode node, SerfMemberEvent event) {
     if (!event.member().name().equals(node.name())) {
       searches.forget(node);
     }

@@ -1,11 +1,11 @@
 package io.paceline.simulator.check;
 
-import io.paceline.gossip.cluster.MembershipEvent;
 import io.paceline.gossip.internal.message.Message;
 import io.paceline.gossip.internal.message.Message.Alive;
 import io.paceline.gossip.internal.message.Message.Dead;
 import io.paceline.gossip.internal.message.Message.Suspect;
 import io.paceline.gossip.internal.message.MessageType;
+import io.paceline.gossip.internal.serf.SerfMemberEvent;
 import io.paceline.gossip.internal.swim.SwimMath;
 import io.paceline.simulator.Checker;
 import io.paceline.simulator.Simulation;
@@ -74,7 +74,7 @@ public final class BroadcastsStop implements Checker {
   }
 
   @Override
-  public void onMembership(VirtualNode node, MembershipEvent event) {
+  public void onMembership(VirtualNode node, SerfMemberEvent event) {
     String member = event.member().name();
     sent.of(node).keySet().removeIf(broadcast -> member.equals(about(broadcast)));
   }

@@ -1,7 +1,7 @@
 package io.paceline.simulator.check;
 
 import io.paceline.gossip.cluster.Member;
-import io.paceline.gossip.cluster.MembershipEvent;
+import io.paceline.gossip.internal.serf.SerfMemberEvent;
 import io.paceline.gossip.internal.swim.SwimConfig;
 import io.paceline.gossip.internal.swim.SwimMath;
 import io.paceline.simulator.Checker;
@@ -39,16 +39,16 @@ public final class DeathNeedsSuspicion implements Checker {
   }
 
   @Override
-  public void onMembership(VirtualNode node, MembershipEvent event) {
+  public void onMembership(VirtualNode node, SerfMemberEvent event) {
     Member member = event.member();
     if (member.status().isUp()) {
       up.of(node).add(member.name());
     } else {
       up.of(node).remove(member.name());
     }
-    if (event instanceof MembershipEvent.Failed) {
+    if (event instanceof SerfMemberEvent.Failed) {
       onFailed(node, member);
-    } else if (event instanceof MembershipEvent.Left && !isLeaveRequested(member)) {
+    } else if (event instanceof SerfMemberEvent.Left && !isLeaveRequested(member)) {
       throw simulation.broken(node, "says that " + member.name() + " left, which it did not");
     }
     if (member.suspect() && member.status().isUp()) {

@@ -2,8 +2,8 @@ package io.paceline.simulator.check;
 
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
-import io.paceline.gossip.cluster.MembershipEvent;
 import io.paceline.gossip.internal.message.PeerAddress;
+import io.paceline.gossip.internal.serf.SerfMemberEvent;
 import io.paceline.simulator.Checker;
 import io.paceline.simulator.Simulation;
 import io.paceline.simulator.VirtualNode;
@@ -40,7 +40,7 @@ public final class EventsMatchMembers implements Checker {
   }
 
   @Override
-  public void onMembership(VirtualNode node, MembershipEvent event) {
+  public void onMembership(VirtualNode node, SerfMemberEvent event) {
     Map<String, Reported> view = reported.of(node);
     String name = event.member().name();
     Reported before = view.get(name);
@@ -48,21 +48,21 @@ public final class EventsMatchMembers implements Checker {
     if (!fits(event, before != null, up)) {
       throw simulation.broken(node, "reports " + event + " of a member that was " + before);
     }
-    if (event instanceof MembershipEvent.Reaped) {
+    if (event instanceof SerfMemberEvent.Reaped) {
       view.remove(name);
     } else {
       view.put(name, Reported.of(event.member()));
     }
   }
 
-  private static boolean fits(MembershipEvent event, boolean known, boolean up) {
-    if (event instanceof MembershipEvent.Joined) {
+  private static boolean fits(SerfMemberEvent event, boolean known, boolean up) {
+    if (event instanceof SerfMemberEvent.Joined) {
       return !up;
     }
-    if (event instanceof MembershipEvent.Reaped) {
+    if (event instanceof SerfMemberEvent.Reaped) {
       return known && !up;
     }
-    if (event instanceof MembershipEvent.Left) {
+    if (event instanceof SerfMemberEvent.Left) {
       return known; // a failed member may turn out to have left
     }
     return up;

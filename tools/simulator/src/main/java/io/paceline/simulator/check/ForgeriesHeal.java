@@ -84,7 +84,7 @@ public final class ForgeriesHeal implements Checker {
     reached.clear();
     responded.clear();
     for (int i = 0; i < ATTEMPTS; i++) {
-      node.command(new Command.FireEvent(eventName(), Bytes.EMPTY, false));
+      node.command(new Command.FireEvent(0, eventName(), Bytes.EMPTY));
       node.command(new Command.OperateKeys(rounds, KeyOperation.LIST, Bytes.EMPTY));
       if (simulation.runUntil(() -> hasAll(reached) && hasAll(responded), SPREADING)) {
         return;

@@ -1,7 +1,7 @@
 package io.paceline.simulator.check;
 
 import io.paceline.gossip.cluster.Member;
-import io.paceline.gossip.cluster.MembershipEvent;
+import io.paceline.gossip.internal.serf.SerfMemberEvent;
 import io.paceline.simulator.Checker;
 import io.paceline.simulator.Simulation;
 import io.paceline.simulator.VirtualNode;
@@ -36,9 +36,9 @@ public final class IncarnationsNeverDecrease implements Checker {
   }
 
   @Override
-  public void onMembership(VirtualNode node, MembershipEvent event) {
+  public void onMembership(VirtualNode node, SerfMemberEvent event) {
     Member member = event.member();
-    if (event instanceof MembershipEvent.Reaped) {
+    if (event instanceof SerfMemberEvent.Reaped) {
       known.of(node).remove(member.name());
       return;
     }

@@ -1,6 +1,6 @@
 package io.paceline.simulator.check;
 
-import io.paceline.gossip.cluster.MembershipEvent;
+import io.paceline.gossip.internal.serf.SerfMemberEvent;
 import io.paceline.simulator.Checker;
 import io.paceline.simulator.Simulation;
 import io.paceline.simulator.VirtualNode;
@@ -17,8 +17,8 @@ public final class NoFalseFailures implements Checker {
   }
 
   @Override
-  public void onMembership(VirtualNode node, MembershipEvent event) {
-    boolean accused = event.member().suspect() || event instanceof MembershipEvent.Failed;
+  public void onMembership(VirtualNode node, SerfMemberEvent event) {
+    boolean accused = event.member().suspect() || event instanceof SerfMemberEvent.Failed;
     if (accused && !simulation.node(event.member().name()).isLeaveRequested()) {
       throw simulation.broken(node, "suspects or fails a member without a fault: " + event);
     }

@@ -5,10 +5,10 @@ import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceView;
 import io.paceline.gossip.cluster.Member;
-import io.paceline.gossip.cluster.MembershipEvent;
 import io.paceline.gossip.internal.message.Message;
 import io.paceline.gossip.internal.message.Message.Ping;
 import io.paceline.gossip.internal.message.PeerAddress;
+import io.paceline.gossip.internal.serf.SerfMemberEvent;
 import io.paceline.simulator.Checker;
 import io.paceline.simulator.Simulation;
 import io.paceline.simulator.VirtualNode;
@@ -50,7 +50,7 @@ public final class ReachableIsNotHidden implements Checker {
   }
 
   @Override
-  public void onMembership(VirtualNode node, MembershipEvent event) {
+  public void onMembership(VirtualNode node, SerfMemberEvent event) {
     Member member = event.member();
     if (!member.suspect()) {
       missed.of(node).remove(member.name());

@@ -3,7 +3,7 @@ package io.paceline.simulator.check;
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.ServiceView;
 import io.paceline.gossip.cluster.Member;
-import io.paceline.gossip.cluster.MembershipEvent;
+import io.paceline.gossip.internal.serf.SerfMemberEvent;
 import io.paceline.simulator.Checker;
 import io.paceline.simulator.Simulation;
 import io.paceline.simulator.VirtualNode;
@@ -36,14 +36,14 @@ public final class SilenceIsNotAbsence implements Checker {
   }
 
   @Override
-  public void onMembership(VirtualNode node, MembershipEvent event) {
+  public void onMembership(VirtualNode node, SerfMemberEvent event) {
     Member member = event.member();
     if (member.status().isUp() && member.suspect() && !member.crashed()) {
       suspectedNanos.of(node).putIfAbsent(member.name(), node.localNanos());
       return;
     }
     Long sinceNanos = suspectedNanos.of(node).remove(member.name());
-    if (event instanceof MembershipEvent.Failed
+    if (event instanceof SerfMemberEvent.Failed
         && sinceNanos != null
         && node.localNanos() - sinceNanos < UNKNOWN_FOR.toNanos()) {
       failed.add(member.name());

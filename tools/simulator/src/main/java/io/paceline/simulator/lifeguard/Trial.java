@@ -1,6 +1,6 @@
 package io.paceline.simulator.lifeguard;
 
-import io.paceline.gossip.cluster.MembershipEvent;
+import io.paceline.gossip.internal.serf.SerfMemberEvent;
 import io.paceline.gossip.internal.swim.SwimConfig;
 import io.paceline.simulator.Anomaly;
 import io.paceline.simulator.Checker;
@@ -92,8 +92,8 @@ final class Trial implements Checker {
   }
 
   @Override
-  public void onMembership(VirtualNode observer, MembershipEvent event) {
-    if (!(event instanceof MembershipEvent.Failed)) {
+  public void onMembership(VirtualNode observer, SerfMemberEvent event) {
+    if (!(event instanceof SerfMemberEvent.Failed)) {
       return;
     }
     boolean healthyObserver = !reports.containsKey(observer.name());

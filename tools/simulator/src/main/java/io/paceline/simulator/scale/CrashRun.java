@@ -3,8 +3,8 @@ package io.paceline.simulator.scale;
 import static io.paceline.simulator.report.MarkdownTable.number;
 
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.gossip.cluster.MembershipEvent;
 import io.paceline.gossip.internal.engine.Command;
+import io.paceline.gossip.internal.serf.SerfMemberEvent;
 import io.paceline.simulator.Checker;
 import io.paceline.simulator.ConvergedStart;
 import io.paceline.simulator.InvariantViolation;
@@ -160,7 +160,7 @@ public final class CrashRun implements Checker {
   }
 
   @Override
-  public void onMembership(VirtualNode node, MembershipEvent event) {
+  public void onMembership(VirtualNode node, SerfMemberEvent event) {
     if (event.member().name().equals(service) && node.catalog().service(service).isEmpty()) {
       showing.remove(node.name());
     }

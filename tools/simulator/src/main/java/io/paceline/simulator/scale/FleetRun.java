@@ -2,9 +2,9 @@ package io.paceline.simulator.scale;
 
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.registry.Acknowledgements;
-import io.paceline.gossip.cluster.MembershipEvent;
 import io.paceline.gossip.internal.engine.Command;
 import io.paceline.gossip.internal.engine.EngineEvent;
+import io.paceline.gossip.internal.serf.SerfMemberEvent;
 import io.paceline.simulator.Checker;
 import io.paceline.simulator.ConvergedStart;
 import io.paceline.simulator.InvariantViolation;
@@ -222,8 +222,8 @@ public final class FleetRun {
     }
 
     @Override
-    public void onMembership(VirtualNode node, MembershipEvent event) {
-      if (event instanceof MembershipEvent.Failed) {
+    public void onMembership(VirtualNode node, SerfMemberEvent event) {
+      if (event instanceof SerfMemberEvent.Failed) {
         failed.add(event.member().name());
       }
     }

@@ -1,8 +1,8 @@
 package io.paceline.simulator.scale;
 
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.gossip.cluster.MembershipEvent;
 import io.paceline.gossip.internal.engine.Command;
+import io.paceline.gossip.internal.serf.SerfMemberEvent;
 import io.paceline.simulator.Checker;
 import io.paceline.simulator.ConvergedStart;
 import io.paceline.simulator.InvariantViolation;
@@ -137,8 +137,8 @@ final class ScaleRun implements Checker {
   }
 
   @Override
-  public void onMembership(VirtualNode node, MembershipEvent event) {
-    if (event instanceof MembershipEvent.Failed && simulation.node(event.member().name()).isUp()) {
+  public void onMembership(VirtualNode node, SerfMemberEvent event) {
+    if (event instanceof SerfMemberEvent.Failed && simulation.node(event.member().name()).isUp()) {
       falseFailures++;
     }
   }

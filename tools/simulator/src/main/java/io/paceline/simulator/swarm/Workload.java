@@ -74,7 +74,7 @@ final class Workload {
       case 2 -> idOf(node).ifPresent(id -> register(node, id));
       case 3 -> idOf(node).ifPresent(id -> deregister(node, id));
       case 4 -> setTags(node);
-      default -> node.command(new Command.FireEvent("deploy", Bytes.utf8("" + numbers++), false));
+      default -> node.command(new Command.FireEvent(0, "deploy", Bytes.utf8("" + numbers++)));
     }
   }
 

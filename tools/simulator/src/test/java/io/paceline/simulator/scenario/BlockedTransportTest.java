@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Transport;
-import io.paceline.gossip.cluster.MembershipEvent;
 import io.paceline.gossip.internal.engine.Command;
 import io.paceline.gossip.internal.engine.EngineEvent;
 import io.paceline.gossip.internal.message.SwimState;
+import io.paceline.gossip.internal.serf.SerfMemberEvent;
 import io.paceline.simulator.Checker;
 import io.paceline.simulator.Simulation;
 import io.paceline.simulator.SimulationOptions;
@@ -49,7 +49,7 @@ class BlockedTransportTest {
       } else if (event instanceof EngineEvent.UserEventReceived received) {
         events.add(node.name() + " " + received.event().name());
       } else if (event instanceof EngineEvent.Membership membership
-          && membership.event() instanceof MembershipEvent.Failed failed) {
+          && membership.event() instanceof SerfMemberEvent.Failed failed) {
         failures.add(node.name() + " of " + failed.member().name());
       }
     }
@@ -141,7 +141,7 @@ class BlockedTransportTest {
     for (int i = 0; i < 100; i++) {
       for (String name : List.of("a", "c")) {
         String event = String.format(Locale.ROOT, "%s-%02d", name, i);
-        simulation.node(name).command(new Command.FireEvent(event, Bytes.EMPTY, false));
+        simulation.node(name).command(new Command.FireEvent(0, event, Bytes.EMPTY));
       }
     }
     assertThat(simulation.runUntil(() -> reports.events.size() == 600, Duration.ofSeconds(5)))

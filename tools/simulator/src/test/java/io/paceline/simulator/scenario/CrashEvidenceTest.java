@@ -12,9 +12,9 @@ import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.internal.snapshot.Origin;
-import io.paceline.gossip.cluster.MembershipEvent;
 import io.paceline.gossip.internal.engine.Command;
 import io.paceline.gossip.internal.replication.CatalogProtocol;
+import io.paceline.gossip.internal.serf.SerfMemberEvent;
 import io.paceline.simulator.Checker;
 import io.paceline.simulator.ConvergedStart;
 import io.paceline.simulator.Forger;
@@ -188,7 +188,7 @@ final class CrashEvidenceTest {
     simulation.watch(
         new Checker() {
           @Override
-          public void onMembership(VirtualNode node, MembershipEvent event) {
+          public void onMembership(VirtualNode node, SerfMemberEvent event) {
             assertThat(event.member().suspect()).isFalse();
           }
         });
@@ -239,7 +239,7 @@ final class CrashEvidenceTest {
         .watch(
             new Checker() {
               @Override
-              public void onMembership(VirtualNode node, MembershipEvent event) {
+              public void onMembership(VirtualNode node, SerfMemberEvent event) {
                 assertThat(event.member().suspect()).isFalse();
               }
             });

@@ -2,8 +2,8 @@ package io.paceline.simulator.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.gossip.cluster.MembershipEvent;
 import io.paceline.gossip.internal.engine.EngineEvent;
+import io.paceline.gossip.internal.serf.SerfMemberEvent;
 import io.paceline.simulator.Checker;
 import io.paceline.simulator.ConvergedStart;
 import io.paceline.simulator.NetworkOptions;
@@ -43,7 +43,7 @@ final class DistantMembersTest {
         .watch(
             new Checker() {
               @Override
-              public void onMembership(VirtualNode node, MembershipEvent event) {
+              public void onMembership(VirtualNode node, SerfMemberEvent event) {
                 assertThat(event.member().suspect()).isFalse();
               }
 

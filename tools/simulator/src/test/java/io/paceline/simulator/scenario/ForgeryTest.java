@@ -93,7 +93,7 @@ final class ForgeryTest {
       simulation.run(Duration.ofSeconds(3));
       simulation
           .nodes()
-          .forEach(node -> node.command(new Command.FireEvent("deploy", Bytes.EMPTY, false)));
+          .forEach(node -> node.command(new Command.FireEvent(0, "deploy", Bytes.EMPTY)));
       anyNode()
           .command(
               new Command.Ask(0, QueryRequest.builder("load").ack(true).relayFactor(1).build()));

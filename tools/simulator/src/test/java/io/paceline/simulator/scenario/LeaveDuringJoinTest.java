@@ -2,8 +2,8 @@ package io.paceline.simulator.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.gossip.cluster.MembershipEvent;
 import io.paceline.gossip.internal.engine.Command;
+import io.paceline.gossip.internal.serf.SerfMemberEvent;
 import io.paceline.simulator.Checker;
 import io.paceline.simulator.Simulation;
 import io.paceline.simulator.SimulationOptions;
@@ -45,8 +45,8 @@ class LeaveDuringJoinTest {
 
   private record FailureLog(long seed, List<String> failures) implements Checker {
     @Override
-    public void onMembership(VirtualNode node, MembershipEvent event) {
-      if (event instanceof MembershipEvent.Failed) {
+    public void onMembership(VirtualNode node, SerfMemberEvent event) {
+      if (event instanceof SerfMemberEvent.Failed) {
         failures.add("seed " + seed + " at " + node.name());
       }
     }

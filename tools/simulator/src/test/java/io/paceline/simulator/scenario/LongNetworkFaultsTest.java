@@ -2,8 +2,8 @@ package io.paceline.simulator.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.gossip.cluster.MembershipEvent;
 import io.paceline.gossip.internal.engine.EngineEvent;
+import io.paceline.gossip.internal.serf.SerfMemberEvent;
 import io.paceline.simulator.Checker;
 import io.paceline.simulator.Simulation;
 import io.paceline.simulator.SimulationOptions;
@@ -31,7 +31,7 @@ class LongNetworkFaultsTest {
     @Override
     public void onEvent(VirtualNode node, EngineEvent event) {
       if (event instanceof EngineEvent.Membership membership
-          && membership.event() instanceof MembershipEvent.Failed failed) {
+          && membership.event() instanceof SerfMemberEvent.Failed failed) {
         all.add(node.name() + " of " + failed.member().name());
       }
     }

@@ -2,7 +2,7 @@ package io.paceline.simulator.swarm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.gossip.cluster.MembershipEvent;
+import io.paceline.gossip.internal.serf.SerfMemberEvent;
 import io.paceline.gossip.internal.swim.SwimConfig;
 import io.paceline.gossip.internal.swim.SwimMath;
 import io.paceline.simulator.Checker;
@@ -33,8 +33,8 @@ class DetectionTimeTest {
     }
 
     @Override
-    public void onMembership(VirtualNode node, MembershipEvent event) {
-      if (event instanceof MembershipEvent.Failed) {
+    public void onMembership(VirtualNode node, SerfMemberEvent event) {
+      if (event instanceof SerfMemberEvent.Failed) {
         at.add(simulation.now());
       }
     }

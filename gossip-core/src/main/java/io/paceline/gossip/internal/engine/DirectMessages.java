@@ -1,0 +1,172 @@
+package io.paceline.gossip.internal.engine;
+
+import io.paceline.catalog.Bytes;
+import io.paceline.common.internal.validation.Arguments;
+import io.paceline.gossip.cluster.Member;
+import io.paceline.gossip.internal.message.PeerAddress;
+import io.paceline.gossip.internal.replication.CatalogProtocol;
+import io.paceline.gossip.internal.serf.Members;
+import io.paceline.gossip.internal.serf.SerfProtocol;
+import io.paceline.gossip.internal.swim.CloseReason;
+import io.paceline.gossip.internal.swim.StreamFailure;
+import io.paceline.gossip.internal.swim.StreamId;
+import io.paceline.gossip.internal.swim.SwimProtocol;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+
+/**
+ * Sends and receives an application's messages to one member (memberlist: {@code SendReliable}).
+ * Each message is a memberlist user message on its own stream. Only one is in flight to each
+ * member, which keeps them in order and within the recipient's stream limit. Confined to the
+ * engine's thread.
+ *
+ * <pre>
+ * message   c1 | length of the sender's name (1 byte) | the name in UTF-8 | payload
+ * answer    c1 | 1 if a listener will get the message, otherwise 0
+ * </pre>
+ *
+ * <p>The first byte is necessary because Serf's messages are user messages too. Without it, a Serf
+ * agent would take a payload that starts with 0 for a leave intent.
+ */
+public final class DirectMessages {
+  /** The first byte of every message. No Serf or catalog message starts with it. */
+  private static final byte FIRST_BYTE = (byte) 0xC1;
+
+  private static final int HEADER_BYTES = 2;
+  private static final Bytes ACCEPTED = Bytes.wrap(new byte[] {FIRST_BYTE, 1});
+  private static final Bytes REFUSED = Bytes.wrap(new byte[] {FIRST_BYTE, 0});
+
+  static final int PAYLOAD_BYTES_MAX = 1 << 20;
+  static final int QUEUED_BYTES_MAX = 8 << 20;
+
+  /** The approximate heap size of a queued message and its future, apart from the payload. */
+  private static final int ENTRY_BYTES = 256;
+
+  private final SwimProtocol swim;
+  private final SerfProtocol serf;
+  private final Outbox out;
+
+  /** The unfinished messages for each recipient. The first one is in flight. */
+  private final Map<String, Queue<Command.Send>> queues = new HashMap<>();
+
+  private int queuedBytes;
+
+  DirectMessages(SwimProtocol swim, SerfProtocol serf, Outbox out) {
+    this.swim = swim;
+    this.serf = serf;
+    this.out = out;
+  }
+
+  /** Throws {@link IllegalArgumentException} if a payload is too large. */
+  public static void requirePayload(Bytes payload) {
+    Arguments.require(
+        payload.size() <= PAYLOAD_BYTES_MAX, "message size", payload.size(), "be at most 1 MiB");
+  }
+
+  // ---- sending ----
+
+  void send(Command.Send message) {
+    if (queuedBytes + bytes(message) > QUEUED_BYTES_MAX) {
+      throw new IllegalStateException(
+          (QUEUED_BYTES_MAX >> 20) + " MiB of messages are already waiting to be sent");
+    }
+    queuedBytes += bytes(message);
+    Queue<Command.Send> queue =
+        queues.computeIfAbsent(message.member(), member -> new ArrayDeque<>());
+    queue.add(message);
+    if (queue.size() == 1) {
+      sendNext(message.member(), queue);
+    }
+  }
+
+  private void sendNext(String name, Queue<Command.Send> queue) {
+    Optional<Member> member = Members.find(serf.members(), name).filter(Members::isCurrent);
+    while (member.isEmpty() && !queue.isEmpty()) {
+      finish(queue.remove(), Optional.of("the cluster has no such member"));
+    }
+    if (queue.isEmpty()) {
+      queues.remove(name);
+      return;
+    }
+    Member to = member.orElseThrow();
+    swim.requestUser(
+        PeerAddress.of(to.address()),
+        encode(queue.element().payload()),
+        (answer, now) -> onOutcome(name, queue, errorOf(answer)),
+        (failure, now) -> onOutcome(name, queue, errorOf(failure, to)));
+  }
+
+  private static Optional<String> errorOf(Bytes answer) {
+    return answer.equals(ACCEPTED)
+        ? Optional.empty()
+        : Optional.of("it has no message listener, or the listener is too far behind");
+  }
+
+  /** memberlist never answers a user message. It closes the stream once it has read the message. */
+  private static Optional<String> errorOf(StreamFailure failure, Member to) {
+    boolean answers = to.tags().containsKey(CatalogProtocol.TAG);
+    return failure.reason() == CloseReason.CLOSED_BY_PEER && !answers
+        ? Optional.empty()
+        : Optional.of(failure.text());
+  }
+
+  private void onOutcome(String name, Queue<Command.Send> queue, Optional<String> error) {
+    finish(queue.remove(), error);
+    sendNext(name, queue);
+  }
+
+  private void finish(Command.Send message, Optional<String> error) {
+    queuedBytes -= bytes(message);
+    out.event(
+        new EngineEvent.Sent(
+            message.token(),
+            error.map(cause -> "could not send a message to " + message.member() + ": " + cause)));
+  }
+
+  private static int bytes(Command.Send message) {
+    return ENTRY_BYTES + message.payload().size();
+  }
+
+  private Bytes encode(Bytes payload) {
+    Bytes name = Bytes.utf8(swim.local().name());
+    return Bytes.wrap(
+        ByteBuffer.allocate(HEADER_BYTES + name.size() + payload.size())
+            .put(FIRST_BYTE)
+            .put((byte) name.size())
+            .put(name.asByteBuffer())
+            .put(payload.asByteBuffer())
+            .array());
+  }
+
+  // ---- receiving ----
+
+  /** Returns whether the body of a user message is a well-formed message for the application. */
+  static boolean isMessage(Bytes body) {
+    return body.size() >= HEADER_BYTES
+        && (byte) body.at(0) == FIRST_BYTE
+        && body.size() >= payloadOffset(body)
+        && body.size() - payloadOffset(body) <= PAYLOAD_BYTES_MAX;
+  }
+
+  private static int payloadOffset(Bytes body) {
+    return HEADER_BYTES + body.at(1);
+  }
+
+  /** Passes a body that {@linkplain #isMessage is a message} to the node's owner. */
+  void onMessage(Bytes body, Optional<StreamId> stream) {
+    byte[] bytes = body.toByteArray();
+    int offset = payloadOffset(body);
+    String from = Bytes.wrap(Arrays.copyOfRange(bytes, HEADER_BYTES, offset)).utf8();
+    Bytes payload = Bytes.wrap(Arrays.copyOfRange(bytes, offset, bytes.length));
+    out.event(new EngineEvent.MessageReceived(from, payload, stream));
+  }
+
+  void answer(Command.AnswerMessage answer) {
+    swim.replyToUser(answer.stream(), answer.accepted() ? ACCEPTED : REFUSED);
+  }
+}

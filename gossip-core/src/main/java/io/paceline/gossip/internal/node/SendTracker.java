@@ -1,0 +1,54 @@
+package io.paceline.gossip.internal.node;
+
+import io.paceline.common.internal.concurrent.SharedThreads;
+import io.paceline.gossip.internal.engine.Command;
+import io.paceline.gossip.internal.engine.EngineEvent;
+import io.paceline.gossip.internal.transport.NettyDriver;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongFunction;
+
+/** Holds the futures of the user events and messages that the engine has queued. Thread-safe. */
+public final class SendTracker {
+  private final AtomicLong tokens = new AtomicLong();
+  private final Map<Long, CompletableFuture<Void>> pending = new ConcurrentHashMap<>();
+
+  /** Submits the command for a new token. The future completes with {@link EngineEvent.Sent}. */
+  public CompletableFuture<Void> start(NettyDriver driver, LongFunction<Command> command) {
+    long token = tokens.incrementAndGet();
+    CompletableFuture<Void> result = new CompletableFuture<>();
+    pending.put(token, result);
+    driver
+        .commands(List.of(command.apply(token)))
+        .exceptionally(
+            rejection -> {
+              pending.remove(token);
+              SharedThreads.fail(result, rejection);
+              return null;
+            });
+    return result;
+  }
+
+  void onSent(EngineEvent.Sent sent) {
+    CompletableFuture<Void> result = pending.remove(sent.token());
+    if (result == null) {
+      return;
+    }
+    if (sent.error().isPresent()) {
+      SharedThreads.fail(result, new IOException(sent.error().get()));
+    } else {
+      SharedThreads.complete(result, null);
+    }
+  }
+
+  void close() {
+    IllegalStateException closed = new IllegalStateException("the node is closed");
+    // One task fails all futures, because a task for each could start thousands of threads.
+    SharedThreads.EXECUTOR.execute(
+        () -> pending.values().forEach(result -> result.completeExceptionally(closed)));
+  }
+}
