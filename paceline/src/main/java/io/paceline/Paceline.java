@@ -11,12 +11,10 @@ import io.paceline.common.internal.concurrent.Unloading;
 import io.paceline.common.internal.validation.Arguments;
 import io.paceline.common.internal.validation.Names;
 import io.paceline.common.internal.validation.RequiredLibraries;
-import io.paceline.consul.ReadConsistency;
-import io.paceline.consul.internal.client.ConsulToken;
+import io.paceline.consul.ConsulConfig;
+import io.paceline.dns.DnsConfig;
+import io.paceline.dns.MdnsConfig;
 import io.paceline.gossip.GossipNode;
-import io.paceline.gossip.cluster.Encryption;
-import io.paceline.gossip.cluster.GossipProfile;
-import io.paceline.gossip.cluster.SeedProvider;
 import io.paceline.internal.settings.Customizations;
 import io.paceline.internal.settings.MemberConfig;
 import io.paceline.internal.settings.Resolver;
@@ -31,13 +29,12 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 
 /**
  * Runs service discovery in this process. Depending on the configuration, this includes gossip, a
@@ -184,8 +181,8 @@ public final class Paceline implements AutoCloseable {
 
   /**
    * Returns the gossip node, or empty if this process uses only {@linkplain
-   * Builder#consul(String...) Consul} or {@linkplain Builder#agent agents}. The node provides
-   * access to members, events, queries and keys, and is closed along with this object.
+   * Builder#consul(String...) Consul} or {@linkplain Builder#agent(String...) agents}. The node
+   * provides access to members, events, queries and keys, and is closed along with this object.
    */
   public Optional<GossipNode> gossip() {
     return runtime.gossip();
@@ -235,18 +232,27 @@ public final class Paceline implements AutoCloseable {
   /**
    * Configures a {@link Paceline}. Every setting has a default. Not thread-safe.
    *
-   * <p>Each setting is named after the corresponding agent option: {@link #keyFile} is {@code
-   * --key-file}. A later call replaces an earlier one. Files are read and values are checked at
-   * startup.
+   * <p>The common settings have their own methods. The others are grouped under {@link #gossip},
+   * {@link #dns(Consumer) dns}, {@link #mdns}, {@link #consul(Consumer) consul} and {@link
+   * #agent(Consumer) agent}, which take a function that configures the component's own builder.
    *
    * <pre>{@code
-   * Paceline.builder().join("seeds").keyFile(key).tag("role", "web").start()
+   * Paceline.builder()
+   *     .join("seeds")
+   *     .keyFile(key)
+   *     .gossip(gossip -> gossip.tag("role", "web"))
+   *     .dns(dns -> dns.domain("example"))
+   *     .start()
    * }</pre>
+   *
+   * <p>Each setting is named after the corresponding agent option: {@link #keyFile} is {@code
+   * --key-file}. Files are read and values are checked at startup. The functions also run at
+   * startup, possibly several times, so they should do nothing but call setters. This builder's own
+   * methods and the {@linkplain #environment() environment} take precedence over them.
    */
   public static final class Builder {
     private SettingValues values = new SettingValues(Setting::method);
     private final Customizations custom = new Customizations();
-    private boolean shutdownHook = true;
 
     private Builder() {}
 
@@ -255,10 +261,9 @@ public final class Paceline implements AutoCloseable {
       return this;
     }
 
-    private <V> Builder put(Setting<Map<String, V>> setting, String key, V value) {
-      Map<String, V> all = new LinkedHashMap<>(values.get(setting).orElse(Map.of()));
-      all.put(requireNonNull(key, "key"), requireNonNull(value, "value"));
-      return set(setting, all);
+    private <B> Builder add(List<Consumer<B>> group, Consumer<B> settings) {
+      group.add(requireNonNull(settings, "settings"));
+      return this;
     }
 
     // ---- Cluster ----
@@ -273,13 +278,8 @@ public final class Paceline implements AutoCloseable {
     }
 
     /**
-     * Sets the address that gossip binds to, for both UDP and TCP. The format is {@code
-     * ADDRESS[:PORT]}, {@code PORT} for the default address, or {@code :PORT} for all addresses. An
-     * interface or a CIDR block can be used in place of the address; port 0 selects a free port.
-     *
-     * <p>Default: all addresses if {@link #keyFile} or {@link #key} is set, and otherwise
-     * 127.0.0.1. In both cases the port is 7946, or a free port if 7946 is in use and {@link
-     * #advertise} is not set.
+     * Sets the address that gossip listens on; see {@link GossipNode.Builder#bind}. Default: all
+     * addresses if a key is set, and otherwise 127.0.0.1.
      */
     public Builder bind(String address) {
       return set(Settings.BIND, address);
@@ -312,23 +312,6 @@ public final class Paceline implements AutoCloseable {
       return set(Settings.JOIN, List.of(seeds));
     }
 
-    /** Sets the label that separates clusters on the same network. Default: none. */
-    public Builder cluster(String label) {
-      return set(Settings.CLUSTER, label);
-    }
-
-    /**
-     * Sets the gossip timing profile, which must be the same on all members. Default: {@code LAN}.
-     */
-    public Builder profile(GossipProfile profile) {
-      return set(Settings.PROFILE, profile);
-    }
-
-    /** Adds a tag to this member. The total size of all tags is limited to 512 bytes. */
-    public Builder tag(String key, String value) {
-      return put(Settings.TAG, key, value);
-    }
-
     /**
      * Sets the datacenter, which must be a single DNS label. With Consul, it must match the
      * servers' datacenter. Default: the servers' datacenter, or dc1 without Consul.
@@ -346,16 +329,9 @@ public final class Paceline implements AutoCloseable {
       return set(Settings.DATA_DIR, directory);
     }
 
-    /** Sets how long to remember peers that have failed or left. Default: 24 hours. */
-    public Builder reconnectTimeout(Duration timeout) {
-      return set(Settings.RECONNECT_TIMEOUT, timeout);
-    }
-
-    // ---- Security ----
-
     /**
      * Sets the file that contains the cluster's key, as generated by {@code paceline keygen}. The
-     * file must not be readable by other users. Default: none, which confines gossip to this host.
+     * file must not be writable by other users. Default: none, which confines gossip to this host.
      */
     public Builder keyFile(Path file) {
       return set(Settings.KEY_FILE, file);
@@ -370,133 +346,34 @@ public final class Paceline implements AutoCloseable {
     }
 
     /**
-     * Sets how strictly gossip encryption is enforced when a key is configured. Default: {@code
-     * REQUIRE}.
+     * Changes the other gossip settings, such as tags, the cluster label and seed providers. This
+     * enables gossip even if only Consul is configured. Do not start the given builder.
      */
-    public Builder encryption(Encryption encryption) {
-      return set(Settings.ENCRYPTION, encryption);
-    }
-
-    /** Allows unencrypted gossip on addresses other than loopback. Default: false. */
-    public Builder allowUnencrypted(boolean on) {
-      return set(Settings.ALLOW_UNENCRYPTED, on);
-    }
-
-    /** Accepts gossip and members only from these CIDR blocks. Default: all addresses. */
-    public Builder allow(String... blocks) {
-      return set(Settings.ALLOW, List.of(blocks));
+    public Builder gossip(Consumer<GossipNode.Builder> settings) {
+      return add(custom.node, settings);
     }
 
     // ---- DNS ----
 
     /**
-     * Enables the DNS server on the given address, which has the same format as for {@link #bind}.
-     * If only a port is given, the server binds to 127.0.0.1, even when a gossip key is configured.
-     * The default port is 8600. All other DNS settings require this one.
-     */
-    public Builder dns(String address) {
-      return set(Settings.DNS, address);
-    }
-
-    /**
-     * Adds a DNS server that listens on this UDP and TCP port on 127.0.0.1. Port 0 selects a free
-     * port.
+     * Enables the DNS server on this UDP and TCP port on 127.0.0.1. Port 0 selects a free port. For
+     * other addresses, use {@link #dns(Consumer)}.
      */
     public Builder dns(int port) {
-      return dns("127.0.0.1:" + Arguments.uint16("DNS port", port));
-    }
-
-    /** Sets the domains that the DNS server answers for. Default: {@code consul}. */
-    public Builder dnsDomain(String... domains) {
-      return set(Settings.DNS_DOMAIN, List.of(domains));
-    }
-
-    /** Sets whether DNS responses omit instances whose health status is warning. Default: false. */
-    public Builder dnsOnlyPassing(boolean on) {
-      return set(Settings.DNS_ONLY_PASSING, on);
-    }
-
-    /** Sets how long clients may cache node records. Default: zero. */
-    public Builder dnsNodeTtl(Duration ttl) {
-      return set(Settings.DNS_NODE_TTL, ttl);
+      return set(Settings.DNS, "127.0.0.1:" + Arguments.uint16("DNS port", port));
     }
 
     /**
-     * Sets how long clients may cache a service's records. The service can be a name, a prefix such
-     * as {@code web*}, or {@code *} for all services. Default: zero.
+     * Enables the DNS server and changes its settings. By default, it listens on 127.0.0.1:8600,
+     * even when a gossip key is configured. Its node name and datacenter are always this member's.
      */
-    public Builder dnsServiceTtl(String service, Duration ttl) {
-      return put(Settings.DNS_SERVICE_TTL, service, ttl);
+    public Builder dns(Consumer<DnsConfig.Builder> settings) {
+      return add(custom.dns, settings);
     }
 
-    /** Sets how long clients may cache NXDOMAIN and empty responses. Default: zero. */
-    public Builder dnsNegativeTtl(Duration ttl) {
-      return set(Settings.DNS_NEGATIVE_TTL, ttl);
-    }
-
-    /**
-     * Sets whether the DNS server may answer from a stale catalog. If not, it responds with
-     * SERVFAIL. Default: true.
-     */
-    public Builder dnsAllowStale(boolean allowed) {
-      return set(Settings.DNS_ALLOW_STALE, allowed);
-    }
-
-    /** Sets how long the DNS server keeps answering from a stale catalog. Default: ten years. */
-    public Builder dnsMaxStale(Duration time) {
-      return set(Settings.DNS_MAX_STALE, time);
-    }
-
-    /**
-     * Forwards queries for other domains to these servers, each given as {@code HOST[:PORT]}.
-     * Default: none.
-     */
-    public Builder dnsRecursor(String... servers) {
-      return set(Settings.DNS_RECURSOR, List.of(servers));
-    }
-
-    /** Limits the number of records of one type in a response; 0 means no limit. Default: 100. */
-    public Builder dnsRecordLimit(int count) {
-      return set(Settings.DNS_RECORD_LIMIT, count);
-    }
-
-    /**
-     * Sets the metadata keys that TXT records include, over DNS and multicast DNS. A pattern that
-     * ends in {@code *} never matches a key that suggests a secret. Default: {@code *}.
-     */
-    public Builder dnsTxtKeys(String... patterns) {
-      return set(Settings.DNS_TXT_KEYS, List.of(patterns));
-    }
-
-    /**
-     * Makes the DNS server answer with the instances that are nearest to the client. Default:
-     * false.
-     */
-    public Builder dnsNear(boolean on) {
-      return set(Settings.DNS_NEAR, on);
-    }
-
-    /**
-     * Limits the number of UDP responses sent per second to any one public network; 0 means no
-     * limit. Default: 1000.
-     */
-    public Builder dnsRateLimit(int count) {
-      return set(Settings.DNS_RATE_LIMIT, count);
-    }
-
-    /** Enables multicast DNS on the networks of the given local addresses. */
-    public Builder mdns(String... addresses) {
-      return set(Settings.MDNS, List.of(addresses));
-    }
-
-    /** Publishes these local services over {@link #mdns}. */
-    public Builder mdnsPublish(String... services) {
-      return set(Settings.MDNS_PUBLISH, List.of(services));
-    }
-
-    /** Imports these service types, such as {@code _ipp._tcp}, from {@link #mdns}. */
-    public Builder mdnsBrowse(String... types) {
-      return set(Settings.MDNS_BROWSE, List.of(types));
+    /** Enables multicast DNS. The settings must include at least one link. */
+    public Builder mdns(Consumer<MdnsConfig.Builder> settings) {
+      return add(custom.mdns, settings);
     }
 
     // ---- Consul ----
@@ -507,103 +384,23 @@ public final class Paceline implements AutoCloseable {
      * unreachable, this happens once they become available. All other Consul settings require this
      * one.
      *
-     * <p>With Consul configured, gossip only runs if seeds, a key or {@link #bind} are also set.
-     * Without gossip, no gossip port is opened, but marking a crashed process critical takes up to
-     * a minute rather than seconds. A process only appears as a Consul node if it registers a
-     * service.
+     * <p>With Consul configured, gossip only runs if seeds, a key, {@link #bind} or {@link #gossip}
+     * are also set. Without gossip, no gossip port is opened, but marking a crashed process
+     * critical takes up to a minute rather than seconds. A process only appears as a Consul node if
+     * it registers a service.
      */
     public Builder consul(String... servers) {
       return set(Settings.CONSUL, List.of(servers));
     }
 
-    /** Sets the Consul ACL token file, which is reloaded when it changes. */
-    public Builder consulTokenFile(Path file) {
-      return set(Settings.CONSUL_TOKEN_FILE, file);
-    }
-
-    /**
-     * Sets the Consul ACL token directly, as an alternative to {@link #consulTokenFile}. Default:
-     * none.
-     */
-    public Builder consulToken(String secret) {
-      return set(Settings.CONSUL_TOKEN, ConsulToken.of(secret));
-    }
-
-    /** Verifies the Consul servers with the CAs in this PEM file. Default: the JVM trust store. */
-    public Builder consulCaFile(Path file) {
-      return set(Settings.CONSUL_CA_FILE, file);
-    }
-
-    /** Sets the PEM file containing the client certificate to present to the Consul servers. */
-    public Builder consulCertFile(Path file) {
-      return set(Settings.CONSUL_CERT_FILE, file);
-    }
-
-    /** Sets the PEM file containing the private key for {@link #consulCertFile}. */
-    public Builder consulKeyFile(Path file) {
-      return set(Settings.CONSUL_KEY_FILE, file);
-    }
-
-    /** Sets the name to verify in the server certificates. Default: the host of each address. */
-    public Builder consulTlsServerName(String name) {
-      return set(Settings.CONSUL_TLS_SERVER_NAME, name);
+    /** Changes the Consul settings, such as the ACL token and TLS. */
+    public Builder consul(Consumer<ConsulConfig.Builder> settings) {
+      return add(custom.consul, settings);
     }
 
     /** Sets the source of the instances in {@link Paceline#catalog}. Default: {@code CONSUL}. */
     public Builder catalogSource(ServiceSource source) {
       return set(Settings.CATALOG_SOURCE, source);
-    }
-
-    /**
-     * Sets the consistency mode for the Consul catalog reads behind DNS and Java lookups. Default:
-     * {@code STALE}.
-     */
-    public Builder consulConsistency(ReadConsistency mode) {
-      return set(Settings.CONSUL_CONSISTENCY, mode);
-    }
-
-    /** Sets how far a Consul server may lag behind its leader. Default: 30 seconds. */
-    public Builder consulMaxStale(Duration time) {
-      return set(Settings.CONSUL_MAX_STALE, time);
-    }
-
-    /**
-     * Sets the maximum number of concurrent blocking queries against Consul's catalog, from 0 to
-     * 64. Each query uses a connection. Services beyond the limit are polled instead. Default: 64,
-     * or 0 behind a proxy or load balancer, where all clients count toward the same connection
-     * limit on the servers.
-     */
-    public Builder consulMaxWatches(int limit) {
-      return set(Settings.CONSUL_MAX_WATCHES, limit);
-    }
-
-    /**
-     * Sets whether to register the local services in Consul, and to mark dead peers critical there.
-     * This requires a token with write access. Default: true.
-     */
-    public Builder consulRegister(boolean register) {
-      return set(Settings.CONSUL_REGISTER, register);
-    }
-
-    /**
-     * Sets the TTL of this process's liveness session in Consul. A killed process is considered
-     * failed after twice the TTL, unless gossip detects the failure sooner. Default: 25 seconds.
-     */
-    public Builder consulSessionTtl(Duration time) {
-      return set(Settings.CONSUL_SESSION_TTL, time);
-    }
-
-    /** Adds metadata to this member's node in Consul. Default: the {@linkplain #tag tags}. */
-    public Builder consulNodeMeta(String key, String value) {
-      return put(Settings.CONSUL_NODE_META, key, value);
-    }
-
-    /**
-     * Adds a tagged address to this member's node in Consul. Default: the advertised address as
-     * {@code lan} and {@code wan}.
-     */
-    public Builder consulTaggedAddress(String tag, String address) {
-      return put(Settings.CONSUL_TAGGED_ADDRESS, tag, address);
     }
 
     // ---- Using agents instead of joining the cluster ----
@@ -616,41 +413,23 @@ public final class Paceline implements AutoCloseable {
      *
      * <p>Instances are listed under the agent's node with the ID {@code ID@NAME}, where the name
      * comes from {@link #node}. If this process is killed, the agent removes them a second later.
-     * This setting can only be combined with {@link #node}, {@link #dc}, {@link #advertise} and the
-     * other {@code agent} settings.
+     * This setting can only be combined with {@link #node}, {@link #dc}, {@link #advertise} and
+     * {@link #agent(Consumer)}.
      */
     public Builder agent(String... addresses) {
       return set(Settings.AGENT, List.of(addresses));
     }
 
-    /** Sets the file containing the token to send to the agents. It is reloaded when it changes. */
-    public Builder agentTokenFile(Path file) {
-      return set(Settings.AGENT_TOKEN_FILE, file);
-    }
-
     /**
-     * Sets the token for the agents directly, as an alternative to {@link #agentTokenFile}.
-     * Default: none.
+     * Sets the token and TLS for the connection to the agents. They speak Consul's HTTP API, so the
+     * builder is the same as for Consul, but its other settings have no effect. With TLS, each
+     * address must begin with {@code https://}.
      */
-    public Builder agentToken(String secret) {
-      return set(Settings.AGENT_TOKEN, ConsulToken.of(secret));
+    public Builder agent(Consumer<ConsulConfig.Builder> settings) {
+      return add(custom.agent, settings);
     }
 
-    /** Verifies the agents with the CAs in this PEM file. Default: the JVM trust store. */
-    public Builder agentCaFile(Path file) {
-      return set(Settings.AGENT_CA_FILE, file);
-    }
-
-    // ---- Java-only settings ----
-
-    /**
-     * Adds a custom seed provider. It is used in addition to the {@link #join} seeds and any
-     * previously added providers.
-     */
-    public Builder seedProvider(SeedProvider provider) {
-      custom.seedProviders.add(requireNonNull(provider, "provider"));
-      return this;
-    }
+    // ---- Startup ----
 
     /**
      * Reads settings from environment variables, such as {@code PACELINE_KEY_FILE} for {@link
@@ -683,7 +462,7 @@ public final class Paceline implements AutoCloseable {
      * shutdown order. Default: true.
      */
     public Builder shutdownHook(boolean value) {
-      shutdownHook = value;
+      custom.shutdownHook = value;
       return this;
     }
 
@@ -709,9 +488,7 @@ public final class Paceline implements AutoCloseable {
       RequiredLibraries.requireHostResolver();
       return new Paceline(
           new PacelineRuntime(
-              ConsulDatacenter.resolve(values, custom),
-              values.portCount(Settings.DNS),
-              shutdownHook));
+              ConsulDatacenter.resolve(values, custom), values.portCount(Settings.DNS)));
     }
 
     /**

@@ -1,20 +1,28 @@
 package io.paceline;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.paceline.consul.ConsulConfig;
+import io.paceline.consul.ReadConsistency;
 import io.paceline.consul.internal.client.ConsulToken;
+import io.paceline.dns.DnsConfig;
+import io.paceline.dns.MdnsConfig;
+import io.paceline.gossip.GossipNode;
+import io.paceline.internal.settings.ConsulRole;
+import io.paceline.internal.settings.MemberConfig;
+import io.paceline.internal.settings.Resolver;
 import io.paceline.internal.settings.Setting;
 import io.paceline.internal.settings.SettingValues;
 import io.paceline.internal.settings.Settings;
 import io.paceline.internal.wiring.PacelineInternals;
-import java.lang.reflect.Array;
+import java.io.IOException;
 import java.lang.reflect.Method;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -23,46 +31,105 @@ class BuilderSettingsTest {
   private static final List<Setting<?>> SETTINGS =
       Stream.concat(Settings.ofLibrary().stream(), Settings.secrets().stream()).toList();
 
-  private static final Map<Class<?>, Object> ARGUMENTS =
+  private static final Map<String, Class<?>> GROUPS =
       Map.of(
-          String.class,
-          "x",
-          boolean.class,
-          true,
-          int.class,
-          1,
-          Path.class,
-          Path.of("x"),
-          Duration.class,
-          Duration.ofSeconds(1));
+          "gossip", GossipNode.Builder.class,
+          "dns", DnsConfig.Builder.class,
+          "mdns", MdnsConfig.Builder.class,
+          "consul", ConsulConfig.Builder.class,
+          "agent", ConsulConfig.Builder.class);
 
   private final SettingValues values = new SettingValues(Setting::method);
 
   @Test
-  void each_setting_has_a_method_of_its_name_that_sets_only_it() throws Exception {
+  void each_setting_has_the_method_that_errors_name() {
     for (Setting<?> setting : SETTINGS) {
-      List<Method> methods =
-          Stream.of(Paceline.Builder.class.getMethods())
-              .filter(method -> method.getName().equals(setting.method()))
-              .toList();
-      assertThat(methods).as("Paceline.Builder.%s", setting.method()).isNotEmpty();
-      for (Method method : methods) {
-        SettingValues given = new SettingValues(Setting::method);
-        method.invoke(
-            PacelineInternals.builder(given),
-            Stream.of(method.getParameterTypes()).map(BuilderSettingsTest::argument).toArray());
-        assertThat(SETTINGS).filteredOn(given::has).containsExactly(setting);
-      }
+      String[] words = setting.method().split("\\W+"); // a method, or a group and its method
+      Class<?> builder = words.length == 1 ? Paceline.Builder.class : GROUPS.get(words[0]);
+      String method = words[words.length - 1];
+      assertThat(requireNonNull(builder).getMethods())
+          .as(setting.method())
+          .extracting(Method::getName)
+          .containsAnyOf(method, method + "s");
     }
   }
 
-  private static Object argument(Class<?> type) {
-    if (type.isArray()) {
-      Object array = Array.newInstance(type.getComponentType(), 1);
-      Array.set(array, 0, argument(type.getComponentType()));
-      return array;
-    }
-    return type.isEnum() ? type.getEnumConstants()[0] : Objects.requireNonNull(ARGUMENTS.get(type));
+  @Test
+  void the_groups_configure_their_components() throws IOException {
+    MemberConfig config =
+        resolve(
+            builder()
+                .gossip(gossip -> gossip.tag("role", "web"))
+                .gossip(gossip -> gossip.cluster("blue").shutdownHook(false))
+                .dns(dns -> dns.browsingDomains(List.of("sd.example")))
+                .consul("127.0.0.1:1")
+                .consul(consul -> consul.token("own").taggedAddress("wan", "192.0.2.1")));
+
+    assertThat(config.gossip().orElseThrow().cluster()).contains("blue");
+    assertThat(config.shutdownHook()).isFalse();
+    assertThat(config.dns().orElseThrow().browsingDomains()).containsExactly("sd.example.");
+    ConsulRole consul = config.consul().orElseThrow();
+    assertThat(consul.servers().token().secret()).isEqualTo("own");
+    assertThat(consul.nodeMeta()).containsExactly(Map.entry("role", "web"));
+    assertThat(consul.taggedAddresses()).containsExactly(Map.entry("wan", "192.0.2.1"));
+  }
+
+  @Test
+  void variables_override_the_groups_but_consuls_own_are_only_defaults() throws IOException {
+    MemberConfig config =
+        resolve(
+            builder()
+                .gossip(gossip -> gossip.cluster("blue").allowUnencrypted(true))
+                .dns(dns -> dns.domain("own").recordLimit(7))
+                .consul("127.0.0.1:1")
+                .consul(consul -> consul.token("own"))
+                .environment(
+                    Map.of(
+                        "PACELINE_CLUSTER", "green",
+                        "PACELINE_ALLOW_UNENCRYPTED", "false",
+                        "PACELINE_DNS_DOMAIN", "other",
+                        "CONSUL_HTTP_TOKEN_FILE", "missing")));
+
+    assertThat(config.gossip().orElseThrow().cluster()).contains("green");
+    assertThat(config.gossip().orElseThrow().allowUnencrypted()).isFalse();
+    assertThat(config.dns().orElseThrow().domain()).isEqualTo("other.");
+    assertThat(config.dns().orElseThrow().recordLimit()).isEqualTo(7);
+    assertThat(config.consul().orElseThrow().servers().token().secret()).isEqualTo("own");
+  }
+
+  @Test
+  void consistent_reads_forbid_stale_dns_answers_unless_the_program_allows_them()
+      throws IOException {
+    Paceline.Builder builder =
+        builder()
+            .dns(0)
+            .consul("127.0.0.1:1")
+            .consul(c -> c.consistency(ReadConsistency.CONSISTENT));
+    assertThat(resolve(builder).dns().orElseThrow().allowStale()).isFalse();
+    builder.dns(dns -> dns.allowStale(true));
+    assertThat(resolve(builder).dns().orElseThrow().allowStale()).isTrue();
+  }
+
+  @Test
+  void a_remedy_names_the_options_in_one_way() {
+    assertThatIllegalArgumentException()
+        .isThrownBy(Paceline.builder().bind("0.0.0.0:0")::validate)
+        .withMessageContainingAll("set keyFile to", "gossip(g -> g.allowUnencrypted(...))")
+        .withMessageNotContaining("--");
+
+    SettingValues properties = new SettingValues(Setting::property);
+    assertThatIllegalArgumentException()
+        .isThrownBy(PacelineInternals.builder(properties).bind("0").join("192.0.2.1")::start)
+        .withMessageContainingAll("set paceline.key-file to", "and set paceline.bind to")
+        .withMessageNotContainingAny("--", "builder");
+  }
+
+  private Paceline.Builder builder() {
+    return PacelineInternals.builder(values);
+  }
+
+  private MemberConfig resolve(Paceline.Builder builder) throws IOException {
+    return Resolver.resolve(values, PacelineInternals.customizations(builder));
   }
 
   @Test
@@ -70,7 +137,10 @@ class BuilderSettingsTest {
     Setting<?> setting = Settings.DNS_NODE_TTL;
     assertThat(List.of(setting.flag(), setting.variable(), setting.property(), setting.method()))
         .containsExactly(
-            "--dns-node-ttl", "PACELINE_DNS_NODE_TTL", "paceline.dns.node-ttl", "dnsNodeTtl");
+            "--dns-node-ttl",
+            "PACELINE_DNS_NODE_TTL",
+            "paceline.dns.node-ttl",
+            "dns(d -> d.nodeTtl(...))");
   }
 
   @Test
@@ -78,7 +148,7 @@ class BuilderSettingsTest {
     PacelineInternals.builder(values)
         .node("own")
         .dc("east")
-        .dnsNear(true)
+        .environment(Map.of("PACELINE_DNS_NEAR", "true"))
         .environment(
             Map.of(
                 "PACELINE_NODE", "",
@@ -110,8 +180,8 @@ class BuilderSettingsTest {
         .isThrownBy(() -> Paceline.builder().environment(Map.of("PACELINE_PROFILE", "fast")))
         .withMessage("PACELINE_PROFILE must be lan, wan or local, not \"fast\"");
     assertThatIllegalArgumentException()
-        .isThrownBy(Paceline.builder().consulRegister(false)::validate)
-        .withMessage("consulRegister needs consul");
+        .isThrownBy(Paceline.builder().consul(consul -> consul.register(false))::validate)
+        .withMessage("the consul settings need addresses; pass them to consul too");
     assertThatIllegalArgumentException()
         .isThrownBy(Paceline.builder().dc("a.b")::validate)
         .withMessageStartingWith("dc: ");

@@ -71,7 +71,7 @@ class ConsulDrainInteropTest {
   @Promise("A2")
   void graceful_shutdown_loses_no_request(boolean gossip, int watches, int otherServices)
       throws Exception {
-    Paceline.Builder reader = Paceline.builder().node("caller").consulMaxWatches(watches);
+    Paceline.Builder reader = Paceline.builder().node("caller").consul(c -> c.maxWatches(watches));
     Paceline caller = start(gossip ? reader.bind("127.0.0.1:0") : reader);
     List<Instance> instances = new ArrayList<>();
     for (int i = 0; i < 4; i++) {

@@ -86,7 +86,9 @@ class EntryPointTest {
       assertTimeoutSays(member().join(plainSeed).key(key), cause);
       assertTimeoutSays(member().join(encryptedSeed), cause);
       assertTimeoutSays(member().join(encryptedSeed).key("B".repeat(32)), cause);
-      assertTimeoutSays(member().join(plainSeed).cluster("other"), "cluster names differ");
+      assertTimeoutSays(
+          member().join(plainSeed).gossip(gossip -> gossip.cluster("other")),
+          "cluster names differ");
     }
   }
 
@@ -250,7 +252,7 @@ class EntryPointTest {
               .bind("127.0.0.1:0")
               .join("127.0.0.1:" + caller.gossip().orElseThrow().address().getPort())
               .consul("127.0.0.1:1")
-              .consulRegister(false)
+              .consul(c -> c.register(false))
               .start();
       CompletableFuture<Object> duringDrain = new CompletableFuture<>();
       try (closing) {
@@ -304,10 +306,7 @@ class EntryPointTest {
       int taken = first.gossip().orElseThrow().address().getPort();
       assertThatThrownBy(Paceline.builder().bind("127.0.0.1:" + taken)::prepare)
           .isInstanceOf(BindException.class);
-      assertThatThrownBy(
-              PacelineInternals.customizeGossip(
-                      Paceline.builder(), own -> own.bind("127.0.0.1", taken))
-                  ::prepare)
+      assertThatThrownBy(Paceline.builder().gossip(own -> own.bind("127.0.0.1:" + taken))::prepare)
           .isInstanceOf(BindException.class);
     }
   }

@@ -20,6 +20,7 @@ import io.paceline.testing.Interop;
 import io.paceline.testing.Ports;
 import java.io.IOException;
 import java.net.BindException;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -60,11 +61,11 @@ class PacelineTest {
   @Test
   void no_member_returns_nxdomain_for_a_type_that_is_browsed_on_a_link_that_is_down()
       throws Exception {
+    InetAddress down = InetAddress.getByAddress(new byte[] {(byte) 192, 0, 2, 77});
     try (Paceline a = member(gossip("a")).start()) {
       try (Paceline b =
           member(gossip("b").join(address(a)))
-              .mdns("192.0.2.77")
-              .mdnsBrowse("_ipp._tcp")
+              .mdns(mdns -> mdns.links(List.of(down)).browse(List.of("_ipp._tcp")))
               .prepare()) {
         assertThat(b.catalog().lookup("ipp").freshness().reason())
             .contains("b cannot read the source");

@@ -349,7 +349,7 @@ final class ServiceCatalogContractTest {
     PacelineInternals.customizations(builder)
         .consulServers
         .add(servers -> servers.idle(SHORT_IDLE));
-    return builder.consul(consul().http()).consulRegister(false);
+    return builder.consul(consul().http()).consul(c -> c.register(false));
   }
 
   @Nested
@@ -375,7 +375,8 @@ final class ServiceCatalogContractTest {
     @Override
     Setup start() throws IOException {
       EmbeddedAgent agent = startAgent();
-      Paceline application = start(Paceline.builder().agent(agent.url()).agentToken("read"));
+      Paceline application =
+          start(Paceline.builder().agent(agent.url()).agent(c -> c.token("read")));
       return new Setup(application.catalog(), new Member(agent.member));
     }
   }

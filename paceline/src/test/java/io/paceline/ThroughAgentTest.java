@@ -57,7 +57,7 @@ final class ThroughAgentTest {
 
   private Paceline application(String token, EmbeddedAgent... agents) throws IOException {
     String[] urls = Stream.of(agents).map(EmbeddedAgent::url).toArray(String[]::new);
-    Paceline application = Paceline.builder().agent(urls).agentToken(token).start();
+    Paceline application = Paceline.builder().agent(urls).agent(c -> c.token(token)).start();
     parts.<AutoCloseable>add(application::abort);
     return application;
   }
@@ -88,7 +88,7 @@ final class ThroughAgentTest {
         parts.add(
             Paceline.builder()
                 .agent(agent.url())
-                .agentToken("read,register:orders")
+                .agent(c -> c.token("read,register:orders"))
                 .node("shop-1")
                 .advertise("10.0.0.7")
                 .start());
@@ -320,7 +320,8 @@ final class ThroughAgentTest {
         .withMessage(
             "join is for members, but with agent this process is not one: remove one of the two");
     assertThatIllegalArgumentException()
-        .isThrownBy(Paceline.builder().agent("127.0.0.1").agentCaFile(Path.of("ca"))::validate)
-        .withMessage("agentCaFile is given, so each address in agent must begin with https://");
+        .isThrownBy(
+            Paceline.builder().agent("127.0.0.1").agent(c -> c.caFile(Path.of("ca")))::validate)
+        .withMessage("TLS is configured, so each address in agent must begin with https://");
   }
 }

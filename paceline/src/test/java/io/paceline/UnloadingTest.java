@@ -110,7 +110,11 @@ class UnloadingTest {
       try (Paceline a = member().dataDir(data).dns(0).start();
           Paceline b =
               member().join("localhost:" + a.gossip().orElseThrow().address().getPort()).start();
-          Paceline c = Paceline.builder().consul("127.0.0.1:1").consulRegister(false).start()) {
+          Paceline c =
+              Paceline.builder()
+                  .consul("127.0.0.1:1")
+                  .consul(consul -> consul.register(false))
+                  .start()) {
         int port = a.dnsAddress().orElseThrow().getPort();
         a.register(
             ServiceInstance.builder("web").port(port).build(),

@@ -1,12 +1,17 @@
 package io.paceline.consul;
 
 import com.google.auto.value.AutoValue;
+import io.paceline.common.internal.collect.OrderedMap;
 import io.paceline.common.internal.validation.Arguments;
+import io.paceline.common.internal.validation.Hosts;
 import io.paceline.consul.internal.client.ConsulAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import javax.net.ssl.SSLContext;
 
 /**
  * Settings for connecting to the Consul servers. Each is named after the corresponding agent
@@ -42,7 +47,10 @@ public abstract class ConsulConfig {
         .setServers(List.of(servers))
         .consistency(ReadConsistency.STALE)
         .maxStale(Duration.ofSeconds(30))
-        .sessionTtl(Duration.ofSeconds(25));
+        .sessionTtl(Duration.ofSeconds(25))
+        .register(true)
+        .setNodeMeta(Map.of())
+        .setTaggedAddresses(Map.of());
   }
 
   /** Returns the server addresses. */
@@ -63,6 +71,9 @@ public abstract class ConsulConfig {
   /** Returns the PEM file containing the client's private key, if set. */
   public abstract Optional<Path> keyFile();
 
+  /** Returns the TLS context that is used instead of PEM files, if set. */
+  public abstract Optional<SSLContext> sslContext();
+
   /** Returns the name to verify server certificates against, if set. */
   public abstract Optional<String> tlsServerName();
 
@@ -77,6 +88,15 @@ public abstract class ConsulConfig {
 
   /** Returns the maximum number of blocking queries at the Consul servers, if it is set. */
   public abstract Optional<Integer> maxWatches();
+
+  /** Returns whether a {@code Paceline} registers its services in Consul. */
+  public abstract boolean register();
+
+  /** Returns the metadata of the node that a {@code Paceline} registers. */
+  public abstract Map<String, String> nodeMeta();
+
+  /** Returns the tagged addresses of the node that a {@code Paceline} registers. */
+  public abstract Map<String, String> taggedAddresses();
 
   @Override
   public final String toString() {
@@ -122,6 +142,15 @@ public abstract class ConsulConfig {
     /** Sets the PEM file containing the client's private key. */
     public Builder keyFile(Path value) {
       return setKeyFile(value);
+    }
+
+    /**
+     * Sets the trusted CAs and the client certificate, as an alternative to the three PEM files.
+     * Use this for a PKCS#12 key store, for example. Host names are still verified, as long as the
+     * context uses the JDK's trust managers.
+     */
+    public Builder sslContext(SSLContext value) {
+      return setSslContext(value);
     }
 
     /**
@@ -174,6 +203,40 @@ public abstract class ConsulConfig {
       return setMaxWatches(value);
     }
 
+    /**
+     * Sets whether a {@code Paceline} registers its services in Consul, and marks dead peers
+     * critical there. This requires a token with write access. Default: true.
+     */
+    public Builder register(boolean value) {
+      return setRegister(value);
+    }
+
+    /**
+     * Adds metadata to the node that a {@code Paceline} registers. Default: the member's gossip
+     * tags.
+     */
+    public Builder nodeMeta(String key, String value) {
+      return setNodeMeta(with(nodeMeta(), key, value));
+    }
+
+    /**
+     * Adds a tagged address to the node that a {@code Paceline} registers. Default: the advertised
+     * address as {@code lan} and {@code wan}.
+     */
+    public Builder taggedAddress(String tag, String address) {
+      return setTaggedAddresses(with(taggedAddresses(), tag, Hosts.require("address", address)));
+    }
+
+    private static Map<String, String> with(Map<String, String> map, String key, String value) {
+      Map<String, String> all = new LinkedHashMap<>(map);
+      all.put(key, value);
+      return OrderedMap.copyOf(all);
+    }
+
+    abstract Map<String, String> nodeMeta();
+
+    abstract Map<String, String> taggedAddresses();
+
     abstract Builder setServers(List<String> value);
 
     abstract Builder setToken(String value);
@@ -186,6 +249,8 @@ public abstract class ConsulConfig {
 
     abstract Builder setKeyFile(Path value);
 
+    abstract Builder setSslContext(SSLContext value);
+
     abstract Builder setTlsServerName(String value);
 
     abstract Builder setConsistency(ReadConsistency value);
@@ -196,13 +261,20 @@ public abstract class ConsulConfig {
 
     abstract Builder setMaxWatches(int value);
 
+    abstract Builder setRegister(boolean value);
+
+    abstract Builder setNodeMeta(Map<String, String> value);
+
+    abstract Builder setTaggedAddresses(Map<String, String> value);
+
     abstract ConsulConfig autoBuild();
 
     /**
      * Builds the configuration.
      *
      * @throws IllegalArgumentException if there is no server, an address is invalid, a certificate
-     *     is set without a key or vice versa, or both a token and a token file are set
+     *     is set without a key or vice versa, or two alternatives such as a token and a token file
+     *     are both set
      */
     public ConsulConfig build() {
       ConsulConfig config = autoBuild();
@@ -211,6 +283,11 @@ public abstract class ConsulConfig {
       }
       if (config.certFile().isPresent() != config.keyFile().isPresent()) {
         throw new IllegalArgumentException("certFile and keyFile must be given together");
+      }
+      if (config.sslContext().isPresent()
+          && (config.caFile().isPresent() || config.certFile().isPresent())) {
+        throw new IllegalArgumentException(
+            "an SSLContext and PEM files must not be given together");
       }
       if (config.token().isPresent() && config.tokenFile().isPresent()) {
         throw new IllegalArgumentException("token and tokenFile must not be given together");

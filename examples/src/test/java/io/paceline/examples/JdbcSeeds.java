@@ -15,7 +15,8 @@ import java.util.List;
  * Finds the members in a table of the application's database, as JGroups' JDBC_PING does.
  *
  * <pre>{@code
- * Paceline.builder().keyFile(key).seedProvider(new JdbcSeeds(dataSource::getConnection)).start();
+ * var seeds = new JdbcSeeds(dataSource::getConnection);
+ * Paceline.builder().keyFile(key).gossip(gossip -> gossip.seedProvider(seeds)).start();
  * }</pre>
  *
  * <p>Each member writes its row before it reads the table. So of two that start together, at least

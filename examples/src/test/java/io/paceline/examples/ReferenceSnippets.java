@@ -39,7 +39,7 @@ final class ReferenceSnippets {
             .join(seeds)
             .key(key)
             .dataDir(directory)
-            .tag("role", "orders")
+            .gossip(gossip -> gossip.tag("role", "orders"))
             .start();
     // endregion
     return paceline;

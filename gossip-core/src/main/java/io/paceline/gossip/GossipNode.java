@@ -17,12 +17,12 @@ import io.paceline.gossip.cluster.SeedProvider;
 import io.paceline.gossip.cluster.UserEvent;
 import io.paceline.gossip.internal.embedded.DefaultGossipNode;
 import io.paceline.gossip.internal.embedded.GossipConfig;
-import io.paceline.gossip.internal.host.LocalAddress;
+import io.paceline.gossip.internal.embedded.NodeSettings;
+import io.paceline.gossip.internal.host.OptionNames;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -30,7 +30,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * An in-process member of a gossip cluster. It discovers peers, detects their failures, and shares
@@ -277,31 +276,36 @@ public interface GossipNode extends AutoCloseable {
   void abort();
 
   /**
-   * Configures and starts a node. Most nodes need only a bind address, seeds and a key. Not
-   * thread-safe.
+   * Configures and starts a node. Most nodes need only seeds and a key. Not thread-safe.
    *
    * <pre>{@code
-   * GossipNode node =
-   *     GossipNode.builder("web-1").bind("10.0.0.5:7946").join("10.0.0.1").key(key).start();
+   * GossipNode node = GossipNode.builder("web-1").join("10.0.0.1").keyFile(key).start();
    * }</pre>
    */
   final class Builder {
+    static {
+      NodeSettings.setAccessor(builder -> builder.settings);
+    }
+
+    private final NodeSettings settings;
     private final GossipConfig.Builder config;
-    private final List<SeedProvider> seedProviders = new ArrayList<>();
-    private @Nullable String bind;
-    private @Nullable String advertise;
 
     private Builder(String node) {
-      config = GossipConfig.lan(node);
+      settings = new NodeSettings(node);
+      config = settings.config;
     }
 
     /**
-     * Sets the address to listen on, for UDP and TCP: {@code ADDRESS[:PORT]}, {@code PORT} for
-     * 127.0.0.1, or {@code :PORT} for all addresses. A host name, an interface or a CIDR block may
-     * be used instead of an address; port 0 selects a free port. Default: port 7946 on loopback.
+     * Sets the address to listen on, for both UDP and TCP. The format is {@code ADDRESS[:PORT]},
+     * {@code PORT} for the default address, or {@code :PORT} for all addresses. A host name, an
+     * interface or a CIDR block can be used in place of the address; port 0 selects a free port.
+     *
+     * <p>Default: all addresses if {@link #keyFile} or {@link #key} is set, and otherwise
+     * 127.0.0.1. In both cases the port is 7946, or a free port if 7946 is in use and {@link
+     * #advertise} is not set.
      */
     public Builder bind(String address) {
-      bind = Objects.requireNonNull(address, "address");
+      settings.bind = Objects.requireNonNull(address, "address");
       return this;
     }
 
@@ -311,7 +315,7 @@ public interface GossipNode extends AutoCloseable {
      * host if the node is bound to a wildcard.
      */
     public Builder advertise(String address) {
-      advertise = Objects.requireNonNull(address, "address");
+      settings.advertise = Objects.requireNonNull(address, "address");
       return this;
     }
 
@@ -329,7 +333,7 @@ public interface GossipNode extends AutoCloseable {
      * providers added earlier.
      */
     public Builder seedProvider(SeedProvider provider) {
-      seedProviders.add(Objects.requireNonNull(provider, "provider"));
+      settings.seedProviders.add(Objects.requireNonNull(provider, "provider"));
       return this;
     }
 
@@ -371,9 +375,18 @@ public interface GossipNode extends AutoCloseable {
     }
 
     /**
-     * Sets the cluster's AES key, given as 16, 24 or 32 bytes in Base64, or as a JSON array of such
-     * keys with the primary first. By default there is no key, and gossip is restricted to this
-     * host.
+     * Sets the file that contains the cluster's key, in the format of {@link #key}. It is read at
+     * startup, and must not be writable by other users. By default there is no key, and gossip is
+     * restricted to this host.
+     */
+    public Builder keyFile(Path file) {
+      settings.keyFile = Objects.requireNonNull(file, "file");
+      return this;
+    }
+
+    /**
+     * Sets the cluster's AES key directly, as an alternative to {@link #keyFile}. The value is 16,
+     * 24 or 32 bytes in Base64, or a JSON array of such keys with the primary first.
      *
      * @throws IllegalArgumentException if the text is in neither format. The message does not
      *     include the text
@@ -405,6 +418,17 @@ public interface GossipNode extends AutoCloseable {
     }
 
     /**
+     * Sets whether to install a shutdown hook that {@linkplain GossipNode#leave leaves} the cluster
+     * when the JVM exits, for example on SIGTERM. The hook takes as long as closing the node would.
+     * Closing the node removes the hook. Disable it if a framework manages the shutdown order.
+     * Default: true.
+     */
+    public Builder shutdownHook(boolean on) {
+      settings.shutdownHook = on;
+      return this;
+    }
+
+    /**
      * Binds the ports and starts gossiping. The seeds are resolved and joined in the background,
      * for as long as the node runs; {@code catalog().ready()} completes when the cluster's catalog
      * has been loaded.
@@ -413,18 +437,16 @@ public interface GossipNode extends AutoCloseable {
      *     message names the settings
      * @throws IllegalStateException if a required library is missing from the class path
      * @throws java.net.BindException if the port is in use, or this host has no such address
-     * @throws IOException if the node cannot listen or its data directory cannot be used
+     * @throws IOException if the node cannot listen, or its key file or data directory cannot be
+     *     used
      */
     public GossipNode start() throws IOException {
-      if (advertise != null) {
-        config.advertise(LocalAddress.parse(advertise, 0));
-        LocalAddress.network(advertise).ifPresent(config::network);
+      DefaultGossipNode node = DefaultGossipNode.bind(settings.resolve(OptionNames.JAVA).build());
+      if (settings.shutdownHook) {
+        node.installShutdownHook();
       }
-      if (bind != null) {
-        config.bind(LocalAddress.parse(bind, LocalAddress.loopback(GossipConfig.DEFAULT_PORT)));
-        LocalAddress.network(bind).ifPresent(config::network);
-      }
-      return DefaultGossipNode.start(config.seedProviders(seedProviders).build());
+      node.startGossip();
+      return node;
     }
   }
 }

@@ -9,7 +9,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.paceline.gossip.cluster.Encryption;
 import io.paceline.gossip.cluster.GossipProfile;
 import io.paceline.gossip.cluster.MemberStatus;
+import io.paceline.testing.Interop;
+import io.paceline.testing.Secrets;
 import java.io.IOException;
+import java.net.BindException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,7 +35,8 @@ final class GossipNodeBuilderTest {
 
   @Test
   void addresses_are_written_as_for_the_agent() throws IOException {
-    assertThat(start(node("a").bind("0")).address().getAddress().isLoopbackAddress()).isTrue();
+    assertThat(start(GossipNode.builder("a").bind("0")).address().getAddress().isLoopbackAddress())
+        .isTrue();
     var advertised = start(node("b").bind("127.0.0.1/32:0").advertise("127.0.0.9")).address();
     assertThat(advertised.getAddress().getHostAddress()).isEqualTo("127.0.0.9");
     assertThat(advertised.getPort()).isPositive();
@@ -78,6 +82,40 @@ final class GossipNodeBuilderTest {
     assertRejected(node("a").advertise("0.0.0.0:1"), "wildcard");
     assertRejected(node("a").reconnectTimeout(Duration.ZERO), "reconnect timeout");
     assertRejected(node("a").bind("0.0.0.0:0").encryption(Encryption.SEND), "allowUnencrypted");
+  }
+
+  @Test
+  void only_the_default_port_gives_way_to_a_free_one() throws IOException {
+    GossipNode first = start(GossipNode.builder("a").cluster("ports"));
+    GossipNode second = start(GossipNode.builder("b").cluster("ports"));
+
+    assertThat(second.address()).isNotEqualTo(first.address());
+    assertThatThrownBy(() -> start(node("c").bind(seedOf(first))))
+        .isInstanceOf(BindException.class);
+  }
+
+  /** Needs a network address, because an offline host listens only on loopback. */
+  @Test
+  @Interop
+  void a_key_file_opens_gossip_to_other_hosts(@TempDir Path directory) throws IOException {
+    Path file = Secrets.write(directory.resolve("key"), KEY);
+    GossipNode node = start(GossipNode.builder("a").bind("0").keyFile(file));
+
+    assertThat(node.address().getAddress().isLoopbackAddress()).isFalse();
+    assertThat(node.listKeys().join().keyCounts()).containsOnlyKeys(KEY);
+    assertRejected(node("b").keyFile(file), "key and keyFile must not both be given");
+  }
+
+  @Test
+  void the_remedy_for_a_remote_seed_names_only_the_methods_that_help() {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> start(GossipNode.builder("a").join("192.0.2.1")))
+        .withMessageContaining("set keyFile to")
+        .withMessageNotContainingAny("--", "set bind", "Paceline.builder");
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> start(node("a").join("192.0.2.1")))
+        .withMessageContaining("set bind to")
+        .withMessageNotContaining("keyFile");
   }
 
   private void assertRejected(GossipNode.Builder builder, String reason) {

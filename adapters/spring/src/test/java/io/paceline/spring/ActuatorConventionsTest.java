@@ -42,7 +42,8 @@ class ActuatorConventionsTest {
   void is_ready_once_it_has_joined_and_stays_ready_without_peers() throws Exception {
     String seedAddress = "127.0.0.1:" + Ports.free();
     // A rejected member stays unready, no matter how long Spring takes to start.
-    try (Paceline rejecting = Paceline.builder().cluster("other").bind(seedAddress).start();
+    try (Paceline rejecting =
+            Paceline.builder().gossip(gossip -> gossip.cluster("other")).bind(seedAddress).start();
         var context = start("paceline.join=" + seedAddress)) {
       ApplicationHealth health = context.getBean(ApplicationHealth.class);
       assertThat(health.status("readiness")).isEqualTo("OUT_OF_SERVICE");

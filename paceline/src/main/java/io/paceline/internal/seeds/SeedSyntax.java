@@ -1,7 +1,7 @@
 package io.paceline.internal.seeds;
 
 import io.paceline.catalog.HostAndPort;
-import io.paceline.gossip.cluster.SeedProvider;
+import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.internal.embedded.GossipConfig;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -28,27 +28,23 @@ public final class SeedSyntax {
    * commands.
    *
    * @param seeds the seeds. Each string holds one seed or a comma-separated list
-   * @param custom additional seed providers
    * @throws IllegalArgumentException if a seed is malformed
    */
-  public static GossipConfig.Builder configure(
-      GossipConfig.Builder gossip, List<String> seeds, List<SeedProvider> custom) {
+  public static void configure(GossipNode.Builder gossip, List<String> seeds) {
     List<String> hosts = new ArrayList<>();
-    List<SeedProvider> providers = new ArrayList<>();
     for (String seed : split(seeds)) {
       if (seed.equals(MdnsSeeds.NAME)) {
-        providers.add(new MdnsSeeds());
+        gossip.seedProvider(new MdnsSeeds());
       } else if (hasPrefix(seed, SrvSeeds.PREFIX)) {
-        providers.add(new SrvSeeds(seed.substring(SrvSeeds.PREFIX.length())));
+        gossip.seedProvider(new SrvSeeds(seed.substring(SrvSeeds.PREFIX.length())));
       } else if (hasPrefix(seed, CommandSeeds.PREFIX)) {
-        providers.add(new CommandSeeds(seed.substring(CommandSeeds.PREFIX.length())));
+        gossip.seedProvider(new CommandSeeds(seed.substring(CommandSeeds.PREFIX.length())));
       } else {
         HostAndPort unused = HostAndPort.parse(seed, GossipConfig.DEFAULT_PORT);
         hosts.add(seed);
       }
     }
-    providers.addAll(custom);
-    return gossip.join(hosts).seedProviders(providers);
+    gossip.join(hosts.toArray(String[]::new));
   }
 
   private static List<String> split(List<String> lists) {

@@ -2,10 +2,10 @@ package io.paceline.internal.settings;
 
 import io.paceline.common.internal.files.FileProblem;
 import io.paceline.common.internal.files.FollowedFile;
+import io.paceline.common.internal.files.KeyFileException;
+import io.paceline.common.internal.files.SecretFile;
 import io.paceline.common.internal.tls.PemTls;
 import io.paceline.consul.internal.client.ConsulToken;
-import io.paceline.internal.secrets.KeyFileException;
-import io.paceline.internal.secrets.SecretFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

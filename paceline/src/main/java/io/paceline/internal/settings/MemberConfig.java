@@ -10,8 +10,7 @@ import java.util.Optional;
  * The resolved configuration of a member's components.
  *
  * @param gossip the gossip configuration; absent if the process uses only Consul or an agent
- * @param anyPort whether gossip may fall back to a free port if the default port is in use
- * @param offline whether gossip falls back to loopback because this host has no network
+ * @param shutdownHook whether the member leaves when the JVM exits
  * @param address this process's address, for use when gossip is disabled and cannot determine it
  * @param agents the agent client configuration; present if the process uses agents instead of
  *     joining the cluster
@@ -20,8 +19,7 @@ public record MemberConfig(
     String name,
     String datacenter,
     Optional<GossipConfig> gossip,
-    boolean anyPort,
-    boolean offline,
+    boolean shutdownHook,
     Optional<String> address,
     Optional<DnsConfig> dns,
     Optional<MdnsConfig> mdns,

@@ -4,7 +4,7 @@ import io.paceline.catalog.HostAndPort;
 import io.paceline.consul.ConsulConfig;
 import io.paceline.dns.DnsConfig;
 import io.paceline.dns.MdnsConfig;
-import io.paceline.gossip.internal.embedded.GossipConfig;
+import io.paceline.gossip.GossipNode;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -12,14 +12,22 @@ import java.util.List;
 
 /** Holds the builders of a member's components while the settings are applied. Not thread-safe. */
 final class PartBuilders {
-  final GossipConfig.Builder gossip;
+  final GossipNode.Builder gossip;
   final DnsConfig.Builder dns = DnsConfig.builder();
   final MdnsConfig.Builder mdns = MdnsConfig.builder();
   final ConsulConfig.Builder consul;
+  final ConsulConfig.Builder agent;
 
-  PartBuilders(String name, List<String> consulServers) {
-    consul = ConsulConfig.builder(consulServers.toArray(String[]::new));
-    gossip = GossipConfig.lan(name);
+  /** Creates the builders, and applies the application's own code to them. */
+  PartBuilders(String name, SettingValues values, Customizations custom) {
+    gossip = GossipNode.builder(name);
+    consul = ConsulConfig.builder(values.list(Settings.CONSUL).toArray(String[]::new));
+    agent = ConsulConfig.builder(values.list(Settings.AGENT).toArray(String[]::new));
+    custom.node.forEach(change -> change.accept(gossip));
+    custom.dns.forEach(change -> change.accept(dns));
+    custom.mdns.forEach(change -> change.accept(mdns));
+    custom.consul.forEach(change -> change.accept(consul));
+    custom.agent.forEach(change -> change.accept(agent));
   }
 
   /** Resolves the recursors' host names once, so that a typo is detected at startup. */

@@ -3,27 +3,25 @@ package io.paceline.internal.settings;
 import static io.paceline.internal.settings.Customizations.apply;
 
 import io.paceline.ServiceSource;
+import io.paceline.common.internal.files.KeyFileException;
 import io.paceline.common.internal.tls.PemTls;
-import io.paceline.common.internal.validation.DisplayText;
 import io.paceline.consul.ConsulConfig;
 import io.paceline.consul.ReadConsistency;
 import io.paceline.consul.internal.client.ConsulAddress;
+import io.paceline.consul.internal.client.ConsulToken;
 import io.paceline.consul.internal.client.LoadedConfig;
 import io.paceline.consul.internal.cluster.ClusterMember;
 import io.paceline.consul.internal.register.NodeDescription;
 import io.paceline.consul.internal.sync.RegistrySync;
 import io.paceline.dns.DnsConfig;
 import io.paceline.dns.MdnsConfig;
-import io.paceline.gossip.cluster.Encryption;
 import io.paceline.gossip.internal.embedded.GossipConfig;
+import io.paceline.gossip.internal.embedded.NodeSettings;
 import io.paceline.gossip.internal.host.LocalAddress;
-import io.paceline.internal.secrets.KeyFileException;
-import io.paceline.internal.seeds.SeedSyntax;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -60,7 +58,7 @@ public final class Resolver {
     this.custom = custom;
     name = values.get(Settings.NODE).orElseGet(() -> defaultName(UUID.randomUUID()));
     datacenter = values.get(Settings.DC).orElse(defaultDatacenter);
-    builders = new PartBuilders(name, values.list(Settings.CONSUL));
+    builders = new PartBuilders(name, values, custom);
   }
 
   /**
@@ -87,9 +85,7 @@ public final class Resolver {
     requireAtMostOne(Settings.KEY, Settings.KEY_FILE);
     requireAtMostOne(Settings.CONSUL_TOKEN, Settings.CONSUL_TOKEN_FILE);
     requireAtMostOne(Settings.AGENT_TOKEN, Settings.AGENT_TOKEN_FILE);
-    for (Setting<?> setting : values.given()) {
-      applyAlone(setting);
-    }
+    applySettings();
     if (values.has(Settings.AGENT)) {
       return throughAgents();
     }
@@ -103,8 +99,45 @@ public final class Resolver {
     }
   }
 
+  /** Applies the settings on top of the application's code. */
+  private void applySettings() throws IOException {
+    Optional<ConsulConfig> consulInCode = inCode(custom.consul, Settings.CONSUL, builders.consul);
+    Optional<ConsulConfig> unused = inCode(custom.agent, Settings.AGENT, builders.agent);
+    for (Setting<?> setting : values.given()) {
+      if (consulInCode.filter(code -> Variables.isReplacedBy(code, setting, values)).isEmpty()) {
+        applyAlone(setting);
+      }
+    }
+    for (Setting<Boolean> setting : values.switchedOff()) {
+      if (setting.effect().isPresent()) {
+        setting.effect().get().apply(builders, false);
+      }
+    }
+  }
+
+  /** Returns what the application's code has configured for Consul or the agents, if anything. */
+  private Optional<ConsulConfig> inCode(
+      List<?> changes, Setting<?> addresses, ConsulConfig.Builder builder) throws IOException {
+    if (changes.isEmpty()) {
+      return Optional.empty();
+    }
+    if (!values.has(addresses)) {
+      throw new IllegalArgumentException(
+          "the %s settings need addresses; pass them to %s too"
+              .formatted(addresses.name(), values.name(addresses)));
+    }
+    return Optional.of(values.naming(addresses, builder::build));
+  }
+
+  /** Returns whether a component is enabled, by its setting or by the application's code. */
+  private boolean isEnabled(Setting<?> component) {
+    return values.has(component)
+        || (component.equals(Settings.DNS) && !custom.dns.isEmpty())
+        || (component.equals(Settings.MDNS) && !custom.mdns.isEmpty());
+  }
+
   private <T> void applyAlone(Setting<T> setting) throws IOException {
-    Optional<Setting<?>> missing = setting.prerequisite().filter(other -> !values.has(other));
+    Optional<Setting<?>> missing = setting.prerequisite().filter(other -> !isEnabled(other));
     if (missing.isPresent()) {
       throw new IllegalArgumentException(
           values.name(setting) + " needs " + values.name(missing.get()));
@@ -135,43 +168,24 @@ public final class Resolver {
   // ---- gossip ----
 
   private boolean asksForGossip() {
-    return hasKey()
-        || Stream.of(Settings.JOIN, Settings.BIND).anyMatch(values::has)
-        || !custom.seedProviders.isEmpty()
+    return Stream.of(Settings.JOIN, Settings.BIND, Settings.KEY, Settings.KEY_FILE)
+            .anyMatch(values::has)
+        || !custom.node.isEmpty()
         || !custom.gossip.isEmpty();
   }
 
-  private boolean hasKey() {
-    return values.has(Settings.KEY) || values.has(Settings.KEY_FILE);
-  }
-
-  @SuppressWarnings("ReferenceEquality") // to detect whether the default address was replaced
   private MemberConfig withGossip(Optional<ConsulRole> consul) throws IOException {
-    int port = GossipConfig.DEFAULT_PORT;
-    boolean namesAddress =
-        values.get(Settings.BIND).filter(text -> !text.matches("\\d+")).isPresent();
-    boolean offline = hasKey() && !namesAddress && runsOffline();
-    InetSocketAddress byDefault =
-        hasKey() && !offline ? LocalAddress.parse(":" + port, port) : LocalAddress.loopback(port);
-    InetSocketAddress bind =
-        values.has(Settings.BIND)
-            ? values.naming(
-                Settings.BIND, () -> LocalAddress.parse(required(Settings.BIND), byDefault))
-            : byDefault;
-    GossipConfig config = withStableName(gossip(bind));
+    requireOneDatacenter();
+    NodeSettings node = NodeSettings.of(builders.gossip);
+    GossipConfig.Builder gossip = node.resolve(option -> values.name(Settings.named(option)));
+    GossipConfig config = withStableName(apply(custom.gossip, gossip).build());
     // Prefer the datacenter tag, in case a customization has set it.
     String dc = config.tags().getOrDefault(DATACENTER_TAG, datacenter);
-    // Only fall back to a free port if neither the bind nor the advertise address is configured. A
-    // fallback port would not be reachable at the advertised address.
-    boolean anyPort =
-        !values.has(Settings.BIND) && config.bind() == bind && config.advertise().isEmpty();
-    GossipConfig announced = announcing(config, dc, consul);
     return new MemberConfig(
         config.node(),
         dc,
-        Optional.of(announced),
-        anyPort,
-        offline && config.bind() == bind,
+        Optional.of(announcing(config, dc, consul)),
+        custom.shutdownHook && node.shutdownHook,
         Optional.empty(),
         dns(consul),
         mdns(consul),
@@ -179,62 +193,13 @@ public final class Resolver {
         Optional.empty());
   }
 
-  /**
-   * Returns whether the member should run on loopback because the host has no network and none is
-   * needed. A member with remote seeds fails to start instead, so that its supervisor retries once
-   * the network is up.
-   */
-  private boolean runsOffline() throws IOException {
-    return !values.hasRemoteSeed()
-        && custom.seedProviders.isEmpty()
-        && !values.has(Settings.ADVERTISE)
-        && LocalAddress.all().stream()
-            .allMatch(ip -> ip.isLoopbackAddress() || ip.isLinkLocalAddress());
-  }
-
-  private GossipConfig gossip(InetSocketAddress bind) throws IOException {
-    GossipConfig.Builder gossip = builders.gossip.bind(bind);
-    requireEncryption(bind.getAddress());
-    requireOneDatacenter();
-    values.naming(
-        Settings.JOIN,
-        () -> SeedSyntax.configure(gossip, values.list(Settings.JOIN), custom.seedProviders));
-    // If either address is given as an interface or CIDR block, have the node track that network.
-    // The bind address takes precedence.
-    for (Setting<String> address : List.of(Settings.ADVERTISE, Settings.BIND)) {
-      if (values.has(address)) {
-        LocalAddress.network(required(address)).ifPresent(gossip::network);
-      }
-    }
-    return apply(custom.gossip, gossip).build();
-  }
-
-  /**
-   * Rejects unencrypted gossip on non-loopback addresses, unless it is explicitly allowed. {@link
-   * GossipConfig} enforces the same rule, but checking here lets the error message name the
-   * relevant settings.
-   */
-  private void requireEncryption(InetAddress ip) {
-    Encryption encryption = values.get(Settings.ENCRYPTION).orElse(Encryption.REQUIRE);
-    boolean open = !hasKey() || encryption != Encryption.REQUIRE;
-    if (open && !values.has(Settings.ALLOW_UNENCRYPTED) && !ip.isLoopbackAddress()) {
-      String reason =
-          hasKey()
-              ? "while encryption is not required: any host could join; remove "
-                  + values.name(Settings.ENCRYPTION)
-              : "without a key: any host could read it and join; create a key with"
-                  + " 'paceline keygen --file FILE' and give "
-                  + values.name(Settings.KEY_FILE)
-                  + " FILE";
-      throw new UnsafeBindException(
-          "will not gossip on %s %s, or give %s"
-              .formatted(DisplayText.of(ip), reason, values.name(Settings.ALLOW_UNENCRYPTED)));
-    }
+  /** Returns the tags that the user has set. */
+  private Map<String, String> tags() {
+    return NodeSettings.of(builders.gossip).config.tags();
   }
 
   private void requireOneDatacenter() {
-    String tagged =
-        values.get(Settings.TAG).orElse(Map.of()).getOrDefault(DATACENTER_TAG, datacenter);
+    String tagged = tags().getOrDefault(DATACENTER_TAG, datacenter);
     if (!tagged.equals(datacenter)) {
       throw new IllegalArgumentException(
           "tag dc=%s contradicts the datacenter (%s); set the datacenter with %s only"
@@ -272,12 +237,15 @@ public final class Resolver {
   // ---- DNS ----
 
   private Optional<DnsConfig> dns(Optional<ConsulRole> consul) throws IOException {
-    if (!values.has(Settings.DNS)) {
+    if (!isEnabled(Settings.DNS)) {
       return Optional.empty();
     }
     if (!values.has(Settings.DNS_ALLOW_STALE)
         && consul.filter(Resolver::refusesStale).isPresent()) {
-      builders.dns.allowStale(false);
+      // This is only a default, so the application's code gets the last word on it.
+      DnsConfig.Builder strict = DnsConfig.builder().allowStale(false);
+      custom.dns.forEach(change -> change.accept(strict));
+      builders.dns.allowStale(strict.build().allowStale());
     }
     return Optional.of(builders.dns.build());
   }
@@ -292,12 +260,23 @@ public final class Resolver {
   }
 
   private Optional<MdnsConfig> mdns(Optional<ConsulRole> consul) throws IOException {
-    if (values.has(Settings.MDNS_BROWSE) && consul.filter(ConsulRole::showsConsul).isPresent()) {
+    if (!isEnabled(Settings.MDNS)) {
+      return Optional.empty();
+    }
+    if (values.has(Settings.MDNS)) {
+      builders.mdns.links(mdnsLinks());
+    }
+    MdnsConfig config = builders.mdns.build();
+    if (!config.browse().isEmpty() && consul.filter(ConsulRole::showsConsul).isPresent()) {
       throw new IllegalArgumentException(
           ("%s imports services into the gossip catalog, but this member answers from Consul;"
                   + " set %s to gossip")
               .formatted(values.name(Settings.MDNS_BROWSE), values.name(Settings.CATALOG_SOURCE)));
     }
+    return Optional.of(config);
+  }
+
+  private List<InetAddress> mdnsLinks() throws IOException {
     List<InetAddress> links = new ArrayList<>();
     for (String link : values.list(Settings.MDNS)) {
       InetSocketAddress address = values.localAddress(Settings.MDNS, link, 0);
@@ -307,10 +286,7 @@ public final class Resolver {
       }
       links.add(address.getAddress());
     }
-    if (links.isEmpty()) {
-      return Optional.empty();
-    }
-    return Optional.of(builders.mdns.links(links).build());
+    return links;
   }
 
   // ---- Consul ----
@@ -319,47 +295,40 @@ public final class Resolver {
     if (!values.has(Settings.CONSUL)) {
       return Optional.empty();
     }
-
-    return Optional.of(
-        new ConsulRole(
-            apply(custom.consulServers, consulServers()).build(),
-            values.get(Settings.CATALOG_SOURCE).orElse(ServiceSource.CONSUL),
-            values.get(Settings.CONSUL_REGISTER).orElse(true),
-            asksForGossip() || values.has(Settings.DNS) || values.has(Settings.DC),
-            values.naming(Settings.CONSUL_NODE_META, this::nodeMeta),
-            values.get(Settings.CONSUL_TAGGED_ADDRESS).orElse(Map.of())));
-  }
-
-  private Map<String, String> nodeMeta() {
-    if (values.has(Settings.CONSUL_NODE_META)) {
-      return NodeDescription.requireValidMeta(required(Settings.CONSUL_NODE_META));
-    }
-    return values.get(Settings.TAG).orElse(Map.of());
-  }
-
-  private LoadedConfig.Builder consulServers() throws IOException {
     values.hasAllOrNone(Settings.CONSUL_CERT_FILE, Settings.CONSUL_KEY_FILE);
     ConsulConfig settings = values.naming(Settings.CONSUL, builders.consul::build);
-    LoadedConfig.Builder servers = LoadedConfig.builder(settings);
-    values.get(Settings.CONSUL_TOKEN).ifPresent(servers::token);
-    if (values.has(Settings.CONSUL_TOKEN_FILE)) {
-      Path file = required(Settings.CONSUL_TOKEN_FILE);
-      servers.token(values.files().followToken(Settings.CONSUL_TOKEN_FILE, file));
-    }
-    Optional<PemTls> tls = readConsulTls(settings);
-    if (tls.isPresent()) {
-      values.files().certificates().put("consul", tls.get());
-      servers.tls(tls.get().context());
-    }
-    return servers;
+    LoadedConfig.Builder servers = load(Settings.CONSUL, Settings.CONSUL_TOKEN_FILE, settings);
+    Map<String, String> nodeMeta =
+        values.naming(
+            Settings.CONSUL_NODE_META, () -> NodeDescription.requireValidMeta(settings.nodeMeta()));
+    return Optional.of(
+        new ConsulRole(
+            apply(custom.consulServers, servers).build(),
+            values.get(Settings.CATALOG_SOURCE).orElse(ServiceSource.CONSUL),
+            settings.register(),
+            asksForGossip() || isEnabled(Settings.DNS) || values.has(Settings.DC),
+            nodeMeta.isEmpty() ? tags() : nodeMeta,
+            settings.taggedAddresses()));
   }
 
-  private static Optional<PemTls> readConsulTls(ConsulConfig settings) throws KeyFileException {
-    try {
-      return LoadedConfig.readTls(settings);
-    } catch (IOException e) {
-      throw new KeyFileException("could not use Consul's TLS files: " + e.getMessage());
+  /** Reads the credentials for Consul or for the agents, and keeps track of their files. */
+  private LoadedConfig.Builder load(
+      Setting<?> addresses, Setting<?> tokenFile, ConsulConfig settings) throws IOException {
+    LoadedConfig.Builder servers = LoadedConfig.builder(settings);
+    settings.token().map(ConsulToken::of).ifPresent(servers::token);
+    if (settings.tokenFile().isPresent()) {
+      servers.token(values.files().followToken(tokenFile, settings.tokenFile().get()));
     }
+    Optional<PemTls> files;
+    try {
+      files = LoadedConfig.readTls(settings);
+    } catch (IOException e) {
+      throw new KeyFileException(
+          "could not use the TLS files for " + values.name(addresses) + ": " + e.getMessage());
+    }
+    files.ifPresent(tls -> values.files().certificates().put(addresses.name(), tls));
+    files.map(PemTls::context).or(settings::sslContext).ifPresent(servers::tls);
+    return servers;
   }
 
   private MemberConfig withoutGossip(ConsulRole consul) throws IOException {
@@ -368,6 +337,9 @@ public final class Resolver {
       if (!IDENTITY.contains(setting) && !parts.contains(setting.section())) {
         throw needsGossip(values.name(setting));
       }
+    }
+    if (isEnabled(Settings.MDNS)) {
+      throw needsGossip(values.name(Settings.MDNS));
     }
     if (!consul.showsConsul()) {
       throw needsGossip(values.name(Settings.CATALOG_SOURCE) + " gossip");
@@ -383,8 +355,7 @@ public final class Resolver {
         name,
         datacenter,
         /* gossip= */ Optional.empty(),
-        /* anyPort= */ false,
-        /* offline= */ false,
+        custom.shutdownHook,
         Optional.of(address),
         dns(consul),
         /* mdns= */ Optional.empty(),
@@ -424,6 +395,11 @@ public final class Resolver {
         throw needsMembership(values.name(setting));
       }
     }
+    for (Setting<?> component : List.of(Settings.DNS, Settings.MDNS)) {
+      if (isEnabled(component)) {
+        throw needsMembership(values.name(component));
+      }
+    }
     if (asksForGossip()) {
       throw needsMembership("a change of the gossip configuration");
     }
@@ -434,27 +410,16 @@ public final class Resolver {
   }
 
   private LoadedConfig agents() throws IOException {
-    String[] addresses = values.list(Settings.AGENT).toArray(String[]::new);
-    LoadedConfig plain = values.naming(Settings.AGENT, () -> LoadedConfig.of(addresses));
-    LoadedConfig.Builder agents = plain.toBuilder();
-    values.get(Settings.AGENT_TOKEN).ifPresent(agents::token);
-    if (values.has(Settings.AGENT_TOKEN_FILE)) {
-      Path file = required(Settings.AGENT_TOKEN_FILE);
-      agents.token(values.files().followToken(Settings.AGENT_TOKEN_FILE, file));
+    ConsulConfig settings = values.naming(Settings.AGENT, builders.agent::build);
+    // Without a scheme, TLS settings would select Consul's HTTPS port, which an agent does not
+    // have.
+    if (ConsulAddress.configuresTls(settings)
+        && !settings.servers().stream().allMatch(url -> ConsulAddress.parse(url).tls())) {
+      throw new IllegalArgumentException(
+          "TLS is configured, so each address in %s must begin with https://"
+              .formatted(values.name(Settings.AGENT)));
     }
-    if (values.has(Settings.AGENT_CA_FILE)) {
-      if (!plain.servers().stream().allMatch(ConsulAddress::tls)) {
-        throw new IllegalArgumentException(
-            "%s is given, so each address in %s must begin with https://"
-                .formatted(values.name(Settings.AGENT_CA_FILE), values.name(Settings.AGENT)));
-      }
-      try {
-        agents.tls(PemTls.client(required(Settings.AGENT_CA_FILE)).context());
-      } catch (IOException e) {
-        throw new KeyFileException(values.name(Settings.AGENT_CA_FILE) + ": " + e.getMessage());
-      }
-    }
-    return agents.build();
+    return load(Settings.AGENT, Settings.AGENT_TOKEN_FILE, settings).build();
   }
 
   private IllegalArgumentException needsMembership(String what) {

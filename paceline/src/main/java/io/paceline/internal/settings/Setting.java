@@ -1,11 +1,11 @@
 package io.paceline.internal.settings;
 
+import io.paceline.gossip.internal.host.OptionNames;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +25,7 @@ public final class Setting<T> {
   private final List<String> help = new ArrayList<>();
   private String defaultText = "";
   private boolean experimental;
+  private boolean inGossipGroup;
   private @Nullable Setting<?> prerequisite;
   private @Nullable Effect<T> effect;
 
@@ -72,6 +73,12 @@ public final class Setting<T> {
 
   private boolean isExperimental() {
     return experimental || (prerequisite != null && prerequisite.isExperimental());
+  }
+
+  /** Declares that Java sets this on the gossip node's builder, not on Paceline's. */
+  Setting<T> inGossipGroup() {
+    inGossipGroup = true;
+    return this;
   }
 
   /** Declares how a configured value is applied. */
@@ -133,11 +140,19 @@ public final class Setting<T> {
     return "paceline." + name.replaceFirst("^(dns|mdns|consul|agent)-", "$1.");
   }
 
-  /** Returns the name of the Java builder method, such as {@code dnsDomain}. */
+  /**
+   * Returns the Java builder method, such as {@code keyFile}, or {@code dns(d -> d.domain(...))} if
+   * it belongs to a group.
+   */
   public String method() {
-    return Pattern.compile("-(.)")
-        .matcher(name)
-        .replaceAll(letter -> letter.group(1).toUpperCase(Locale.ROOT));
+    String[] parts =
+        inGossipGroup
+            ? new String[] {"gossip", name}
+            : name.split("(?<=^(dns|mdns|consul|agent))-", -1);
+    String method = OptionNames.JAVA.of(parts[parts.length - 1]);
+    return parts.length == 1
+        ? method
+        : "%1$s(%2$c -> %2$c.%3$s(...))".formatted(parts[0], parts[0].charAt(0), method);
   }
 
   @Override

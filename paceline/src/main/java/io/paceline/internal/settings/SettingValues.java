@@ -3,17 +3,17 @@ package io.paceline.internal.settings;
 import static java.util.Objects.requireNonNull;
 
 import io.paceline.gossip.internal.host.LocalAddress;
+import io.paceline.gossip.internal.host.OptionNames;
 import java.io.IOException;
-import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -21,15 +21,8 @@ import java.util.stream.Stream;
  * the user wrote it: as a flag, environment variable, property or method. Not thread-safe.
  */
 public final class SettingValues {
-  /** An operation on a setting's value, such as resolving an address. */
-  public interface Step<R> {
-    R run() throws IOException;
-  }
-
-  private static final Pattern LOOPBACK_SEED =
-      Pattern.compile("(?i)::1|(localhost|127(\\.\\d+){3}|\\[::1])?(:\\d+)?");
-
   private final Map<Setting<?>, Object> values = new LinkedHashMap<>();
+  private final Set<Setting<?>> cleared = new LinkedHashSet<>();
   // The name under which the user supplied each parsed value.
   private final Map<Setting<?>, String> sources = new HashMap<>();
   private final Map<Setting<?>, Integer> portCounts = new HashMap<>();
@@ -51,7 +44,9 @@ public final class SettingValues {
     boolean isOff = setting.type().shape() == ValueType.Shape.SWITCH && value.equals(false);
     if (isOff || (value instanceof List<?> list && list.isEmpty())) {
       values.remove(setting);
+      cleared.add(setting);
     } else {
+      cleared.remove(setting);
       values.put(setting, value);
     }
   }
@@ -87,6 +82,15 @@ public final class SettingValues {
 
   Set<Setting<?>> given() {
     return values.keySet();
+  }
+
+  /** Returns the switches that are explicitly off, which overrides the application's code. */
+  @SuppressWarnings("unchecked") // a switch is a Setting<Boolean>
+  List<Setting<Boolean>> switchedOff() {
+    return cleared.stream()
+        .filter(setting -> setting.type().shape() == ValueType.Shape.SWITCH)
+        .map(setting -> (Setting<Boolean>) setting)
+        .toList();
   }
 
   /** Returns the files that have been read for these settings. */
@@ -126,11 +130,6 @@ public final class SettingValues {
     return naming(setting, () -> LocalAddress.parse(text, LocalAddress.loopback(defaultPort)));
   }
 
-  /** Returns whether any seed is something other than {@code localhost} or a loopback address. */
-  public boolean hasRemoteSeed() {
-    return !list(Settings.JOIN).stream().allMatch(LOOPBACK_SEED.asMatchPredicate());
-  }
-
   /**
    * Allows the server for the given address setting to try {@code count} consecutive ports and bind
    * to the first that is free.
@@ -145,15 +144,7 @@ public final class SettingValues {
   }
 
   /** Runs a step, and prefixes any validation error with the name of the setting. */
-  public <R> R naming(Setting<?> setting, Step<R> step) throws IOException {
-    try {
-      return step.run();
-    } catch (IllegalArgumentException e) {
-      throw new IllegalArgumentException(name(setting) + ": " + e.getMessage(), e);
-    } catch (BindException e) {
-      BindException named = new BindException(name(setting) + ": " + e.getMessage());
-      named.initCause(e);
-      throw named;
-    }
+  public <R> R naming(Setting<?> setting, OptionNames.Step<R> step) throws IOException {
+    return OptionNames.naming(name(setting), step);
   }
 }

@@ -24,7 +24,6 @@ import io.paceline.gossip.cluster.Encryption;
 import io.paceline.gossip.cluster.GossipProfile;
 import io.paceline.gossip.internal.host.Cidr;
 import io.paceline.gossip.internal.host.LocalAddress;
-import io.paceline.internal.secrets.KeyFile;
 import io.paceline.internal.seeds.SeedSyntax;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -38,9 +37,9 @@ import java.util.stream.Stream;
  * keys, the Spring properties and metadata, and the reference documentation are all derived from
  * these declarations.
  *
- * <p>To add a setting, declare it here and add a method of the same name to {@code
- * Paceline.Builder}. If its effect depends on other settings, omit {@code sets} and apply it in
- * {@link Resolver} instead.
+ * <p>To add a setting, declare it here and add a method of the same name to the builder of its
+ * component, such as {@link DnsConfig.Builder}. If its effect depends on other settings, omit
+ * {@code sets} and apply it in {@link Resolver} instead.
  */
 public final class Settings {
   /** Consul's default datacenter name. */
@@ -62,7 +61,8 @@ public final class Settings {
                   + " loopback requires --key-file or --allow-unencrypted.")
           .byDefault(
               "127.0.0.1, or all addresses if a key is set; port 7946, or a free port if"
-                  + " that is in use");
+                  + " that is in use")
+          .sets((to, address) -> to.gossip.bind(address));
 
   public static final Setting<String> ADVERTISE =
       cluster("advertise", ADDRESS, "address that peers and callers connect to")
@@ -72,8 +72,7 @@ public final class Settings {
                   + " logs a message if a peer advertises one address but sends packets from"
                   + " another.")
           .byDefault("the address of --bind")
-          // The port defaults to 0, which means that the bound port is advertised.
-          .sets((to, address) -> to.gossip.advertise(LocalAddress.parse(address, 0)));
+          .sets((to, address) -> to.gossip.advertise(address));
 
   public static final Setting<List<String>> JOIN =
       cluster(
@@ -83,7 +82,8 @@ public final class Settings {
           .details(
               "Each value is called a seed. The member resolves each seed every 15 seconds, or"
                   + " less often in a large cluster. It connects to each resulting address,"
-                  + " unless it already knows a live member there.");
+                  + " unless it already knows a live member there.")
+          .sets((to, seeds) -> SeedSyntax.configure(to.gossip, seeds));
 
   public static final Setting<String> CLUSTER =
       cluster("cluster", NAME, "label that separates clusters on the same network")
@@ -91,12 +91,14 @@ public final class Settings {
               "The member ignores peers with a different label or no label. This option"
                   + " corresponds to the label in HashiCorp's memberlist library. Serf and Consul"
                   + " agents do not set a label.")
+          .inGossipGroup()
           .sets((to, label) -> to.gossip.cluster(label));
 
   public static final Setting<GossipProfile> PROFILE =
       cluster("profile", choice(GossipProfile.values()), "timing of gossip and failure detection")
           .details("All members of a cluster must use the same profile.")
           .byDefault("lan")
+          .inGossipGroup()
           .sets((to, profile) -> to.gossip.profile(profile));
 
   public static final Setting<Map<String, String>> TAG =
@@ -107,6 +109,7 @@ public final class Settings {
           .details(
               "Tags are limited to 512 bytes in total, including the built-in tags and 14 bytes"
                   + " that an agent reserves for its own use.")
+          .inGossipGroup()
           .sets((to, tags) -> tags.forEach(to.gossip::tag));
 
   public static final Setting<String> DC =
@@ -114,7 +117,7 @@ public final class Settings {
           .details(
               "It must be a single DNS label. With --consul, it must match the servers' datacenter.")
           .byDefault("the Consul servers' datacenter, or " + DEFAULT_DATACENTER)
-          .sets((to, name) -> to.gossip.tag("dc", requireLabel(name)));
+          .sets((to, name) -> requireLabel(name));
 
   public static final Setting<Path> DATA_DIR =
       cluster("data-dir", DIRECTORY, "directory for the state that survives a restart")
@@ -134,6 +137,7 @@ public final class Settings {
               "A member that is partitioned for longer than this timeout forgets its peers, and"
                   + " then finds them again only through a seed.")
           .byDefault("24h")
+          .inGossipGroup()
           .sets((to, time) -> to.gossip.reconnectTimeout(time));
 
   // ---- Security ----
@@ -146,10 +150,10 @@ public final class Settings {
           .details(
               "The file is a keyring in Serf's format: a JSON array of Base64 keys of 16, 24 or"
                   + " 32 bytes, with the primary key first. Alternatively, the file can contain"
-                  + " a single key instead of an array. The file must have mode 0600. With"
+                  + " a single key instead of an array. Only its owner should be able to read it. With"
                   + " --data-dir, rotated keys are kept across restarts, unless you change the"
                   + " keys in this file.")
-          .sets((to, file) -> to.gossip.keys(KeyFile.read(file)));
+          .sets((to, file) -> to.gossip.keyFile(file));
 
   /** The gossip key, given inline rather than in a file. See {@link #secrets}. */
   public static final Setting<String> KEY =
@@ -168,6 +172,7 @@ public final class Settings {
                   + " unencrypted gossip. Use these two modes only while enabling encryption on a"
                   + " running cluster.")
           .byDefault("require")
+          .inGossipGroup()
           .sets((to, encryption) -> to.gossip.encryption(encryption));
 
   public static final Setting<Boolean> ALLOW_UNENCRYPTED =
@@ -177,6 +182,7 @@ public final class Settings {
               "allow unencrypted gossip on addresses other than loopback")
           .details(
               "Gossip counts as unencrypted if no key is set or if --encryption is not 'require'.")
+          .inGossipGroup()
           .sets((to, on) -> to.gossip.allowUnencrypted(on));
 
   public static final Setting<List<String>> ALLOW =
@@ -185,7 +191,8 @@ public final class Settings {
               list("CIDR", ",", block -> Cidr.parse(block).toString()),
               "accept gossip and members only from these IPv4 or IPv6 blocks")
           .byDefault("all addresses")
-          .sets((to, blocks) -> to.gossip.allow(blocks));
+          .inGossipGroup()
+          .sets((to, blocks) -> to.gossip.allow(blocks.toArray(String[]::new)));
 
   // ---- DNS ----
 
@@ -339,7 +346,8 @@ public final class Settings {
   public static final Setting<Path> CONSUL_TOKEN_FILE =
       consul("consul-token-file", FILE, "file with the member's Consul ACL token")
           .details("The member reloads the file when it changes.")
-          .byDefault("$CONSUL_HTTP_TOKEN_FILE, then $CONSUL_HTTP_TOKEN");
+          .byDefault("$CONSUL_HTTP_TOKEN_FILE, then $CONSUL_HTTP_TOKEN")
+          .sets((to, file) -> to.consul.tokenFile(file));
 
   /** The Consul ACL token, given inline rather than in a file. See {@link #secrets}. */
   public static final Setting<ConsulToken> CONSUL_TOKEN =
@@ -348,7 +356,8 @@ public final class Settings {
               "consul-token",
               single("TOKEN", ConsulToken::of),
               "the member's Consul ACL token, as an alternative to --consul-token-file")
-          .needs(CONSUL);
+          .needs(CONSUL)
+          .sets((to, token) -> to.consul.token(token.secret()));
 
   public static final Setting<Path> CONSUL_CA_FILE =
       consul("consul-ca-file", FILE, "CA certificates for verifying the servers, in PEM format")
@@ -422,7 +431,8 @@ public final class Settings {
           .details(
               "If this is enabled, the member also marks dead peers' services as"
                   + " critical in Consul.")
-          .byDefault("true");
+          .byDefault("true")
+          .sets((to, on) -> to.consul.register(on));
 
   public static final Setting<Duration> CONSUL_SESSION_TTL =
       consul("consul-session-ttl", TIME, "TTL of this member's liveness session in Consul")
@@ -441,7 +451,8 @@ public final class Settings {
           .details(
               "Consul calls this setting 'node_meta'. Unlike tags, node metadata is not"
                   + " gossiped.")
-          .byDefault("the values of --tag");
+          .byDefault("the values of --tag")
+          .sets((to, meta) -> meta.forEach(to.consul::nodeMeta));
 
   public static final Setting<Map<String, String>> CONSUL_TAGGED_ADDRESS =
       consul(
@@ -450,7 +461,8 @@ public final class Settings {
               "tagged address for this member's Consul node")
           .details(
               "As in Consul, 'lan_ipv4', 'wan_ipv6' and so on are derived from 'lan' and 'wan'.")
-          .byDefault("the advertised address as 'lan' and 'wan'");
+          .byDefault("the advertised address as 'lan' and 'wan'")
+          .sets((to, addresses) -> addresses.forEach(to.consul::taggedAddress));
 
   // ---- Using agents instead of joining the cluster ----
 
@@ -472,19 +484,22 @@ public final class Settings {
               FILE,
               "file containing the token to send to the agents; create the token with 'paceline"
                   + " tokengen'")
-          .details("The application reloads the file when it changes.");
+          .details("The application reloads the file when it changes.")
+          .sets((to, file) -> to.agent.tokenFile(file));
 
   /** The token for the agents, given inline rather than in a file. See {@link #secrets}. */
   public static final Setting<ConsulToken> AGENT_TOKEN =
       agent(
-          "agent-token",
-          single("TOKEN", ConsulToken::of),
-          "token to send to the agents, as an alternative to --agent-token-file");
+              "agent-token",
+              single("TOKEN", ConsulToken::of),
+              "token to send to the agents, as an alternative to --agent-token-file")
+          .sets((to, token) -> to.agent.token(token.secret()));
 
   public static final Setting<Path> AGENT_CA_FILE =
       agent("agent-ca-file", FILE, "CA certificates for verifying the agents, in PEM format")
           .details("If this is set, each agent address must begin with 'https://'.")
-          .byDefault("the JVM trust store");
+          .byDefault("the JVM trust store")
+          .sets((to, file) -> to.agent.caFile(file));
 
   private Settings() {}
 
@@ -511,6 +526,14 @@ public final class Settings {
    */
   public static List<Setting<?>> secrets() {
     return List.of(KEY, CONSUL_TOKEN, AGENT_TOKEN);
+  }
+
+  /** Returns the setting with the given name, such as {@code key-file}. */
+  static Setting<?> named(String name) {
+    return Stream.concat(ALL.stream(), secrets().stream())
+        .filter(setting -> setting.name().equals(name))
+        .findAny()
+        .orElseThrow();
   }
 
   private static <T> Setting<T> add(
@@ -544,12 +567,11 @@ public final class Settings {
     return new Setting<>(AGENT.section(), name, type, summary).needs(AGENT);
   }
 
-  private static String requireLabel(String datacenter) {
+  private static void requireLabel(String datacenter) {
     Arguments.require(
         datacenter.matches("[A-Za-z0-9_-]{1,63}"),
         "datacenter",
         '"' + datacenter + '"',
         "be 1 to 63 letters, digits, '-' or '_'");
-    return datacenter;
   }
 }

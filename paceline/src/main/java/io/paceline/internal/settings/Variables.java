@@ -1,11 +1,10 @@
 package io.paceline.internal.settings;
 
 import io.paceline.catalog.HostAndPort;
+import io.paceline.consul.ConsulConfig;
 import io.paceline.consul.internal.client.ConsulAddress;
-import io.paceline.consul.internal.client.ConsulToken;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -109,11 +108,25 @@ public final class Variables {
     }
     Optional<String> file = nonEmpty(environment.apply("CONSUL_HTTP_TOKEN_FILE"));
     if (file.isPresent()) {
-      values.set(Settings.CONSUL_TOKEN_FILE, Path.of(file.get()));
+      values.parse(Settings.CONSUL_TOKEN_FILE, List.of(file.get()), "CONSUL_HTTP_TOKEN_FILE");
     } else {
       nonEmpty(environment.apply("CONSUL_HTTP_TOKEN"))
-          .ifPresent(token -> values.set(Settings.CONSUL_TOKEN, ConsulToken.of(token)));
+          .ifPresent(
+              token -> values.parse(Settings.CONSUL_TOKEN, List.of(token), "CONSUL_HTTP_TOKEN"));
     }
+  }
+
+  /**
+   * Returns whether a value comes from a {@code CONSUL_*} variable, although the application's code
+   * has set its own token or TLS credentials. These variables are only defaults.
+   */
+  static boolean isReplacedBy(ConsulConfig code, Setting<?> setting, SettingValues values) {
+    if (!values.name(setting).startsWith("CONSUL_")) {
+      return false;
+    }
+    return CONSUL_TLS.containsValue(setting)
+        ? ConsulAddress.configuresTls(code)
+        : code.token().isPresent() || code.tokenFile().isPresent();
   }
 
   /** Turns an address that has no scheme into an HTTPS URL if {@code CONSUL_HTTP_SSL} is true. */

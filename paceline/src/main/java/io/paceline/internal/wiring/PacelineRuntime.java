@@ -23,23 +23,19 @@ import io.paceline.dns.internal.server.UnicastServer;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.internal.embedded.DefaultGossipNode;
 import io.paceline.gossip.internal.embedded.GossipConfig;
+import io.paceline.gossip.internal.embedded.ShutdownHook;
 import io.paceline.internal.settings.MemberConfig;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Wires, starts and closes the components behind a {@code Paceline}. The agent uses it directly.
  * Methods that also exist on {@code Paceline} are documented there. Thread-safe.
  */
 public final class PacelineRuntime implements AutoCloseable {
-
-  private static final Logger log = LoggerFactory.getLogger("io.paceline.Paceline");
 
   /**
    * The DNS and multicast DNS servers. They read from the node, so they are closed before the node
@@ -63,15 +59,13 @@ public final class PacelineRuntime implements AutoCloseable {
   private final DnsLimits dnsLimits;
   private final Optional<UnicastServer> dns;
   private final Optional<MdnsConfig> mdnsConfig;
-  private final Optional<Thread> shutdownHook;
-  private final Duration leaveTimeout;
+  private final Optional<ShutdownHook> shutdownHook;
 
   private volatile Optional<MdnsDriver> mdns = Optional.empty();
   private boolean canActivate = true; // guarded by this
 
   /** Binds the ports. If this fails, no ports stay bound and no threads keep running. */
-  public PacelineRuntime(ConsulDatacenter.Resolved resolved, int dnsPorts, boolean leavesAtExit)
-      throws IOException {
+  public PacelineRuntime(ConsulDatacenter.Resolved resolved, int dnsPorts) throws IOException {
     MemberConfig settings = resolved.config();
     datacenter = settings.datacenter();
     addressWithoutGossip = settings.address();
@@ -79,10 +73,12 @@ public final class PacelineRuntime implements AutoCloseable {
     boolean isAgent = settings.gossip().filter(GossipConfig::agent).isPresent();
     dnsLimits = isAgent ? DnsLimits.DEFAULT.withEventLoops(1) : DnsLimits.DEFAULT;
     mdnsConfig = settings.mdns();
-    leaveTimeout = settings.gossip().map(GossipConfig::leaveTimeout).orElse(Duration.ZERO);
     shutdownHook =
-        leavesAtExit ? Optional.of(new Thread(this::onExit, "paceline-exit")) : Optional.empty();
-    node = bindGossip(settings);
+        settings.shutdownHook() ? Optional.of(new ShutdownHook(this::onExit)) : Optional.empty();
+    node =
+        settings.gossip().isEmpty()
+            ? Optional.empty()
+            : Optional.of(DefaultGossipNode.bind(settings.gossip().get()));
     try {
       cluster = node.map(GossipCluster::of).orElseGet(() -> localServices(settings));
       // Mark the browsed services as incomplete, so that they are not reported as nonexistent
@@ -112,28 +108,6 @@ public final class PacelineRuntime implements AutoCloseable {
       node.ifPresent(DefaultGossipNode::abort);
       SharedThreads.awaitAllIfUnused();
       throw e;
-    }
-  }
-
-  private Optional<DefaultGossipNode> bindGossip(MemberConfig settings) throws IOException {
-    if (settings.gossip().isEmpty()) {
-      return Optional.empty();
-    }
-    GossipConfig config = settings.gossip().get();
-    if (settings.offline()) {
-      log.warn(
-          "this host has no network address, so gossip listens only on loopback; restart this"
-              + " member when the network is up, or other hosts cannot join it");
-    }
-    try {
-      return Optional.of(DefaultGossipNode.bind(config));
-    } catch (ListenException e) {
-      if (!settings.anyPort() || e.protocol() != ListenException.Protocol.GOSSIP) {
-        throw e;
-      }
-      log.info("port {} is in use; gossiping on a free port", config.bind().getPort());
-      InetSocketAddress anyPort = new InetSocketAddress(config.bind().getAddress(), 0);
-      return Optional.of(DefaultGossipNode.bind(config.toBuilder().bind(anyPort).build()));
     }
   }
 
@@ -187,7 +161,7 @@ public final class PacelineRuntime implements AutoCloseable {
     }
     canActivate = false;
     try {
-      shutdownHook.ifPresent(Runtime.getRuntime()::addShutdownHook);
+      shutdownHook.ifPresent(ShutdownHook::install);
       mdns = mdnsConfig.map(this::startMdns);
       if (mdns.isEmpty()) {
         // With mDNS disabled, remove any instances that an earlier run imported.
@@ -306,15 +280,7 @@ public final class PacelineRuntime implements AutoCloseable {
   public void onExit() {
     leaveServers();
     closeServers();
-    if (!leaveTimeout.isZero()) {
-      gossipNode()
-          .registry()
-          .drainAll()
-          .thenCompose(
-              drained -> SharedThreads.completeAfter(leaveTimeout, gossipNode().leave(), null))
-          .exceptionally(closedAlready -> null)
-          .join();
-    }
+    node.ifPresent(DefaultGossipNode::leaveBeforeStopping);
   }
 
   private void leaveServers() {
@@ -330,16 +296,8 @@ public final class PacelineRuntime implements AutoCloseable {
     servers.close();
   }
 
-  /**
-   * Waits for unused threads to exit, then removes the shutdown hook. The hook is removed last so
-   * that, if a signal arrives while the member is closing, the JVM still waits for it to leave.
-   */
   private void release() {
     SharedThreads.awaitAllIfUnused();
-    try {
-      shutdownHook.ifPresent(Runtime.getRuntime()::removeShutdownHook);
-    } catch (IllegalStateException exiting) {
-      // The JVM is already shutting down.
-    }
+    shutdownHook.ifPresent(ShutdownHook::remove);
   }
 }

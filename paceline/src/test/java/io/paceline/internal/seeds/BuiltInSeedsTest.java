@@ -8,8 +8,11 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.Paceline;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.SeedProvider;
 import io.paceline.gossip.internal.embedded.GossipConfig;
+import io.paceline.gossip.internal.embedded.NodeSettings;
+import io.paceline.gossip.internal.host.OptionNames;
 import io.paceline.testing.Interop;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -65,10 +68,12 @@ class BuiltInSeedsTest {
   }
 
   @Test
-  void a_list_is_split_at_commas_until_a_command_begins() {
+  void a_list_is_split_at_commas_until_a_command_begins() throws IOException {
     String list = "a,srv:7946,mdns,srv:_g._tcp.b@c:8600,exec:aws Name=x,Values=secret";
     List<String> seeds = List.of(list.split(SeedSyntax.SEPARATOR, -1));
-    GossipConfig config = SeedSyntax.configure(GossipConfig.lan("a"), seeds, List.of()).build();
+    GossipNode.Builder node = GossipNode.builder("a");
+    SeedSyntax.configure(node, seeds);
+    GossipConfig config = NodeSettings.of(node).resolve(OptionNames.JAVA).build();
     assertThat(config.join()).containsExactly("a", "srv:7946");
     assertThat(config.seedProviders())
         .extracting(SeedProvider::name)
@@ -169,8 +174,9 @@ class BuiltInSeedsTest {
 
   @Test
   void beyond_loopback_mdns_needs_a_key_or_a_label() throws IOException {
-    Paceline.Builder open = Paceline.builder().join("mdns").bind(":0").allowUnencrypted(true);
+    Paceline.Builder open =
+        Paceline.builder().join("mdns").bind(":0").gossip(gossip -> gossip.allowUnencrypted(true));
     assertThatIllegalArgumentException().isThrownBy(open::validate).withMessageContaining("label");
-    open.cluster("lab").validate();
+    open.gossip(gossip -> gossip.cluster("lab")).validate();
   }
 }

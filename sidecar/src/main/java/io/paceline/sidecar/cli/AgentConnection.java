@@ -1,12 +1,12 @@
 package io.paceline.sidecar.cli;
 
 import io.paceline.common.internal.files.FileProblem;
+import io.paceline.common.internal.files.KeyFileException;
+import io.paceline.common.internal.files.SecretFile;
 import io.paceline.common.internal.validation.DisplayText;
 import io.paceline.consul.internal.client.ConsulAddress;
 import io.paceline.consul.internal.client.ConsulToken;
 import io.paceline.gossip.internal.message.PeerAddress;
-import io.paceline.internal.secrets.KeyFileException;
-import io.paceline.internal.secrets.SecretFile;
 import io.paceline.sidecar.options.AgentSettings;
 import io.paceline.sidecar.options.HostAgent;
 import java.io.IOException;

@@ -4,8 +4,8 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import io.paceline.catalog.Bytes;
 import io.paceline.common.internal.validation.DisplayText;
+import io.paceline.gossip.internal.storage.KeyFile;
 import io.paceline.gossip.internal.wire.KeyFingerprint;
-import io.paceline.internal.secrets.KeyFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -51,9 +51,7 @@ final class KeysCommand implements Runnable {
       index = "1",
       arity = "0..1",
       paramLabel = "FILE",
-      description =
-          "key file in the same format as --key-file; must have mode 0600 (default: standard"
-              + " input)")
+      description = "key file in the same format as --key-file (default: standard" + " input)")
   private @Nullable Path file;
 
   @Option(

@@ -2,9 +2,9 @@ package io.paceline.sidecar.cli;
 
 import io.paceline.catalog.internal.server.ListenException;
 import io.paceline.common.internal.concurrent.NativeImage;
+import io.paceline.common.internal.files.KeyFileException;
 import io.paceline.gossip.internal.host.DataDirectoryException;
-import io.paceline.internal.secrets.KeyFileException;
-import io.paceline.internal.settings.UnsafeBindException;
+import io.paceline.gossip.internal.host.UnsafeBindException;
 import io.paceline.sidecar.agent.AgentVersion;
 import io.paceline.sidecar.log.Journal;
 import io.paceline.sidecar.options.SimilarName;

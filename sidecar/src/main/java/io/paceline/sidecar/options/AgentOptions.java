@@ -1,18 +1,19 @@
 package io.paceline.sidecar.options;
 
 import io.paceline.Paceline;
+import io.paceline.common.internal.files.KeyFileException;
+import io.paceline.common.internal.files.SecretFile;
 import io.paceline.common.internal.tls.PemTls;
 import io.paceline.common.internal.validation.DisplayText;
 import io.paceline.consul.internal.client.ConsulToken;
 import io.paceline.dns.DnsConfig;
 import io.paceline.gossip.internal.embedded.GossipConfig;
 import io.paceline.gossip.internal.host.LocalAddress;
+import io.paceline.gossip.internal.host.UnsafeBindException;
 import io.paceline.http.internal.access.Permissions;
 import io.paceline.http.internal.checks.CheckTargets;
 import io.paceline.http.internal.server.HttpSecurity;
 import io.paceline.http.internal.server.HttpTokens;
-import io.paceline.internal.secrets.KeyFileException;
-import io.paceline.internal.secrets.SecretFile;
 import io.paceline.internal.settings.Customizations;
 import io.paceline.internal.settings.LoadedFiles;
 import io.paceline.internal.settings.MemberConfig;
@@ -20,7 +21,6 @@ import io.paceline.internal.settings.Resolver;
 import io.paceline.internal.settings.Setting;
 import io.paceline.internal.settings.SettingValues;
 import io.paceline.internal.settings.Settings;
-import io.paceline.internal.settings.UnsafeBindException;
 import io.paceline.internal.settings.Variables;
 import io.paceline.internal.wiring.PacelineInternals;
 import io.paceline.kubernetes.PodsConfig;
@@ -134,7 +134,8 @@ public final class AgentOptions {
    * agent's clients would connect to the wrong process.
    */
   private boolean joinsOnlyLoopback() {
-    return values.has(Settings.JOIN) && !values.hasRemoteSeed();
+    return values.has(Settings.JOIN)
+        && values.list(Settings.JOIN).stream().allMatch(LocalAddress::isLoopbackSeed);
   }
 
   /** Returns whether other hosts and firewalls probably expect gossip on the default port. */
@@ -347,11 +348,15 @@ public final class AgentOptions {
     if (!values.hasAllOrNone(AgentSettings.HTTP_CERT_FILE, AgentSettings.HTTP_KEY_FILE)) {
       return Optional.empty();
     }
-    PemTls tls =
-        SecretFile.readTls(
-            required(AgentSettings.HTTP_CERT_FILE), required(AgentSettings.HTTP_KEY_FILE));
-    files().certificates().put("http", tls);
-    return Optional.of(tls);
+    Path key = required(AgentSettings.HTTP_KEY_FILE);
+    String unused = SecretFile.read("TLS key file", key); // checks the file's mode
+    try {
+      PemTls tls = PemTls.server(required(AgentSettings.HTTP_CERT_FILE), key);
+      files().certificates().put("http", tls);
+      return Optional.of(tls);
+    } catch (IOException e) {
+      throw new KeyFileException("could not use the TLS files: " + e.getMessage());
+    }
   }
 
   private Permissions anonymousPermissions(InetAddress ip) throws IOException {

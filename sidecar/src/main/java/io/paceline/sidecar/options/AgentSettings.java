@@ -93,7 +93,7 @@ public final class AgentSettings {
 
   static final Setting<Path> HTTP_KEY_FILE =
       add("HTTP", "http-key-file", FILE, "private key for --http-cert-file, in PEM format")
-          .details("The file must have mode 0600.");
+          .details("Only its owner should be able to read the file.");
 
   public static final Setting<String> METRICS =
       add("HTTP", "metrics", ADDRESS, "second address that serves only metrics and probes")

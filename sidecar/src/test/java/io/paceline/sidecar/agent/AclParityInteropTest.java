@@ -312,13 +312,15 @@ class AclParityInteropTest {
 
   @Test
   void java_client_needs_a_paceline_token_and_can_use_a_consul_token_as_one() throws Exception {
-    try (Paceline refused = Paceline.builder().agent(paceline()).agentToken(token("web")).start()) {
+    try (Paceline refused =
+        Paceline.builder().agent(paceline()).agent(c -> c.token(token("web"))).start()) {
       await()
           .until(
               () ->
                   refused.catalog().lookup("web").freshness().reason().contains("Paceline token"));
     }
-    try (Paceline client = Paceline.builder().agent(paceline()).agentToken(token("shop")).start()) {
+    try (Paceline client =
+        Paceline.builder().agent(paceline()).agent(c -> c.token(token("shop"))).start()) {
       client.register("shop", 8080);
       await().until(() -> client.catalog().lookup("shop").entries().size() == 1);
     }

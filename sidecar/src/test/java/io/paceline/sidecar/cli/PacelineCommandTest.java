@@ -3,10 +3,10 @@ package io.paceline.sidecar.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.Bytes;
+import io.paceline.gossip.internal.storage.KeyFile;
 import io.paceline.http.internal.access.Identity;
 import io.paceline.http.internal.access.Permissions;
 import io.paceline.http.internal.server.HttpTokens;
-import io.paceline.internal.secrets.KeyFile;
 import io.paceline.testing.Promise;
 import io.paceline.testing.Secrets;
 import java.io.IOException;

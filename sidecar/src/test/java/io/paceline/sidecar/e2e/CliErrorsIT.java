@@ -86,9 +86,9 @@ class CliErrorsIT {
 
   @Interop
   @Test
-  void key_file_that_others_may_read_is_4() throws IOException {
+  void key_file_that_others_may_write_is_4() throws IOException {
     Path open = Files.writeString(directory.resolve("key"), "[\"cg8StVXbQJ0gPvMd9o7yrg==\"]");
-    Files.setPosixFilePermissions(open, PosixFilePermissions.fromString("rw-r--r--"));
+    Files.setPosixFilePermissions(open, PosixFilePermissions.fromString("rw-rw-rw-"));
     assertFailure(agent("--key-file", open.toString()), 4, "chmod 600");
   }
 

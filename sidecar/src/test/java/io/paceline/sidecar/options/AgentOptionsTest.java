@@ -262,7 +262,14 @@ class AgentOptionsTest {
     InetSocketAddress bind = options.member().gossip().orElseThrow().bind();
     assertThat(bind.getAddress().isAnyLocalAddress()).isTrue();
     assertThat(bind.getPort()).isEqualTo(port);
-    assertThat(options.member().anyPort()).isEqualTo(anyPort);
+    assertThat(options.member().gossip().orElseThrow().anyPort()).isEqualTo(anyPort);
+  }
+
+  @Test
+  void the_remedy_for_a_remote_seed_names_only_flags() {
+    assertThat(Agents.error(2, "--join 192.0.2.1"))
+        .contains("set --key-file to")
+        .doesNotContain("builder", "keyFile");
   }
 
   @ParameterizedTest

@@ -3,13 +3,13 @@ package io.paceline.sidecar.options;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.paceline.common.internal.files.KeyFileException;
 import io.paceline.common.internal.memory.HeapBudget;
 import io.paceline.common.internal.tls.PemTls;
 import io.paceline.gossip.internal.transport.Faults;
 import io.paceline.http.internal.routing.HttpReply;
 import io.paceline.http.internal.server.HttpSecurity;
 import io.paceline.http.internal.server.HttpServer;
-import io.paceline.internal.secrets.KeyFileException;
 import io.paceline.sidecar.cli.Agents;
 import io.paceline.sidecar.cli.PacelineCommand;
 import io.paceline.testing.Interop;
@@ -72,8 +72,8 @@ class HttpOptionsTest {
   @Test
   @Interop
   @Promise("H3")
-  void secret_that_others_may_read_or_replace_is_rejected() throws Exception {
-    Path key = file("key", "PRIVATE KEY", new byte[100], "rw-r--r--");
+  void secret_that_others_may_replace_is_rejected() throws Exception {
+    Path key = file("key", "PRIVATE KEY", new byte[100], "rw-rw-r--");
     assertThatThrownBy(() -> tls(key, key))
         .isInstanceOf(KeyFileException.class)
         .hasMessageContaining("chmod 600");
@@ -84,15 +84,10 @@ class HttpOptionsTest {
   @Test
   @Interop
   @Promise("H3")
-  void group_may_read_a_tls_key_only_if_root_owns_it() throws Exception {
+  void a_tls_key_with_the_mode_of_a_mounted_secret_works() throws Exception {
     TestCa.Issued issued = new TestCa(directory, "ca").issue("a");
-    Files.setPosixFilePermissions(issued.key(), PosixFilePermissions.fromString("r--r-----"));
-    if (Files.getAttribute(issued.key(), "unix:uid").equals(0)) {
-      assertThat(tls(issued.certificate(), issued.key()).tls()).isPresent();
-      Files.setAttribute(issued.key(), "unix:uid", 1);
-    }
-    assertThatThrownBy(() -> tls(issued.certificate(), issued.key()))
-        .hasMessageContaining("chmod 600");
+    Files.setPosixFilePermissions(issued.key(), PosixFilePermissions.fromString("rw-r--r--"));
+    assertThat(tls(issued.certificate(), issued.key()).tls()).isPresent();
   }
 
   @Test

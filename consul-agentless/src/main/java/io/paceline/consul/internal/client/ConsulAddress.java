@@ -97,10 +97,7 @@ public abstract class ConsulAddress {
    *     settings
    */
   public static List<ConsulAddress> allOf(ConsulConfig config) {
-    boolean tls =
-        config.caFile().isPresent()
-            || config.certFile().isPresent()
-            || config.tlsServerName().isPresent();
+    boolean tls = configuresTls(config);
     List<ConsulAddress> parsed =
         config.servers().stream().map(text -> parse(text, tls)).distinct().toList();
     if (tls && !parsed.isEmpty() && parsed.stream().noneMatch(ConsulAddress::tls)) {
@@ -108,6 +105,14 @@ public abstract class ConsulAddress {
           "TLS is configured, but every address begins with http://");
     }
     return parsed;
+  }
+
+  /** Returns whether a configuration has any TLS setting. */
+  public static boolean configuresTls(ConsulConfig config) {
+    return config.caFile().isPresent()
+        || config.certFile().isPresent()
+        || config.sslContext().isPresent()
+        || config.tlsServerName().isPresent();
   }
 
   /**

@@ -38,7 +38,7 @@ public abstract class LoadedConfig {
     if (settings.tokenFile().isPresent()) {
       config.token(ConsulToken.ofFile(settings.tokenFile().get()));
     }
-    readTls(settings).map(PemTls::context).ifPresent(config::tls);
+    readTls(settings).map(PemTls::context).or(settings::sslContext).ifPresent(config::tls);
     return config.build();
   }
 

@@ -6,6 +6,7 @@ import io.paceline.catalog.Bytes;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.internal.front.CatalogFront;
 import io.paceline.catalog.internal.registry.ManagedRegistry;
+import io.paceline.catalog.internal.server.ListenException;
 import io.paceline.catalog.internal.source.RoundTrips;
 import io.paceline.common.internal.concurrent.Interrupts;
 import io.paceline.common.internal.concurrent.ListenerExecutor;
@@ -89,6 +90,7 @@ public final class DefaultGossipNode implements GossipNode {
   private final AddressMonitor addresses;
   private final AnnouncedTags announcedTags;
   private final SharedThreads.Lease sharedThreads;
+  private final ShutdownHook shutdownHook = new ShutdownHook(this::leaveBeforeStopping);
 
   /** Whether gossip has started. Until then, a leave would not reach any peer. */
   private volatile boolean gossiping;
@@ -173,12 +175,29 @@ public final class DefaultGossipNode implements GossipNode {
    * servers start before it joins the cluster.
    */
   public static DefaultGossipNode bind(GossipConfig config) throws IOException {
-
     RequiredLibraries.of("gossip")
         .requireNetty()
         .requireEpoll()
         .require("com.google.re2j", "re2j", "com.google.re2j.Pattern");
     config.requireReachableSeeds();
+    if (config.offline()) {
+      LOG.warn(
+          "this host has no network address, so gossip listens only on loopback; restart this"
+              + " member when the network is up, or other hosts cannot join it");
+    }
+    try {
+      return open(config);
+    } catch (ListenException e) {
+      if (!config.anyPort()) {
+        throw e;
+      }
+      LOG.info("port {} is in use; gossiping on a free port", config.bind().getPort());
+      InetSocketAddress free = new InetSocketAddress(config.bind().getAddress(), 0);
+      return open(config.toBuilder().bind(free).build());
+    }
+  }
+
+  private static DefaultGossipNode open(GossipConfig config) throws IOException {
     NodeStore store = NodeStore.open(config.node(), config.dataDir(), config.agent());
     try {
       return OwnedThreads.startAside(() -> new DefaultGossipNode(config, store));
@@ -202,6 +221,31 @@ public final class DefaultGossipNode implements GossipNode {
           new CompletableFuture<>());
     }
     driver.command(new Command.Rejoin(), () -> null);
+  }
+
+  /**
+   * Makes the node {@linkplain #leaveBeforeStopping leave} when the JVM exits, unless it is closed
+   * first.
+   *
+   * @throws IllegalStateException if the JVM is already exiting. The node is then aborted
+   */
+  public void installShutdownHook() {
+    try {
+      shutdownHook.install();
+    } catch (IllegalStateException exiting) {
+      abort();
+      throw exiting;
+    }
+  }
+
+  /**
+   * Drains and leaves like {@link #close}, but keeps the node running. The application's own
+   * shutdown hooks run concurrently, and may still look up services and members.
+   */
+  public void leaveBeforeStopping() {
+    if (gossiping && !config.leaveTimeout().isZero()) {
+      leaveAndWait();
+    }
   }
 
   @Override
@@ -547,9 +591,7 @@ public final class DefaultGossipNode implements GossipNode {
   public void close() {
     offLoop(
         () -> {
-          if (gossiping && !config.leaveTimeout().isZero()) {
-            leaveAndWait();
-          }
+          leaveBeforeStopping();
           abort();
         });
   }
@@ -565,6 +607,7 @@ public final class DefaultGossipNode implements GossipNode {
           events.close();
           store.close();
           sharedThreads.close();
+          shutdownHook.remove();
         });
   }
 

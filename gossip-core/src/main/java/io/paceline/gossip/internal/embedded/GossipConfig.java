@@ -17,6 +17,7 @@ import io.paceline.gossip.internal.engine.EngineConfig;
 import io.paceline.gossip.internal.engine.LayeredEngine;
 import io.paceline.gossip.internal.engine.RestartingPeers;
 import io.paceline.gossip.internal.host.Cidr;
+import io.paceline.gossip.internal.host.OptionNames;
 import io.paceline.gossip.internal.message.PeerAddress;
 import io.paceline.gossip.internal.node.GossipSecurity;
 import io.paceline.gossip.internal.replication.CatalogProtocol;
@@ -66,6 +67,9 @@ public abstract class GossipConfig {
     return new AutoValue_GossipConfig.Builder()
         .node(name)
         .bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), DEFAULT_PORT))
+        .anyPort(false)
+        .offline(false)
+        .optionNames(OptionNames.JAVA)
         .join(List.of())
         .seedProviders(List.of())
         .tags(Map.of())
@@ -96,6 +100,15 @@ public abstract class GossipConfig {
 
   /** Returns the UDP and TCP address to listen on; port 0 selects a free port. */
   public abstract InetSocketAddress bind();
+
+  /** Returns whether the node takes a free port if the port of {@link #bind} is in use. */
+  public abstract boolean anyPort();
+
+  /** Returns whether {@link #bind} is loopback only because this host has no network. */
+  abstract boolean offline();
+
+  /** Returns how error messages refer to the options. */
+  abstract OptionNames optionNames();
 
   /**
    * Returns the address to advertise to peers. If it is absent, the node advertises the bound
@@ -275,7 +288,7 @@ public abstract class GossipConfig {
     reconnectTimeout().ifPresent(time -> Arguments.positive("reconnect timeout", time));
     advertise().ifPresent(this::requireAdvertisable);
     requireNoZone(advertise().orElse(bind()).getAddress());
-    security().requireEncryption(bind());
+    security().requireEncryption(bind(), optionNames());
     seedProviders().forEach(this::requireSeparable);
     // Validate the user's tags together with the ones that the node adds.
     announced(tags());
@@ -291,10 +304,9 @@ public abstract class GossipConfig {
         encrypted || cluster().isPresent() || bind().getAddress().isLoopbackAddress();
     if (provider.listsOtherClusters() && !separate) {
       throw new IllegalArgumentException(
-          "seed "
-              + provider.name()
-              + " also finds other clusters, so it needs a key that is"
-              + " enforced (--key-file) or a label (--cluster)");
+          "seed %s also finds other clusters, so it needs a key that is enforced (%s) or a label (%s)"
+              .formatted(
+                  provider.name(), optionNames().of("key-file"), optionNames().of("cluster")));
     }
   }
 
@@ -375,11 +387,19 @@ public abstract class GossipConfig {
                 + seed
                 + " is on another host, but the node is bound to "
                 + DisplayText.of(bound)
-                + ", which other hosts cannot reach. For an agent, use --bind 0.0.0.0 --key-file"
-                + " FILE. With Paceline.builder(), set a key and do not bind to loopback. With"
-                + " GossipNode.builder(), add .bind(\"0.0.0.0\").key(clusterKey)");
+                + ", which other hosts cannot reach; "
+                + loopbackRemedy());
       }
     }
+  }
+
+  private String loopbackRemedy() {
+    String rebind = "set " + optionNames().of("bind") + " to an address that they can reach";
+    if (!keys().isEmpty() || allowUnencrypted()) {
+      return rebind;
+    }
+    // With a key, the default address is no longer loopback.
+    return GossipSecurity.keyRemedy(optionNames()) + (anyPort() ? "" : ", and " + rebind);
   }
 
   private static boolean isOnAnotherHost(String host) {
@@ -586,13 +606,20 @@ public abstract class GossipConfig {
       return config;
     }
 
+    abstract Builder anyPort(boolean value);
+
+    abstract Builder offline(boolean value);
+
+    abstract Builder optionNames(OptionNames value);
+
     abstract Builder cluster(Optional<String> value);
 
     abstract List<String> join();
 
     abstract List<SeedProvider> seedProviders();
 
-    abstract Map<String, String> tags();
+    /** Returns the tags that have been set so far. */
+    public abstract Map<String, String> tags();
 
     abstract List<Bytes> keys();
 

@@ -64,7 +64,13 @@ public final class LocalAddress {
     return new InetSocketAddress("127.0.0.1", port);
   }
 
-  private static boolean isBarePort(String text) {
+  /** Returns whether a seed is written as {@code localhost} or as a loopback address. */
+  public static boolean isLoopbackSeed(String seed) {
+    return seed.matches("(?i)::1|(localhost|127(\\.\\d+){3}|\\[::1])?(:\\d+)?");
+  }
+
+  /** Returns whether an address consists only of a port. */
+  public static boolean isBarePort(String text) {
     return text.matches("\\d+");
   }
 

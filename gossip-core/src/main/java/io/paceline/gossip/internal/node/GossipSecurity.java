@@ -3,6 +3,8 @@ package io.paceline.gossip.internal.node;
 import io.paceline.catalog.Bytes;
 import io.paceline.common.internal.validation.DisplayText;
 import io.paceline.gossip.cluster.Encryption;
+import io.paceline.gossip.internal.host.OptionNames;
+import io.paceline.gossip.internal.host.UnsafeBindException;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
@@ -44,19 +46,26 @@ public record GossipSecurity(List<Bytes> keys, Encryption encryption, boolean al
    * Throws if remote hosts could read gossip or join without a key, unless unencrypted gossip is
    * explicitly allowed.
    */
-  public void requireEncryption(InetSocketAddress bind) {
+  public void requireEncryption(InetSocketAddress bind, OptionNames names) {
     boolean hasKeys = !keys.isEmpty();
     boolean open = isOpen(hasKeys) && !allowUnencrypted;
     if (open && !bind.getAddress().isLoopbackAddress()) {
-      throw new IllegalArgumentException(
-          "gossip on "
-              + DisplayText.of(bind.getAddress())
-              + (hasKeys ? " with encryption " + encryption : " without a key")
-              + " can be read or joined by any host that reaches it:"
-              + (hasKeys
-                  ? " require encryption, or set allowUnencrypted"
-                  : " set a key, or set allowUnencrypted"));
+      String reason =
+          hasKeys
+              ? "while encryption is not required: any host could join; remove "
+                  + names.of("encryption")
+              : "without a key: any host could read it and join; " + keyRemedy(names);
+      throw new UnsafeBindException(
+          "will not gossip on %s %s, or set %s"
+              .formatted(DisplayText.of(bind.getAddress()), reason, names.of("allow-unencrypted")));
     }
+  }
+
+  /** Returns the advice for a user who has not configured a key. */
+  public static String keyRemedy(OptionNames names) {
+    return "set "
+        + names.of("key-file")
+        + " to the cluster's key file ('paceline keygen' or 'openssl rand -base64 32' prints a new key)";
   }
 
   /** Warns if hosts without a key can read gossip or join. */

@@ -53,7 +53,8 @@ public final class CatalogReaders {
 
   private Host member(int number, String servers) throws IOException {
     var builder = Paceline.builder().node("app" + number).consul(servers.split(",", -1));
-    Optional.ofNullable(Integer.getInteger("maxWatches")).ifPresent(builder::consulMaxWatches);
+    Optional.ofNullable(Integer.getInteger("maxWatches"))
+        .ifPresent(limit -> builder.consul(consul -> consul.maxWatches(limit)));
     Paceline member = builder.start();
     member.register("app", 8080);
     return service -> watch(member.catalog(), service);

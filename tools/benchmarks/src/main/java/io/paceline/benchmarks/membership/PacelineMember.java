@@ -43,7 +43,7 @@ public final class PacelineMember {
             .node(name.replaceAll("\\W", "-"))
             .bind(bind + name.substring(name.indexOf(':')))
             .advertise(name)
-            .allowUnencrypted(true)
+            .gossip(gossip -> gossip.allowUnencrypted(true))
             .join(seeds)
             .start();
     GossipNode node = member.gossip().orElseThrow();

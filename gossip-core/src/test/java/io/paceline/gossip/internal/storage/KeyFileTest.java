@@ -1,12 +1,15 @@
-package io.paceline.internal.secrets;
+package io.paceline.gossip.internal.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.paceline.common.internal.files.KeyFileException;
 import io.paceline.testing.Interop;
 import io.paceline.testing.Promise;
 import io.paceline.testing.Secrets;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,14 +40,39 @@ class KeyFileTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"rw-r--r--", "rw----r--", "rw--w----", "rwx-----x"})
+  @ValueSource(strings = {"rw-rw-rw-", "rw-----w-", "rw--w----"})
   @Interop
   @Promise("H3")
-  void file_that_is_open_to_others_is_rejected_with_the_remedy(String permissions)
+  void file_that_others_may_write_is_rejected_with_the_remedy(String permissions)
       throws IOException {
     Path file = file("[\"" + KEY_32 + "\"]");
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(permissions));
     assertRefused(file, "chmod 600");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"rw-r--r--", "r--r--r--", "rw----r--"})
+  @Interop
+  @Promise("H3")
+  void file_that_others_may_read_works_with_one_warning(String permissions) throws IOException {
+    Path file = file(KEY_32);
+    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(permissions));
+    assertThat(logOfReading(file))
+        .contains("WARN", "chmod 600", "defaultMode")
+        .doesNotContain(KEY_32);
+    assertThat(logOfReading(file)).isEmpty();
+  }
+
+  private static String logOfReading(Path file) throws IOException {
+    ByteArrayOutputStream log = new ByteArrayOutputStream();
+    PrintStream original = System.err;
+    System.setErr(new PrintStream(log, true, StandardCharsets.UTF_8));
+    try {
+      assertThat(KeyFile.read(file)).hasSize(1);
+    } finally {
+      System.setErr(original);
+    }
+    return log.toString(StandardCharsets.UTF_8);
   }
 
   /** Reproduces the kubelet's secret volume layout and its default file mode, 0644. */
@@ -59,12 +87,12 @@ class KeyFileTest {
         Files.createSymbolicLink(directory.resolve("keyring.json"), Path.of("..data/keyring.json"));
 
     Files.setPosixFilePermissions(content, PosixFilePermissions.fromString("rw-r--r--"));
-    assertThat(KeyFile.read(file)).hasSize(1);
+    assertThat(logOfReading(file)).isEmpty();
     Files.setPosixFilePermissions(content, PosixFilePermissions.fromString("rw-rw-rw-"));
     assertRefused(file, "chmod 600");
     Files.setPosixFilePermissions(content, PosixFilePermissions.fromString("rw-r--r--"));
     Files.setAttribute(content, "unix:uid", 1);
-    assertRefused(file, "chmod 600");
+    assertThat(logOfReading(file)).contains("other users may read");
   }
 
   @ParameterizedTest

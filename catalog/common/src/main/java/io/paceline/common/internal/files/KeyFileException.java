@@ -1,4 +1,4 @@
-package io.paceline.internal.secrets;
+package io.paceline.common.internal.files;
 
 import java.io.IOException;
 

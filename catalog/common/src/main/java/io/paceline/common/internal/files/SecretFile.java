@@ -1,7 +1,5 @@
-package io.paceline.internal.secrets;
+package io.paceline.common.internal.files;
 
-import io.paceline.common.internal.files.FileProblem;
-import io.paceline.common.internal.tls.PemTls;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,13 +7,25 @@ import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Reads a file that contains a secret. The file is rejected if it is readable by other users. */
+/**
+ * Reads a file that contains a secret. The file is rejected if other users can write it. If they
+ * can only read it, a warning is logged, because the mode of a mounted secret often cannot be
+ * changed.
+ */
 public final class SecretFile {
+  private static final Logger log = LoggerFactory.getLogger(SecretFile.class);
+
   private static final int BYTES_MAX = 64 << 10;
   private static final int HASHES_BYTES_MAX = 1 << 20;
   private static final Set<PosixFilePermission> OWNER_ONLY =
       PosixFilePermissions.fromString("rwx------");
+
+  /** The files that have caused a warning. A file may be read several times during startup. */
+  private static final Set<Path> warned = ConcurrentHashMap.newKeySet();
 
   private SecretFile() {}
 
@@ -25,7 +35,7 @@ public final class SecretFile {
    * @param what a description of the file, for error messages
    */
   public static String read(String what, Path file) throws KeyFileException {
-    return read(what, file, BYTES_MAX, SecretFile::requireOwnerOnly);
+    return read(what, file, BYTES_MAX, SecretFile::checkSecret);
   }
 
   /** Reads a file of hashes, which other users may read but not write. */
@@ -40,16 +50,6 @@ public final class SecretFile {
   public static String readText(Path file) throws IOException {
     String text = Files.readString(file);
     return text.startsWith("\uFEFF") ? text.substring(1) : text;
-  }
-
-  /** Like {@link PemTls#server}, but rejects a key file that is readable by other users. */
-  public static PemTls readTls(Path certificate, Path key) throws KeyFileException {
-    read("TLS key file", key);
-    try {
-      return PemTls.server(certificate, key);
-    } catch (IOException e) {
-      throw new KeyFileException("could not use the TLS files: " + e.getMessage());
-    }
   }
 
   private interface ModeRule {
@@ -89,11 +89,19 @@ public final class SecretFile {
     }
   }
 
-  private static void requireOwnerOnly(String what, Path file, Set<PosixFilePermission> permissions)
+  private static void checkSecret(String what, Path file, Set<PosixFilePermission> permissions)
       throws IOException {
-    if (!OWNER_ONLY.containsAll(permissions) && !isGrantedByRoot(file, permissions)) {
-      String mode = PosixFilePermissions.toString(permissions);
-      throw unusable(what, file, "other users may read it (" + mode + "): chmod 600 " + file);
+    String mode = PosixFilePermissions.toString(permissions);
+    String remedy =
+        "run chmod 600 " + file + ", or mount it with a stricter mode (Kubernetes: defaultMode)";
+    if (permissions.contains(PosixFilePermission.GROUP_WRITE)
+        || permissions.contains(PosixFilePermission.OTHERS_WRITE)) {
+      throw unusable(what, file, "other users may write it (" + mode + "): " + remedy);
+    }
+    if (!OWNER_ONLY.containsAll(permissions)
+        && !isGrantedByRoot(file, permissions)
+        && warned.add(file)) {
+      log.warn("other users may read {} {} ({}): {}", what, file, mode, remedy);
     }
   }
 

@@ -1,4 +1,4 @@
-package io.paceline.internal.settings;
+package io.paceline.gossip.internal.host;
 
 /** Thrown when the configuration would expose an unsecured listener on a network address. */
 public final class UnsafeBindException extends IllegalArgumentException {

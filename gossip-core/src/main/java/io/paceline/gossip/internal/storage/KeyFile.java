@@ -1,14 +1,13 @@
-package io.paceline.internal.secrets;
+package io.paceline.gossip.internal.storage;
 
 import io.paceline.catalog.Bytes;
+import io.paceline.common.internal.files.KeyFileException;
+import io.paceline.common.internal.files.SecretFile;
 import io.paceline.gossip.internal.wire.KeyringFile;
 import java.nio.file.Path;
 import java.util.List;
 
-/**
- * Reads a gossip key file in the {@link KeyringFile} format. The file is rejected if it is readable
- * by other users.
- */
+/** Reads a gossip key file, which is a {@link SecretFile} in the {@link KeyringFile} format. */
 public final class KeyFile {
   private KeyFile() {}
 

@@ -1,0 +1,110 @@
+package io.paceline.gossip.internal.embedded;
+
+import static java.util.Objects.requireNonNull;
+
+import io.paceline.gossip.GossipNode;
+import io.paceline.gossip.cluster.SeedProvider;
+import io.paceline.gossip.internal.host.LocalAddress;
+import io.paceline.gossip.internal.host.OptionNames;
+import io.paceline.gossip.internal.storage.KeyFile;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state of a {@link GossipNode.Builder}, and the defaults that depend on several of its
+ * settings. Every way of starting a member goes through {@link #resolve}. Not thread-safe.
+ */
+public final class NodeSettings {
+  private static volatile @Nullable Function<GossipNode.Builder, NodeSettings> accessor;
+
+  /** The settings that need no further processing. */
+  public final GossipConfig.Builder config;
+
+  public final List<SeedProvider> seedProviders = new ArrayList<>();
+  public @Nullable String bind;
+  public @Nullable String advertise;
+  public @Nullable Path keyFile;
+  public boolean shutdownHook = true;
+
+  public NodeSettings(String node) {
+    config = GossipConfig.lan(node);
+  }
+
+  /** Installs the accessor for {@link #of}. Called when the builder's class is initialized. */
+  public static void setAccessor(Function<GossipNode.Builder, NodeSettings> value) {
+    accessor = value;
+  }
+
+  /** Returns the state of a builder, which the public API does not expose. */
+  public static NodeSettings of(GossipNode.Builder builder) {
+    return requireNonNull(accessor).apply(builder);
+  }
+
+  /**
+   * Reads the key file and resolves the addresses. The result is a copy, so these settings can be
+   * changed and resolved again.
+   *
+   * @throws java.net.BindException if this host does not currently have a configured address
+   * @throws IOException if the key file is unusable
+   */
+  public GossipConfig.Builder resolve(OptionNames names) throws IOException {
+    GossipConfig.Builder resolved = config.autoBuild().toBuilder();
+    resolved.optionNames(names).seedProviders(seedProviders);
+    if (keyFile != null) {
+      if (!resolved.keys().isEmpty()) {
+        throw new IllegalArgumentException(
+            names.of("key") + " and " + names.of("key-file") + " must not both be given");
+      }
+      resolved.keys(KeyFile.read(keyFile));
+    }
+    resolveAdvertise(resolved, names);
+    resolveBind(resolved, names); // last, because the network of the bind address takes precedence
+    // Another port would not be reachable at the advertised address.
+    return resolved.anyPort(bind == null && advertise == null);
+  }
+
+  private void resolveAdvertise(GossipConfig.Builder resolved, OptionNames names)
+      throws IOException {
+    String text = advertise;
+    if (text != null) {
+      // The port defaults to 0, which means that the bound port is advertised.
+      resolved.advertise(
+          OptionNames.naming(names.of("advertise"), () -> LocalAddress.parse(text, 0)));
+      LocalAddress.network(text).ifPresent(resolved::network);
+    }
+  }
+
+  /** Listens on all addresses by default if a key protects them, and otherwise on loopback. */
+  private void resolveBind(GossipConfig.Builder resolved, OptionNames names) throws IOException {
+    int port = GossipConfig.DEFAULT_PORT;
+    String text = bind;
+    boolean hasKey = !resolved.keys().isEmpty();
+    boolean offline = hasKey && (text == null || LocalAddress.isBarePort(text)) && runsOffline();
+    InetSocketAddress byDefault =
+        hasKey && !offline ? LocalAddress.parse(":" + port, port) : LocalAddress.loopback(port);
+    resolved.offline(offline).bind(byDefault);
+    if (text != null) {
+      resolved.bind(
+          OptionNames.naming(names.of("bind"), () -> LocalAddress.parse(text, byDefault)));
+      LocalAddress.network(text).ifPresent(resolved::network);
+    }
+  }
+
+  /**
+   * Returns whether the member should run on loopback because the host has no network and none is
+   * needed. A member with remote seeds fails to start instead, so that its supervisor retries once
+   * the network is up.
+   */
+  private boolean runsOffline() throws IOException {
+    return config.join().stream().allMatch(LocalAddress::isLoopbackSeed)
+        && seedProviders.isEmpty()
+        && advertise == null
+        && LocalAddress.all().stream()
+            .allMatch(ip -> ip.isLoopbackAddress() || ip.isLinkLocalAddress());
+  }
+}
