@@ -216,13 +216,7 @@ public abstract class DnsConfig {
   }
 
   private static String pattern(String value) {
-    int star = value.indexOf('*');
-    Arguments.require(
-        star < 0 || star == value.length() - 1,
-        "service TTL pattern",
-        "\"" + value + "\"",
-        "have * at its end only");
-    return Names.lowerCase(value);
+    return Names.lowerCase(Names.requirePattern("service TTL pattern", value));
   }
 
   /** A builder for {@link DnsConfig}. Values are validated by {@link #build}. Not thread-safe. */

@@ -33,7 +33,7 @@ public abstract class MdnsConfig {
   /** Returns one address of each interface to publish on. */
   public abstract List<InetAddress> links();
 
-  /** Returns the services whose local instances are published. */
+  /** Returns the names and patterns of the services whose local instances are published. */
   public abstract List<String> publish();
 
   /** Returns the patterns of the metadata keys that TXT records include. */
@@ -85,8 +85,12 @@ public abstract class MdnsConfig {
       return setLinks(List.copyOf(addresses));
     }
 
-    /** Sets the services to publish. Only instances on this node are published. Default: none. */
+    /**
+     * Sets the services to publish. Each is a name, a prefix such as {@code web*}, or {@code *} for
+     * all services. Only instances on this node are published. Default: none.
+     */
     public Builder publish(List<String> services) {
+      services.forEach(pattern -> Names.requirePattern("mDNS service", pattern));
       return setPublish(List.copyOf(services));
     }
 

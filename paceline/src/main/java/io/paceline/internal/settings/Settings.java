@@ -324,6 +324,7 @@ public final class Settings {
 
   public static final Setting<List<String>> MDNS_PUBLISH =
       mdns("mdns-publish", list("SERVICE"), "local services to publish over multicast DNS")
+          .details("SERVICE is a name, a prefix such as 'web*', or '*' for all services.")
           .sets((to, services) -> to.mdns.publish(services));
 
   public static final Setting<List<String>> MDNS_BROWSE =

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Configures which pods are registered and how to reach the API server.
@@ -21,7 +22,7 @@ import java.util.regex.Pattern;
 public record PodsConfig(
     String node, URI server, Path account, List<String> allowed, Optional<Path> dataDirectory) {
   private static final Pattern NODE = Pattern.compile("[a-z0-9.-]{1,253}");
-  private static final Pattern RULE = Pattern.compile("[a-z0-9-]*[a-z0-9*]:[\\w-]*[\\w*]");
+  private static final Pattern RULE = Pattern.compile("[a-z0-9*-]+:[\\w*-]+");
 
   /** Validates the settings, and throws {@link IllegalArgumentException} if one is invalid. */
   public PodsConfig {
@@ -31,7 +32,7 @@ public record PodsConfig(
     }
     allowed = List.copyOf(allowed);
     for (String rule : allowed) {
-      if (!RULE.matcher(rule).matches()) {
+      if (!RULE.matcher(rule).matches() || !Stream.of(rule.split(":")).allMatch(Names::isPattern)) {
         throw new IllegalArgumentException(
             "the rule \"" + rule + "\" must be NAMESPACE:SERVICE; each side may end in *");
       }

@@ -10,13 +10,15 @@ import io.paceline.testing.agent.PacelineJar;
 import java.io.IOException;
 import java.util.List;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Verifies that the packaged agent publishes its services over multicast DNS. */
 @Interop
 class MdnsIT {
-  @Test
-  void publishes_its_own_instance_while_consul_is_unreachable() throws IOException {
+  @ParameterizedTest
+  @ValueSource(strings = {"web", "*"})
+  void publishes_its_own_instance_while_consul_is_unreachable(String pattern) throws IOException {
     try (IsolatedHost host = new IsolatedHost();
         IsolatedHost client = new IsolatedHost()) {
       host.connect(client, "eth0");
@@ -25,7 +27,8 @@ class MdnsIT {
       host.write("services/web.json", "{\"service\": {\"name\": \"web\", \"port\": 80}}");
       String words =
           "agent --node a --service-dir /run/services --consul 127.0.0.1:18500"
-              + " --mdns 10.99.0.1 --mdns-publish web";
+              + " --mdns 10.99.0.1 --mdns-publish "
+              + pattern;
       List<String> command = PacelineJar.command(List.of(words.split(" "))).command();
       ChildProcess agent = host.start(command.toArray(String[]::new));
 

@@ -9,6 +9,7 @@ import io.paceline.catalog.internal.registry.OriginRegistry;
 import io.paceline.catalog.internal.snapshot.Origin;
 import io.paceline.common.internal.concurrent.OwnedThreads;
 import io.paceline.common.internal.ratelimit.TokenBucket;
+import io.paceline.common.internal.validation.Names;
 import io.paceline.common.internal.validation.RequiredLibraries;
 import io.paceline.dns.MdnsConfig;
 import io.paceline.dns.internal.mdns.Publications.LocalNode;
@@ -129,10 +130,7 @@ public final class MdnsDriver implements AutoCloseable {
     browser = new Browser(config.browse(), links.get(0).outbox(), System::currentTimeMillis);
     importer = new Importer(config.browsedServices(), node, catalog, registry, incomplete);
     nextScan = config.browse().isEmpty() ? MdnsResponder.NEVER : 0;
-    watch =
-        config.publish().stream()
-            .map(service -> this.catalog.watch(service, event -> onChange()))
-            .reduce(() -> {}, Subscription::and);
+    watch = config.publish().stream().map(this::watch).reduce(() -> {}, Subscription::and);
     thread.newThread(this::run).start();
   }
 
@@ -173,6 +171,12 @@ public final class MdnsDriver implements AutoCloseable {
     if (browser.onMessage(now(), from, message, packet)) {
       nextScan = Math.min(nextScan, now() + SCAN_DELAY_MILLIS);
     }
+  }
+
+  private Subscription watch(String pattern) {
+    return Names.hasWildcard(pattern)
+        ? catalog.watchAll(snapshot -> onChange())
+        : catalog.watch(pattern, event -> onChange());
   }
 
   private void onChange() {
@@ -265,9 +269,7 @@ public final class MdnsDriver implements AutoCloseable {
     Map<String, String> reasons = new LinkedHashMap<>();
     for (MdnsLink link : links) {
       if (!link.addresses().isEmpty()) {
-        Publications wanted =
-            new Publications(
-                config, local, link.addresses(), name -> snapshot.service(name).entries());
+        Publications wanted = new Publications(config, local, link.addresses(), snapshot);
         link.publish(wanted.all(), hostAddresses);
         reasons.putAll(wanted.rejected());
       }

@@ -4,9 +4,12 @@ import static java.util.Objects.requireNonNull;
 
 import io.netty.util.NetUtil;
 import io.paceline.catalog.Bytes;
+import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.ServiceView;
+import io.paceline.catalog.internal.snapshot.MemberNode;
 import io.paceline.catalog.internal.snapshot.Origin;
 import io.paceline.common.internal.validation.Names;
 import io.paceline.dns.MdnsConfig;
@@ -23,7 +26,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.xbill.DNS.Name;
@@ -74,17 +76,33 @@ final class Publications {
    * Builds the publications for a link.
    *
    * @param link the interface's addresses; must not be empty
-   * @param catalog looks up a service's instances
    */
   Publications(
-      MdnsConfig config,
-      LocalNode local,
-      List<LinkAddress> link,
-      Function<String, List<ServiceEntry>> catalog) {
+      MdnsConfig config, LocalNode local, List<LinkAddress> link, CatalogSnapshot catalog) {
     this.local = local;
     this.txtKeys = config.txtKeys();
     addHost(local.host(), link.stream().map(LinkAddress::ip).toList());
-    config.publish().stream().distinct().map(catalog).forEach(this::addAll);
+    config.publish().stream()
+        .flatMap(pattern -> services(pattern, catalog))
+        .map(Names::lowerCase)
+        .distinct()
+        .map(service -> catalog.service(service).entries())
+        .filter(entries -> entries.stream().anyMatch(this::isLocal))
+        .forEach(this::addAll);
+  }
+
+  /** Expands a pattern. A wildcard does not select the pseudo-service that lists the members. */
+  private static Stream<String> services(String pattern, CatalogSnapshot catalog) {
+    if (!Names.hasWildcard(pattern)) {
+      return Stream.of(pattern);
+    }
+    return Stream.concat(catalog.services().stream(), catalog.unknownServices().stream())
+        .map(ServiceView::service)
+        .filter(name -> Names.matches(pattern, name) && !Names.equal(name, MemberNode.SERVICE));
+  }
+
+  private boolean isLocal(ServiceEntry entry) {
+    return entry.node().name().equals(local.name());
   }
 
   /** Returns the name under which a node announces its addresses. */
@@ -113,7 +131,7 @@ final class Publications {
     List<String> names = InstanceName.of(entries);
     for (int i = 0; i < entries.size(); i++) {
       ServiceEntry entry = entries.get(i);
-      if (entry.node().name().equals(local.name()) && isAvailable(entry.instance())) {
+      if (isLocal(entry) && isAvailable(entry.instance())) {
         try {
           addInstance(entry, names.get(i));
         } catch (IllegalArgumentException e) {

@@ -44,8 +44,7 @@ class PublicationsTest {
   private Publications publications() {
     LocalNode local = new LocalNode("n1", name("h.local."), onLinks);
     List<LinkAddress> link = List.of(new LinkAddress(ip("10.9.0.1"), 23));
-    return new Publications(
-        config.build(), local, link, name -> catalog.snapshot().service(name).entries());
+    return new Publications(config.build(), local, link, catalog.snapshot());
   }
 
   private List<String> targets() {
@@ -157,5 +156,20 @@ class PublicationsTest {
   void an_instance_without_a_port_is_published() {
     add(OWN, web("info").port(0));
     assertThat(targets()).containsExactly("info h.local.");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"*, db web webmail", "WEB*, web webmail", "web, web"})
+  void a_pattern_selects_the_local_instances_of_the_matching_services(
+      String pattern, String published) {
+    config.publish(List.of(pattern));
+    for (String service : List.of("web", "webmail", "db", "consul")) {
+      add(OWN, ServiceInstance.builder(service).port(80));
+    }
+    add(FAR, ServiceInstance.builder("webshop").port(80));
+
+    assertThat(targets())
+        .map(target -> target.substring(0, target.indexOf('@')))
+        .containsExactlyInAnyOrder(published.split(" "));
   }
 }

@@ -104,8 +104,7 @@ final class VirtualLink {
               .publish(List.of("web"))
               .build();
       var catalog = Catalogs.of(instances);
-      Publications wanted =
-          new Publications(config, node, addresses, name -> catalog.service(name).entries());
+      Publications wanted = new Publications(config, node, addresses, catalog);
       responder.publish(now, wanted.all(), hostAddresses);
     }
 

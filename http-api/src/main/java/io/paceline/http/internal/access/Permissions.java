@@ -4,7 +4,6 @@ import com.google.auto.value.AutoValue;
 import io.paceline.common.internal.validation.Names;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Pattern;
 
 /**
  * The permissions granted to a token or to anonymous requests. The text form is {@code none}, or a
@@ -20,7 +19,6 @@ public abstract class Permissions {
 
   private static final String REGISTER = "register:";
   private static final String ALL = "*";
-  private static final Pattern SERVICES = Pattern.compile("[!-~&&[^*]]+\\*?|\\*");
 
   Permissions() {}
 
@@ -43,7 +41,7 @@ public abstract class Permissions {
       } else if (permission.equals("operate")) {
         operate = true;
       } else if (permission.startsWith(REGISTER)
-          && SERVICES.matcher(permission.substring(REGISTER.length())).matches()) {
+          && isServicePattern(permission.substring(REGISTER.length()))) {
         services.add(permission.substring(REGISTER.length()));
       } else {
         throw new IllegalArgumentException(
@@ -52,6 +50,11 @@ public abstract class Permissions {
       }
     }
     return new AutoValue_Permissions(read, List.copyOf(services), operate);
+  }
+
+  /** Rejects spaces, because they separate the fields of a token file. */
+  private static boolean isServicePattern(String text) {
+    return Names.isPattern(text) && text.codePoints().noneMatch(Character::isSpaceChar);
   }
 
   abstract boolean read();

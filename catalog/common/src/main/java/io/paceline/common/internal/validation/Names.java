@@ -84,10 +84,15 @@ public final class Names {
     return text;
   }
 
+  /** Returns whether a pattern may match more than one name. */
+  public static boolean hasWildcard(String pattern) {
+    return pattern.endsWith("*");
+  }
+
   /** Returns whether a name matches a {@linkplain #isPattern pattern}, ignoring ASCII case. */
   public static boolean matches(String pattern, String name) {
     int prefix = pattern.length() - 1;
-    return pattern.endsWith("*")
+    return hasWildcard(pattern)
         ? name.length() >= prefix && compare(pattern, name, prefix) == 0
         : equal(pattern, name);
   }
