@@ -140,7 +140,7 @@ final class PodReconciler {
   private void requireAllowed(Pod pod, ServiceInstance instance) {
     if (!allows.test(pod.namespace(), instance.service())) {
       throw new IllegalArgumentException(
-          "the agent does not allow namespace %s to register the service %s"
+          "the agent does not allow namespace %s to register the service %s; see --kubernetes-allow"
               .formatted(pod.namespace(), instance.service()));
     }
   }

@@ -391,8 +391,13 @@ public final class AgentOptions {
             node.get(),
             apiServer(),
             get(AgentSettings.KUBERNETES_ACCOUNT).orElse(Path.of(POD_ACCOUNT)),
-            get(AgentSettings.KUBERNETES_ALLOW).orElse(List.of("*:*")),
+            podRules(),
             get(Settings.DATA_DIR)));
+  }
+
+  /** There are no rules by default, because any pod could otherwise take any service's traffic. */
+  List<String> podRules() {
+    return get(AgentSettings.KUBERNETES_ALLOW).orElse(List.of());
   }
 
   private static void requireKubernetesClient() {

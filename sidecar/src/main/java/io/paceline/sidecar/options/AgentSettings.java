@@ -137,7 +137,7 @@ public final class AgentSettings {
               list("NAMESPACE:SERVICE"),
               "service names that pods in a namespace may register")
           .details("Both the namespace and the service may end in '*'.")
-          .byDefault("*:*")
+          .byDefault("none, so no pod is registered")
           .needs(KUBERNETES_NODE);
 
   static final Setting<Path> KUBERNETES_ACCOUNT =
