@@ -102,7 +102,7 @@ final class ConsulDifferences {
           difference(
               "GET /v1/health/service/web[?]filter=(any|Service.Port%20).*",
               "$", "a mistake in a filter has the words of our parser"),
-          difference("PUT /v1/agent/join/.*", "$", "one sentence, without the system's words"),
+          difference("PUT /v1/agent/join/.*", "$", "the same cause, in other words"),
           difference("GET /v1/agent/service/register", "header Allow", "POST works too"),
           difference(
               "PUT /v1/agent/service/register",

@@ -1,6 +1,7 @@
 package io.paceline.gossip.internal.node;
 
 import io.paceline.common.internal.concurrent.SharedThreads;
+import io.paceline.common.internal.validation.DisplayText;
 import io.paceline.gossip.internal.engine.EngineEvent.SeedTried;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -21,7 +22,7 @@ public final class JoinTracker {
     final CompletableFuture<Integer> result;
     final Set<String> open;
     int reached;
-    Optional<String> lastError = Optional.empty();
+    final List<String> errors = new ArrayList<>();
 
     Join(CompletableFuture<Integer> result, List<String> seeds) {
       this.result = result;
@@ -31,7 +32,8 @@ public final class JoinTracker {
     void settle(String seed, boolean success, Optional<String> error) {
       if (open.remove(seed)) {
         reached += success ? 1 : 0;
-        lastError = error.map(text -> seed + ": " + text).or(() -> lastError);
+        error.ifPresent(
+            text -> errors.add("could not join " + seed + ": " + DisplayText.excerpt(text)));
       }
     }
 
@@ -43,10 +45,10 @@ public final class JoinTracker {
       if (!open.isEmpty()) {
         return false;
       }
-      if (reached > 0 || lastError.isEmpty()) {
+      if (reached > 0 || errors.isEmpty()) {
         SharedThreads.complete(result, reached);
       } else {
-        fail(new IOException("no seed was reached; last error: " + lastError.get()));
+        fail(new IOException(String.join("; ", errors)));
       }
       return true;
     }

@@ -50,7 +50,9 @@ public final class ClusterApi {
     if (node.serfMember(call.rest()).isEmpty()) { // same status code and message as Consul
       throw new HttpProblem(500, "agent: No node found with name '" + call.rest() + "'");
     }
-    return node.forceLeave(call.rest(), call.has("prune")).thenApply(left -> HttpReply.empty());
+    return node.forceLeave(call.rest(), call.has("prune"))
+        .exceptionallyCompose(HttpProblem::ifDeclined)
+        .thenApply(left -> HttpReply.empty());
   }
 
   /**
@@ -125,7 +127,9 @@ public final class ClusterApi {
     if (call.has("timeout")) {
       request.timeout(timeout(call.parameter("timeout").orElse("")));
     }
-    return node.query(request.build()).thenApply(done -> HttpReply.json(call, Answers.of(done)));
+    return node.query(request.build())
+        .exceptionallyCompose(HttpProblem::ifDeclined)
+        .thenApply(done -> HttpReply.json(call, Answers.of(done)));
   }
 
   private static Duration timeout(String text) {
@@ -162,7 +166,9 @@ public final class ClusterApi {
           400,
           "the dc tag cannot be changed: it names the agent's datacenter (" + datacenter + ")");
     }
-    return changeTags(change.set(), change.delete()).thenApply(changed -> HttpReply.empty());
+    return changeTags(change.set(), change.delete())
+        .exceptionallyCompose(HttpProblem::ifDeclined)
+        .thenApply(changed -> HttpReply.empty());
   }
 
   /** Applies tag changes one at a time, so that no update is lost. */

@@ -69,11 +69,8 @@ public final class MembersApi {
     // (as --join does).
     String ownPort = HostAndPort.parse(address, node.localMember().address().getPort()).toString();
     return node.join(List.of(address, ownPort))
-        .handle(
-            (reached, failure) ->
-                failure == null
-                    ? HttpReply.empty()
-                    : HttpReply.text(500, "Failed to join " + address));
+        .exceptionallyCompose(HttpProblem::ifDeclined)
+        .thenApply(reached -> HttpReply.empty());
   }
 
   /**

@@ -2,6 +2,7 @@ package io.paceline.http.internal.events;
 
 import com.google.gson.annotations.SerializedName;
 import io.paceline.catalog.Bytes;
+import io.paceline.common.internal.concurrent.Futures;
 import io.paceline.consul.internal.json.RawJson;
 import io.paceline.gossip.GossipNode;
 import io.paceline.http.internal.access.Permission;
@@ -10,6 +11,7 @@ import io.paceline.http.internal.blocking.QueryIndexes;
 import io.paceline.http.internal.local.Datacenters;
 import io.paceline.http.internal.local.LocalAgent;
 import io.paceline.http.internal.routing.HttpCall;
+import io.paceline.http.internal.routing.HttpProblem;
 import io.paceline.http.internal.routing.HttpReply;
 import io.paceline.http.internal.routing.Router;
 import java.util.Base64;
@@ -17,6 +19,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /** Serves {@code /v1/event/}, which exposes Serf user events in Consul's format. */
 public final class EventApi {
@@ -61,7 +64,16 @@ public final class EventApi {
         .thenCompose(named -> node.fireEvent(named, call.body()))
         .thenCompose(fired -> delivered.orTimeout(DELIVERY_SECONDS_MAX, TimeUnit.SECONDS))
         .whenComplete((entry, failure) -> delivered.cancel(false))
-        .thenApply(entry -> HttpReply.json(call, Event.of(entry)));
+        .thenApply(entry -> HttpReply.json(call, Event.of(entry)))
+        .exceptionallyCompose(EventApi::explain);
+  }
+
+  private static CompletionStage<HttpReply> explain(Throwable failure) {
+    if (Futures.unwrap(failure) instanceof TimeoutException) {
+      return CompletableFuture.completedStage(
+          HttpReply.text(500, "the event was sent, but this agent timed out waiting for it"));
+    }
+    return HttpProblem.ifDeclined(failure);
   }
 
   /**

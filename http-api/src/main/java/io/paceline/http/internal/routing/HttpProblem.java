@@ -1,5 +1,9 @@
 package io.paceline.http.internal.routing;
 
+import io.paceline.common.internal.concurrent.Futures;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
 /**
  * Thrown to reject a request with a plain-text error response. The rejected request has not changed
  * any state.
@@ -14,6 +18,17 @@ public final class HttpProblem extends RuntimeException {
     // Skip the stack trace, because this is an expected error.
     super(message, null, false, false);
     this.status = status;
+  }
+
+  /**
+   * Turns the failure of a gossip operation into a 503 that names the cause, if the node declined
+   * the operation because it is closed or a queue is full. Other failures are passed on.
+   */
+  public static <T> CompletionStage<T> ifDeclined(Throwable failure) {
+    return CompletableFuture.failedStage(
+        Futures.unwrap(failure) instanceof IllegalStateException declined
+            ? new HttpProblem(503, String.valueOf(declined.getMessage()))
+            : failure);
   }
 
   /** Returns the error response to send to the client. */
