@@ -13,18 +13,22 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.OutputStream;
+import java.net.ConnectException;
 import java.net.HttpURLConnection;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.URI;
 import java.net.URLEncoder;
+import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
 import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -92,7 +96,7 @@ final class AgentClient {
       System.err.println(
           "warning: this result may be incomplete or out of date; see 'paceline status'");
     }
-    return response.requireSuccess();
+    return requireSuccess(response);
   }
 
   /** Sends a GET request and returns the response body, or empty if the status is 404. */
@@ -100,7 +104,7 @@ final class AgentClient {
     Response response = exchange("GET", path, "", ANSWER_MAX);
     return response.status == HttpURLConnection.HTTP_NOT_FOUND
         ? Optional.empty()
-        : Optional.of(response.requireSuccess());
+        : Optional.of(requireSuccess(response));
   }
 
   String put(String path, String body) {
@@ -119,7 +123,7 @@ final class AgentClient {
     Response response = exchange("PUT", path, "", ANSWER_MAX.plus(delay));
     return response.status == HttpURLConnection.HTTP_GATEWAY_TIMEOUT
         ? response.body
-        : response.requireSuccess();
+        : requireSuccess(response);
   }
 
   /** Percent-encodes one path segment. */
@@ -128,7 +132,7 @@ final class AgentClient {
   }
 
   String request(String method, String path, String body) {
-    return exchange(method, path, body, ANSWER_MAX).requireSuccess();
+    return requireSuccess(exchange(method, path, body, ANSWER_MAX));
   }
 
   private Response exchange(String method, String path, String body, Duration timeout) {
@@ -151,7 +155,7 @@ final class AgentClient {
     try {
       HttpURLConnection connection = open("GET", path, silenceMax);
       if (connection.getResponseCode() >= 400) {
-        Response.read(connection).requireSuccess();
+        requireSuccess(Response.read(connection));
       }
       try (BufferedReader lines =
           new BufferedReader(
@@ -187,14 +191,48 @@ final class AgentClient {
 
   private CommandFailure unreachable(IOException e) {
     return new CommandFailure(
-        ExitCode.AGENT_UNREACHABLE,
-        "could not reach an agent at "
-            + agent
-            + ": "
-            + e.getMessage()
-            + (String.valueOf(e.getMessage()).startsWith("Unexpected end of file")
-                ? "; if it speaks HTTPS, begin --http-addr with https://"
-                : "; start one with 'paceline agent', or give its address with --http-addr"));
+        ExitCode.AGENT_UNREACHABLE, "could not reach an agent at " + agent + ": " + explain(e));
+  }
+
+  /** Returns the cause of a failure, followed by its remedy if there is an obvious one. */
+  private String explain(IOException e) {
+    String message = DisplayText.line(String.valueOf(e.getMessage()));
+    if (e instanceof UnknownHostException) {
+      return "could not resolve the host name; check --http-addr";
+    } else if (e instanceof ConnectException) {
+      return message + "; start one with 'paceline agent', or give its address with --http-addr";
+    } else if (e instanceof SSLException && e.getCause() instanceof CertificateException) {
+      return "its certificate is not trusted; check --http-ca-file: " + message;
+    } else if (e instanceof SSLException) {
+      return message + "; if it speaks plain HTTP, begin --http-addr with http://";
+    } else if (!agent.tls() && message.startsWith("Unexpected end of file")) {
+      return "it closed the connection; if it speaks HTTPS, begin --http-addr with https://";
+    }
+    return message;
+  }
+
+  /** Returns whether the server is a Paceline agent, as opposed to Consul or any other server. */
+  boolean isAgent() {
+    return exchange("GET", "/healthz", "", ANSWER_MAX).body.equals("ok\n");
+  }
+
+  /** Returns the body, or fails the command if the response is an error or is not an agent's. */
+  private String requireSuccess(Response response) {
+    if (response.isUnexpected() && !isAgent()) {
+      throw new CommandFailure(
+          ExitCode.AGENT_UNREACHABLE,
+          "the server at " + agent + " is not a Paceline agent; check --http-addr");
+    }
+    if (response.status < 400) {
+      return response.body;
+    }
+    String reason = DisplayText.line(response.body.strip());
+    // With a server error, the agent has accepted the request, and the body says what then failed.
+    throw new CommandFailure(
+        ExitCode.REFUSED,
+        response.status >= 500 && !reason.isEmpty()
+            ? reason
+            : "the agent rejected the request (" + response.status + "): " + reason);
   }
 
   private static void send(HttpURLConnection connection, String body) throws IOException {
@@ -220,14 +258,9 @@ final class AgentClient {
       }
     }
 
-    /** Returns the body, or fails the command if the status is an error. */
-    String requireSuccess() {
-      if (status >= 400) {
-        throw new CommandFailure(
-            ExitCode.REFUSED,
-            "the agent rejected the request (" + status + "): " + DisplayText.line(body.strip()));
-      }
-      return body;
+    /** Returns whether this is how another kind of server would respond to a command. */
+    boolean isUnexpected() {
+      return status == HttpURLConnection.HTTP_NOT_FOUND || body.startsWith("<");
     }
   }
 }

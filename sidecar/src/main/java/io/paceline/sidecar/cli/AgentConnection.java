@@ -22,30 +22,35 @@ import picocli.CommandLine.Option;
 final class AgentConnection {
   @Option(
       names = "--http-addr",
-      paramLabel = "[https://]HOST[:PORT]",
-      description =
-          "HTTP address of the agent (default: $PACELINE_HTTP_ADDR, the address in"
-              + " '/etc/paceline/paceline.yaml', $CONSUL_HTTP_ADDR, or "
-              + AgentSettings.HTTP_ADDRESS
-              + ")",
+      paramLabel = "HOST[:PORT]",
+      description = {
+        "HTTP address of the agent",
+        "The default is $PACELINE_HTTP_ADDR, the address in '/etc/paceline/paceline.yaml',"
+            + " $CONSUL_HTTP_ADDR, or "
+            + AgentSettings.HTTP_ADDRESS
+            + ". For TLS, begin the address with 'https://'."
+      },
       defaultValue = "${env:PACELINE_HTTP_ADDR}")
   private @Nullable String address;
 
   @Option(
       names = "--http-token-file",
       paramLabel = "FILE",
-      description =
-          "file with an HTTP token, not needed if the command runs as the same user as the agent"
-              + " (default: $PACELINE_HTTP_TOKEN_FILE)",
+      description = {
+        "file with an HTTP token",
+        "A command that runs as the same user as the agent needs no token. The default is"
+            + " $PACELINE_HTTP_TOKEN_FILE."
+      },
       defaultValue = "${env:PACELINE_HTTP_TOKEN_FILE}")
   private @Nullable Path tokenFile;
 
   @Option(
       names = "--http-ca-file",
       paramLabel = "FILE",
-      description =
-          "CA certificate for verifying an 'https://' agent, in PEM format (default:"
-              + " $PACELINE_HTTP_CA_FILE, or the JVM trust store)",
+      description = {
+        "CA certificate for an 'https://' agent",
+        "The file is in PEM format. The default is $PACELINE_HTTP_CA_FILE, or the JVM trust store."
+      },
       defaultValue = "${env:PACELINE_HTTP_CA_FILE}")
   private @Nullable Path caFile;
 
@@ -68,7 +73,7 @@ final class AgentConnection {
       AgentClient client = anonymous(ofConsul.get(), Optional.empty());
       // The variable may point to a Consul server, so do not send a token or a command until we
       // know that it is a Paceline agent.
-      if (client.find("/healthz").equals(Optional.of("ok\n"))) {
+      if (client.isAgent()) {
         return authenticate(client);
       }
     }

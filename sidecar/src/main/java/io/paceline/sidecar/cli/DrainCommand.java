@@ -19,8 +19,7 @@ import picocli.CommandLine.Parameters;
       "The command returns when all members have acknowledged the drain. If any members have not"
           + " done so after 3 seconds, the command lists them and exits with code 10."
     },
-    footer = {"paceline drain web-1"},
-    sortOptions = false)
+    footer = {"paceline drain web-1"})
 final class DrainCommand implements Callable<Integer> {
   @Parameters(
       paramLabel = "ID",

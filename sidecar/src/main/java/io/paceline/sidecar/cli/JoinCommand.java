@@ -1,6 +1,5 @@
 package io.paceline.sidecar.cli;
 
-import io.paceline.common.internal.validation.DisplayText;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -11,7 +10,10 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "join",
-    description = "Make the agent join a cluster through an existing member.",
+    description = {
+      "Make the agent join a cluster through an existing member.",
+      "If the command fails, the agent keeps retrying in the background."
+    },
     footer = {"paceline join 10.0.0.2"})
 final class JoinCommand implements Runnable {
   @Mixin private final AgentConnection agent = new AgentConnection();
@@ -34,7 +36,7 @@ final class JoinCommand implements Runnable {
         if (e.exitCode() != ExitCode.REFUSED || (joined.isEmpty() && !rest.hasNext())) {
           throw e;
         }
-        System.err.println(DisplayText.line(member + ": " + e.getMessage()));
+        System.err.println("paceline: " + e.getMessage());
         continue;
       }
       joined.add(member);

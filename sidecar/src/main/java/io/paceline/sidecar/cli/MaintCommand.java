@@ -18,8 +18,7 @@ import picocli.CommandLine.Option;
     footer = {
       "paceline maint --service web-1 --reason upgrade",
       "paceline maint --service web-1 --off"
-    },
-    sortOptions = false)
+    })
 final class MaintCommand implements Runnable {
   @Mixin private final AgentConnection agent = new AgentConnection();
 

@@ -33,6 +33,9 @@ final class MembersCommand implements Runnable {
     if (!status.isEmpty() && !List.of(STATUS).contains(status)) {
       throw new IllegalArgumentException("--status must be alive, leaving, left or failed");
     }
+    if (!tags.stream().allMatch(tag -> tag.contains("="))) {
+      throw new IllegalArgumentException("--tag must be KEY=VALUE");
+    }
     String json = agent.client().get("/v1/paceline/members");
     agent.print(
         AgentJson.filter(

@@ -10,11 +10,12 @@ import io.paceline.sidecar.log.Journal;
 import io.paceline.sidecar.options.SimilarName;
 import java.io.IOException;
 import java.net.BindException;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
+import java.util.Set;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help;
@@ -148,14 +149,18 @@ public final class PacelineCommand implements Runnable {
         .put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, PacelineCommand::listInGroups);
     return commandLine
         .setExpandAtFiles(false)
+        // Otherwise, Consul's -http-addr would be read as -h followed by other letters.
+        .setPosixClusteredShortOptionsAllowed(false)
         .setParameterExceptionHandler(PacelineCommand::onMisuse)
         .setExecutionExceptionHandler(PacelineCommand::onFailure);
   }
 
-  /** Adds --help, --version and a heading for the examples, unless a command has its own help. */
+  /** Adds --help and --version with the usual layout, unless a command has its own help. */
   private static void addStandardHelp(CommandSpec command) {
     if (command.findOption("--help") == null) {
       command.mixinStandardHelpOptions(true).versionProvider(new Version());
+      command.usageMessage().abbreviateSynopsis(true);
+      CommandHelp.addTo(command);
       if (command.usageMessage().footer().length > 0) {
         command.usageMessage().footerHeading("%nExample:%n");
       }
@@ -199,28 +204,23 @@ public final class PacelineCommand implements Runnable {
   }
 
   private static String unknown(UnmatchedArgumentException unmatched) {
+    CommandLine command = unmatched.getCommandLine();
     String word = unmatched.getUnmatched().get(0);
-    boolean takesCommand = !unmatched.getCommandLine().getSubcommands().isEmpty();
-    String what = word.startsWith("-") ? "option" : takesCommand ? "command" : "argument";
-    String message = "unknown " + what + " \"" + word + '"';
-    return similarOption(word, unmatched.getCommandLine())
-        .or(() -> unmatched.getSuggestions().stream().findFirst())
-        .map(similar -> message + "; did you mean " + similar + "?")
-        .orElse(message);
+    if (word.startsWith("-")) {
+      // Leave out the value, which is a secret in Consul's -encrypt=KEY and -token=TOKEN.
+      return unknown(
+          "option",
+          word.replaceFirst("(?s)=.*", ""),
+          command.getCommandSpec().options().stream().map(OptionSpec::longestName).toList());
+    }
+    Set<String> commands = command.getSubcommands().keySet();
+    return unknown(commands.isEmpty() ? "argument" : "command", word, commands);
   }
 
-  /**
-   * Suggests a correction for a mistyped option. We prefer this to picocli's suggestions, which
-   * only compare prefixes. A -file suffix is ignored, so that Consul's --config-file matches
-   * --config.
-   */
-  private static Optional<String> similarOption(String typed, CommandLine command) {
-    if (!typed.matches("--\\w.*")) {
-      return Optional.empty();
-    }
-    return SimilarName.find(
-        typed.replaceFirst("(-file)?(=.*)?$", ""),
-        command.getCommandSpec().options().stream().map(OptionSpec::longestName).toList());
+  private static String unknown(String what, String word, Collection<String> known) {
+    String hint =
+        SimilarName.find(word, known).map(name -> "; did you mean " + name + "?").orElse("");
+    return "unknown " + what + " \"" + word + '"' + hint;
   }
 
   private static int onFailure(Exception failure, CommandLine command, ParseResult parsed) {

@@ -17,8 +17,7 @@ import picocli.CommandLine.Option;
       "Register a service instance with the agent.",
       "If the agent already has an instance with the same ID, the new one replaces it."
     },
-    footer = {"paceline register --name web --port 8080 --check http://127.0.0.1:8080/"},
-    sortOptions = false)
+    footer = {"paceline register --name web --port 8080 --check http://127.0.0.1:8080/"})
 final class RegisterCommand implements Runnable {
   /** Matches the labels that every resolver accepts (RFC 1123 section 2.1). */
   private static final Pattern DNS_LABEL =

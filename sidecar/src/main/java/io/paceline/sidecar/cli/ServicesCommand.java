@@ -18,7 +18,9 @@ import picocli.CommandLine.Parameters;
 final class ServicesCommand implements Runnable {
   @Mixin private final AgentConnection agent = new AgentConnection();
 
-  @Parameters(paramLabel = "SERVICE", description = "list only these services (default: all)")
+  @Parameters(
+      paramLabel = "SERVICE",
+      description = "list only this service, or those with a prefix such as 'web*'")
   private List<String> services = new ArrayList<>();
 
   @Option(
@@ -46,7 +48,9 @@ final class ServicesCommand implements Runnable {
   private List<String> tags = new ArrayList<>();
 
   private boolean isWanted(JsonObject instance) {
-    return (status.isEmpty() || AgentJson.text(instance, "Status").equals(status))
+    String service = AgentJson.text(instance, "Service");
+    return (services.isEmpty() || services.stream().anyMatch(each -> Names.matches(each, service)))
+        && (status.isEmpty() || AgentJson.text(instance, "Status").equals(status))
         && (node.isEmpty() || Names.equal(AgentJson.text(instance, "Node"), node))
         && AgentJson.texts(instance, "Tags").containsAll(tags);
   }
@@ -56,14 +60,17 @@ final class ServicesCommand implements Runnable {
     if (!List.of("", "passing", "warning", "critical").contains(status)) {
       throw new IllegalArgumentException("--status must be passing, warning or critical");
     }
+    services.forEach(pattern -> Names.requirePattern("service", pattern));
+    // The agent selects by exact names only, so a wildcard needs the whole list.
+    List<String> names = services.stream().anyMatch(Names::hasWildcard) ? List.of() : services;
     String only =
-        services.stream()
+        names.stream()
             .map(service -> "&service=" + AgentClient.encode(service))
             .collect(Collectors.joining());
     String json =
         agent.client().get("/v1/paceline/services?dc=" + AgentClient.encode(datacenter) + only);
     agent.print(AgentJson.filter(json, this::isWanted), ServicesCommand::table);
-    if (services.size() == 1
+    if (names.size() == 1
         && datacenter.isEmpty()
         && !agent.json()
         && AgentJson.objects(json).isEmpty()) {

@@ -34,6 +34,7 @@ final class ValidateCommand implements Callable<Integer> {
     Agent.check(options);
     PrintWriter out = spec.commandLine().getOut();
     out.print(sources.yaml(options.get(Settings.NODE).orElseThrow()));
+    out.print("# The configuration is valid.\n");
     out.flush();
     return ExitCode.OK.status();
   }

@@ -4,6 +4,8 @@ import static io.paceline.sidecar.cli.AgentJson.text;
 
 import com.google.gson.JsonObject;
 import io.paceline.common.internal.validation.DisplayText;
+import io.paceline.common.internal.validation.Names;
+import io.paceline.sidecar.options.SimilarName;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -33,6 +35,7 @@ final class WatchCommand implements Runnable {
   /** The read timeout. The agent sends a keep-alive every 10 s. */
   private static final Duration SILENCE_MAX = Duration.ofSeconds(30);
 
+  private static final List<String> TOPICS = List.of("members", "services", "events");
   private static final String EVENT = "event: ";
   private static final String DATA = "data: ";
 
@@ -48,27 +51,40 @@ final class WatchCommand implements Runnable {
       index = "1",
       arity = "0..1",
       paramLabel = "SERVICE",
-      description = "show only the instances of this service")
+      description = "show only this service, or those with a prefix such as 'web*'")
   private @Nullable String service;
 
   private String event = "";
 
   @Override
   public void run() {
+    requireTopic();
     if (service != null && !topic.equals("services")) {
       throw new IllegalArgumentException("a service name can be given only after 'watch services'");
     }
-    String only = service == null ? "" : "&service=" + AgentClient.encode(service);
-    String path = "/v1/paceline/changes?topic=" + AgentClient.encode(topic) + only;
+    String pattern = service == null ? "*" : Names.requirePattern("service", service);
+    String only = Names.hasWildcard(pattern) ? "" : "&service=" + AgentClient.encode(pattern);
+    String path = "/v1/paceline/changes?topic=" + topic + only;
     WatchTable table = new WatchTable(topic, System.out::println);
-    agent.client().follow(path, SILENCE_MAX, line -> onLine(line, table));
+    agent.client().follow(path, SILENCE_MAX, line -> onLine(line, pattern, table));
   }
 
-  private void onLine(String line, WatchTable table) {
+  private void requireTopic() {
+    if (!TOPICS.contains(topic)) {
+      throw new IllegalArgumentException(
+          "watch must be followed by members, services or events, not \"%s\"; did you mean 'paceline watch %s'?"
+              .formatted(topic, SimilarName.find(topic, TOPICS).orElse("services " + topic)));
+    }
+  }
+
+  private void onLine(String line, String pattern, WatchTable table) {
     if (line.startsWith(EVENT)) {
       event = line.substring(EVENT.length());
     } else if (line.startsWith(DATA)) {
       JsonObject data = AgentJson.object(line.substring(DATA.length()));
+      if (data.has("Service") && !Names.matches(pattern, text(data, "Service"))) {
+        return;
+      }
       if (agent.json()) {
         JsonObject change = new JsonObject();
         change.addProperty("Event", event);

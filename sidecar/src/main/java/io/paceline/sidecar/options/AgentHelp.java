@@ -5,9 +5,6 @@ import io.paceline.internal.settings.Settings;
 import java.util.List;
 import java.util.Set;
 import picocli.CommandLine.Help;
-import picocli.CommandLine.Help.Column;
-import picocli.CommandLine.Help.Column.Overflow;
-import picocli.CommandLine.Help.TextTable;
 import picocli.CommandLine.ParseResult;
 
 /**
@@ -17,23 +14,21 @@ import picocli.CommandLine.ParseResult;
 final class AgentHelp {
   static final String HELP_ALL = "--help-all";
 
-  private static final int FLAG_COLUMNS = 31;
-
   private AgentHelp() {}
 
   static String render(Help help) {
     ParseResult parsed = help.commandSpec().commandLine().getParseResult();
     boolean all = parsed != null && parsed.originalArgs().contains(HELP_ALL);
     Set<Setting<?>> common = common();
-    StringBuilder text = new StringBuilder();
+    HelpText text = new HelpText(help);
     for (String section : AgentSettings.SECTIONS) {
       List<Setting<?>> listed =
           AgentSettings.all().stream()
               .filter(one -> one.section().equals(section) && (all || common.contains(one)))
               .toList();
       if (!listed.isEmpty()) {
-        text.append(help.createHeading("%n@|bold %s:|@%n", section));
-        text.append(table(help, listed, all));
+        text.heading(section);
+        listed.forEach(setting -> describe(text, setting, all));
       }
     }
     return all
@@ -45,39 +40,29 @@ final class AgentHelp {
     return Set.of(
         Settings.NODE,
         Settings.BIND,
+        Settings.ADVERTISE,
         Settings.JOIN,
+        Settings.TAG,
         Settings.DC,
         Settings.DATA_DIR,
         Settings.KEY_FILE,
         Settings.DNS,
+        Settings.MDNS,
         Settings.CONSUL,
         AgentSettings.HTTP,
         AgentSettings.HTTP_TOKENS,
-        AgentSettings.KUBERNETES_NODE,
         AgentSettings.CONFIG,
         AgentSettings.SERVICE_DIR,
         AgentSettings.LOG_LEVEL);
   }
 
-  private static TextTable table(Help help, List<Setting<?>> settings, boolean withDetails) {
-    int width = help.commandSpec().usageMessage().width();
-    TextTable table =
-        TextTable.forColumns(
-            help.colorScheme(),
-            new Column(FLAG_COLUMNS, 2, Overflow.SPAN),
-            new Column(width - FLAG_COLUMNS, 1, Overflow.WRAP));
-    table.indentWrappedLines = 0;
-    for (Setting<?> setting : settings) {
-      String more = setting.type().separator().isEmpty() ? "" : "[,...]";
-      String byDefault = AgentSettings.defaultText(setting);
-      String suffix = byDefault.isEmpty() ? "" : " (default: " + byDefault + ")";
-      table.addRowValues(
-          help.colorScheme().optionText(setting.flag()).concat(" " + setting.type().label() + more),
-          help.colorScheme().text(setting.help().get(0) + suffix));
-      if (withDetails) {
-        setting.help().stream().skip(1).forEach(details -> table.addRowValues("", details));
-      }
+  private static void describe(HelpText text, Setting<?> setting, boolean withDetails) {
+    String more = setting.type().separator().isEmpty() ? "" : "[,...]";
+    String byDefault = AgentSettings.defaultText(setting);
+    String suffix = byDefault.isEmpty() ? "" : " (default: " + byDefault + ")";
+    text.row(setting.flag(), setting.type().label() + more, setting.help().get(0) + suffix);
+    if (withDetails) {
+      setting.help().stream().skip(1).forEach(text::details);
     }
-    return table;
   }
 }

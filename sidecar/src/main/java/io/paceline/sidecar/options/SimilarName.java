@@ -5,26 +5,72 @@ import static java.util.Comparator.comparingInt;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Suggests corrections for mistyped flags and configuration keys. */
+/**
+ * Suggests a replacement for an unknown command, flag or configuration key. A suggestion that is
+ * merely spelled alike does more harm than none, so the rules are strict.
+ */
 public final class SimilarName {
+  /**
+   * Our equivalents of the commands, flags and keys of Consul and Serf. A name that is not listed
+   * is either the same here, or has no equivalent.
+   */
+  private static final Map<String, List<String>> EQUIVALENTS =
+      Map.ofEntries(
+          equivalent("advertise-addr", "advertise"),
+          equivalent("alt-domain", "dns-domain"),
+          equivalent("bind-addr", "bind"),
+          equivalent("catalog", "services"),
+          equivalent("config-file", "config"),
+          equivalent("datacenter", "dc"),
+          equivalent("disable", "off"),
+          equivalent("dns-port", "dns"),
+          equivalent("domain", "dns-domain"),
+          equivalent("encrypt", "key-file"),
+          equivalent("http-port", "http"),
+          equivalent("iface", "bind"),
+          equivalent("info", "status"),
+          equivalent("keyring", "keys"),
+          equivalent("keyring-file", "key-file"),
+          equivalent("log-json", "log-format", "json"),
+          equivalent("node-name", "node"),
+          equivalent("recursor", "dns-recursor"),
+          equivalent("recursors", "dns-recursor"),
+          equivalent("retry-join", "join"),
+          equivalent("role", "tag"),
+          equivalent("rpc-addr", "http", "http-addr"),
+          equivalent("serf-lan-allowed-cidrs", "allow"),
+          equivalent("serf-lan-bind", "bind"),
+          equivalent("serf-lan-port", "bind"),
+          equivalent("snapshot", "data-dir"),
+          equivalent("start-join", "join"),
+          equivalent("token", "http-token-file"));
+
   private SimilarName() {}
 
   /**
-   * Returns the shortest name that contains all the typed words. For example, {@code file_key}
-   * matches {@code key-file}. If there is no such name, returns the shortest name that is one typo
-   * away.
+   * Returns the name that the user meant. That is the equivalent of a name from Consul or Serf, or
+   * else the shortest name that consists mostly of the typed words ({@code file_key} for {@code
+   * key-file}), or else the shortest name that is one typo away.
    */
   public static Optional<String> find(String typed, Collection<String> names) {
     List<String> words = words(typed);
+    List<String> equivalents = EQUIVALENTS.getOrDefault(String.join("-", words), List.of());
     List<String> byLength = names.stream().sorted().sorted(comparingInt(String::length)).toList();
-    String letters = String.join("", words);
-    return Stream.concat(
-            byLength.stream().filter(name -> !words.isEmpty() && words(name).containsAll(words)),
-            byLength.stream().filter(name -> isTypo(letters, String.join("", words(name)))))
+    return Stream.<Predicate<List<String>>>of(
+            name -> equivalents.contains(String.join("-", name)),
+            name -> name.containsAll(words) && 2 * words.size() > name.size(),
+            name -> isTypo(String.join("", words), String.join("", name)))
+        .flatMap(rule -> byLength.stream().filter(name -> rule.test(words(name))))
         .findFirst();
+  }
+
+  private static Map.Entry<String, List<String>> equivalent(String theirs, String... ours) {
+    return Map.entry(theirs, List.of(ours));
   }
 
   /** Returns the error message for an unknown key in a file, with a suggestion if there is one. */

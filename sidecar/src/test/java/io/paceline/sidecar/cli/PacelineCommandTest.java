@@ -20,6 +20,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
@@ -64,6 +65,10 @@ class PacelineCommandTest {
   void every_command_has_help(String command) {
     assertThat(run(command, "--help")).isZero();
     assertThat(out.toString()).startsWith("Usage: paceline " + command);
+    assertThat(out.toString().lines())
+        .allMatch(line -> line.length() <= 80)
+        .as("no line ends inside brackets")
+        .noneMatch(line -> line.lastIndexOf('[') > line.lastIndexOf(']'));
     assertThat(err.toString()).isEmpty();
   }
 
@@ -100,6 +105,62 @@ class PacelineCommandTest {
     assertThat(err.toString()).contains("unknown command \"member\"; did you mean members?");
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "info, status",
+    "keyring -list, keys",
+    "catalog services, services",
+    "validate -retry-join a, --join",
+    "validate --retry-join=a, --join",
+    "validate -bind a, --bind",
+    "validate -datacenter a, --dc",
+    "validate -http-port 1, --http",
+    "validate -rpc-addr a, --http",
+    "validate -node-meta a:b, --consul-node-meta",
+    "members -rpc-addr a, --http-addr",
+    "members -http-addr=a, --http-addr",
+    "members -token-file a, --http-token-file",
+    "maint -disable, --off"
+  })
+  void a_name_from_consul_or_serf_gets_its_equivalent(String line, String equivalent) {
+    assertThat(run(line.split(" "))).isEqualTo(2);
+    assertThat(err.toString()).contains("did you mean " + equivalent + "?");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "lookup web",
+        "kv get a",
+        "exec",
+        "reachability",
+        "snapshot",
+        "validate -server",
+        "validate -log-file a",
+        "validate -retry-interval 1s",
+        "validate -retry-join-wan a",
+        "validate --timeout 1s",
+        "members -datacenter a"
+      })
+  void a_name_without_an_equivalent_gets_no_suggestion(String line) {
+    assertThat(run(line.split(" "))).isEqualTo(2);
+    assertThat(err.toString()).contains("unknown").doesNotContain("did you mean");
+  }
+
+  @Test
+  void the_value_of_an_unknown_option_is_not_shown() {
+    assertThat(run("validate", "-encrypt=c2VjcmV0")).isEqualTo(2);
+    assertThat(err.toString()).contains("did you mean --key-file?").doesNotContain("c2VjcmV0");
+  }
+
+  @Test
+  void help_puts_the_options_of_a_command_before_those_of_the_connection() {
+    assertThat(run("register", "--help")).isZero();
+    assertThat(out.toString())
+        .containsSubsequence("--name NAME", "(required)", "--check", "Connection:", "--http-addr")
+        .doesNotContain("PACELINE_HTTP_ADDR");
+  }
+
   @Test
   void help_command_and_help_flag_print_the_same_text() {
     assertThat(run("help", "members")).isZero();
@@ -124,8 +185,8 @@ class PacelineCommandTest {
         .containsSubsequence("Cluster:", "--join", "DNS:", "--dns", "HTTP:", "--http")
         .containsSubsequence(
             "Consul:", "--consul", "Security:", "--key-file", "Files", "--data-dir")
-        .contains("--help-all")
-        .doesNotContain("--dns-node-ttl");
+        .contains("--help-all", "--advertise", "--tag", "--mdns")
+        .doesNotContain("--dns-node-ttl", "experimental");
     assertThat(out.toString().lines()).hasSizeLessThan(60).allMatch(line -> line.length() <= 80);
   }
 
@@ -175,7 +236,13 @@ class PacelineCommandTest {
   void validate_prints_the_effective_configuration_and_reports_errors() {
     assertThat(run("validate", "--node", "n1", "--tag", "a=b")).isZero();
     assertThat(out.toString())
-        .isEqualTo("# node: \"n1\"\nnode: \"n1\"  # flag\ntag: [\"a=b\"]  # flag\n");
+        .isEqualTo(
+            """
+            # node: "n1"
+            node: "n1"  # flag
+            tag: ["a=b"]  # flag
+            # The configuration is valid.
+            """);
     assertThat(run("validate", "--bind", "0.0.0.0:0")).isEqualTo(7);
     assertThat(run("validate", "--http", "0.0.0.0:0")).isEqualTo(7);
     assertThat(run("validate", "--key-file", "/nonexistent")).isEqualTo(4);

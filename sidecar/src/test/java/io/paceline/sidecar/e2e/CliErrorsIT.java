@@ -3,6 +3,7 @@ package io.paceline.sidecar.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.sun.net.httpserver.HttpServer;
 import io.paceline.testing.Interop;
 import io.paceline.testing.Ports;
 import io.paceline.testing.Promise;
@@ -16,6 +17,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.channels.ServerSocketChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -129,6 +131,43 @@ class CliErrorsIT {
   void no_agent_is_5() {
     assertFailure(
         PacelineJar.run("members", "--http-addr", "127.0.0.1:1"), 5, "could not reach an agent");
+  }
+
+  @Test
+  void unknown_host_is_5() {
+    assertFailure(PacelineJar.run("members", "--http-addr", "nowhere.invalid"), 5, "resolve");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"404, no such path", "200, <html>"})
+  void server_that_is_not_an_agent_is_5(int status, String body) throws IOException {
+    HttpServer server =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    server.createContext(
+        "/",
+        exchange -> {
+          exchange.sendResponseHeaders(status, 0);
+          exchange.getResponseBody().write(body.getBytes(StandardCharsets.UTF_8));
+          exchange.close();
+        });
+    server.start();
+    try {
+      String address = "127.0.0.1:" + server.getAddress().getPort();
+      assertFailure(PacelineJar.run("members", "--http-addr", address), 5, "not a Paceline agent");
+    } finally {
+      server.stop(0);
+    }
+  }
+
+  @Test
+  void failed_join_is_6_with_its_cause() throws IOException {
+    Path key = Secrets.write(directory.resolve("key"), "[\"cg8StVXbQJ0gPvMd9o7yrg==\"]");
+    try (RunningAgent agent = RunningAgent.start(directory, "a");
+        RunningAgent other = RunningAgent.start(directory, "b", "--key-file", key.toString())) {
+      assertFailure(agent.cli("join", "127.0.0.1:1"), 6, "127.0.0.1:1: connection refused");
+      assertFailure(agent.cli("join", "nowhere.invalid:1"), 6, "could not resolve");
+      assertFailure(agent.cli("join", other.gossip()), 6, "key");
+    }
   }
 
   @Test

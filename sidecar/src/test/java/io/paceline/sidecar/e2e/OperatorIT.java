@@ -98,8 +98,10 @@ class OperatorIT {
   void changes_are_watched_as_they_happen() throws Exception {
     succeed(b.cli("register", "--name", "seen", "--id", "s0", "--port", "79"));
     try (FollowingCommand text = follow("watch", "services", "seen");
+        FollowingCommand prefixed = follow("watch", "services", "see*");
         FollowingCommand programs = follow("watch", "members", "--json")) {
       eventually(() -> text.out().matches("(?s)TIME .* s0 +b +127.0.0.1:79 +passing\n"));
+      eventually(() -> prefixed.out().contains(" s0 "));
       eventually(() -> programs.out().contains("{\"Event\":\"ready\",\"Data\":{}}\n"));
       assertThat(programs.out().lines())
           .anyMatch(line -> line.startsWith("{\"Event\":\"member\",\"Data\":{\"Name\":\"b\""));
@@ -109,13 +111,16 @@ class OperatorIT {
       succeed(b.cli("drain", "s1", "--linger", "1ms"));
       eventually(() -> text.out().matches("(?s).* s1 +b +\\S+ +passing \\(draining\\)\n.*"));
       assertThat(b.cli("services", "seen").out()).containsOnlyOnce("passing (draining)");
+      assertThat(b.cli("services", "SEE*").out()).contains(" s0 ", " s1 ").doesNotContain("unseen");
       succeed(b.cli("deregister", "s0"));
       succeed(b.cli("deregister", "s1"));
       succeed(b.cli("deregister", "unseen"));
       eventually(() -> text.out().matches("(?s).* gone +s1 +b\n.*"));
-      assertThat(text.out()).doesNotContain("unseen");
+      eventually(() -> prefixed.out().matches("(?s).* gone +s1 +b\n.*"));
+      assertThat(text.out() + prefixed.out()).doesNotContain("unseen");
     }
-    assertThat(a.cli("watch", "zork").err()).contains("rejected the request (400)", "zork");
+    assertThat(a.cli("watch", "zork").err())
+        .contains("did you mean 'paceline watch services zork'?");
     assertThat(a.cli("watch", "members", "web").exitCode()).isEqualTo(2);
   }
 
@@ -187,7 +192,7 @@ class OperatorIT {
     b.awaitLog("token \\(owner\\) at 127.0.0.1:\\d+: GET .*revealed the keys");
     assertThat(get(b, "/v1/operator/keyring").statusCode()).isEqualTo(403);
     assertThat(a.cli("keys", "remove", next).err())
-        .contains("rejected the request (500)")
+        .contains("did not succeed on all members")
         .doesNotContain(NEXT);
     for (String[] step : new String[][] {{"install", old}, {"use", old}, {"remove", next}}) {
       succeed(a.cli("keys", step[0], step[1]));
