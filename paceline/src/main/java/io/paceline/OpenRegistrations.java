@@ -87,24 +87,35 @@ final class OpenRegistrations {
   Acknowledgements drain(ServiceRegistration registration) {
     Instant until = Instant.now().plus(DRAIN_TIME);
     UnaryOperator<ServiceInstance> draining = old -> old.toBuilder().drainingUntil(until).build();
-    try { // The lock is not held here, so that several instances can drain concurrently.
-      return Futures.join(
-              changeIfOpen(registration, draft -> draft.update(registration.id(), draining)))
-          ? Futures.join(registry.acknowledged())
-          : Acknowledgements.NONE;
+    try {
+      return changeAcknowledged(registration, draft -> draft.update(registration.id(), draining));
     } catch (IllegalArgumentException | IllegalStateException notDrained) {
       // The drain failed because the catalog is over its memory limit or the member is closed.
       return Acknowledgements.NONE;
     }
   }
 
+  /**
+   * Applies a change and waits for the callers to acknowledge it. The lock is not held while
+   * waiting, so that several instances can drain concurrently.
+   */
+  Acknowledgements changeAcknowledged(
+      ServiceRegistration registration, Consumer<RegistryDraft> change) {
+    return Futures.join(changeIfOpen(registration, change))
+        ? Futures.join(registry.acknowledged())
+        : Acknowledgements.NONE;
+  }
+
+  /** Applies a change and waits until the member's catalog shows it. */
+  void change(ServiceRegistration registration, Consumer<RegistryDraft> change) {
+    Futures.join(changeIfOpen(registration, change).thenCompose(applied -> shown.get()));
+  }
+
   void close(ServiceRegistration registration) {
     drain(registration);
     synchronized (this) {
       try {
-        Futures.join(
-            changeIfOpen(registration, draft -> draft.deregister(registration.id()))
-                .thenCompose(removed -> shown.get()));
+        change(registration, draft -> draft.deregister(registration.id()));
       } catch (IllegalStateException closed) {
         // The member is closed, so the instance is already gone.
       }

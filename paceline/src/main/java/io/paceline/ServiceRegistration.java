@@ -18,8 +18,8 @@ import java.util.concurrent.TimeoutException;
  * instance runs until {@link Paceline#close}, which drains all instances.
  *
  * <p>A registration ends when it is closed, when a later {@code register} call replaces its
- * instance, or when its ID is deregistered or reassigned to another service. After that, draining
- * or closing it has no effect, and waiting for Consul throws an exception if the ID is no longer
+ * instance, or when its ID is deregistered or reassigned to another service. After that, its
+ * methods change nothing, and waiting for Consul throws an exception if the ID is no longer
  * registered. Thread-safe.
  */
 public final class ServiceRegistration implements AutoCloseable {
@@ -80,7 +80,8 @@ public final class ServiceRegistration implements AutoCloseable {
    * Tells callers to stop sending new requests to the instance, and waits up to {@link
    * Acknowledgements#TIME_LIMIT} for them to acknowledge. If all of the service's instances are
    * draining, this one continues to receive requests for 30 seconds. The instance stays registered
-   * in the draining state until it is registered again.
+   * in the draining state until it is registered again. For a pause that you can end, use {@link
+   * #beginMaintenance}.
    *
    * @return which members have acknowledged the drain, or {@link Acknowledgements#NONE} if the
    *     instance is no longer registered
@@ -88,6 +89,33 @@ public final class ServiceRegistration implements AutoCloseable {
    */
   public Acknowledgements drain() {
     return owner.drain(this);
+  }
+
+  /**
+   * Takes the instance out of service until {@link #endMaintenance}, and waits up to {@link
+   * Acknowledgements#TIME_LIMIT} for callers to acknowledge. The instance is critical, so it gets
+   * no requests even if it is the service's last one. It stays registered, and its checks keep
+   * running.
+   *
+   * @param reason an explanation for operators, which replaces any earlier one
+   * @return which members have acknowledged the change, or {@link Acknowledgements#NONE} if the
+   *     instance is no longer registered
+   * @throws IllegalArgumentException if the reason is too long for the catalog
+   * @throws IllegalStateException if the member is closed
+   */
+  public Acknowledgements beginMaintenance(String reason) {
+    requireNonNull(reason, "reason");
+    return owner.changeAcknowledged(this, draft -> draft.beginMaintenance(id(), reason));
+  }
+
+  /**
+   * Puts the instance back into service, and blocks until this member's lookups show the change.
+   * Does nothing if the instance is not in maintenance mode.
+   *
+   * @throws IllegalStateException if the member is closed
+   */
+  public void endMaintenance() {
+    owner.change(this, draft -> draft.endMaintenance(id()));
   }
 
   /**

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
+import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.balancer.ServiceChooser;
 import io.paceline.catalog.registry.Acknowledgements;
 import io.paceline.testing.ConsulProcess;
@@ -108,6 +109,21 @@ class ConsulDrainInteropTest {
     assertThat(caller.catalog().lookup("web").entries())
         .singleElement()
         .matches(entry -> entry.instance().drainingUntil().isPresent());
+  }
+
+  @Test
+  void maintenance_begins_and_ends_for_callers_that_read_from_consul() throws Exception {
+    ServiceCatalog catalog = start(Paceline.builder().node("caller")).catalog();
+    ServiceRegistration web = start(Paceline.builder().node("owner")).register("web", 80);
+    await().atMost(PATIENCE).until(() -> !catalog.lookup("web").isEmpty());
+
+    web.beginMaintenance("new disk");
+    await().atMost(PATIENCE).until(() -> catalog.lookup("web").isAbsent());
+    assertThat(consul.get("/v1/health/checks/web"))
+        .contains("_service_maintenance:web", "new disk");
+
+    web.endMaintenance();
+    await().atMost(PATIENCE).until(() -> !catalog.lookup("web").isEmpty());
   }
 
   private Paceline start(Paceline.Builder builder) throws IOException {

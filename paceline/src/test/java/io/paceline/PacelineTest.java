@@ -79,7 +79,7 @@ class PacelineTest {
                     .filter(n -> n.meta().containsKey("role"))
                     .isPresent());
         eventually(() -> a.catalog().lookup("web").isAbsent());
-        assertThat(a.catalog().lookup("ipp").isUnknown()).isTrue();
+        assertThat(a.catalog().lookup("ipp").isInconclusive()).isTrue();
       }
       eventually(() -> a.catalog().lookup("ipp").isAbsent());
     }
@@ -95,7 +95,7 @@ class PacelineTest {
       PacelineInternals.runtime(a).gossipNode().setIncompleteServices("one", Set.of("smb")).join();
       PacelineInternals.runtime(a).gossipNode().setIncompleteServices("another", Set.of()).join();
       assertThat(a.catalog().lookup("ipp").isAbsent()).isTrue();
-      assertThat(a.catalog().lookup("smb").isUnknown()).isTrue();
+      assertThat(a.catalog().lookup("smb").isInconclusive()).isTrue();
       assertThat(a.gossip().orElseThrow().localMember().tags()).containsEntry("role", "x");
     }
   }

@@ -334,7 +334,7 @@ final class ServiceCatalogContractTest {
       boolean loadsOnDemand = setup.owner() instanceof ConsulServer;
       eventually(
           () -> {
-            boolean idleTimeHasPassed = catalog.snapshot().service("unused").isUnknown();
+            boolean idleTimeHasPassed = catalog.snapshot().service("unused").isInconclusive();
             assertThat(chooser.choose()).isPresent();
             return idleTimeHasPassed || !loadsOnDemand;
           });

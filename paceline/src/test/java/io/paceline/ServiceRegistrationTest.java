@@ -86,6 +86,31 @@ class ServiceRegistrationTest {
   }
 
   @Test
+  void maintenance_takes_even_the_last_instance_out_of_service_until_it_ends() {
+    ServiceRegistration web = paceline.register("web", 9010);
+
+    assertThat(web.beginMaintenance("new disk").isComplete()).isTrue();
+    assertThat(paceline.service("web").choose()).isEmpty();
+    assertThat(paceline.catalog().lookup("web").isAbsent()).isTrue();
+    assertThat(paceline.catalog().lookupRegistered("web").entries())
+        .flatExtracting(entry -> entry.instance().checks())
+        .singleElement()
+        .matches(check -> check.isMaintenance() && check.notes().equals("new disk"));
+
+    web.endMaintenance();
+    assertThat(paceline.catalog().lookup("web").entries()).hasSize(1);
+  }
+
+  @Test
+  void a_replaced_registration_cannot_put_its_successor_into_maintenance() {
+    ServiceRegistration replaced = paceline.register("web", 9010);
+    paceline.register("web", 9010);
+
+    assertThat(replaced.beginMaintenance("")).isEqualTo(Acknowledgements.NONE);
+    assertThat(paceline.catalog().lookup("web").entries()).hasSize(1);
+  }
+
+  @Test
   void a_peer_has_stopped_choosing_the_instance_when_close_returns() throws Exception {
     ServiceRegistration first = paceline.register("web", 9010);
     paceline.register("web", 9011);
@@ -190,6 +215,8 @@ class ServiceRegistrationTest {
   }
 
   private static List<Integer> ports(Paceline member) {
-    return member.catalog().lookup("web").entries().stream().map(ServiceEntry::port).toList();
+    return member.catalog().lookupRegistered("web").entries().stream()
+        .map(ServiceEntry::port)
+        .toList();
   }
 }

@@ -67,7 +67,7 @@ final class ThroughAgentTest {
   }
 
   private static List<ServiceEntry> orders(Paceline reader) {
-    return reader.catalog().lookup("orders").entries();
+    return reader.catalog().lookupRegistered("orders").entries();
   }
 
   private static boolean holdsAny(EmbeddedAgent agent) {
@@ -103,7 +103,7 @@ final class ThroughAgentTest {
             .transport(Transport.UDP)
             .zone("a")
             .warmUp(Duration.ofMinutes(1))
-            .putCheck(CheckReport.builder("disk", HealthStatus.PASSING).type("http").build())
+            .putCheckReport(CheckReport.builder("disk", HealthStatus.PASSING).type("http").build())
             .build());
 
     eventually(() -> !orders(reader).isEmpty());
@@ -116,6 +116,23 @@ final class ThroughAgentTest {
     assertThat(seen.address()).contains("10.0.0.7");
     assertThat(seen.check("disk@shop-1").map(CheckReport::type)).contains("http");
     assertThat(seen.health()).isEqualTo(HealthStatus.PASSING);
+  }
+
+  @Test
+  void maintenance_begins_and_ends_for_other_applications() throws IOException {
+    EmbeddedAgent agent = agent();
+    ServiceRegistration orders = application("read,register:orders", agent).register("orders", 80);
+    Paceline reader = application("read", agent);
+    eventually(() -> allOrdersAre(HealthStatus.PASSING, reader));
+
+    orders.beginMaintenance("new disk");
+    eventually(() -> allOrdersAre(HealthStatus.CRITICAL, reader));
+    assertThat(orders(reader).get(0).instance().checks())
+        .map(CheckReport::notes)
+        .contains("new disk");
+
+    orders.endMaintenance();
+    eventually(() -> allOrdersAre(HealthStatus.PASSING, reader));
   }
 
   @Test
@@ -174,7 +191,7 @@ final class ThroughAgentTest {
                         && !now.service("billing").isEmpty()
                         && !now.service("orders").isEmpty()
                         && !now.service("orders").freshness().isCurrent()
-                        && now.service("printer").isUnknown());
+                        && now.service("printer").isInconclusive());
     assertThat(partlyStale.service("billing").freshness().isCurrent()).isTrue();
     assertThat(partlyStale.unknownServices())
         .extracting(ServiceView::service)
@@ -305,11 +322,11 @@ final class ThroughAgentTest {
         () ->
             application
                 .catalog()
-                .lookup("orders")
+                .lookupRegistered("orders")
                 .freshness()
                 .reason()
                 .startsWith("the agent denies the read"));
-    assertThat(application.catalog().lookup("orders").isUnknown()).isTrue();
+    assertThat(application.catalog().lookupRegistered("orders").isInconclusive()).isTrue();
     assertThat(application.gossip()).isEmpty();
   }
 

@@ -11,7 +11,7 @@ import java.util.function.Predicate;
  *
  * <p>Gossip replicates every service, but Consul and agents send a service only while it is being
  * watched or regularly looked up. The first lookup may therefore return an {@linkplain
- * ServiceView#isUnknown unknown} view; use {@link #load} to wait for the data.
+ * ServiceView#isInconclusive inconclusive} view; use {@link #load} to wait for the data.
  *
  * <p>All methods are thread-safe and non-blocking. In unit tests, use an {@link
  * io.paceline.catalog.inmemory.InMemoryCatalog}.
@@ -34,20 +34,33 @@ public interface ServiceCatalog {
   CompletableFuture<Void> ready();
 
   /**
-   * Returns the instances of a service, regardless of health. For a service that has instances, the
-   * call takes no lock and allocates nothing.
+   * Returns the service's instances that {@linkplain ServiceView#available can take traffic}. For a
+   * service that has instances and has not changed, the call takes no lock and allocates nothing.
    *
    * @throws IllegalStateException if the catalog is closed
    */
-  ServiceView lookup(String service);
+  default ServiceView lookup(String service) {
+    return lookupRegistered(service).available();
+  }
 
   /**
-   * Returns the service's instances that match the filter; see {@link ServiceFilter}. If nothing
-   * matches, the view is absent, or unknown if the catalog may be missing a matching instance.
+   * Returns the service's instances that match the filter and can take traffic; see {@link
+   * ServiceFilter}. If there are none, the view is absent, or inconclusive if the catalog may be
+   * missing a matching instance.
    *
    * @throws IllegalStateException if the catalog is closed
    */
-  ServiceView lookup(String service, Predicate<? super ServiceEntry> filter);
+  default ServiceView lookup(String service, Predicate<? super ServiceEntry> filter) {
+    ServiceView all = lookupRegistered(service);
+    return ServiceView.of(all.service(), all.select(filter), all.freshness()).available();
+  }
+
+  /**
+   * Returns all registered instances of a service, including critical and draining ones.
+   *
+   * @throws IllegalStateException if the catalog is closed
+   */
+  ServiceView lookupRegistered(String service);
 
   /**
    * Requests a service, as a lookup does, and lets the caller wait for any pending data: the
@@ -62,11 +75,14 @@ public interface ServiceCatalog {
   CompletableFuture<Void> load(String service);
 
   /**
-   * Watches the result of {@link #lookup(String)}. The listener first receives {@link
+   * Watches the result of {@link #lookupRegistered}. The listener first receives {@link
    * CatalogEvent.Current}, then every change in order. Events are delivered one at a time on the
    * executor. If the view's freshness changes, another {@code Current} event is sent. Changes are
    * coalesced if the listener falls behind. Listener exceptions are logged and do not stop the
    * watch.
+   *
+   * <p>An instance that turns critical is {@linkplain CatalogEvent.Updated updated}, not removed.
+   * To track the instances that can take traffic, call {@link #lookup(String)} from the listener.
    */
   Subscription watch(String service, ServiceListener listener, Executor executor);
 

@@ -26,9 +26,10 @@ public final class ServiceFilter {
     return false;
   }
 
-  /** Returns a filter for instances whose health is no worse than the given status. */
-  public static Predicate<ServiceEntry> atLeast(HealthStatus status) {
-    return new Filter(List.of(status), entry -> entry.instance().health().compareTo(status) <= 0);
+  /** Returns a filter for passing instances, which leaves out those with a warning too. */
+  public static Predicate<ServiceEntry> passing() {
+    return new Filter(
+        List.of("passing"), entry -> entry.instance().health() == HealthStatus.PASSING);
   }
 
   /**

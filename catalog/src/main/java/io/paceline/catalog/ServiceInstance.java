@@ -12,7 +12,25 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** One running copy of a service. Its identity in a cluster is {@code (node, id)}. Immutable. */
+/**
+ * One running copy of a service, as its owner describes it. Only the name and the port are
+ * required:
+ * <!-- JavadocSnippets#instance -->
+ *
+ * <pre>{@code
+ * ServiceInstance orders =
+ *     ServiceInstance.builder("orders")
+ *         .port(8080)
+ *         .tags("v2")
+ *         .meta(Map.of("path", "/api"))
+ *         .build();
+ * HealthCheck check = HealthCheck.http("http://127.0.0.1:8080/healthz").build();
+ * paceline.register(orders, check);
+ * }</pre>
+ *
+ * <p>A lookup returns each instance in a {@link ServiceEntry}, which adds its node and the address
+ * to connect to. An instance's identity in a cluster is {@code (node, id)}. Immutable.
+ */
 @AutoValue
 public abstract class ServiceInstance {
   private static final int NO_PORT = -1;
@@ -269,24 +287,28 @@ public abstract class ServiceInstance {
       return setStartedAt(Optional.of(Arguments.epochMillis("start time", value)));
     }
 
-    /** Sets the last results of health checks that run elsewhere. Default: none. */
-    public Builder checks(List<CheckReport> value) {
+    /**
+     * Sets the last results of health checks that run elsewhere. To have Paceline run a {@link
+     * io.paceline.catalog.registry.HealthCheck}, pass it to {@code register} instead. Default:
+     * none.
+     */
+    public Builder checkReports(List<CheckReport> value) {
       return setChecks(List.copyOf(value));
     }
 
-    /** Replaces the check with the same id, or appends this one. */
-    public Builder putCheck(CheckReport check) {
+    /** Replaces the result with the same ID, or appends this one. */
+    public Builder putCheckReport(CheckReport check) {
       List<CheckReport> changed = new ArrayList<>(checks());
       changed.replaceAll(old -> old.id().equals(check.id()) ? check : old);
       if (!changed.contains(check)) {
         changed.add(check);
       }
-      return checks(changed);
+      return checkReports(changed);
     }
 
-    /** Removes the check with this id, if there is one. */
-    public Builder removeCheck(String checkId) {
-      return checks(checks().stream().filter(check -> !checkId.equals(check.id())).toList());
+    /** Removes the result with this ID, if there is one. */
+    public Builder removeCheckReport(String checkId) {
+      return checkReports(checks().stream().filter(check -> !checkId.equals(check.id())).toList());
     }
 
     /**

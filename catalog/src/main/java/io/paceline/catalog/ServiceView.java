@@ -1,12 +1,14 @@
 package io.paceline.catalog;
 
 import com.google.auto.value.AutoValue;
+import io.paceline.catalog.internal.eligibility.Suspects;
 import io.paceline.common.internal.collect.SortedTree;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An immutable snapshot of a service's visible instances, ordered by node and ID. A catalog
@@ -14,8 +16,8 @@ import java.util.function.Predicate;
  * object, nothing has changed.
  *
  * <p>An empty view means either that the service {@linkplain #isAbsent does not exist} or that the
- * catalog {@linkplain #isUnknown does not know} whether it does. In the latter case, clients should
- * keep using any instances from an earlier view.
+ * catalog {@linkplain #isInconclusive does not know} whether it does. In the latter case, clients
+ * should keep using any instances from an earlier view.
  */
 @AutoValue
 public abstract class ServiceView {
@@ -23,6 +25,9 @@ public abstract class ServiceView {
   public static final Comparator<ServiceEntry> ORDER =
       Comparator.<ServiceEntry, String>comparing(entry -> entry.node().name())
           .thenComparing(entry -> entry.instance().id());
+
+  /** Caches {@link #available}. A race is harmless, because views are immutable. */
+  private @Nullable ServiceView available;
 
   ServiceView() {}
 
@@ -37,7 +42,10 @@ public abstract class ServiceView {
   /** Returns the service's name, capitalized as in its first instance. */
   public abstract String service();
 
-  /** Returns the instances, regardless of health. */
+  /**
+   * Returns the instances. In the result of {@link ServiceCatalog#lookup}, these are the {@link
+   * #available} ones. Any other view has all registered instances, regardless of health.
+   */
   public abstract List<ServiceEntry> entries();
 
   /**
@@ -47,24 +55,48 @@ public abstract class ServiceView {
   public abstract Freshness freshness();
 
   /**
-   * Returns whether this view has no instances, meaning that the service is either absent or
-   * unknown.
+   * Returns whether this view has no instances, in which case it is either {@linkplain #isAbsent
+   * absent} or {@linkplain #isInconclusive inconclusive}.
    */
   public boolean isEmpty() {
     return entries().isEmpty();
   }
 
-  /** Returns whether the service is known to have no instances. */
+  /** Returns whether this view is empty and current, so there are certainly no such instances. */
   public boolean isAbsent() {
     return isEmpty() && freshness().isCurrent();
   }
 
   /**
-   * Returns whether this view is empty even though instances may exist. See {@link #freshness} for
-   * the reason.
+   * Returns whether this view is empty even though instances may exist, because its {@link
+   * #freshness} is stale or unknown.
    */
-  public boolean isUnknown() {
+  public boolean isInconclusive() {
     return isEmpty() && !freshness().isCurrent();
+  }
+
+  /**
+   * Returns a view of the instances that can take traffic. Critical instances are left out, which
+   * includes those in maintenance. An instance that is draining or has a {@linkplain
+   * Suspicion#CONFIRMED confirmed suspicion} is left out unless no better one remains.
+   */
+  public ServiceView available() {
+    ServiceView known = available;
+    if (known == null) {
+      List<ServiceEntry> kept = availableEntries();
+      known = kept.size() == entries().size() ? this : of(service(), kept, freshness());
+      available = known;
+    }
+    return known;
+  }
+
+  private List<ServiceEntry> availableEntries() {
+    List<ServiceEntry> healthy =
+        select(entry -> entry.instance().health() != HealthStatus.CRITICAL);
+    List<ServiceEntry> staying =
+        healthy.stream().filter(entry -> entry.instance().drainingUntil().isEmpty()).toList();
+    List<ServiceEntry> candidates = staying.isEmpty() ? healthy : staying;
+    return candidates.stream().filter(Suspects.keptAmong(candidates)).toList();
   }
 
   /** Returns a copy with the given freshness. Intended for catalog implementations. */

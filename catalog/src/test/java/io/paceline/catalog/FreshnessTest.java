@@ -35,7 +35,7 @@ class FreshnessTest {
     for (Freshness notCurrent : List.of(STARTING, ISOLATED)) {
       source.freshness(notCurrent);
       assertThat(catalog.lookup("web").isAbsent()).isFalse();
-      assertThat(catalog.lookup("web").isUnknown()).isTrue();
+      assertThat(catalog.lookup("web").isInconclusive()).isTrue();
     }
   }
 
@@ -46,7 +46,7 @@ class FreshnessTest {
     ServiceView view = catalog.lookup("web");
     assertThat(view.entries()).hasSize(1);
     assertThat(view.freshness()).isEqualTo(ISOLATED);
-    assertThat(view.isUnknown()).isFalse();
+    assertThat(view.isInconclusive()).isFalse();
   }
 
   @Test
@@ -101,17 +101,17 @@ class FreshnessTest {
     source.put("w1", 80);
     assertThat(catalog.lookup("web", ServiceFilter.tag("v2")).isAbsent()).isTrue();
     source.freshness(ISOLATED);
-    assertThat(catalog.lookup("web", ServiceFilter.tag("v2")).isUnknown()).isTrue();
+    assertThat(catalog.lookup("web", ServiceFilter.tag("v2")).isInconclusive()).isTrue();
   }
 
   @Test
   void a_chooser_tells_unknown_from_absent() {
     ServiceChooser chooser = ServiceChooser.builder(catalog, "web").build();
-    assertThat(chooser.selection().isUnknown()).isFalse();
+    assertThat(chooser.selection().isInconclusive()).isFalse();
     source.freshness(STARTING);
-    assertThat(chooser.selection().isUnknown()).isTrue();
+    assertThat(chooser.selection().isInconclusive()).isTrue();
     source.freshness(Freshness.CURRENT);
-    assertThat(chooser.selection().isUnknown()).isFalse();
+    assertThat(chooser.selection().isInconclusive()).isFalse();
   }
 
   @Test

@@ -2,8 +2,10 @@ package io.paceline.catalog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.catalog.inmemory.InMemoryCatalog;
 import io.paceline.catalog.internal.snapshot.SnapshotBuilder;
 import io.paceline.testing.Allocation;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -47,13 +49,11 @@ class ServiceLookupTest {
   @Test
   void filters_are_by_tag_health_zone_and_meta() {
     put("a", b -> b.tags("v1", "Blue").zone("eu-1").meta(Map.of("path", "/x")));
-    put("b", b -> b.tags("v2").zone("eu-2").checks(List.of(in(HealthStatus.WARNING))));
-    put("c", b -> b.checks(List.of(in(HealthStatus.CRITICAL))).meta(Map.of("path", "")));
+    put("b", b -> b.tags("v2").zone("eu-2").checkReports(List.of(in(HealthStatus.WARNING))));
+    put("c", b -> b.checkReports(List.of(in(HealthStatus.CRITICAL))).meta(Map.of("path", "")));
     assertThat(found(ServiceFilter.tag("blue"))).containsExactly("a");
     assertThat(found(ServiceFilter.tag("blu"))).isEmpty();
-    assertThat(found(ServiceFilter.atLeast(HealthStatus.PASSING))).containsExactly("a");
-    assertThat(found(ServiceFilter.atLeast(HealthStatus.WARNING))).containsExactly("a", "b");
-    assertThat(found(ServiceFilter.atLeast(HealthStatus.CRITICAL))).containsExactly("a", "b", "c");
+    assertThat(found(ServiceFilter.passing())).containsExactly("a");
     assertThat(found(ServiceFilter.zone("eu-2"))).containsExactly("b");
     assertThat(found(ServiceFilter.zone(""))).as("of unknown zone").containsExactly("c");
     assertThat(found(ServiceFilter.meta("path", "/x"))).containsExactly("a");
@@ -68,6 +68,46 @@ class ServiceLookupTest {
     assertThat(found(ServiceFilter.tag("v1"))).containsExactly("a", "b", "c");
     assertThat(found(ServiceFilter.tag("v1").and(ServiceFilter.zone("eu-1")))).containsExactly("b");
     assertThat(found(ServiceFilter.zone("eu-1").negate())).containsExactly("a", "c");
+  }
+
+  @Test
+  void critical_draining_and_suspect_instances_are_not_available() {
+    put("critical", b -> b.checkReports(List.of(in(HealthStatus.CRITICAL))));
+    assertThat(available()).isEmpty();
+
+    put("draining", b -> b.drainingUntil(Instant.ofEpochSecond(1)));
+    assertThat(available()).as("as the last resort").containsExactly("draining");
+
+    ServiceInstance suspect = ServiceInstance.builder("web").port(0).id("suspect").build();
+    builder.put(ServiceEntry.of(suspect, WatchedCatalog.NODE, Suspicion.CONFIRMED));
+    assertThat(available()).containsExactly("suspect");
+
+    put("warning", b -> b.checkReports(List.of(in(HealthStatus.WARNING))));
+    put("passing", b -> b);
+    assertThat(available()).containsExactlyInAnyOrder("passing", "warning");
+  }
+
+  @Test
+  void a_lookup_has_the_available_instances_among_those_that_pass_the_filter() {
+    ServiceInstance.Builder web = ServiceInstance.builder("web").port(0);
+    try (InMemoryCatalog local = InMemoryCatalog.create()) {
+      local.register(web.id("a").build());
+      local.register(web.id("b").tags("v2").drainingUntil(Instant.ofEpochSecond(1)).build());
+      local.register(web.id("c").notDraining().putCheckReport(in(HealthStatus.CRITICAL)).build());
+
+      assertThat(ids(local.lookup("web"))).containsExactly("a");
+      assertThat(local.lookup("web")).isSameAs(local.lookup("web"));
+      assertThat(ids(local.lookup("web", ServiceFilter.tag("v2")))).containsExactly("b");
+      assertThat(ids(local.lookupRegistered("web"))).containsExactly("a", "b", "c");
+    }
+  }
+
+  private List<String> available() {
+    return ids(builder.snapshot().service("web").available());
+  }
+
+  private static List<String> ids(ServiceView view) {
+    return view.entries().stream().map(entry -> entry.instance().id()).toList();
   }
 
   private interface Description {

@@ -130,9 +130,9 @@ class ServiceValuesTest {
   void a_check_is_replaced_in_place_and_removed_by_its_id() {
     CheckReport other = CheckReport.builder("other", PASSING).build();
     CheckReport failed = CHECK.toBuilder().status(CRITICAL).build();
-    var builder = web().putCheck(CHECK).putCheck(other).putCheck(failed);
+    var builder = web().putCheckReport(CHECK).putCheckReport(other).putCheckReport(failed);
     assertThat(builder.build().checks()).containsExactly(failed, other);
-    assertThat(builder.removeCheck("c").build().checks()).containsExactly(other);
+    assertThat(builder.removeCheckReport("c").build().checks()).containsExactly(other);
   }
 
   @Test
@@ -198,7 +198,7 @@ class ServiceValuesTest {
             web().drainingUntil(TIME),
             web().warmUp(Duration.ofSeconds(1)),
             web().startedAt(TIME),
-            web().putCheck(CHECK))
+            web().putCheckReport(CHECK))
         .map(ServiceInstance.Builder::build)
         .toList();
   }

@@ -155,7 +155,7 @@ class ConsulInteropTest {
             .taggedAddresses(Map.of("wan", HostAndPort.of("198.18.0.1", 80)))
             .enableTagOverride(true)
             .zone("z1")
-            .checks(List.of(check))
+            .checkReports(List.of(check))
             .build();
     try (NodeRegistration registration = NodeRegistration.start(servers, config());
         CatalogFront catalog = servers.startCatalog()) {
@@ -167,9 +167,13 @@ class ConsulInteropTest {
       HostAndPort own = HostAndPort.of("127.0.0.7", written.port());
       var tagged =
           Map.of("wan", written.taggedAddresses().get("wan"), "lan_ipv4", own, "wan_ipv4", own);
-      assertThat(read.instance().toBuilder().checks(List.of()).build())
+      assertThat(read.instance().toBuilder().checkReports(List.of()).build())
           .isEqualTo(
-              written.toBuilder().node(node()).taggedAddresses(tagged).checks(List.of()).build());
+              written.toBuilder()
+                  .node(node())
+                  .taggedAddresses(tagged)
+                  .checkReports(List.of())
+                  .build());
       assertThat(read.instance().health()).isEqualTo(HealthStatus.WARNING);
       assertThat(read.node().meta()).containsEntry("member", member);
       assertThat(read.node().address()).isEqualTo("127.0.0.9");

@@ -87,7 +87,7 @@ final class LargeCatalogInteropTest {
     await()
         .atMost(WITHIN_ONE_QUERY)
         .pollInterval(Duration.ofMillis(10))
-        .until(() -> catalog.lookup(service).entries().equals(expected));
+        .until(() -> catalog.lookupRegistered(service).entries().equals(expected));
     System.out.printf("%s: %d ms%n", what, (System.nanoTime() - written) / 1_000_000);
   }
 

@@ -14,6 +14,6 @@ final class Lookups {
   static ServiceView current(ServiceCatalog catalog, String service) {
     return await()
         .pollInterval(Duration.ofMillis(10))
-        .until(() -> catalog.lookup(service), view -> view.freshness().isCurrent());
+        .until(() -> catalog.lookupRegistered(service), view -> view.freshness().isCurrent());
   }
 }

@@ -18,7 +18,7 @@ public final class ConsulVectorCatalog {
     nodes(catalog);
     web(catalog);
     catalog
-        .instance(at("dead", "n2").checks(List.of(check(HealthStatus.CRITICAL))))
+        .instance(at("dead", "n2").checkReports(List.of(check(HealthStatus.CRITICAL))))
         .instance(at("ext", "n4").address("db.example.net").port(5432))
         .instance(at("under_score", "n5").port(5))
         .instance(at("noport", "n5"))
@@ -57,13 +57,14 @@ public final class ConsulVectorCatalog {
     catalog
         .instance(web.id("A").address("10.0.0.5").port(8080).tags("v2").weights(Weights.of(10, 1)))
         .instance(at("web", "n1").id("B").port(8081).tags("v1", "a.b"))
-        .instance(at("web", "n2").id("C").port(8082).checks(List.of(check(HealthStatus.CRITICAL))))
+        .instance(
+            at("web", "n2").id("C").port(8082).checkReports(List.of(check(HealthStatus.CRITICAL))))
         .instance(
             at("web", "n3")
                 .id("D")
                 .port(8083)
                 .weights(Weights.of(7, 3))
-                .checks(List.of(check(HealthStatus.WARNING))));
+                .checkReports(List.of(check(HealthStatus.WARNING))));
   }
 
   private static ServiceInstance.Builder at(String service, String node) {

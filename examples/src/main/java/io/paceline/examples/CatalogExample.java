@@ -1,23 +1,18 @@
 package io.paceline.examples;
 
 import io.paceline.Paceline;
-import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceCatalog;
-import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceFilter;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.catalog.registry.ServiceRegistry;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.Predicate;
 
 /** Registers two instances, and shows how tags and health checks change the result of a lookup. */
 public final class CatalogExample {
-  private static final Predicate<ServiceEntry> HEALTHY =
-      ServiceFilter.atLeast(HealthStatus.PASSING);
-
   private CatalogExample() {}
 
   public static void main(String[] args) throws Exception {
@@ -33,20 +28,19 @@ public final class CatalogExample {
       registry.register(blue).join();
       registry.register(green, List.of(ttl)).join();
       registry.report("green", "ttl", CheckResult.PASSING).join();
-      print("Healthy instances of orders", catalog, HEALTHY);
-      print("With the v2 tag", catalog, HEALTHY.and(ServiceFilter.tag("v2")));
+      print("Healthy instances of orders", catalog.lookup("orders"));
+      print("With the v2 tag", catalog.lookup("orders", ServiceFilter.tag("v2")));
 
       registry.report("green", "ttl", CheckResult.critical("the database is down")).join();
-      print("After green fails its health check", catalog, HEALTHY);
+      print("After green fails its health check", catalog.lookup("orders"));
 
       registry.report("green", "ttl", CheckResult.PASSING).join();
       registry.deregister("blue").join();
-      print("After green recovers and blue deregisters", catalog, HEALTHY);
+      print("After green recovers and blue deregisters", catalog.lookup("orders"));
     }
   }
 
-  private static void print(String title, ServiceCatalog catalog, Predicate<ServiceEntry> filter) {
-    List<ServiceEntry> entries = catalog.lookup("orders", filter).entries();
-    System.out.println(title + ": " + entries.stream().map(e -> e.instance().id()).toList());
+  private static void print(String title, ServiceView view) {
+    System.out.println(title + ": " + view.entries().stream().map(e -> e.instance().id()).toList());
   }
 }

@@ -2,7 +2,6 @@ package io.paceline.examples;
 
 import io.paceline.Paceline;
 import io.paceline.catalog.Bytes;
-import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceFilter;
 import io.paceline.catalog.ServiceInstance;
@@ -77,13 +76,11 @@ final class ReferenceSnippets {
 
   static void read(ServiceCatalog catalog) {
     // region read
-    ServiceView passing =
-        catalog.lookup(
-            "billing", ServiceFilter.atLeast(HealthStatus.PASSING).and(ServiceFilter.tag("v2")));
-    if (passing.isUnknown()) {
-      System.out.println("not known yet: " + passing.freshness().reason());
+    ServiceView billing = catalog.lookup("billing", ServiceFilter.tag("v2"));
+    if (billing.isInconclusive()) {
+      System.out.println("not known yet: " + billing.freshness().reason());
     }
-    passing.entries().forEach(b -> System.out.println(b.address() + ":" + b.port()));
+    billing.entries().forEach(b -> System.out.println(b.address() + ":" + b.port()));
 
     var watch = catalog.watch("billing", event -> System.out.println(event));
     // endregion

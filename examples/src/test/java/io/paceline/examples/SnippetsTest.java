@@ -12,6 +12,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Every Java snippet of a README or a guide is a region of an example, so that it compiles. A
@@ -23,6 +25,8 @@ class SnippetsTest {
       List.of("examples/src", "examples/grpc/src", "examples/spring/src", "tools/simulator/src");
   private static final Pattern SNIPPET =
       Pattern.compile("(?:<!-- (\\w+)#(\\w+) -->\\s*)?```java\\R(.*?)```", Pattern.DOTALL);
+  private static final Pattern JAVADOC_SNIPPET =
+      Pattern.compile("<!-- (\\w+)#(\\w+) -->\\s*<pre>\\{@code\\R(.*?)}</pre>", Pattern.DOTALL);
 
   @Test
   void snippets_are_the_regions_that_they_name() throws IOException {
@@ -38,6 +42,20 @@ class SnippetsTest {
       }
     }
     assertThat(snippets).as("snippets found").isPositive();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "tools/site/overview.html",
+        "catalog/src/main/java/io/paceline/catalog/ServiceInstance.java"
+      })
+  void javadoc_snippet_is_the_region_that_it_names(String file) throws IOException {
+    String text = Files.readString(ROOT.resolve(file)).replaceAll("(?m)^ \\* ?", "");
+    Matcher snippet = JAVADOC_SNIPPET.matcher(text);
+
+    assertThat(snippet.find()).as("has a snippet that names a region").isTrue();
+    assertThat(snippet.group(3)).isEqualTo(region(snippet.group(1), snippet.group(2)));
   }
 
   private static List<Path> readmes() throws IOException {

@@ -132,7 +132,7 @@ final class CatalogRestartsTest {
   }
 
   private static List<String> shown(GossipNode node) {
-    return node.catalog().lookup("web").entries().stream()
+    return node.catalog().lookupRegistered("web").entries().stream()
         .map(ServiceEntry::instance)
         .map(i -> i.node().orElseThrow() + "/" + i.id() + ":" + i.port())
         .toList();

@@ -72,7 +72,7 @@ public final class LoopbackNodes {
   }
 
   static List<String> instances(GossipNode node, String service) {
-    return node.catalog().lookup(service).entries().stream()
+    return node.catalog().lookupRegistered(service).entries().stream()
         .map(ServiceEntry::instance)
         .map(instance -> instance.node().orElseThrow() + "/" + instance.id())
         .toList();

@@ -69,7 +69,7 @@ final class NodeCatalogTest {
     await()
         .until(
             () ->
-                at.catalog().lookup("web").entries().stream()
+                at.catalog().lookupRegistered("web").entries().stream()
                     .map(ServiceEntry::instance)
                     .anyMatch(
                         i -> i.health() == status && i.checks().get(0).output().contains(output)));
@@ -117,7 +117,7 @@ final class NodeCatalogTest {
             .deregisterAfter(OFTEN)
             .build();
     owner.registry().register(web(), List.of(check)).join();
-    await().until(() -> owner.catalog().lookup("web").isEmpty());
+    await().until(() -> owner.catalog().lookupRegistered("web").isEmpty());
     assertThat(owner.registry().registrations()).isEmpty();
   }
 
@@ -170,7 +170,8 @@ final class NodeCatalogTest {
     HealthCheck ttl = HealthCheck.ttl(Duration.ofMinutes(1)).build();
     owner.registry().register(web(), List.of(ttl)).join();
     owner.registry().register(web()).join();
-    assertThat(owner.catalog().lookup("web").entries().get(0).instance().checks()).isEmpty();
+    assertThat(owner.catalog().lookupRegistered("web").entries().get(0).instance().checks())
+        .isEmpty();
     assertThatThrownBy(() -> owner.registry().report("web", "ttl", CheckResult.PASSING).join())
         .hasMessageContaining("no TTL check");
   }
@@ -183,7 +184,7 @@ final class NodeCatalogTest {
     ServiceChooser chooser = ServiceChooser.builder(owner.catalog(), "web").build();
     assertThat(chooser.selection().entries().size()).isEqualTo(2);
     owner.registry().drain("web", Duration.ofMinutes(1)).join();
-    assertThat(owner.catalog().lookup("web").entries()).hasSize(2);
+    assertThat(owner.catalog().lookupRegistered("web").entries()).hasSize(2);
     for (int i = 0; i < 20; i++) {
       assertThat(chooser.choose().orElseThrow().instance().id()).isEqualTo("web-2");
     }
@@ -220,7 +221,7 @@ final class NodeCatalogTest {
   }
 
   private static ServiceInstance shown(GossipNode node) {
-    return node.catalog().lookup("web").entries().get(0).instance();
+    return node.catalog().lookupRegistered("web").entries().get(0).instance();
   }
 
   @Test
@@ -244,7 +245,7 @@ final class NodeCatalogTest {
       assertThat(catalog.load("web")).succeedsWithin(PATIENCE);
     }
     await().until(() -> catalog.load("web").isDone());
-    assertThat(catalog.lookup("web").isUnknown()).isTrue();
+    assertThat(catalog.lookup("web").isInconclusive()).isTrue();
   }
 
   @Test
@@ -334,7 +335,7 @@ final class NodeCatalogTest {
     CheckReport noted =
         CheckReport.builder("manual", HealthStatus.PASSING).name("").notes("by hand").build();
     HealthCheck check = HealthCheck.callback(() -> CheckResult.PASSING).interval(OFTEN).build();
-    ServiceInstance instance = web().toBuilder().checks(List.of(noted)).build();
+    ServiceInstance instance = web().toBuilder().checkReports(List.of(noted)).build();
     GossipNode owner = start("owner", Optional.of(directory));
     owner.registry().register(instance, List.of(check)).join();
     awaitPassing(owner);

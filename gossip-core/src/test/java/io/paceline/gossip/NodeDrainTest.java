@@ -50,7 +50,7 @@ final class NodeDrainTest {
     DefaultGossipNode peer = start(config("peer"));
     owner.registry().register(WEB).join();
     peer.join(List.of("127.0.0.1:" + owner.address().getPort())).join();
-    await().until(() -> !peer.catalog().lookup("web").isEmpty());
+    await().until(() -> !peer.catalog().lookupRegistered("web").isEmpty());
     await().until(() -> owner.catalog().snapshot().freshness().isCurrent());
     return peer;
   }
@@ -138,7 +138,7 @@ final class NodeDrainTest {
 
     DefaultGossipNode second = start(config("owner").agent(true).dataDir(data));
 
-    assertThat(second.catalog().lookup("web").entries()).hasSize(1);
+    assertThat(second.catalog().lookupRegistered("web").entries()).hasSize(1);
     assertThat(drains(second.catalog().snapshot())).isFalse();
   }
 }

@@ -104,7 +104,7 @@ class CatalogNameResolverTest {
             .port(8080)
             .zone("eu-1")
             .weights(Weights.of(3, 1))
-            .checks(List.of(CheckReport.builder("c", health).build()))
+            .checkReports(List.of(CheckReport.builder("c", health).build()))
             .build();
     builder.put(ServiceEntry.of(instance, NodeEntry.builder(node, "10.0.0.1", "dc1").build()));
     source.publish(builder.snapshot());

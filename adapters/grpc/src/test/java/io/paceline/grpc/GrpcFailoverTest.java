@@ -96,7 +96,7 @@ class GrpcFailoverTest {
     a.kill();
     awaitAnswers("b");
     cluster.awaitConverged();
-    assertThat(client.catalog().lookup("orders").entries()).hasSize(1);
+    assertThat(client.catalog().lookupRegistered("orders").entries()).hasSize(1);
     assertThat(answers()).containsExactly("b");
 
     peer("c");

@@ -43,7 +43,7 @@ class QuarkusNodeTest {
         .containsExactly(tuple("127.0.0.1", 8080, false));
 
     node.onShutdown(new ShutdownDelayInitiatedEvent());
-    ServiceEntry entry = node.paceline().catalog().lookup("orders").entries().get(0);
+    ServiceEntry entry = node.paceline().catalog().lookupRegistered("orders").entries().get(0);
     assertThat(entry.instance().drainingUntil()).isPresent();
   }
 
@@ -68,7 +68,7 @@ class QuarkusNodeTest {
                 "paceline.registration.tags", "v2,canary"));
     startServers(node);
 
-    ServiceEntry entry = node.paceline().catalog().lookup("checkout").entries().get(0);
+    ServiceEntry entry = node.paceline().catalog().lookupRegistered("checkout").entries().get(0);
     assertThat(entry.node().name()).isEqualTo("shop-1");
     assertThat(entry.instance().zone()).contains("east");
     assertThat(entry.instance().tags()).containsExactlyInAnyOrder("v2", "canary");

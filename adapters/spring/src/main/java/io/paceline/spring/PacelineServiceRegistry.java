@@ -1,18 +1,15 @@
 package io.paceline.spring;
 
 import io.paceline.catalog.CheckReport;
-import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceInstance;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
 
 /**
- * Registers services with the application's node. A status other than {@code UP} adds a critical
- * check to the instance, so that clients stop sending it requests. While the context is stopped,
+ * Registers services with the application's node. A status other than {@code UP} puts the instance
+ * into maintenance mode, so that clients stop sending it requests. While the context is stopped,
  * the methods throw {@link IllegalStateException}. Thread-safe.
  */
 public final class PacelineServiceRegistry implements ServiceRegistry<PacelineRegistration> {
@@ -21,8 +18,6 @@ public final class PacelineServiceRegistry implements ServiceRegistry<PacelineRe
 
   /** The status that Eureka scripts use to put an instance back into service. */
   private static final String CANCEL_OVERRIDE = "CANCEL_OVERRIDE";
-
-  private static final String CHECK = "spring:status";
 
   private final PacelineLifecycle lifecycle;
 
@@ -68,26 +63,11 @@ public final class PacelineServiceRegistry implements ServiceRegistry<PacelineRe
   @Override
   public void setStatus(PacelineRegistration registration, String status) {
     if (registered(registration).isPresent()) {
-      done(
-          lifecycle
-              .paceline()
-              .registry()
-              .update(registration.getInstanceId(), old -> withStatus(old, status)));
+      var registry = lifecycle.paceline().registry();
+      String id = registration.getInstanceId();
+      boolean isUp = status.equalsIgnoreCase(UP) || status.equalsIgnoreCase(CANCEL_OVERRIDE);
+      done(isUp ? registry.endMaintenance(id) : registry.beginMaintenance(id, status));
     }
-  }
-
-  private static ServiceInstance withStatus(ServiceInstance instance, String status) {
-    List<CheckReport> checks = new ArrayList<>(instance.checks());
-    checks.removeIf(check -> check.id().equals(CHECK));
-    if (!status.equalsIgnoreCase(UP) && !status.equalsIgnoreCase(CANCEL_OVERRIDE)) {
-      checks.add(
-          CheckReport.builder(CHECK, HealthStatus.CRITICAL)
-              .name("status")
-              .notes("set by Spring")
-              .output(status)
-              .build());
-    }
-    return instance.toBuilder().checks(checks).build();
   }
 
   /**
@@ -109,9 +89,9 @@ public final class PacelineServiceRegistry implements ServiceRegistry<PacelineRe
 
   private static String status(ServiceInstance instance) {
     return instance.checks().stream()
-        .filter(check -> check.id().equals(CHECK))
+        .filter(check -> check.isMaintenance() && !check.isNodeCheck())
         .findFirst()
-        .map(CheckReport::output)
+        .map(CheckReport::notes)
         .orElse(UP);
   }
 }

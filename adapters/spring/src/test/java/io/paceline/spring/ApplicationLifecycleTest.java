@@ -179,7 +179,7 @@ class ApplicationLifecycleTest {
         caller.catalog().watchAll(snapshot -> acknowledged.join()); // delays the acknowledgement
         webServer.onStop =
             () -> {
-              seen.addAll(caller.catalog().lookup("admin").entries());
+              seen.addAll(caller.catalog().lookupRegistered("admin").entries());
               acknowledged.complete(orders.registry().drainAll().isDone());
             };
 

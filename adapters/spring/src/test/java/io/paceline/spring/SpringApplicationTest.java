@@ -222,7 +222,7 @@ class SpringApplicationTest {
         .gossip()
         .orElseThrow()
         .catalog()
-        .lookup("orders")
+        .lookupRegistered("orders")
         .entries();
   }
 
@@ -250,7 +250,7 @@ class SpringApplicationTest {
     await()
         .untilAsserted(
             () ->
-                assertThat(paceline.catalog().lookup("checked").entries())
+                assertThat(paceline.catalog().lookupRegistered("checked").entries())
                     .flatExtracting(entry -> entry.instance().checks())
                     .filteredOn(check -> !check.isNodeCheck())
                     .extracting(CheckReport::output)

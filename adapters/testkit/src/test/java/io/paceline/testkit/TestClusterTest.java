@@ -62,7 +62,7 @@ class TestClusterTest {
     orders.pause();
     try (Socket waiting = request(stub)) {
       cluster.awaitConverged();
-      assertThat(shop.paceline().catalog().lookup("orders").isUnknown()).isTrue();
+      assertThat(shop.paceline().catalog().lookup("orders").isInconclusive()).isTrue();
       assertThat(count(shop, "watches_broken")).isZero();
       assertThat(status(orders, shop)).as("its timers stand still").isEqualTo(MemberStatus.ALIVE);
       waiting.setSoTimeout(1);
@@ -246,13 +246,13 @@ class TestClusterTest {
   }
 
   private static List<String> owners(TestNode observer) {
-    return observer.paceline().catalog().lookup("orders").entries().stream()
+    return observer.paceline().catalog().lookupRegistered("orders").entries().stream()
         .map(entry -> entry.node().name())
         .toList();
   }
 
   private static InetSocketAddress stubOf(TestNode node) {
-    return node.paceline().catalog().lookup("orders").entries().stream()
+    return node.paceline().catalog().lookupRegistered("orders").entries().stream()
         .filter(entry -> entry.node().name().equals(node.name()))
         .map(ServiceEntry::socketAddress)
         .findFirst()

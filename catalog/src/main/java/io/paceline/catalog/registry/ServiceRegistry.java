@@ -85,6 +85,21 @@ public interface ServiceRegistry {
   CompletableFuture<Acknowledgements> drain(String id, Duration time);
 
   /**
+   * Puts a service into maintenance mode, which makes it critical until {@link #endMaintenance}. It
+   * stays in maintenance if it is registered again. The future fails as described in {@link
+   * #update}.
+   *
+   * @param reason an explanation for operators, which replaces any earlier one
+   */
+  CompletableFuture<Void> beginMaintenance(String id, String reason);
+
+  /**
+   * Takes a service out of maintenance mode, if it is in it. The future fails as described in
+   * {@link #update}.
+   */
+  CompletableFuture<Void> endMaintenance(String id);
+
+  /**
    * Drains all of this node's services in preparation for shutdown, including any registered later.
    * The drain cannot be undone, but it does not persist across restarts. Services on external nodes
    * are not drained. Repeated calls return the result of the first call.

@@ -25,7 +25,7 @@ class InMemoryCatalogTest {
   @AutoClose private final InMemoryCatalog catalog = InMemoryCatalog.create();
 
   private ServiceInstance web() {
-    return catalog.lookup("web").entries().get(0).instance();
+    return catalog.lookupRegistered("web").entries().get(0).instance();
   }
 
   @Test
@@ -36,7 +36,7 @@ class InMemoryCatalogTest {
   @Test
   void lookups_show_each_change_when_the_call_returns() {
     catalog.ready().join();
-    assertThat(catalog.lookup("web").isAbsent()).isTrue();
+    assertThat(catalog.lookupRegistered("web").isAbsent()).isTrue();
 
     String first = catalog.register("web", 81);
     catalog.register("web", 82);
@@ -44,7 +44,7 @@ class InMemoryCatalogTest {
     assertThat(catalog.deregister(first)).isTrue();
     assertThat(catalog.deregister(first)).isFalse();
 
-    assertThat(catalog.lookup("web").entries())
+    assertThat(catalog.lookupRegistered("web").entries())
         .map(entry -> entry.address() + ":" + entry.port())
         .containsExactlyInAnyOrder("127.0.0.1:82", "192.0.2.1:80");
   }
@@ -95,7 +95,7 @@ class InMemoryCatalogTest {
   void a_closed_catalog_rejects_lookups_and_changes() {
     catalog.close();
 
-    assertThatIllegalStateException().isThrownBy(() -> catalog.lookup("web"));
+    assertThatIllegalStateException().isThrownBy(() -> catalog.lookupRegistered("web"));
     assertThatIllegalStateException().isThrownBy(() -> catalog.register(WEB));
   }
 }

@@ -40,7 +40,7 @@ final class Endpoint {
     return ServiceInstance.builder(service)
         .id(id)
         .port(port)
-        .checks(List.of(CheckReport.builder("service:" + id, status).build()))
+        .checkReports(List.of(CheckReport.builder("service:" + id, status).build()))
         .build();
   }
 

@@ -34,10 +34,12 @@ public final class ConsulFixture {
     catalog.instance(web("webB", "n1", 8081).tags("v1").build());
     catalog.instance(
         web("webC", "n2", 8082)
-            .checks(List.of(check("c", HealthStatus.CRITICAL, "connection refused")))
+            .checkReports(List.of(check("c", HealthStatus.CRITICAL, "connection refused")))
             .build());
     catalog.instance(
-        web("webD", "n3", 8083).checks(List.of(check("d", HealthStatus.WARNING, ""))).build());
+        web("webD", "n3", 8083)
+            .checkReports(List.of(check("d", HealthStatus.WARNING, "")))
+            .build());
     return catalog.instance(ServiceInstance.builder("consul").node(SELF).port(18_300).build());
   }
 

@@ -242,7 +242,7 @@ final class InstancePropertiesTest {
       }
       Type raw = type instanceof ParameterizedType generic ? generic.getRawType() : type;
       ServiceInstance.Builder.class
-          .getMethod(property.getName(), (Class<?>) raw)
+          .getMethod(property.getName().replace("checks", "checkReports"), (Class<?>) raw)
           .invoke(builder, sample(property.getName(), type));
     }
     return builder.build();

@@ -45,11 +45,11 @@ class MemberServiceSourceTest {
   void instances_of_consul_are_the_alive_members() {
     try (DefaultGossipNode b = start("b")) {
       a.join(List.of("127.0.0.1:" + b.address().getPort())).join();
-      await().until(() -> services.lookup("consul").entries().size() == 2);
-      assertThat(services.lookup("Consul").entries())
+      await().until(() -> services.lookupRegistered("consul").entries().size() == 2);
+      assertThat(services.lookupRegistered("Consul").entries())
           .extracting(entry -> entry.instance().port())
           .containsExactly(a.address().getPort(), b.address().getPort());
-      assertThat(b.catalog().lookup("consul").entries()).as("not replicated").isEmpty();
+      assertThat(b.catalog().lookupRegistered("consul").entries()).as("not replicated").isEmpty();
 
       String index = send(CONSUL).join().headers().get("X-Consul-Index");
       CompletableFuture<HttpReply> held = send(CONSUL + "&index=" + index);
@@ -62,12 +62,12 @@ class MemberServiceSourceTest {
 
   @Test
   void a_registration_is_visible_at_once_and_keeps_the_view_of_consul() {
-    ServiceView before = services.lookup("consul");
+    ServiceView before = services.lookupRegistered("consul");
     a.registry().register(ServiceInstance.builder("web").port(0).build()).join();
 
     assertThat(send("/v1/catalog/services").join().body().utf8())
         .isEqualTo("{\"consul\":[],\"web\":[]}");
-    assertThat(services.lookup("consul")).isSameAs(before);
+    assertThat(services.lookupRegistered("consul")).isSameAs(before);
   }
 
   @Test
@@ -80,13 +80,13 @@ class MemberServiceSourceTest {
 
   @Test
   void a_registration_replaces_the_derived_instance_until_it_is_removed() {
-    ServiceView derived = services.lookup("consul");
+    ServiceView derived = services.lookupRegistered("consul");
     a.registry().register(ServiceInstance.builder("consul").port(1).build()).join();
-    assertThat(services.lookup("consul").entries())
+    assertThat(services.lookupRegistered("consul").entries())
         .extracting(entry -> entry.instance().port())
         .containsExactly(1);
     a.registry().deregister("consul").join();
-    assertThat(services.lookup("consul")).isEqualTo(derived);
+    assertThat(services.lookupRegistered("consul")).isEqualTo(derived);
   }
 
   @Test

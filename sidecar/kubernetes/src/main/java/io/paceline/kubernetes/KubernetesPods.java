@@ -276,7 +276,7 @@ public final class KubernetesPods implements AutoCloseable {
   }
 
   private static boolean hasCopy(DefaultGossipNode member, ServiceInstance instance) {
-    return member.catalog().lookup(instance.service()).entries().stream()
+    return member.catalog().lookupRegistered(instance.service()).entries().stream()
         .anyMatch(
             entry ->
                 entry.instance().id().equals(instance.id())

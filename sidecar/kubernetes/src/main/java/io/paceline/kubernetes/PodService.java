@@ -144,7 +144,7 @@ record PodService(
             .transport(instance.transport())
             .tags(instance.tags())
             .meta(instance.meta())
-            .checks(instance.checks().stream().filter(CheckReport::isMaintenance).toList());
+            .checkReports(instance.checks().stream().filter(CheckReport::isMaintenance).toList());
     instance.drainingUntil().ifPresent(description::drainingUntil);
     return description.build();
   }
@@ -155,7 +155,7 @@ record PodService(
    */
   Optional<ServiceInstance> inheritedFrom(ServiceCatalog catalog) {
     return name.stream()
-        .flatMap(service -> catalog.lookup(service).entries().stream())
+        .flatMap(service -> catalog.lookupRegistered(service).entries().stream())
         .map(ServiceEntry::instance)
         .filter(Origin.Kind.POD::marks)
         .filter(other -> other.id().equals(id) && pod.uid().equals(other.meta().get(UID)))
@@ -200,7 +200,7 @@ record PodService(
             .address(addresses.get(0))
             .taggedAddresses(tagged)
             .meta(meta(description))
-            .putCheck(
+            .putCheckReport(
                 CheckReport.builder(CHECK, ready ? HealthStatus.PASSING : HealthStatus.CRITICAL)
                     .name("Kubernetes readiness")
                     .type("kubernetes")

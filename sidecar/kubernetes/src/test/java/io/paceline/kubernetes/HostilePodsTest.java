@@ -148,7 +148,7 @@ class HostilePodsTest {
 
   private List<ServiceEntry> answers() {
     return OTHER_SERVICES.stream()
-        .flatMap(service -> node.catalog().lookup(service).entries().stream())
+        .flatMap(service -> node.catalog().lookupRegistered(service).entries().stream())
         .toList();
   }
 }

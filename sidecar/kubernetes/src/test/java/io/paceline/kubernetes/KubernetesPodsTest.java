@@ -126,7 +126,7 @@ class KubernetesPodsTest {
   }
 
   ServiceView web() {
-    return member.catalog().lookup("web");
+    return member.catalog().lookupRegistered("web");
   }
 
   private ServiceInstance only() {
@@ -273,7 +273,7 @@ class KubernetesPodsTest {
     firstList = ofMillis(50);
     start("boot-2");
     assertThat(web().entries()).isEmpty();
-    await(() -> web().isUnknown());
+    await(() -> web().isInconclusive());
     assertThat(pods.hasServed()).isFalse();
 
     network.repair();

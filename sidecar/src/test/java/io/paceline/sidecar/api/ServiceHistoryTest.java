@@ -102,7 +102,7 @@ class ServiceHistoryTest {
     register("web", "a");
     now = now.plusSeconds(60);
     ServiceInstance.Builder web = ServiceInstance.builder("web").port(0).node("a");
-    register(web.putCheck(CheckReport.builder("c", HealthStatus.CRITICAL).build()).build());
+    register(web.putCheckReport(CheckReport.builder("c", HealthStatus.CRITICAL).build()).build());
     Instant since = now;
     now = now.plusSeconds(60);
     register(web.port(1).build());

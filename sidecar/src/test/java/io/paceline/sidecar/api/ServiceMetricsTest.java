@@ -78,7 +78,8 @@ class ServiceMetricsTest {
     NodeEntry node = NodeEntry.builder(host, "10.0.0.1", "dc1").build();
     gossip.putNode(node);
     CheckReport check = CheckReport.builder("check", health).build();
-    return ServiceEntry.of(ServiceInstance.builder(service).port(1).putCheck(check).build(), node);
+    return ServiceEntry.of(
+        ServiceInstance.builder(service).port(1).putCheckReport(check).build(), node);
   }
 
   /** Returns the metric's value from every agent that reports it. */

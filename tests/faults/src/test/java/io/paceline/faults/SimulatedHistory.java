@@ -413,7 +413,7 @@ final class SimulatedHistory {
     String reason = view.freshness().reason();
     List<Endpoint> endpoints =
         view.entries().stream().map(one -> new Endpoint(one.address(), one.port())).toList();
-    return view.isUnknown()
+    return view.isInconclusive()
         ? Reply.unknown(reason)
         : Reply.of(endpoints, !view.freshness().isCurrent(), reason);
   }

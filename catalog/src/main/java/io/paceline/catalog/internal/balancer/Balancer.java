@@ -402,7 +402,7 @@ public final class Balancer {
 
   private State state() {
     // Request the service each time, because sources stop watching unused services.
-    ServiceView view = catalog.lookup(service);
+    ServiceView view = catalog.lookupRegistered(service);
     State last = state;
     return last != null && isCurrent(last, view) ? last : renew();
   }
@@ -427,7 +427,7 @@ public final class Balancer {
     }
     Roster before = last == null ? null : last.roster;
     Roster roster = new Roster(this, view, before);
-    if (roster.size() == 0 && view.isUnknown() && before != null && before.size() > 0) {
+    if (roster.size() == 0 && view.isInconclusive() && before != null && before.size() > 0) {
       // Trying the last known instances is better than failing outright.
       roster = new Roster(this, before.view().withFreshness(view.freshness()), before);
     }

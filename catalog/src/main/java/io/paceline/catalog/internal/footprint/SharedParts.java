@@ -35,7 +35,7 @@ public final class SharedParts {
         .zone(instance.zone().map(texts::acquire).orElse(""))
         .tags(tags.acquire(instance.tags()))
         .meta(OrderedMap.<String, String>copyOf(instance.meta()).withSharedEntries(pairs::acquire))
-        .checks(checks.acquire(instance.checks()))
+        .checkReports(checks.acquire(instance.checks()))
         .build();
   }
 

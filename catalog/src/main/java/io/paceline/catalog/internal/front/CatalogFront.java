@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceCatalog.ServiceListener;
-import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.internal.source.CatalogSource;
@@ -24,7 +23,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -214,16 +212,10 @@ public class CatalogFront implements ServiceCatalog, AutoCloseable {
   }
 
   @Override
-  public ServiceView lookup(String service) {
+  public ServiceView lookupRegistered(String service) {
     requireOpen();
     source.request(service);
     return snapshot().service(service);
-  }
-
-  @Override
-  public ServiceView lookup(String service, Predicate<? super ServiceEntry> filter) {
-    ServiceView view = lookup(service);
-    return ServiceView.of(view.service(), view.select(filter), view.freshness());
   }
 
   /**

@@ -136,7 +136,9 @@ final class AliasChecks {
       ServiceInstance instance =
           requireNonNullElseGet(services.get(key), LocalService::node).instance();
       checks.addAll(
-          (key.equals(ownKey) ? instance.toBuilder().removeCheck(ownCheckId).build() : instance)
+          (key.equals(ownKey)
+                  ? instance.toBuilder().removeCheckReport(ownCheckId).build()
+                  : instance)
               .checks());
     }
     return Optional.of(checks.stream());

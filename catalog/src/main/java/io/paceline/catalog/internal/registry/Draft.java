@@ -109,7 +109,7 @@ final class Draft implements RegistryDraft {
     ServiceInstance described = admit(origin, filledIn(instance, old));
     for (CheckReport check : old.map(s -> s.instance().checks()).orElse(List.of())) {
       if (check.isMaintenance()) {
-        described = described.toBuilder().putCheck(check).build();
+        described = described.toBuilder().putCheckReport(check).build();
       }
     }
     LocalService base =

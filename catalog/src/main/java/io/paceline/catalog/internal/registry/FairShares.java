@@ -99,7 +99,7 @@ final class FairShares {
     ServiceInstance regular = service.withoutMaintenance().instance();
     List<CheckReport> silent =
         regular.checks().stream().map(check -> check.toBuilder().output("").build()).toList();
-    long plain = size(regular.toBuilder().checks(silent).build());
+    long plain = size(regular.toBuilder().checkReports(silent).build());
     long maintenance = size(instance) - size(regular);
     long definitions =
         service.checks().stream()

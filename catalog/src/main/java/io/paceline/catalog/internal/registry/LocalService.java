@@ -124,7 +124,7 @@ record LocalService(
     return new LocalService(
         key,
         origin,
-        described.toBuilder().checks(results).build(),
+        described.toBuilder().checkReports(results).build(),
         wanted,
         token,
         restored,
@@ -175,14 +175,14 @@ record LocalService(
     ServiceInstance current = instance;
     for (HealthCheck check : checks) {
       if (latest.checks.stream().anyMatch(known -> known.id().equals(check.id()))) {
-        current = current.toBuilder().putCheck(latest.result(check)).build();
+        current = current.toBuilder().putCheckReport(latest.result(check)).build();
       }
     }
     return withInstance(current);
   }
 
   LocalService withResult(CheckReport result) {
-    return withInstance(instance.toBuilder().putCheck(result).build());
+    return withInstance(instance.toBuilder().putCheckReport(result).build());
   }
 
   private LocalService withInstance(ServiceInstance value) {
@@ -210,6 +210,6 @@ record LocalService(
   LocalService withoutMaintenance() {
     List<CheckReport> kept =
         instance.checks().stream().filter(check -> !check.isMaintenance()).toList();
-    return withInstance(instance.toBuilder().checks(kept).build());
+    return withInstance(instance.toBuilder().checkReports(kept).build());
   }
 }

@@ -8,6 +8,7 @@ import io.paceline.catalog.registry.Acknowledgements;
 import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.common.internal.validation.Arguments;
+import io.paceline.common.internal.validation.Names;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -79,6 +80,27 @@ public interface ManagedRegistry extends ServiceRegistry {
     Instant until = Instant.now().plus(Arguments.notNegative("drain time", time));
     return update(id, old -> old.toBuilder().drainingUntil(until).build())
         .thenCompose(published -> acknowledged());
+  }
+
+  @Override
+  default CompletableFuture<Void> beginMaintenance(String id, String reason) {
+    Names.require("service id", id);
+    requireNonNull(reason, "reason");
+    return change(
+        draft -> {
+          draft.beginMaintenance(id, reason);
+          return null;
+        });
+  }
+
+  @Override
+  default CompletableFuture<Void> endMaintenance(String id) {
+    Names.require("service id", id);
+    return change(
+        draft -> {
+          draft.endMaintenance(id);
+          return null;
+        });
   }
 
   @Override

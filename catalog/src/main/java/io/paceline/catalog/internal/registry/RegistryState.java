@@ -125,7 +125,7 @@ record RegistryState(
     }
     List<CheckReport> all = new ArrayList<>(instance.checks());
     all.addAll(ofNode);
-    ServiceInstance.Builder shown = instance.toBuilder().checks(all);
+    ServiceInstance.Builder shown = instance.toBuilder().checkReports(all);
     instance.drainingUntil().or(() -> allDrainingUntil).ifPresent(shown::drainingUntil);
     return shown.build();
   }

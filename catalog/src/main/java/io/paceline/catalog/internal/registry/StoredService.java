@@ -53,13 +53,13 @@ public record StoredService(
           // An expired TTL check counts as critical from the moment it expired. Other checks count
           // only from now, since they could not run while the process was down.
           boolean ttl = check.get().isTtl();
-          now.putCheck(
+          now.putCheckReport(
               critical(result, ttl ? RunningCheck.ttlExpired(result.output()) : NOT_CHECKED));
           aged = new CheckTimes(nowMillis, 0, ttl ? -aged.validMillis() : 0);
         }
         later.put(result.id(), aged);
       } else if (LOCAL_TYPES.contains(result.type()) && instance.externalNode().isEmpty()) {
-        now.putCheck(critical(result, NOT_CHECKED));
+        now.putCheckReport(critical(result, NOT_CHECKED));
       }
     }
     return new StoredService(key, origin, now.build(), checks, later, token);

@@ -26,7 +26,8 @@ public final class Instances {
   }
 
   public static ServiceEntry in(HealthStatus health, String node) {
-    return on(node, b -> b.checks(List.of(CheckReport.builder("c", health).name("").build())));
+    return on(
+        node, b -> b.checkReports(List.of(CheckReport.builder("c", health).name("").build())));
   }
 
   public static ServiceEntry suspect(Suspicion suspicion, String node) {

@@ -43,7 +43,7 @@ class SelectorTest {
             "b",
             b ->
                 b.weights(Weights.of(9, 3))
-                    .checks(
+                    .checkReports(
                         List.of(CheckReport.builder("c", HealthStatus.WARNING).name("").build())));
     Shares selection = select(on("a"), warning, in(HealthStatus.CRITICAL, "c"));
     assertThat(nodes(selection)).containsExactly("a", "b");
@@ -319,7 +319,7 @@ class SelectorTest {
 
   private static ServiceEntry criticalNear(String node) {
     CheckReport down = CheckReport.builder("c", HealthStatus.CRITICAL).name("").build();
-    return on(node, b -> b.zone("near").checks(List.of(down)));
+    return on(node, b -> b.zone("near").checkReports(List.of(down)));
   }
 
   private static ServiceEntry draining(String node, long until) {

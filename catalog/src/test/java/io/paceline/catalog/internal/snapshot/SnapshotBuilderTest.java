@@ -49,12 +49,12 @@ public class SnapshotBuilderTest {
     builder.freshness("db", Freshness.CURRENT);
     assertThat(builder.snapshot().service("WEB").freshness().isCurrent()).isTrue();
     assertThat(builder.snapshot().service("db").isAbsent()).isTrue();
-    assertThat(builder.snapshot().service("cache").isUnknown()).isTrue();
+    assertThat(builder.snapshot().service("cache").isInconclusive()).isTrue();
 
     builder.resetFreshness("web");
     builder.resetFreshness("db");
     assertThat(builder.snapshot().service("web").freshness().isUnknown()).isTrue();
-    assertThat(builder.snapshot().service("db").isUnknown()).isTrue();
+    assertThat(builder.snapshot().service("db").isInconclusive()).isTrue();
   }
 
   @Test

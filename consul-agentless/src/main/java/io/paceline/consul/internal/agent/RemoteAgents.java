@@ -110,7 +110,7 @@ public final class RemoteAgents implements AutoCloseable {
     return instance.toBuilder()
         .id(instance.id() + suffix)
         .address(instance.address().orElse(address))
-        .checks(checks)
+        .checkReports(checks)
         .build();
   }
 

@@ -28,7 +28,7 @@ public record LeaseJson(ServiceJson service, List<CheckJson> checks) {
    */
   public ServiceInstance toInstance() {
     List<CheckReport> results = checks.stream().map(LeaseJson::toReport).toList();
-    return service.toInstanceWithExtras().checks(results).build();
+    return service.toInstanceWithExtras().checkReports(results).build();
   }
 
   /**

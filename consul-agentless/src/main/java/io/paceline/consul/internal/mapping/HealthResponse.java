@@ -126,7 +126,7 @@ public final class HealthResponse {
   public static ServiceEntry entry(
       ServiceInstance.Builder described, List<CheckReport> checks, NodeEntry node) {
     ServiceInstance instance =
-        DrainCheck.removedFrom(described.node(node.name()).checks(checks).build());
+        DrainCheck.removedFrom(described.node(node.name()).checkReports(checks).build());
     if (instance.address().isEmpty() && node.address().isEmpty()) {
       throw new IllegalArgumentException(instance + " has no valid address");
     }

@@ -53,7 +53,7 @@ public record OwnInstances(OwnNode node, String address, NodeEntries wanted) {
     node.checks(local).forEach(check -> checks.add(check.toReport()));
     return Optional.of(
         ServiceEntry.of(
-            DrainCheck.removedFrom(describe(local, copy).checks(checks).build()),
+            DrainCheck.removedFrom(describe(local, copy).checkReports(checks).build()),
             update(copy.node())));
   }
 

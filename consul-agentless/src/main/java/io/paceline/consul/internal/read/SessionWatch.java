@@ -178,7 +178,8 @@ final class SessionWatch {
             .status(HealthStatus.CRITICAL)
             .output("the session has ended")
             .build();
-    return ServiceEntry.of(entry.instance().toBuilder().putCheck(ended).build(), entry.node());
+    return ServiceEntry.of(
+        entry.instance().toBuilder().putCheckReport(ended).build(), entry.node());
   }
 
   /** Returns a Paceline node's liveness check if it is passing but is not backed by a session. */

@@ -62,7 +62,7 @@ public record NodeEntries(
         }
       }
       if (!NodeRecord.isOfMember(instance)) {
-        services.put(instance.id(), instance.toBuilder().checks(checks).build());
+        services.put(instance.id(), instance.toBuilder().checkReports(checks).build());
       }
     }
     return new NodeEntries(services, nodeChecks);

@@ -225,7 +225,7 @@ public final class RegistrySync implements AutoCloseable {
                       report.toBuilder().definition(CheckJson.timesAsDefinition(check)).build())
               .orElse(report));
     }
-    return instance.toBuilder().checks(checks).build();
+    return instance.toBuilder().checkReports(checks).build();
   }
 
   private void warnOfOmitted(List<ServiceInstance> registrations, Set<String> wanted) {
@@ -284,7 +284,7 @@ public final class RegistrySync implements AutoCloseable {
               .map(shown -> check.toBuilder().output(shown.output()).build())
               .orElse(check));
     }
-    return instance.toBuilder().checks(checks).build();
+    return instance.toBuilder().checkReports(checks).build();
   }
 
   /**

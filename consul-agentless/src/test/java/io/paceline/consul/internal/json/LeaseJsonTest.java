@@ -13,7 +13,7 @@ final class LeaseJsonTest {
   @CsvSource({"http, http", "maintenance, ''", "node/ttl, ''"})
   void a_check_keeps_its_type_unless_the_agent_would_act_on_it(String sent, String received) {
     CheckReport check = CheckReport.builder("c", HealthStatus.CRITICAL).type(sent).build();
-    ServiceInstance web = ServiceInstance.builder("web").port(80).putCheck(check).build();
+    ServiceInstance web = ServiceInstance.builder("web").port(80).putCheckReport(check).build();
 
     assertThat(LeaseJson.of(web).toInstance().checks())
         .containsExactly(check.toBuilder().type(received).build());

@@ -21,7 +21,7 @@ final class AgentPartTest {
     source.requestAll();
 
     respondWith("[{\"Service\":{\"Service\":\"Web\"}}]");
-    assertThat(source.snapshot().service("web").isUnknown()).isTrue();
+    assertThat(source.snapshot().service("web").isInconclusive()).isTrue();
     assertThat(source.snapshot().service("other").isAbsent()).isTrue();
 
     respondWith("[]");

@@ -38,7 +38,7 @@ final class OwnInstancesTest {
 
   private static ServiceInstance withCriticalNodeCheck(String id) {
     return WEB.toBuilder()
-        .putCheck(NodeChecks.mark(CheckReport.builder(id, CRITICAL).build()))
+        .putCheckReport(NodeChecks.mark(CheckReport.builder(id, CRITICAL).build()))
         .build();
   }
 
@@ -78,7 +78,7 @@ final class OwnInstancesTest {
     ServiceInstance local =
         WEB.toBuilder()
             .meta(Map.of("no spaces", ""))
-            .putCheck(CheckReport.builder("ttl", CRITICAL).build())
+            .putCheckReport(CheckReport.builder("ttl", CRITICAL).build())
             .build();
     assertThat(shown(local, WEB).health()).isEqualTo(CRITICAL);
   }

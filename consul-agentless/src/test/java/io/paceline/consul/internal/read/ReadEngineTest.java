@@ -85,10 +85,10 @@ final class ReadEngineTest {
 
   @Test
   void service_is_unknown_until_it_was_read() {
-    assertThat(reader.shown("other").isUnknown()).isTrue();
+    assertThat(reader.shown("other").isInconclusive()).isTrue();
 
     assertThat(reader.current("other").isAbsent()).isTrue();
-    assertThat(reader.shown("web").isUnknown()).as("not followed").isTrue();
+    assertThat(reader.shown("web").isInconclusive()).as("not followed").isTrue();
     assertThat(reader.catalog.snapshot().freshness().isUnknown()).as("the lists").isTrue();
   }
 
@@ -128,7 +128,7 @@ final class ReadEngineTest {
     reader.current("web");
     reader.pass(IDLE_SECONDS);
 
-    assertThat(reader.shown("web").isUnknown()).isTrue();
+    assertThat(reader.shown("web").isInconclusive()).isTrue();
     assertThat(reader.shown("db").entries()).hasSize(1);
   }
 
@@ -367,7 +367,7 @@ final class ReadEngineTest {
     IntStream.range(0, 62).forEach(i -> reader.current("typo" + i));
     reader.pass(31);
 
-    assertThat(reader.shown("typo0").isUnknown()).isTrue();
+    assertThat(reader.shown("typo0").isInconclusive()).isTrue();
     assertThat(reader.shown("web").entries()).hasSize(1);
     assertThat(reader.shown("watched").isAbsent()).isTrue();
   }
@@ -400,7 +400,7 @@ final class ReadEngineTest {
           reader.within(5, () -> reader.catalog.lookup("db").freshness().reason().contains("ACLs"));
           assertThat(reader.current("other").isAbsent()).isTrue();
           assertThat(reader.current("web").entries()).hasSize(1);
-          assertThat(reader.shown("db").isUnknown()).isTrue();
+          assertThat(reader.shown("db").isInconclusive()).isTrue();
         };
     check.run();
 
@@ -422,7 +422,7 @@ final class ReadEngineTest {
     reader.catalog.lookup("a//b");
     reader.pass(5);
 
-    assertThat(reader.shown("a//b").isUnknown()).isTrue();
+    assertThat(reader.shown("a//b").isInconclusive()).isTrue();
     assertThat(reader.driver.servers().order(null)).hasSize(3);
   }
 
@@ -446,7 +446,7 @@ final class ReadEngineTest {
     reader = new ReadingProcess(consul, ConsulToken.NONE, /* followAll= */ true);
     reader.driver.setLink(Link.REFUSED);
     reader.pass(60);
-    assertThat(reader.catalog.lookup("web").isUnknown()).isTrue();
+    assertThat(reader.catalog.lookup("web").isInconclusive()).isTrue();
     assertThat(reader.catalog.ready()).isNotDone();
 
     reader.driver.setLink(Link.UP);

@@ -65,8 +65,8 @@ public final class ReadingProcess {
 
   /** Looks up a service and advances the clock until the result is current. */
   public ServiceView current(String service) {
-    within(5, () -> catalog.lookup(service).freshness().isCurrent());
-    return catalog.lookup(service);
+    within(5, () -> catalog.lookupRegistered(service).freshness().isCurrent());
+    return catalog.lookupRegistered(service);
   }
 
   /** Returns the catalog's view of a service without triggering a lookup. */

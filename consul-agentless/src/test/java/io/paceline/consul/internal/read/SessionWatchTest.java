@@ -87,7 +87,7 @@ final class SessionWatchTest {
     reader.pass(uptimeSeconds);
     consul.servers().forEach(server -> server.setIsolated(true));
 
-    reader.within(1, () -> !reader.catalog.lookup("web").entries().isEmpty());
+    reader.within(1, () -> !reader.catalog.lookupRegistered("web").entries().isEmpty());
 
     assertThat(offers(reader.shown("web"))).isFalse();
   }

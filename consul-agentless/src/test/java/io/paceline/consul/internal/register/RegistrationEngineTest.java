@@ -210,14 +210,16 @@ final class RegistrationEngineTest {
   }
 
   private static ServiceInstance checked(String id, String checkId, HealthStatus status) {
-    return service(id).toBuilder().putCheck(CheckReport.builder(checkId, status).build()).build();
+    return service(id).toBuilder()
+        .putCheckReport(CheckReport.builder(checkId, status).build())
+        .build();
   }
 
   @Test
   void check_is_written_once_with_its_id_and_output() {
     CheckReport check =
         CheckReport.builder("c", HealthStatus.WARNING).output("90 s behind").build();
-    want(service("a").toBuilder().putCheck(check).build());
+    want(service("a").toBuilder().putCheckReport(check).build());
     run(Duration.ofMinutes(2));
     assertThat(consul.status(NODE, "c")).isEqualTo("warning");
     assertThat(consul.field(NODE, "c", "Output")).isEqualTo("90 s behind");
@@ -238,7 +240,7 @@ final class RegistrationEngineTest {
   @Test
   void checks_whose_ids_differ_only_in_case_stay_apart() {
     CheckReport passing = CheckReport.builder("ttl", HealthStatus.PASSING).build();
-    want(checked("a", "TTL", HealthStatus.CRITICAL).toBuilder().putCheck(passing).build());
+    want(checked("a", "TTL", HealthStatus.CRITICAL).toBuilder().putCheckReport(passing).build());
     run(Duration.ofSeconds(1));
     assertThat(consul.status(NODE, "a:TTL")).isEqualTo("critical");
     assertThat(consul.status(NODE, "a:ttl:2")).isEqualTo("passing");
@@ -254,7 +256,7 @@ final class RegistrationEngineTest {
 
   private static ServiceInstance inNodeMaintenance(String id) {
     CheckReport check = CheckReport.builder("_node_maintenance", HealthStatus.CRITICAL).build();
-    return service(id).toBuilder().putCheck(NodeChecks.mark(check)).build();
+    return service(id).toBuilder().putCheckReport(NodeChecks.mark(check)).build();
   }
 
   @Test

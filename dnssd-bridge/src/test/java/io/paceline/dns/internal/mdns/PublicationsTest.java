@@ -57,8 +57,8 @@ class PublicationsTest {
 
   @Test
   void only_available_instances_of_this_node_and_the_chosen_services_are_published() {
-    add(OWN, web("warning").putCheck(Catalogs.check(HealthStatus.WARNING)));
-    add(OWN, web("critical").putCheck(Catalogs.check(HealthStatus.CRITICAL)));
+    add(OWN, web("warning").putCheckReport(Catalogs.check(HealthStatus.WARNING)));
+    add(OWN, web("critical").putCheckReport(Catalogs.check(HealthStatus.CRITICAL)));
     add(OWN, web("draining").drainingUntil(Instant.ofEpochSecond(1)));
     add(OWN, web("imported").meta(Map.of(Origin.META, "mdns")));
     add(OWN, web("other").service("db"));

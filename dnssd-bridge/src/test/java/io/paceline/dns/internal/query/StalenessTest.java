@@ -47,7 +47,7 @@ class StalenessTest {
               ServiceInstance.builder("down")
                   .port(0)
                   .node("n1")
-                  .checks(List.of(CheckReport.builder("c", HealthStatus.CRITICAL).build())));
+                  .checkReports(List.of(CheckReport.builder("c", HealthStatus.CRITICAL).build())));
   private final WireExchange server =
       server(DnsConfig.builder().reverseZones(List.of("10.in-addr.arpa")));
 

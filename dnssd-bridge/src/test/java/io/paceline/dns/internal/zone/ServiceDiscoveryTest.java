@@ -226,7 +226,7 @@ class ServiceDiscoveryTest {
   @Test
   void critical_instances_are_not_shown_and_a_type_goes_with_its_last_instance() {
     ServiceInstance.Builder sick =
-        web("a").checks(List.of(ConsulVectorCatalog.check(HealthStatus.CRITICAL)));
+        web("a").checkReports(List.of(ConsulVectorCatalog.check(HealthStatus.CRITICAL)));
     catalog.instance(sick);
     assertThat(targets("_services._dns-sd._udp.svc.example")).isEmpty();
     assertThat(resolve("_services._dns-sd._udp.svc.example", Type.PTR).getRcode())

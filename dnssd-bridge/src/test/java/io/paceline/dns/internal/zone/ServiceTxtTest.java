@@ -65,7 +65,7 @@ class ServiceTxtTest {
     catalog
         .instance(web(80).tags("v1"))
         .instance(web(81).tags("v2"))
-        .instance(web(82).tags("v2").checks(List.of(ConsulVectorCatalog.check(CRITICAL))));
+        .instance(web(82).tags("v2").checkReports(List.of(ConsulVectorCatalog.check(CRITICAL))));
 
     assertThat(txt(server, name)).containsExactly(List.of(TARGET, "srv-port=81"));
   }

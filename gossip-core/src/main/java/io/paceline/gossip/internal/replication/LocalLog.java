@@ -238,7 +238,7 @@ final class LocalLog {
           || heapBytes + heapBytes(own, body) > heapMax) {
         List<CheckReport> silent =
             own.checks().stream().map(check -> check.toBuilder().output("").build()).toList();
-        body = RecordCodec.encode(own.toBuilder().checks(silent).build());
+        body = RecordCodec.encode(own.toBuilder().checkReports(silent).build());
       }
       bytes += body.size();
       requireLimits(own.id(), body);

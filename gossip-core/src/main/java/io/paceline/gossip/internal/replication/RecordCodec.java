@@ -148,7 +148,7 @@ public final class RecordCodec {
       case "d" -> builder.drainingUntil(Instant.ofEpochMilli(in.int64()));
       case "r" -> builder.warmUp(Duration.ofMillis(in.uint(Long.MAX_VALUE)));
       case "b" -> builder.startedAt(Instant.ofEpochMilli(in.int64()));
-      case "c" -> builder.checks(in.list(RecordCodec::readCheck));
+      case "c" -> builder.checkReports(in.list(RecordCodec::readCheck));
       case "x" -> builder.taggedAddresses(readTaggedAddresses(in));
       case "o" -> builder.enableTagOverride(in.bool());
       default -> in.skip();

@@ -40,7 +40,7 @@ class LayeredEngineTest {
 
     net.until(() -> a.sees("b") == MemberStatus.FAILED, 40);
     assertThat(a.engine.seemsIsolated()).isTrue();
-    assertThat(a.engine.catalog().service("web").isUnknown()).isTrue();
+    assertThat(a.engine.catalog().service("web").isInconclusive()).isTrue();
     assertThat(a.engine.catalog().service("typo").isAbsent()).isTrue();
     net.until(() -> a.engine.catalog().service("web").isAbsent(), 60);
   }

@@ -63,11 +63,11 @@ class CatalogBoundsTest {
             .type("http")
             .output("x".repeat(500))
             .build();
-    node("n1").register(full.toBuilder().putCheck(failed).build());
+    node("n1").register(full.toBuilder().putCheckReport(failed).build());
     assertThat(node("n1").registrations())
         .containsExactly(
             full.toBuilder()
-                .putCheck(
+                .putCheckReport(
                     CheckReport.builder("up", HealthStatus.CRITICAL).name("").type("http").build())
                 .build());
   }
@@ -83,20 +83,23 @@ class CatalogBoundsTest {
         new CatalogRecord(
                     "full",
                     1,
-                    RecordCodec.encode(padded("full", 1_000).toBuilder().putCheck(passing).build()),
+                    RecordCodec.encode(
+                        padded("full", 1_000).toBuilder().putCheckReport(passing).build()),
                     null)
                 .bytes()
             - 1_000;
     assertThatThrownBy(
             () ->
                 owner.register(
-                    padded("full", THREE - overhead + 1).toBuilder().putCheck(passing).build()))
+                    padded("full", THREE - overhead + 1).toBuilder()
+                        .putCheckReport(passing)
+                        .build()))
         .hasMessageContaining("would take 20001 bytes");
     ServiceInstance full = padded("full", THREE - overhead);
-    owner.register(full.toBuilder().putCheck(passing).build());
+    owner.register(full.toBuilder().putCheckReport(passing).build());
     owner.register(
         full.toBuilder()
-            .putCheck(
+            .putCheckReport(
                 CheckReport.builder("up", HealthStatus.CRITICAL)
                     .name("")
                     .type("http")
@@ -141,7 +144,7 @@ class CatalogBoundsTest {
 
   private static ServiceInstance checked(String service, HealthStatus status, String output) {
     CheckReport check = CheckReport.builder("up", status).output(output).build();
-    return ServiceInstance.builder(service).port(0).node("owner").putCheck(check).build();
+    return ServiceInstance.builder(service).port(0).node("owner").putCheckReport(check).build();
   }
 
   @Test
@@ -233,7 +236,7 @@ class CatalogBoundsTest {
     cluster.announce(small);
     registerBig(node("n1"), 10);
     cluster.runFor(Duration.ofMinutes(3));
-    assertThat(small.catalog.snapshot().service("n1-9").isUnknown()).isTrue();
+    assertThat(small.catalog.snapshot().service("n1-9").isInconclusive()).isTrue();
     assertThat(small.catalog.snapshot().service("n1-9").freshness().reason()).contains("limit");
     assertThat(small.catalog.snapshot().service("other").isAbsent()).isTrue();
 
@@ -351,7 +354,7 @@ class CatalogBoundsTest {
     assertThat(small.catalog.snapshot().service("web").entries()).hasSize(1);
     assertThat(small.catalog.snapshot().service("web").freshness().isCurrent()).isTrue();
     assertThat(small.catalog.snapshot().service("s0").freshness().isCurrent()).isTrue();
-    assertThat(small.catalog.snapshot().service("s19").isUnknown()).isTrue();
+    assertThat(small.catalog.snapshot().service("s19").isInconclusive()).isTrue();
   }
 
   @Test

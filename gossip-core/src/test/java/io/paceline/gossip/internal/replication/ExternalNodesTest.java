@@ -146,7 +146,7 @@ class ExternalNodesTest {
     node("n1")
         .register(
             NodeRecord.of(db("rds", "db", 1).externalNode().orElseThrow()).toBuilder()
-                .putCheck(ping)
+                .putCheckReport(ping)
                 .build());
     cluster.runFor(SETTLED);
     for (Node each : cluster.running()) {

@@ -41,11 +41,11 @@ class HeapEstimateTest {
                 .address("10.1.2.3")
                 .tags("v1", "blue")
                 .meta(Map.of("a", "b"))
-                .putCheck(check)),
+                .putCheckReport(check)),
         Named.of("external", service().externalNode(NODE.toBuilder().meta(pairs).build())),
         Named.of("tags", service().tags(Collections.nCopies(15_000, "a"))),
         Named.of("meta", service().meta(pairs)),
-        Named.of("checks", service().checks(Collections.nCopies(500, check))),
+        Named.of("checks", service().checkReports(Collections.nCopies(500, check))),
         Named.of("wide text", service().tags("€" + "x".repeat(10_000))));
   }
 

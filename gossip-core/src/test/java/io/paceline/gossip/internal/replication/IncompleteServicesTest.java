@@ -20,7 +20,7 @@ class IncompleteServicesTest {
     announce("a", 1, "IPP,,ipp");
     announce("b", 1, "ipp");
     cluster.notifyDown("a");
-    assertThat(reader.snapshot().service("ipp").isUnknown()).isTrue();
+    assertThat(reader.snapshot().service("ipp").isInconclusive()).isTrue();
     assertThat(reader.snapshot().service("web").isAbsent()).isTrue();
     cluster.notifyDown("b");
     assertThat(reader.snapshot().service("ipp").isAbsent()).isTrue();
@@ -39,7 +39,7 @@ class IncompleteServicesTest {
     owner("b", "shared");
     fail("a");
     cluster.runFor(IncompleteServices.SILENT_FOR.minusSeconds(1));
-    assertThat(reader.snapshot().service("only").isUnknown()).isTrue();
+    assertThat(reader.snapshot().service("only").isInconclusive()).isTrue();
     assertThat(reader.snapshot().service("shared").freshness().isCurrent()).isTrue();
     assertThat(reader.snapshot().service("typo").isAbsent()).isTrue();
     assertThat(reader.snapshot().freshness().isCurrent()).isTrue();
@@ -55,7 +55,7 @@ class IncompleteServicesTest {
     fail("a");
     owner("b", "WEB");
     assertThat(reader.snapshot().service("web").freshness().isCurrent()).isTrue();
-    assertThat(reader.snapshot().service("db").isUnknown()).isTrue();
+    assertThat(reader.snapshot().service("db").isInconclusive()).isTrue();
   }
 
   @Test

@@ -48,7 +48,7 @@ final class RandomServices {
         .weights(Weights.of(random.nextInt(65_536), random.nextInt(3)))
         .zone(text(0))
         .warmUp(Duration.ofMillis(random.nextInt(3) * 70_000L))
-        .checks(checks())
+        .checkReports(checks())
         .build();
   }
 

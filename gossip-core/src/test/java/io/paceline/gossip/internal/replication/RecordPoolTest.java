@@ -27,7 +27,7 @@ class RecordPoolTest {
         .port(80)
         .tags("production", "http", "v2", "blue", "team-" + number % 30)
         .meta(meta)
-        .putCheck(CheckReport.builder("up", HealthStatus.PASSING).type("http").build())
+        .putCheckReport(CheckReport.builder("up", HealthStatus.PASSING).type("http").build())
         .build();
   }
 

@@ -185,7 +185,7 @@ class ReturnedOwnersTest {
     cluster.notifyUp(reader, third, false);
     cluster.notifyUp(third, reader, false);
     cluster.runFor(SETTLED);
-    assertThat(view("web").isUnknown()).isTrue();
+    assertThat(view("web").isInconclusive()).isTrue();
     assertThat(view("other").isAbsent()).isTrue();
   }
 

@@ -76,7 +76,7 @@ final class DataDirectoryTest {
             .weights(Weights.of(5, 2))
             .zone("east")
             .warmUp(Duration.ofSeconds(3))
-            .checks(
+            .checkReports(
                 List.of(
                     CheckReport.builder("c", HealthStatus.WARNING)
                         .name("alive")

@@ -54,7 +54,7 @@ final class GossipNodeRestartTest {
         .atMost(PATIENCE)
         .until(
             () ->
-                a.catalog().lookup("web").entries().stream()
+                a.catalog().lookupRegistered("web").entries().stream()
                     .anyMatch(entry -> entry.instance().port() == 81));
   }
 

@@ -77,7 +77,7 @@ public final class CatalogWriteApi {
           .isEmpty()) {
         throw new HttpProblem(500, "failed inserting check: Missing service registration");
       }
-      draft.update(recordId, old -> old.toBuilder().putCheck(check).build());
+      draft.update(recordId, old -> old.toBuilder().putCheckReport(check).build());
     }
   }
 
@@ -110,7 +110,7 @@ public final class CatalogWriteApi {
       Optional<RegisteredService> old = draft.predecessor(service);
       List<CheckReport> results = old.map(known -> known.instance().checks()).orElse(List.of());
       draft.register(
-          service.toBuilder().checks(results).build(),
+          service.toBuilder().checkReports(results).build(),
           old.map(RegisteredService::checks).orElse(List.of()));
     }
     for (Result result : request.results()) {
@@ -127,7 +127,7 @@ public final class CatalogWriteApi {
     if (node.check(check.id()).isEmpty() && node.checks().size() >= max) {
       throw new HttpProblem(400, "the node may have at most " + max + " checks");
     }
-    return node.toBuilder().putCheck(check).build();
+    return node.toBuilder().putCheckReport(check).build();
   }
 
   private CompletionStage<HttpReply> deregister(HttpCall call) {
@@ -242,7 +242,10 @@ public final class CatalogWriteApi {
                 record ->
                     draft.update(
                         record.id(),
-                        old -> old.toBuilder().putCheck(NodeChecks.mark(result.check())).build()));
+                        old ->
+                            old.toBuilder()
+                                .putCheckReport(NodeChecks.mark(result.check()))
+                                .build()));
       } else {
         result.writeTo(draft, ServiceJson.externalId(name, result.serviceId()), name);
       }
@@ -288,7 +291,7 @@ public final class CatalogWriteApi {
     for (ServiceInstance other : known) {
       for (CheckReport check : other.checks()) {
         if ((continues && other.id().equals(record.id())) || check.isNodeCheck()) {
-          checked = checked.toBuilder().putCheck(check).build();
+          checked = checked.toBuilder().putCheckReport(check).build();
         }
       }
     }
@@ -300,7 +303,7 @@ public final class CatalogWriteApi {
       RegistryDraft draft, String node, String serviceId, String checkId) {
     for (ServiceInstance service : on(node, draft)) {
       if (serviceId.isEmpty() && !checkId.isEmpty()) {
-        draft.update(service.id(), old -> old.toBuilder().removeCheck(checkId).build());
+        draft.update(service.id(), old -> old.toBuilder().removeCheckReport(checkId).build());
       } else if (serviceId.isEmpty() || serviceId.equals(ServiceJson.idAtNode(service))) {
         draft.deregister(service.id());
       }

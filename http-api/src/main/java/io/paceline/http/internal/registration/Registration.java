@@ -135,7 +135,7 @@ public record Registration(
             .toList();
     for (String owner : owners) {
       draft.removeCheck(owner, id);
-      draft.update(owner, old -> old.toBuilder().removeCheck(id).build());
+      draft.update(owner, old -> old.toBuilder().removeCheckReport(id).build());
     }
     return !owners.isEmpty();
   }

@@ -187,7 +187,7 @@ class BlockingQueriesTest {
             .port(0)
             .node("n1")
             .tags("new")
-            .checks(List.of(check))
+            .checkReports(List.of(check))
             .build());
   }
 

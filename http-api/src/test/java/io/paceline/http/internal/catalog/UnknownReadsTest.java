@@ -109,7 +109,7 @@ class UnknownReadsTest {
     Freshness alone = Cause.LOADING.partial(0, "no seed has answered");
     CheckReport check = CheckReport.builder("http", HealthStatus.PASSING).build();
     catalog.instance(
-        ServiceInstance.builder("web").node("n1").port(80).checks(List.of(check)).build());
+        ServiceInstance.builder("web").node("n1").port(80).checkReports(List.of(check)).build());
     catalog.freshness(alone);
 
     assertThat(get(path + "?stale").headers()).containsEntry("X-Paceline-Stale", "true");

@@ -212,7 +212,10 @@ class CatalogWriteApiTest {
   @Test
   void a_malformed_definition_in_a_record_is_not_shown() {
     CheckReport check = CheckReport.builder("c", HealthStatus.PASSING).definition("{}},{").build();
-    agent.registry().register(ServiceInstance.builder("db").port(0).putCheck(check).build()).join();
+    agent
+        .registry()
+        .register(ServiceInstance.builder("db").port(0).putCheckReport(check).build())
+        .join();
     assertThat(get("/v1/health/checks/db"))
         .singleElement()
         .asString()

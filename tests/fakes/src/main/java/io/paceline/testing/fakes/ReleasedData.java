@@ -47,7 +47,7 @@ public final class ReleasedData {
           .drainingUntil(Instant.ofEpochSecond(1_800_000_060))
           .warmUp(Duration.ofSeconds(3))
           .startedAt(Instant.ofEpochSecond(1_800_000_000))
-          .putCheck(
+          .putCheckReport(
               CheckReport.builder("c1", HealthStatus.WARNING)
                   .name("alive")
                   .type("ttl")

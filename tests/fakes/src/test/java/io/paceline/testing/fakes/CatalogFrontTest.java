@@ -158,9 +158,9 @@ final class CatalogFrontTest {
     beforeTheCatalog.set(lookUpAndWatch);
     joining.publish(new SnapshotBuilder().snapshot());
 
-    assertThat(lookedUp).extracting(ServiceView::isUnknown).containsExactly(true, false);
+    assertThat(lookedUp).extracting(ServiceView::isInconclusive).containsExactly(true, false);
     assertThat(first)
-        .extracting(event -> ((CatalogEvent.Current) event).view().isUnknown())
+        .extracting(event -> ((CatalogEvent.Current) event).view().isInconclusive())
         .containsExactly(true, false);
   }
 

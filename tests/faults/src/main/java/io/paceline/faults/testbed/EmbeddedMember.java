@@ -7,7 +7,6 @@ import com.sun.net.httpserver.HttpServer;
 import io.paceline.Paceline;
 import io.paceline.catalog.CatalogEvent;
 import io.paceline.catalog.Freshness;
-import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceFilter;
@@ -112,7 +111,7 @@ public final class EmbeddedMember {
 
   private Reply lookup(String service) {
     paceline.catalog().load(service).join();
-    ServiceView view = paceline.catalog().lookup(service);
+    ServiceView view = paceline.catalog().lookupRegistered(service);
     return reply(service, view.entries(), view.freshness());
   }
 
@@ -158,7 +157,7 @@ public final class EmbeddedMember {
   private static Reply reply(String service, Collection<ServiceEntry> all, Freshness freshness) {
     List<ServiceEntry> healthy =
         all.stream()
-            .filter(ServiceFilter.atLeast(HealthStatus.PASSING))
+            .filter(ServiceFilter.passing())
             .filter(Lookup.tagOf(service).map(ServiceFilter::tag).orElse(entry -> true))
             .filter(entry -> entry.instance().drainingUntil().isEmpty())
             .toList();

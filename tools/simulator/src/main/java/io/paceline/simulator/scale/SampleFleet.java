@@ -38,6 +38,6 @@ public final class SampleFleet {
         .port(8080)
         .tags("production", "http", "v2", "team-" + number % 30, "traefik.enable=true")
         .meta(meta)
-        .putCheck(CheckReport.builder("ttl", HealthStatus.PASSING).type("ttl").build());
+        .putCheckReport(CheckReport.builder("ttl", HealthStatus.PASSING).type("ttl").build());
   }
 }

@@ -113,7 +113,7 @@ class CatalogFreshnessTest {
     simulation.run(ofSeconds(20));
     assertThat(freshness(node).isStale()).isTrue();
     assertThat(node.catalog().service("a").entries()).hasSize(1);
-    assertThat(node.catalog().service("seed").isUnknown()).isTrue();
+    assertThat(node.catalog().service("seed").isInconclusive()).isTrue();
 
     await(() -> node.catalog().service("seed").isAbsent(), ofSeconds(3));
   }
@@ -271,7 +271,7 @@ class CatalogFreshnessTest {
   void a_service_is_absent_at_once_if_its_silent_owner_is_forced_to_leave() {
     List<VirtualNode> all = cluster(3);
     all.get(2).crash(false);
-    await(() -> all.get(0).catalog().service("n2").isUnknown(), ofSeconds(20));
+    await(() -> all.get(0).catalog().service("n2").isInconclusive(), ofSeconds(20));
 
     all.get(0).command(new Command.ForceLeave("n2", false));
 
@@ -314,7 +314,7 @@ class CatalogFreshnessTest {
     all.get(1).crash(true);
 
     simulation.run(ofSeconds(55));
-    assertThat(all.get(0).catalog().service("n3").isUnknown()).isTrue();
+    assertThat(all.get(0).catalog().service("n3").isInconclusive()).isTrue();
   }
 
   @Test

@@ -85,7 +85,7 @@ final class CrashEvidenceTest {
   @Promise("F5")
   void a_service_that_lost_its_last_instance_is_unknown_until_the_death_and_then_absent() {
     Scenario scenario = cluster(4).register("b", "db", 5432).converge().crash("b").hold(AT_ONCE);
-    assertThat(node(scenario, "a").catalog().service("db").isUnknown()).isTrue();
+    assertThat(node(scenario, "a").catalog().service("db").isInconclusive()).isTrue();
     assertThat(node(scenario, "a").catalog().service("other").isAbsent()).isTrue();
     scenario.expect("a").within(ofSeconds(10)).sees("b").as(DEAD);
     assertThat(node(scenario, "a").catalog().service("db").isAbsent()).isTrue();
