@@ -1,5 +1,6 @@
 package io.paceline.sidecar.options;
 
+import java.util.regex.Pattern;
 import picocli.CommandLine.Help;
 
 /**
@@ -8,6 +9,9 @@ import picocli.CommandLine.Help;
  */
 public final class HelpText {
   private static final int DESCRIPTION_COLUMN = 32;
+
+  /** Matches the spaces at which a line may end. A default value stays with its label. */
+  private static final Pattern BREAK = Pattern.compile("(?<!\\(default:) ");
 
   private final Help help;
   private final StringBuilder text = new StringBuilder();
@@ -45,7 +49,7 @@ public final class HelpText {
   private void wrap(String words, int startColumn, int indent) {
     int width = help.commandSpec().usageMessage().width();
     int column = startColumn;
-    for (String word : words.split(" ", -1)) {
+    for (String word : BREAK.split(words, -1)) {
       if (column > indent && column + 1 + word.length() > width) {
         text.append(System.lineSeparator());
         column = 0;
