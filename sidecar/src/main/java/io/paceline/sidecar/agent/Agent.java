@@ -105,9 +105,6 @@ public final class Agent implements AutoCloseable {
       // Don't leave the cluster on close. Only an explicit leave() does that.
       parts.<AutoCloseable>add(paceline::abort);
       parts.add(pods).registerIn(paceline);
-      paceline
-          .gossipNode()
-          .onSerfMembership(new MemberLog(paceline.gossipNode()::suspicionHistory));
       paceline.gossipNode().nameLost().thenRun(left::countDown);
       history = ServiceHistory.follow(paceline.gossipNode(), paceline.gossipNode().catalog());
       Optional<Path> data = options.get(Settings.DATA_DIR);

@@ -1,5 +1,6 @@
 package io.paceline.sidecar.api;
 
+import io.paceline.gossip.internal.node.MemberDiagnosis;
 import com.google.gson.annotations.SerializedName;
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.Freshness;

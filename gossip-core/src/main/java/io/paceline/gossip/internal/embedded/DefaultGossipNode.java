@@ -2,6 +2,7 @@ package io.paceline.gossip.internal.embedded;
 
 import static java.util.Objects.requireNonNull;
 
+import io.paceline.gossip.internal.node.MemberLog;
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.internal.front.CatalogFront;
@@ -214,6 +215,7 @@ public final class DefaultGossipNode implements GossipNode {
   public void startGossip() {
     gossiping = true;
     store.onGossipStarted();
+    onSerfMembership(new MemberLog(this::suspicionHistory, System::nanoTime));
     driver.receive();
     if (config.hasSeeds()) {
       join(

@@ -21,6 +21,25 @@ public abstract sealed class SerfMemberEvent {
     return member;
   }
 
+  /** Returns the Serf name for the event, or a Paceline-specific name if Serf has no equivalent. */
+  public final String word() {
+    if (this instanceof Joined) {
+      return "member-join";
+    } else if (this instanceof Updated) {
+      return "member-update";
+    } else if (this instanceof SuspicionChanged) {
+      if (member.crashed()) {
+        return "member-crashed";
+      }
+      return member.suspect() ? "member-suspect" : "member-cleared";
+    } else if (this instanceof Failed) {
+      return "member-failed";
+    } else if (this instanceof Left) {
+      return "member-leave";
+    }
+    return "member-reap";
+  }
+
   @Override
   public final boolean equals(@Nullable Object other) {
     return other instanceof SerfMemberEvent that

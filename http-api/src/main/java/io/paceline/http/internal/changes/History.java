@@ -42,7 +42,7 @@ public final class History {
 
   void onMembership(SerfMemberEvent event) {
     Member member = event.member();
-    add(ofMembers, word(event), member.name(), PeerAddress.of(member.address()).toString());
+    add(ofMembers, event.word(), member.name(), PeerAddress.of(member.address()).toString());
     onAdded.run();
   }
 
@@ -72,24 +72,5 @@ public final class History {
   /** Returns the user events after the given sequence number, oldest first. */
   synchronized List<Entry> eventsAfter(long number) {
     return events.stream().filter(one -> one.number() > number).toList();
-  }
-
-  /** Returns the Serf name for the event, or a Paceline-specific name if Serf has no equivalent. */
-  public static String word(SerfMemberEvent event) {
-    if (event instanceof SerfMemberEvent.Joined) {
-      return "member-join";
-    } else if (event instanceof SerfMemberEvent.Updated) {
-      return "member-update";
-    } else if (event instanceof SerfMemberEvent.SuspicionChanged changed) {
-      if (changed.member().crashed()) {
-        return "member-crashed";
-      }
-      return changed.member().suspect() ? "member-suspect" : "member-cleared";
-    } else if (event instanceof SerfMemberEvent.Failed) {
-      return "member-failed";
-    } else if (event instanceof SerfMemberEvent.Left) {
-      return "member-leave";
-    }
-    return "member-reap";
   }
 }

@@ -1,4 +1,4 @@
-package io.paceline.sidecar.api;
+package io.paceline.gossip.internal.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,7 +1,13 @@
-package io.paceline.sidecar.agent;
+package io.paceline.gossip.internal.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.parallel.Isolated;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.internal.message.PeerAddress;
@@ -12,6 +18,7 @@ import java.net.InetAddress;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
+@Isolated("captures the standard error stream")
 class MemberLogTest {
   @Test
   void each_event_is_one_line_with_serfs_event_name() {
@@ -29,6 +36,27 @@ class MemberLogTest {
         .startsWith("member-suspect: b ");
     assertThat(MemberLog.line(SerfMemberEvent.SuspicionChanged.of(member(false))))
         .startsWith("member-cleared: b ");
+  }
+
+  @Test
+  void joining_a_large_cluster_neither_floods_the_log_nor_hides_a_failure() {
+    MemberLog log = new MemberLog(name -> CompletableFuture.completedFuture(List.of()), () -> 0);
+    ByteArrayOutputStream output = new ByteArrayOutputStream();
+    PrintStream original = System.err;
+    System.setErr(new PrintStream(output, true, StandardCharsets.UTF_8));
+    try {
+      for (int i = 0; i < 5_000; i++) {
+        log.accept(SerfMemberEvent.Joined.of(member(false)));
+      }
+      log.accept(SerfMemberEvent.Failed.of(member(false)));
+    } finally {
+      System.setErr(original);
+    }
+
+    List<String> lines = output.toString(StandardCharsets.UTF_8).lines().toList();
+    assertThat(lines).filteredOn(line -> line.contains("member-join: b")).hasSize(MemberLog.BURST_LINES);
+    assertThat(lines).filteredOn(line -> line.contains("too many member-join")).hasSize(1);
+    assertThat(lines).anyMatch(line -> line.matches(".*WARN.*member-failed: b .*"));
   }
 
   private static Member member(boolean suspect) {

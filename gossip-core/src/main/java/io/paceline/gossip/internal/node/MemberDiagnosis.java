@@ -1,4 +1,4 @@
-package io.paceline.sidecar.api;
+package io.paceline.gossip.internal.node;
 
 import io.paceline.gossip.internal.swim.SuspicionEvent;
 import io.paceline.gossip.internal.swim.SuspicionEvent.Kind;
@@ -54,15 +54,15 @@ public final class MemberDiagnosis {
             .toList();
     if (witnesses.size() > 1) {
       return witnesses.size()
-          + " members could not reach it, so its agent or host has stopped, or its network is down";
+          + " members could not reach it, so its process or host has stopped, or its network is down";
     }
     if (episode.stream().anyMatch(MemberDiagnosis::helpersWereSilent)) {
-      return "other members did not respond either, so this agent's own network is probably down";
+      return "other members did not respond either, so this member's own network is probably down";
     }
     return witnesses.isEmpty()
-        ? "this agent has no record of the reason; ask another one"
+        ? "this member has no record of the reason; ask another one"
         : witnesses.get(0)
-            + " could not reach it, so its agent or host has stopped, or the network between the two is down";
+            + " could not reach it, so its process or host has stopped, or the network between the two is down";
   }
 
   /**
