@@ -16,11 +16,18 @@ import io.paceline.consul.internal.register.NodeRegistration;
 import io.paceline.testing.ConsulProcess;
 import io.paceline.testing.Interop;
 import io.paceline.testing.Ports;
+import io.paceline.testing.RealProgram;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyStore;
+import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.List;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -101,6 +108,42 @@ final class ConsulTlsInteropTest {
         assertThat(servers.group().call(READ).body()).contains("srv1");
       }
     }
+  }
+
+  @Test
+  void ssl_context_presents_a_pkcs12_certificate_and_still_verifies_the_name() throws Exception {
+    SSLContext context = contextFromPkcs12();
+    try (ConsulConnection servers =
+        servers(ConsulConfig.builder("localhost:" + port).sslContext(context))) {
+      assertThat(servers.group().call(READ).body()).contains("srv1");
+    }
+    assertThat(failure(ConsulConfig.builder("127.0.0.2:" + port).sslContext(context)))
+        .hasMessageContainingAll("127.0.0.2", "subject");
+    assertThatThrownBy(withCertificate("localhost").sslContext(context)::build)
+        .hasMessageContaining("must not be given together");
+  }
+
+  private static SSLContext contextFromPkcs12() throws Exception {
+    String command =
+        RealProgram.OPENSSL.path()
+            + " pkcs12 -export -in dc1-client-consul-0.pem -inkey dc1-client-consul-0-key.pem"
+            + " -out client.p12 -passout pass:secret";
+    Process openssl =
+        new ProcessBuilder(command.split(" ", -1)).directory(directory.toFile()).start();
+    assertThat(openssl.waitFor()).isZero();
+    char[] password = "secret".toCharArray();
+    KeyStore store = KeyStore.getInstance(directory.resolve("client.p12").toFile(), password);
+    try (InputStream ca = Files.newInputStream(directory.resolve("consul-agent-ca.pem"))) {
+      store.setCertificateEntry(
+          "ca", CertificateFactory.getInstance("X.509").generateCertificate(ca));
+    }
+    KeyManagerFactory keys = KeyManagerFactory.getInstance("PKIX");
+    keys.init(store, password);
+    TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
+    trust.init(store);
+    SSLContext context = SSLContext.getInstance("TLS");
+    context.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
+    return context;
   }
 
   @Test

@@ -1,6 +1,5 @@
 package io.paceline.sidecar.api;
 
-import io.paceline.gossip.internal.node.MemberDiagnosis;
 import com.google.gson.annotations.SerializedName;
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.Freshness;
@@ -9,6 +8,7 @@ import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.internal.embedded.DefaultGossipNode;
 import io.paceline.gossip.internal.metrics.MetricFamily;
+import io.paceline.gossip.internal.node.MemberDiagnosis;
 import io.paceline.http.internal.access.Permission;
 import io.paceline.http.internal.routing.HttpReply;
 import io.paceline.http.internal.routing.Router;

@@ -4,8 +4,8 @@ import static io.paceline.sidecar.cli.AgentJson.text;
 
 import com.google.gson.JsonObject;
 import io.paceline.common.internal.validation.DisplayText;
-import io.paceline.gossip.internal.swim.SuspicionEvent;
 import io.paceline.gossip.internal.node.MemberDiagnosis;
+import io.paceline.gossip.internal.swim.SuspicionEvent;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;

@@ -3,11 +3,13 @@ package io.paceline.sidecar.agent;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.time.temporal.ChronoUnit.DAYS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.paceline.Paceline;
 import io.paceline.common.internal.tls.PemTls;
 import io.paceline.http.internal.access.Permissions;
 import io.paceline.http.internal.server.HttpTokens;
@@ -19,10 +21,12 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -79,6 +83,30 @@ class AgentCertificatesTest {
                       .hasSize(2));
     } finally {
       logger.detachAppender(log);
+    }
+  }
+
+  @Test
+  void an_application_verifies_an_agent_with_its_own_ssl_context() throws Exception {
+    SSLContext context = PemTls.client(ca.file()).context();
+    try (Agent agent = Agents.start("a", options(HTTP, ca.issue("a")))) {
+      Paceline.Builder builder =
+          Paceline.builder()
+              .agent("https://127.0.0.1:" + agent.httpAddress().getPort())
+              .agent(connection -> connection.sslContext(context));
+      try (Paceline application = builder.start()) {
+        application.register("web", 8080);
+        assertThat(application.service("web").await(Duration.ofMinutes(1)).port()).isEqualTo(8080);
+      }
+      try (Paceline application =
+          builder.agent(connection -> connection.tlsServerName("b")).start()) {
+        await()
+            .atMost(Duration.ofMinutes(1))
+            .untilAsserted(
+                () ->
+                    assertThatThrownBy(() -> application.service("web").await(Duration.ZERO))
+                        .hasMessageContaining("No subject alternative DNS name matching b"));
+      }
     }
   }
 
