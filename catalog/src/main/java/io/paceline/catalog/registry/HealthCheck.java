@@ -10,6 +10,9 @@ import io.paceline.catalog.internal.probe.HttpCheckRequest;
 import io.paceline.catalog.internal.probe.Probe;
 import io.paceline.common.internal.validation.Arguments;
 import io.paceline.common.internal.validation.DisplayText;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.format.DateTimeParseException;
 import java.util.LinkedHashMap;
@@ -430,12 +433,24 @@ public abstract class HealthCheck {
      * Accepts any certificate. This exposes the check's headers to anyone who can impersonate the
      * server.
      */
-    public static final Tls UNVERIFIED = new Tls(new Probe.Tls(false, ""));
+    public static final Tls UNVERIFIED = new Tls(new Probe.Tls(false, "", List.of()));
 
     private final Probe.Tls settings;
 
     private Tls(Probe.Tls settings) {
       this.settings = settings;
+    }
+
+    /**
+     * Requires a certificate that matches the server name and was issued by one of the CAs in a PEM
+     * file. The file is read immediately, and its certificates become part of the check's
+     * definition, which has room for a few of them.
+     *
+     * @throws IllegalArgumentException if the file does not contain valid certificates
+     */
+    public static Tls verifiedBy(Path caFile) throws IOException {
+      return new Tls(
+          new Probe.Tls(true, "", Probe.Tls.parseAuthorities(Files.readAllBytes(caFile))));
     }
 
     /**
@@ -446,7 +461,7 @@ public abstract class HealthCheck {
      * @throws IllegalArgumentException if the name is neither a host name nor an IP address
      */
     public Tls serverName(String value) {
-      return new Tls(new Probe.Tls(settings.verifies(), value));
+      return new Tls(new Probe.Tls(settings.verifies(), value, settings.authorities()));
     }
 
     Probe.Tls settings() {

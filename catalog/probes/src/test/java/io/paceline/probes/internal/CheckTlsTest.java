@@ -16,6 +16,7 @@ import io.paceline.common.internal.tls.PemTls;
 import io.paceline.testing.TestCa;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -37,6 +38,8 @@ class CheckTlsTest {
   private static final String NAME = "shop";
 
   private static SSLContext trusting;
+  private static HealthCheck.Tls ownCa;
+  private static HealthCheck.Tls otherCa;
   private static HttpsServer https;
   private static Server grpc;
 
@@ -45,6 +48,11 @@ class CheckTlsTest {
     TestCa ca = new TestCa(directory, "ca");
     TestCa.Issued issued = ca.issue(NAME);
     trusting = PemTls.client(ca.file()).context();
+    Path other = new TestCa(directory, "other").file();
+    Path both = directory.resolve("both.pem");
+    Files.writeString(both, Files.readString(other) + Files.readString(ca.file()));
+    ownCa = HealthCheck.Tls.verifiedBy(both);
+    otherCa = HealthCheck.Tls.verifiedBy(other);
     InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     https = HttpsServer.create(any, 0);
     https.setHttpsConfigurator(
@@ -105,6 +113,16 @@ class CheckTlsTest {
     } finally {
       SSLContext.setDefault(before);
     }
+  }
+
+  @ParameterizedTest
+  @MethodSource("checks")
+  void a_private_ca_is_trusted_only_for_its_own_certificates_and_their_names(HealthCheck check)
+      throws Exception {
+    assertThat(status(check, ownCa.serverName(NAME))).isEqualTo(HealthStatus.PASSING);
+    assertThatThrownBy(() -> status(check, ownCa.serverName("other")))
+        .isInstanceOf(SSLException.class);
+    assertThatThrownBy(() -> status(check, otherCa)).isInstanceOf(SSLException.class);
   }
 
   @Test

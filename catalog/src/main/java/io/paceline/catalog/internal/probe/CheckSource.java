@@ -1,7 +1,10 @@
 package io.paceline.catalog.internal.probe;
 
 import io.paceline.catalog.HostAndPort;
+import java.security.cert.Certificate;
+import java.util.Base64;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -73,6 +76,9 @@ public sealed interface CheckSource
     if (tls != null) {
       definition.put("tls", tls.verifies() ? "verified" : "unverified");
       definition.put("tls-server-name", tls.serverName());
+      if (!tls.authorities().isEmpty()) {
+        definition.put("tls-ca", Base64.getEncoder().encodeToString(tls.encodedAuthorities()));
+      }
     }
   }
 
@@ -98,7 +104,12 @@ public sealed interface CheckSource
       return source;
     }
     boolean verifies = !text(definition, "tls").equals("unverified");
-    return source.withTls(new Probe.Tls(verifies, text(definition, "tls-server-name")));
+    List<Certificate> authorities =
+        definition.containsKey("tls-ca")
+            ? Probe.Tls.parseAuthorities(Base64.getDecoder().decode(text(definition, "tls-ca")))
+            : List.of();
+    return source.withTls(
+        new Probe.Tls(verifies, text(definition, "tls-server-name"), authorities));
   }
 
   private static Probe.Http http(Map<String, String> definition) {

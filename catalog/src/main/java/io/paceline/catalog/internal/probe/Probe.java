@@ -1,6 +1,12 @@
 package io.paceline.catalog.internal.probe;
 
 import io.paceline.catalog.HostAndPort;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.SNIHostName;
 import org.jspecify.annotations.Nullable;
@@ -74,10 +80,11 @@ public sealed interface Probe extends CheckSource {
    *
    * @param verifies whether to verify the certificate chain and host name
    * @param serverName the server name, or an empty string to use the probe's target host
+   * @param authorities the trusted CAs, or an empty list to use the JVM's trust store
    */
-  record Tls(boolean verifies, String serverName) {
+  record Tls(boolean verifies, String serverName, List<Certificate> authorities) {
     /** The default settings for an HTTPS check. */
-    public static final Tls VERIFIED = new Tls(true, "");
+    public static final Tls VERIFIED = new Tls(true, "", List.of());
 
     /** Checks that the name is empty, a host name or an IP address. */
     public Tls {
@@ -85,6 +92,39 @@ public sealed interface Probe extends CheckSource {
         throw new IllegalArgumentException(
             "TLS server name \"" + serverName + "\" is not a host name");
       }
+    }
+
+    /**
+     * Parses one or more certificates in PEM or DER format.
+     *
+     * @throws IllegalArgumentException if there is no certificate, or one is malformed
+     */
+    public static List<Certificate> parseAuthorities(byte[] encoded) {
+      try {
+        List<Certificate> found =
+            List.copyOf(
+                CertificateFactory.getInstance("X.509")
+                    .generateCertificates(new ByteArrayInputStream(encoded)));
+        if (found.isEmpty()) {
+          throw new IllegalArgumentException("no CA certificate was found");
+        }
+        return found;
+      } catch (CertificateException e) {
+        throw new IllegalArgumentException("invalid CA certificate: " + e.getMessage(), e);
+      }
+    }
+
+    /** Returns the CA certificates in a format that {@link #parseAuthorities} reads. */
+    byte[] encodedAuthorities() {
+      ByteArrayOutputStream encoded = new ByteArrayOutputStream();
+      try {
+        for (Certificate authority : authorities) {
+          encoded.writeBytes(authority.getEncoded());
+        }
+      } catch (CertificateException e) {
+        throw new IllegalStateException("a parsed certificate has no encoding", e);
+      }
+      return encoded.toByteArray();
     }
 
     /**
