@@ -5,10 +5,12 @@ import static io.paceline.gossip.LoopbackNodes.seedOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.paceline.gossip.cluster.Encryption;
 import io.paceline.gossip.cluster.GossipProfile;
 import io.paceline.gossip.cluster.MemberStatus;
+import io.paceline.gossip.internal.embedded.DefaultGossipNode;
 import io.paceline.testing.Interop;
 import io.paceline.testing.Secrets;
 import java.io.IOException;
@@ -18,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -116,6 +119,41 @@ final class GossipNodeBuilderTest {
         .isThrownBy(() -> start(node("a").join("192.0.2.1")))
         .withMessageContaining("set bind to")
         .withMessageNotContaining("keyFile");
+  }
+
+  /** A process that runs a member until its standard input is closed. */
+  static final class OtherProcess {
+    public static void main(String[] seeds) throws IOException {
+      node("other").join(seeds).start();
+      System.in.readAllBytes();
+    }
+
+    private OtherProcess() {}
+  }
+
+  /** Needs signals. */
+  @Test
+  @Interop
+  void a_process_leaves_when_it_is_terminated() throws IOException {
+    DefaultGossipNode a = (DefaultGossipNode) start(node("a"));
+    List<String> seen = new CopyOnWriteArrayList<>();
+    a.onSerfMembership(event -> seen.add(event.word() + " " + event.member().name()));
+    Process other =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-cp",
+                System.getProperty("java.class.path"),
+                OtherProcess.class.getName(),
+                seedOf(a))
+            .redirectError(ProcessBuilder.Redirect.DISCARD)
+            .start();
+    try {
+      await().atMost(Duration.ofMinutes(1)).until(() -> seen.contains("member-join other"));
+      other.toHandle().destroy();
+      await().atMost(Duration.ofMinutes(1)).until(() -> seen.contains("member-leave other"));
+    } finally {
+      other.destroyForcibly();
+    }
   }
 
   private void assertRejected(GossipNode.Builder builder, String reason) {

@@ -2,7 +2,6 @@ package io.paceline.gossip.internal.embedded;
 
 import static java.util.Objects.requireNonNull;
 
-import io.paceline.gossip.internal.node.MemberLog;
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.internal.front.CatalogFront;
@@ -36,6 +35,7 @@ import io.paceline.gossip.internal.message.PeerAddress;
 import io.paceline.gossip.internal.node.AddressMonitor;
 import io.paceline.gossip.internal.node.GossipSecurity;
 import io.paceline.gossip.internal.node.MemberLists;
+import io.paceline.gossip.internal.node.MemberLog;
 import io.paceline.gossip.internal.node.MembershipChanges;
 import io.paceline.gossip.internal.node.NodeCatalog;
 import io.paceline.gossip.internal.node.NodeEvents;

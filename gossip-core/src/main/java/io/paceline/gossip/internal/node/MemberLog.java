@@ -1,19 +1,19 @@
 package io.paceline.gossip.internal.node;
 
-import java.util.Map;
-import java.util.HashMap;
-import java.time.Duration;
-import java.util.function.LongSupplier;
 import io.paceline.common.internal.ratelimit.TokenBucket;
 import io.paceline.common.internal.validation.DisplayText;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.internal.message.PeerAddress;
 import io.paceline.gossip.internal.serf.SerfMemberEvent;
 import io.paceline.gossip.internal.swim.SuspicionEvent;
+import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,8 +21,8 @@ import org.slf4j.LoggerFactory;
  * Logs one line per member event, using Serf's event names. A member failure is logged as a warning
  * that includes the cause. Not thread-safe.
  *
- * <p>Joining a large cluster produces one event for each member, so events beyond a limit are logged
- * at debug level. Each kind of event has its own limit, so that joins cannot hide a failure.
+ * <p>Joining a large cluster produces one event for each member, so events beyond a limit are
+ * logged at debug level. Each kind of event has its own limit, so that joins cannot hide a failure.
  */
 public final class MemberLog implements Consumer<SerfMemberEvent> {
   private static final Logger log = LoggerFactory.getLogger(MemberLog.class);

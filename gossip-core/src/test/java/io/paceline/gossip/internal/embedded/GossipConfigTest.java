@@ -55,8 +55,8 @@ final class GossipConfigTest {
   void a_key_that_is_not_required_counts_as_unencrypted() {
     GossipConfig.Builder keyed = GossipConfig.lan("a").bind("0.0.0.0", 7946).key(new byte[16]);
 
-    assertRefused(keyed.encryption(Encryption.SEND), "with encryption SEND");
-    assertRefused(keyed.encryption(Encryption.ACCEPT), "with encryption ACCEPT");
+    assertRefused(keyed.encryption(Encryption.SEND), "encryption is not required");
+    assertRefused(keyed.encryption(Encryption.ACCEPT), "encryption is not required");
     assertThat(keyed.allowUnencrypted(true).build().driver(Optional.empty()).wire())
         .extracting(WireOptions::verifyIncoming, WireOptions::verifyOutgoing)
         .containsExactly(false, false);
@@ -124,7 +124,7 @@ final class GossipConfigTest {
     assertThatThrownBy(() -> DefaultGossipNode.start(config))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("192.0.2.1")
-        .hasMessageContaining(".bind(\"0.0.0.0\")");
+        .hasMessageContainingAll("set keyFile to", "set bind to");
   }
 
   @Test

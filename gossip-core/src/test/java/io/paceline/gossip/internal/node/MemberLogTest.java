@@ -2,21 +2,21 @@ package io.paceline.gossip.internal.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
-import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.parallel.Isolated;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.internal.message.PeerAddress;
 import io.paceline.gossip.internal.message.Versions;
 import io.paceline.gossip.internal.serf.Members;
 import io.paceline.gossip.internal.serf.SerfMemberEvent;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
 import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 @Isolated("captures the standard error stream")
 class MemberLogTest {
@@ -54,7 +54,9 @@ class MemberLogTest {
     }
 
     List<String> lines = output.toString(StandardCharsets.UTF_8).lines().toList();
-    assertThat(lines).filteredOn(line -> line.contains("member-join: b")).hasSize(MemberLog.BURST_LINES);
+    assertThat(lines)
+        .filteredOn(line -> line.contains("member-join: b"))
+        .hasSize(MemberLog.BURST_LINES);
     assertThat(lines).filteredOn(line -> line.contains("too many member-join")).hasSize(1);
     assertThat(lines).anyMatch(line -> line.matches(".*WARN.*member-failed: b .*"));
   }
