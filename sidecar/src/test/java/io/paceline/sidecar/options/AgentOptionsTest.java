@@ -1,6 +1,7 @@
 package io.paceline.sidecar.options;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.paceline.dns.MdnsConfig;
 import io.paceline.gossip.cluster.Encryption;
@@ -272,10 +273,11 @@ class AgentOptionsTest {
   }
 
   @Test
-  void the_remedy_for_a_remote_seed_names_only_flags() {
-    assertThat(Agents.error(2, "--join 192.0.2.1"))
-        .contains("set --key-file to")
-        .doesNotContain("builder", "keyFile");
+  void the_remedy_for_a_remote_seed_names_only_the_agents_options() {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> Agents.start("a", "--join 192.0.2.1"))
+        .withMessageContainingAll("set --key-file to", "set PACELINE_BIND to")
+        .withMessageNotContainingAny("builder", "keyFile");
   }
 
   @ParameterizedTest
