@@ -105,7 +105,7 @@ class PacelineTest {
     try (Paceline a = member(gossip("a")).consul(UNREACHABLE_CONSUL).prepare()) {
       for (Map<String, String> meta :
           List.of(
-              Map.of("app.version", "1"),
+              Map.of("k".repeat(129), "1"),
               Map.of("consul-role", "1"),
               Map.of("k", "é".repeat(300)))) {
         var bad = a.registry().register(ServiceInstance.builder("bad").port(0).meta(meta).build());

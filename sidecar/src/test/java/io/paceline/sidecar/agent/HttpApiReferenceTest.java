@@ -110,7 +110,7 @@ class HttpApiReferenceTest {
     Agents.put(
         agent,
         "service/register",
-        "{'Name':'web','Port':80,'Tags':['v1'],'Meta':{'a':'b'}," + "'Zone':'z1','WarmUp':'1m'}");
+        "{'Name':'web','Port':80,'Tags':['v1'],'Meta':{'a':'b'},'Zone':'z1','WarmUp':'1m'}");
     assertThat(call(200, "GET /choose/{service}", "web?max=1", "")).contains("WarmUp");
     call(200, "PUT /drain/{id}", "web", "");
     call(200, "PUT /drain", "", "");

@@ -218,7 +218,7 @@ final class AgentlessConsulInteropTest {
   @Test
   void invalid_and_unsupported_calls_fail_and_change_nothing() {
     NewService invalid = service("bad", "bad-1");
-    invalid.setMeta(Map.of("no spaces", ""));
+    invalid.setMeta(Map.of("consul-role", ""));
     assertThatThrownBy(() -> client.agentServiceRegister(invalid))
         .hasMessageContaining("statusCode=400");
     assertThatThrownBy(() -> client.agentCheckPass("unknown"))

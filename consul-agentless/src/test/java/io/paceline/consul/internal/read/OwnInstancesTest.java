@@ -77,7 +77,7 @@ final class OwnInstancesTest {
   void status_is_shown_even_if_the_description_is_invalid_for_consul() {
     ServiceInstance local =
         WEB.toBuilder()
-            .meta(Map.of("no spaces", ""))
+            .meta(Map.of("consul-role", ""))
             .putCheckReport(CheckReport.builder("ttl", CRITICAL).build())
             .build();
     assertThat(shown(local, WEB).health()).isEqualTo(CRITICAL);
