@@ -180,6 +180,15 @@
       </dependencies>
     </profile>
     <profile>
+      <id>config</id>
+      <dependencies>
+        <dependency>
+          <groupId>org.springframework.cloud</groupId>
+          <artifactId>spring-cloud-starter-config</artifactId>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
       <id>paceline</id>
       <dependencies>
         <dependency>

@@ -148,10 +148,22 @@ final class FormerRegistries {
         CONSUL + "default-query-tag",
         CONSUL + "server-list-query-tags");
     warnIfSet("it finds only the instances in its own datacenter", CONSUL + "datacenters");
+    warnAboutLostValidator();
     if (importsConsul() && !hasConsulConfig()) {
       LOG.warn(
           "spring.config.import names Consul, but no configuration is loaded from it; add the"
               + " dependency spring-cloud-starter-consul-config, or remove the import");
+    }
+  }
+
+  /** Some libraries bring only the validation API. The annotations then compile, but do nothing. */
+  private void warnAboutLostValidator() {
+    if (isSet("spring.cloud.consul")
+        && ClassUtils.isPresent("jakarta.validation.Validator", null)
+        && !ClassUtils.isPresent("org.hibernate.validator.HibernateValidator", null)) {
+      LOG.warn(
+          "Hibernate Validator, which came with Consul's starter, is missing; if the application"
+              + " uses @Valid, add the dependency spring-boot-starter-validation");
     }
   }
 

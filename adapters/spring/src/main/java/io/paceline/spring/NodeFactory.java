@@ -63,10 +63,7 @@ final class NodeFactory {
           FAILED, e, "Check the addresses and the files in the paceline.* properties.");
     } catch (IllegalArgumentException e) {
       throw new StartupException(
-          FAILED,
-          e,
-          "Correct the paceline.* properties. A cluster across hosts needs paceline.join and"
-              + " paceline.key-file, and paceline.bind must not be a loopback address.");
+          FAILED, e, "Correct the paceline.* properties as described above.");
     }
   }
 

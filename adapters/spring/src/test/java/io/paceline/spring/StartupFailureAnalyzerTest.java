@@ -29,9 +29,9 @@ class StartupFailureAnalyzerTest {
 
   @ParameterizedTest
   @CsvSource({
-    "paceline.bind=10.0.0.1:x, paceline.bind: address \"10.0.0.1:x\", paceline.bind",
-    "paceline.bind=0.0.0.0:0, give paceline.allow-unencrypted, paceline.key-file",
-    "paceline.join=203.0.113.1, 203.0.113.1, paceline.bind",
+    "paceline.bind=10.0.0.1:x, paceline.bind: address \"10.0.0.1:x\", Correct",
+    "paceline.bind=0.0.0.0:0, paceline.key-file, Correct",
+    "paceline.join=203.0.113.1, set paceline.bind, Correct",
     "paceline.data-dir=pom.xml, pom.xml, paceline.data-dir",
     "paceline.dc=a.b, paceline.dc: , Correct",
     "paceline.consul.max-stale=1m, paceline.consul.max-stale needs paceline.consul, Correct",
