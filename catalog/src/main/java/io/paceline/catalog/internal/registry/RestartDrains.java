@@ -17,7 +17,7 @@ final class RestartDrains {
 
   private static final long RETRY_MILLIS = 5_000;
 
-  private record Drain(Instant until, boolean critical, CheckTimer.Pending end) {}
+  private record Drain(Instant until, boolean stopped, CheckTimer.Pending end) {}
 
   private final ManagedRegistry registry;
   private final CheckTimer timer;
@@ -45,18 +45,27 @@ final class RestartDrains {
             draining -> {
               Instant until = draining.instance().drainingUntil().orElseThrow();
               boolean critical = draining.instance().health() == HealthStatus.CRITICAL;
-              boolean restarted = before != null && before.critical && !critical;
+              boolean restarted = before != null && before.stopped && !critical;
               endIn(
                   restarted ? 0 : until.toEpochMilli() - epochMillis.getAsLong(),
                   id,
                   until,
-                  critical);
+                  critical && (before != null || hasFailed(draining)));
             });
   }
 
-  private void endIn(long millis, String id, Instant until, boolean critical) {
+  /**
+   * Returns whether a check has run and failed. A new check is critical too, but has no output yet,
+   * and its first success does not mean that the service has restarted.
+   */
+  private static boolean hasFailed(LocalService service) {
+    return service.instance().checks().stream()
+        .anyMatch(check -> check.status() == HealthStatus.CRITICAL && !check.output().isEmpty());
+  }
+
+  private void endIn(long millis, String id, Instant until, boolean stopped) {
     long nanos = TimeUnit.MILLISECONDS.toNanos(Math.max(0, millis));
-    byService.put(id, new Drain(until, critical, timer.schedule(nanos, () -> end(id, until))));
+    byService.put(id, new Drain(until, stopped, timer.schedule(nanos, () -> end(id, until))));
   }
 
   /**
@@ -87,7 +96,7 @@ final class RestartDrains {
     if (drain != null) {
       LOG.warn("could not end the drain of service {}; retrying: {}", id, cause.getMessage());
       drain.end.cancel();
-      endIn(RETRY_MILLIS, id, drain.until, drain.critical);
+      endIn(RETRY_MILLIS, id, drain.until, drain.stopped);
     }
   }
 }

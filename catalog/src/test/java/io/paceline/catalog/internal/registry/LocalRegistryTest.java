@@ -236,6 +236,29 @@ class LocalRegistryTest {
   }
 
   @Test
+  void a_drain_that_begins_after_the_crash_ends_when_the_service_recovers() {
+    registerPassing(http());
+    crash();
+    drainUntilRestart();
+
+    recover();
+
+    assertThat(shown("web").drainingUntil()).isEmpty();
+  }
+
+  @Test
+  void the_first_success_of_a_new_check_does_not_end_a_drain() {
+    register("web", ttl("alive"));
+    drainUntilRestart();
+
+    report("web", "alive", CheckResult.PASSING);
+    timer.pass(Duration.ofSeconds(1));
+
+    assertThat(health("web")).isEqualTo(HealthStatus.PASSING);
+    assertThat(shown("web").drainingUntil()).isPresent();
+  }
+
+  @Test
   void a_drain_for_a_restart_ends_after_its_time_and_is_not_stored() {
     register("web");
     drainUntilRestart();
