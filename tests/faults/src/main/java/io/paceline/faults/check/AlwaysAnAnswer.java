@@ -16,7 +16,8 @@ import java.util.Map;
  * Checks guarantee 6: a member's answer is current and complete once the member, the service's
  * owners and the path between them have had no outage for 30 s, regardless of unrelated failures.
  *
- * <p>The path includes Consul if the member reads from Consul.
+ * <p>The path includes Consul if the member reads from Consul. For any other member, an owner's
+ * announced restart is not an outage until its grace period has expired (rule S4).
  */
 final class AlwaysAnAnswer implements Guarantee {
   private record Key(Observer observer, String service) {}
@@ -60,7 +61,8 @@ final class AlwaysAnAnswer implements Guarantee {
       }
       long settledMillis = truth.startOf(Phase.Kind.SETTLED);
       for (Instance instance : truth.instances(key.service())) {
-        ofOwners.computeIfAbsent(instance.owner(), owner -> truth.disruptions(owner));
+        ofOwners.computeIfAbsent(
+            instance.owner(), owner -> outagesOf(truth, owner, key.observer()));
         for (Span healthy : truth.spans(instance, Changed.State.HEALTHY)) {
           long fromMillis =
               healthy.fromMillis() <= settledMillis
@@ -71,6 +73,13 @@ final class AlwaysAnAnswer implements Guarantee {
           established.add(new Span(fromMillis, healthy.untilMillis(), instance, reason));
         }
       }
+    }
+
+    private static List<Outage> outagesOf(GroundTruth truth, String owner, Observer observer) {
+      List<Outage> outages = truth.disruptions(owner);
+      return truth.readsConsul(observer.host())
+          ? outages
+          : outages.stream().flatMap(outage -> truth.afterGrace(outage).stream()).toList();
     }
 
     void judge(Answered answer, AnswerTally tally) {

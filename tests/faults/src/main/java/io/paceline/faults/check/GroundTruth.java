@@ -27,6 +27,9 @@ import java.util.stream.Stream;
 
 /** An indexed history that tells the checkers what was actually running at any time. Immutable. */
 public final class GroundTruth {
+  private static final Set<Outage.Kind> PARTS_OF_RESTART =
+      Set.of(Outage.Kind.RESTARTING, Outage.Kind.DOWN, Outage.Kind.STARTING);
+
   /**
    * A sentinel time that is later than any real timestamp, yet small enough that adding a bound
    * cannot overflow.
@@ -149,6 +152,34 @@ public final class GroundTruth {
         .filter(one -> one.atMillis() <= outage.atMillis())
         .filter(one -> outage.untilMillis() <= one.untilMillis())
         .findFirst();
+  }
+
+  /** Returns the part of an outage that is not covered by an announced restart's grace period. */
+  Optional<Outage> afterGrace(Outage outage) {
+    long fromMillis =
+        restartAround(outage)
+            .filter(restart -> PARTS_OF_RESTART.contains(outage.kind()))
+            .filter(restart -> isUndisturbed(restart))
+            .map(restart -> restart.atMillis() + Bounds.RESTART_GRACE_MILLIS)
+            .orElse(outage.atMillis());
+    if (fromMillis <= outage.atMillis()) {
+      return Optional.of(outage);
+    }
+    return fromMillis > outage.untilMillis()
+        ? Optional.empty()
+        : Optional.of(new Outage(fromMillis, outage.untilMillis(), outage.host(), outage.kind()));
+  }
+
+  /**
+   * Returns whether all peers stayed healthy during a restart, and therefore received and retained
+   * its announcement.
+   */
+  private boolean isUndisturbed(Outage restart) {
+    return disruptions(peers(restart.host()).toArray(String[]::new)).stream()
+        .noneMatch(
+            other ->
+                other.atMillis() < restart.untilMillis()
+                    && other.untilMillis() + Bounds.REJOIN_MILLIS > restart.atMillis());
   }
 
   /**

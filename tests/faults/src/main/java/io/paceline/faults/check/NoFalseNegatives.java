@@ -12,7 +12,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
@@ -30,9 +29,6 @@ import java.util.stream.Stream;
  * little if that peer has just started too, or has just been cut off.
  */
 final class NoFalseNegatives implements Guarantee {
-  private static final Set<Outage.Kind> PARTS_OF_RESTART =
-      Set.of(Outage.Kind.RESTARTING, Outage.Kind.DOWN, Outage.Kind.STARTING);
-
   private static final Set<Outage.Kind> SILENT =
       Set.of(Outage.Kind.PARTITIONED, Outage.Kind.PAUSED, Outage.Kind.LOSSY);
 
@@ -213,7 +209,7 @@ final class NoFalseNegatives implements Guarantee {
   private static List<Outage> outagesOfOwner(GroundTruth truth, Instance instance) {
     return truth.disruptions(instance.owner()).stream()
         .filter(outage -> outage.kind() != Outage.Kind.OVERFULL)
-        .flatMap(outage -> afterGrace(truth, outage).stream())
+        .flatMap(outage -> truth.afterGrace(outage).stream())
         .toList();
   }
 
@@ -234,35 +230,6 @@ final class NoFalseNegatives implements Guarantee {
       spans.add(span(instance, fromMillis, untilMillis));
     }
     return spans;
-  }
-
-  /** Returns the part of an outage that is not covered by an announced restart's grace period. */
-  private static Optional<Outage> afterGrace(GroundTruth truth, Outage outage) {
-    long fromMillis =
-        truth
-            .restartAround(outage)
-            .filter(restart -> PARTS_OF_RESTART.contains(outage.kind()))
-            .filter(restart -> isUndisturbed(truth, restart))
-            .map(restart -> restart.atMillis() + Bounds.RESTART_GRACE_MILLIS)
-            .orElse(outage.atMillis());
-    if (fromMillis <= outage.atMillis()) {
-      return Optional.of(outage);
-    }
-    return fromMillis > outage.untilMillis()
-        ? Optional.empty()
-        : Optional.of(new Outage(fromMillis, outage.untilMillis(), outage.host(), outage.kind()));
-  }
-
-  /**
-   * Returns whether all peers stayed healthy during a restart, and therefore received and retained
-   * its announcement.
-   */
-  private static boolean isUndisturbed(GroundTruth truth, Outage restart) {
-    return truth.disruptions(truth.peers(restart.host()).toArray(String[]::new)).stream()
-        .noneMatch(
-            other ->
-                other.atMillis() < restart.untilMillis()
-                    && other.untilMillis() + Bounds.REJOIN_MILLIS > restart.atMillis());
   }
 
   private static Span span(Instance instance, long fromMillis, long untilMillis) {

@@ -51,6 +51,18 @@ class AlwaysAnAnswerTest {
   }
 
   @Test
+  void an_announced_restart_is_not_an_outage_until_its_grace_has_expired() {
+    history
+        .outage(10, 30, "owner", Outage.Kind.RESTARTING)
+        .outage(11, 28, "owner", Outage.Kind.DOWN)
+        .outage(50, 80, "owner", Outage.Kind.RESTARTING)
+        .outage(51, 78, "owner", Outage.Kind.DOWN);
+
+    assertThat(history.answers(PEER, UNKNOWN, 25, 74, 75, 79).violations(guarantee))
+        .containsExactly(25, 74);
+  }
+
+  @Test
   void a_new_address_is_not_an_outage() {
     history.add(new Addressed(10_000, "owner", "10.0.0.2")).answers(PEER, UNKNOWN, 9, 84, 85);
     assertThat(history.violations(guarantee)).containsExactly(9, 84, 85);
