@@ -2,6 +2,7 @@
 
 import argparse
 import http.client
+import ipaddress
 import json
 import logging
 import random
@@ -36,8 +37,11 @@ def hold_lease(agent, instance):
         try:
             with closing(http.client.HTTPConnection(*agent, timeout=10)) as connection:
                 connection.connect()
-                # Advertise the address from which this host reaches the agent.
+                # An instance has its agent's address by default. That is wrong if the agent runs on
+                # another host or in another container.
                 address = connection.sock.getsockname()[0]
+                if ipaddress.ip_address(address).is_loopback:
+                    address = ""
                 send(connection, "PUT", "/v1/paceline/lease", {"Service": {**instance, "Address": address}})
                 log.info("registered %s", instance["ID"])
                 while True:
