@@ -3,10 +3,11 @@
 //	memberlist -name NAME -bind IP [-label TEXT] [-key BASE64] [-delegate=false] [-join HOST:PORT]
 //
 // It prints whether it could join, and then "members:" with the sorted names on a line whenever they change. It exits at the end of
-// standard input.
+// standard input. It answers each message from a Paceline member with the payload in upper case (docs/reference/wire.md).
 package main
 
 import (
+	"bytes"
 	"encoding/base64"
 	"flag"
 	"fmt"
@@ -41,6 +42,9 @@ func main() {
 		config.SecretKey = secret
 	}
 
+	inbox := make(inbox, 16)
+	config.Delegate = inbox
+
 	list, err := memberlist.Create(config)
 	if err != nil {
 		log.Fatal(err)
@@ -49,6 +53,7 @@ func main() {
 		io.Copy(io.Discard, os.Stdin) // returns when the parent process exits
 		os.Exit(0)
 	}()
+	go inbox.answer(list)
 	if *join != "" {
 		if _, err := list.Join([]string{*join}); err != nil {
 			fmt.Println("not joined:", strings.Join(strings.Fields(err.Error()), " "))
@@ -62,6 +67,44 @@ func main() {
 			last = now
 		}
 	}
+}
+
+// messageType is the first byte of an application's message. The other user messages belong to Serf.
+const messageType = 0xc1
+
+// inbox is a memberlist.Delegate that only receives messages.
+type inbox chan []byte
+
+func (in inbox) NotifyMsg(body []byte) {
+	if len(body) > 0 && body[0] == messageType {
+		in <- bytes.Clone(body[1:])
+	}
+}
+
+func (inbox) NodeMeta(int) []byte             { return nil }
+func (inbox) GetBroadcasts(int, int) [][]byte { return nil }
+func (inbox) LocalState(bool) []byte          { return nil }
+func (inbox) MergeRemoteState([]byte, bool)   {}
+
+func (in inbox) answer(list *memberlist.Memberlist) {
+	for body := range in {
+		from, rest := cutName(body)
+		to, payload := cutName(rest)
+		answer := bytes.Join([][]byte{{messageType}, to, from, bytes.ToUpper(payload)}, nil)
+		for _, member := range list.Members() {
+			if member.Name == string(from[1:]) {
+				if err := list.SendReliable(member, answer); err != nil {
+					log.Print(err)
+				}
+			}
+		}
+	}
+}
+
+// cutName splits off a name, including its length byte.
+func cutName(body []byte) (name, rest []byte) {
+	end := 1 + int(body[0])
+	return body[:end], body[end:]
 }
 
 func names(list *memberlist.Memberlist) string {

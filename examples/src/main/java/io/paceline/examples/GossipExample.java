@@ -1,27 +1,26 @@
 package io.paceline.examples;
 
-import io.paceline.catalog.ServiceEntry;
-import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.balancer.ServiceChooser;
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.GossipNode;
-import java.time.Duration;
 import java.util.List;
 
-/** Two members form a cluster, and one finds the other's service. Needs only gossip-core. */
+/** Two members exchange an event and a message. Needs only gossip-core. */
 public final class GossipExample {
   private GossipExample() {}
 
   public static void main(String[] args) throws Exception {
-    // region alone
-    try (GossipNode a = GossipNode.builder("a").bind("127.0.0.1:0").start();
-        GossipNode b = GossipNode.builder("b").bind("127.0.0.1:0").start()) {
+    // region members
+    try (GossipNode a = GossipNode.builder("a").bind("127.0.0.1:0").tag("role", "db").start();
+        GossipNode b = GossipNode.builder("b").bind("127.0.0.1:0").tag("role", "web").start()) {
       b.join(List.of("127.0.0.1:" + a.address().getPort())).get();
-      b.members().forEach(member -> System.out.println(member.name() + " is " + member.status()));
+      b.members().forEach(member -> System.out.println(member.name() + " " + member.tags()));
 
-      a.registry().register(ServiceInstance.builder("orders").port(8080).build()).get();
-      ServiceChooser chooser = ServiceChooser.builder(b.catalog(), "orders").build();
-      ServiceEntry orders = chooser.await(Duration.ofSeconds(30));
-      System.out.println("b found orders at " + orders.uri("http"));
+      a.onMembership(event -> System.out.println(event.kind() + " " + event.member().name()));
+      a.onEvent(event -> System.out.println(event.name() + " " + event.payload().utf8()));
+      a.onMessage((sender, payload) -> System.out.println(sender + " says " + payload.utf8()));
+
+      b.fireEvent("evict", Bytes.utf8("user-42")).get(); // to all members
+      b.send("a", Bytes.utf8("hello")).get(); // to one member
     }
     // endregion
   }

@@ -39,7 +39,7 @@ class StandaloneModulesIT {
   @Test
   void gossip_core_runs_alone() throws IOException {
     assertThat(runAlone("gossip-core", Map.of()))
-        .contains("a is ALIVE", "b is ALIVE", "b found orders at http://127.0.0.1:8080/");
+        .contains("a {role=db}", "b {role=web}", "JOINED b", "evict user-42", "b says hello");
   }
 
   @Test

@@ -5,18 +5,21 @@ import static io.paceline.gossip.LoopbackNodes.awaitInstances;
 import static io.paceline.gossip.LoopbackNodes.awaitStatus;
 import static io.paceline.gossip.LoopbackNodes.config;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.CatalogEvent;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Subscription;
+import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.cluster.MembershipEvent;
 import io.paceline.gossip.cluster.UserEvent;
 import io.paceline.gossip.internal.embedded.DefaultGossipNode;
 import io.paceline.gossip.internal.serf.SerfMemberEvent;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -81,6 +84,40 @@ final class GossipNodeListenersTest {
       names.add(event.member().name());
     }
     assertThat(names).containsExactlyInAnyOrder("a", "b");
+  }
+
+  @Test
+  void a_crashed_member_leaves_the_list_before_it_is_declared_dead_and_can_join_again()
+      throws Exception {
+    // With this probe interval, the suspicion timer outlasts the test.
+    DefaultGossipNode a =
+        nodes.start(config("a").probe(Duration.ofMinutes(10), Duration.ofMillis(500)));
+    DefaultGossipNode b = nodes.start(config("b"), a);
+    LoopbackNodes.awaitWatches(a, 1);
+    BlockingQueue<String> events = new LinkedBlockingQueue<>();
+    a.onMembership(
+        event ->
+            events.add(event.kind() + " " + event.member().name() + " of " + a.members().size()));
+    assertThat(List.of(events.take(), events.take()))
+        .containsExactly("JOINED a of 2", "JOINED b of 2");
+
+    b.abort();
+
+    assertThat(events.take()).isEqualTo("FAILED b of 1");
+    assertThat(a.member("b")).isEmpty();
+    assertThat(a.formerMembers())
+        .extracting(Member::name, Member::status)
+        .containsExactly(tuple("b", MemberStatus.FAILED));
+    assertThat(a.serfMember("b").orElseThrow().status()).isEqualTo(MemberStatus.ALIVE);
+
+    DefaultGossipNode restarted = nodes.start(config("b").bind(b.address()), a);
+
+    assertThat(events.take()).isEqualTo("JOINED b of 2");
+    assertThat(a.formerMembers()).isEmpty();
+
+    restarted.leave().join();
+
+    assertThat(events.take()).isEqualTo("LEFT b of 1");
   }
 
   /**

@@ -1,7 +1,10 @@
 package io.paceline.gossip.internal.engine;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.paceline.catalog.Bytes;
 import io.paceline.common.internal.validation.Arguments;
+import io.paceline.common.internal.validation.Names;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.internal.message.PeerAddress;
 import io.paceline.gossip.internal.replication.CatalogProtocol;
@@ -11,10 +14,11 @@ import io.paceline.gossip.internal.swim.CloseReason;
 import io.paceline.gossip.internal.swim.StreamFailure;
 import io.paceline.gossip.internal.swim.StreamId;
 import io.paceline.gossip.internal.swim.SwimProtocol;
+import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
-import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
@@ -26,23 +30,23 @@ import java.util.Queue;
  * engine's thread.
  *
  * <pre>
- * message   c1 | length of the sender's name (1 byte) | the name in UTF-8 | payload
+ * message   c1 | sender | recipient | payload      a name is one length byte, followed by UTF-8
  * answer    c1 | 1 if a listener will get the message, otherwise 0
  * </pre>
  *
  * <p>The first byte is necessary because Serf's messages are user messages too. Without it, a Serf
- * agent would take a payload that starts with 0 for a leave intent.
+ * agent would take a payload that starts with 0 for a leave intent. The recipient is named because
+ * its address may have passed to another member.
  */
 public final class DirectMessages {
   /** The first byte of every message. No Serf or catalog message starts with it. */
   private static final byte FIRST_BYTE = (byte) 0xC1;
 
-  private static final int HEADER_BYTES = 2;
   private static final Bytes ACCEPTED = Bytes.wrap(new byte[] {FIRST_BYTE, 1});
   private static final Bytes REFUSED = Bytes.wrap(new byte[] {FIRST_BYTE, 0});
 
   static final int PAYLOAD_BYTES_MAX = 1 << 20;
-  static final int QUEUED_BYTES_MAX = 8 << 20;
+  private static final int QUEUED_BYTES_MAX = 8 << 20;
 
   /** The approximate heap size of a queued message and its future, apart from the payload. */
   private static final int ENTRY_BYTES = 256;
@@ -96,7 +100,7 @@ public final class DirectMessages {
     Member to = member.orElseThrow();
     swim.requestUser(
         PeerAddress.of(to.address()),
-        encode(queue.element().payload()),
+        encode(queue.element()),
         (answer, now) -> onOutcome(name, queue, errorOf(answer)),
         (failure, now) -> onOutcome(name, queue, errorOf(failure, to)));
   }
@@ -104,7 +108,7 @@ public final class DirectMessages {
   private static Optional<String> errorOf(Bytes answer) {
     return answer.equals(ACCEPTED)
         ? Optional.empty()
-        : Optional.of("it has no message listener, or the listener is too far behind");
+        : Optional.of("it has no message listener with room for it, or its address has changed");
   }
 
   /** memberlist never answers a user message. It closes the stream once it has read the message. */
@@ -132,38 +136,48 @@ public final class DirectMessages {
     return ENTRY_BYTES + message.payload().size();
   }
 
-  private Bytes encode(Bytes payload) {
-    Bytes name = Bytes.utf8(swim.local().name());
-    return Bytes.wrap(
-        ByteBuffer.allocate(HEADER_BYTES + name.size() + payload.size())
-            .put(FIRST_BYTE)
-            .put((byte) name.size())
-            .put(name.asByteBuffer())
-            .put(payload.asByteBuffer())
-            .array());
+  private Bytes encode(Command.Send message) {
+    ByteArrayOutputStream body = new ByteArrayOutputStream();
+    body.write(FIRST_BYTE);
+    for (String name : List.of(swim.local().name(), message.member())) {
+      byte[] bytes = name.getBytes(UTF_8);
+      body.write(bytes.length);
+      body.writeBytes(bytes);
+    }
+    body.writeBytes(message.payload().toByteArray());
+    return Bytes.wrap(body.toByteArray());
   }
 
   // ---- receiving ----
 
-  /** Returns whether the body of a user message is a well-formed message for the application. */
+  /** Returns whether the body of a user message is meant for this class. */
   static boolean isMessage(Bytes body) {
-    return body.size() >= HEADER_BYTES
-        && (byte) body.at(0) == FIRST_BYTE
-        && body.size() >= payloadOffset(body)
-        && body.size() - payloadOffset(body) <= PAYLOAD_BYTES_MAX;
+    return !body.isEmpty() && (byte) body.at(0) == FIRST_BYTE;
   }
 
-  private static int payloadOffset(Bytes body) {
-    return HEADER_BYTES + body.at(1);
-  }
-
-  /** Passes a body that {@linkplain #isMessage is a message} to the node's owner. */
+  /** Passes a message to the node's owner, unless it is malformed or for another member. */
   void onMessage(Bytes body, Optional<StreamId> stream) {
-    byte[] bytes = body.toByteArray();
-    int offset = payloadOffset(body);
-    String from = Bytes.wrap(Arrays.copyOfRange(bytes, HEADER_BYTES, offset)).utf8();
-    Bytes payload = Bytes.wrap(Arrays.copyOfRange(bytes, offset, bytes.length));
-    out.event(new EngineEvent.MessageReceived(from, payload, stream));
+    ByteBuffer in = body.asByteBuffer().position(1);
+    Optional<String> from = readName(in);
+    Optional<String> to = readName(in).filter(swim.local().name()::equals);
+    if (from.isPresent() && to.isPresent() && in.remaining() <= PAYLOAD_BYTES_MAX) {
+      out.event(new EngineEvent.MessageReceived(from.get(), read(in, in.remaining()), stream));
+    } else {
+      stream.ifPresent(open -> swim.replyToUser(open, REFUSED));
+    }
+  }
+
+  private static Optional<String> readName(ByteBuffer in) {
+    int length = in.hasRemaining() ? Byte.toUnsignedInt(in.get()) : 0;
+    return length <= in.remaining()
+        ? Optional.of(read(in, length).utf8()).filter(Names::isValid)
+        : Optional.empty();
+  }
+
+  private static Bytes read(ByteBuffer in, int length) {
+    byte[] bytes = new byte[length];
+    in.get(bytes);
+    return Bytes.wrap(bytes);
   }
 
   void answer(Command.AnswerMessage answer) {

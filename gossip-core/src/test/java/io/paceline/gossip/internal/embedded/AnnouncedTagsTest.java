@@ -38,6 +38,22 @@ class AnnouncedTagsTest {
   }
 
   @Test
+  void replacing_the_users_tags_keeps_reserved_tags_from_the_configuration() {
+    AnnouncedTags configured =
+        new AnnouncedTags(
+            Map.of("own", "1", "pl_c", "dc1"),
+            own -> own,
+            all -> {
+              announced = all;
+              return Futures.DONE;
+            });
+
+    configured.setOwn(Map.of("other", "2")).join();
+
+    assertThat(announced).isEqualTo(Map.of("other", "2", "pl_c", "dc1"));
+  }
+
+  @Test
   void an_agent_with_the_largest_accepted_tags_can_still_announce_a_restart() {
     GossipConfig agent = config.toBuilder().agent(true).build();
     AnnouncedTags full =

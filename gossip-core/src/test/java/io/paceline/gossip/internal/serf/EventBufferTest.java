@@ -48,6 +48,15 @@ class EventBufferTest {
   }
 
   @Test
+  void the_buffer_holds_no_more_events_than_peers_accept_in_a_push_pull() {
+    for (int i = 0; i < 2 * EventBuffer.EVENTS_MAX; i++) {
+      assertThat(offer(1 + i / 100, i, 0)).isEqualTo(Verdict.NEW);
+    }
+    assertThat(buffer.events().stream().mapToInt(slot -> slot.events().size()).sum())
+        .isEqualTo(EventBuffer.EVENTS_MAX);
+  }
+
+  @Test
   void a_reused_slot_releases_its_bytes() {
     offer(3, 1, 9000);
     offer(3 + 512, 2, 10);

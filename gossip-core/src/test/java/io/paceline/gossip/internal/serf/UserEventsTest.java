@@ -9,8 +9,10 @@ import io.paceline.gossip.internal.message.SerfMessage.SerfState;
 import io.paceline.gossip.internal.message.SerfMessage.SerfState.Event;
 import io.paceline.gossip.internal.message.SerfMessage.SerfState.EventsAt;
 import io.paceline.gossip.internal.message.SerfMessage.UserEventMessage;
+import io.paceline.gossip.internal.message.SwimState;
 import io.paceline.gossip.internal.swim.SwimView.PushPullOutcome;
 import io.paceline.gossip.internal.wire.SerfCodec;
+import io.paceline.testing.Promise;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -87,6 +89,44 @@ class UserEventsTest {
     a.receive(new UserEventMessage(4, "too large", Bytes.wrap(new byte[9300]), false));
     assertThat(a.events.userEventNames()).containsExactly("large");
     assertThat(a.serf.hasBroadcasts()).isFalse();
+  }
+
+  // ---- pacing ----
+
+  private void fire(int count) {
+    for (int i = 0; i < count; i++) {
+      a.serf.fireEvent(a.nowNanos, i, "deploy", PAYLOAD);
+    }
+  }
+
+  @Test
+  @Promise("M20")
+  void events_wait_for_room_in_the_broadcast_queue_and_too_many_are_rejected() {
+    fire(EventSender.WINDOW + EventSender.WAITING_MAX);
+    assertThatThrownBy(() -> fire(1)).isInstanceOf(IllegalStateException.class);
+    a.pass(Duration.ofSeconds(1));
+    assertThat(a.events.eventsSent).hasSize(EventSender.WINDOW);
+    assertThat(a.sentTo(TestSerf.B)).containsExactlyInAnyOrderElementsOf(a.spread());
+
+    a.pass(Duration.ofSeconds(1));
+    assertThat(a.events.eventsSent).hasSize(2 * EventSender.WINDOW).isSorted();
+  }
+
+  @Test
+  void a_burst_from_a_peer_leaves_room_for_one_local_event() {
+    for (int i = 1; i <= 2 * EventSender.WINDOW; i++) {
+      a.receive(event(i, "burst"));
+    }
+    fire(2);
+    assertThat(a.events.eventsSent).containsExactly(0L);
+  }
+
+  @Test
+  void events_do_not_wait_once_the_last_peer_has_failed() {
+    fire(1_000);
+    a.swim.down(a.nowNanos, "b", SwimState.DEAD);
+    a.pass(Duration.ofSeconds(1));
+    assertThat(a.events.userEvents).hasSize(1_000);
   }
 
   // ---- push/pull ----

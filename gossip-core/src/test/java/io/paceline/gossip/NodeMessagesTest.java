@@ -1,0 +1,162 @@
+package io.paceline.gossip;
+
+import static io.paceline.gossip.LoopbackNodes.PATIENCE;
+import static io.paceline.gossip.LoopbackNodes.awaitStatus;
+import static io.paceline.gossip.LoopbackNodes.config;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.paceline.catalog.Bytes;
+import io.paceline.gossip.cluster.MemberStatus;
+import io.paceline.gossip.cluster.UserEvent;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Tests what the futures of messages and user events promise, with real nodes on loopback. */
+@Timeout(120)
+final class NodeMessagesTest {
+  private static final Bytes HELLO = Bytes.utf8("hello");
+
+  private final LoopbackNodes nodes = new LoopbackNodes();
+
+  @AfterEach
+  void abort() {
+    nodes.abort();
+  }
+
+  private GossipNode peerOf(GossipNode node) throws IOException {
+    GossipNode peer = nodes.start(config("b"), node);
+    awaitStatus(node, peer, MemberStatus.ALIVE);
+    return peer;
+  }
+
+  private static BlockingQueue<String> messagesAt(GossipNode node) {
+    BlockingQueue<String> received = new LinkedBlockingQueue<>();
+    node.onMessage((sender, payload) -> received.add(sender + ": " + payload.utf8()));
+    return received;
+  }
+
+  private static void assertFails(CompletableFuture<Void> sent, String cause) {
+    assertThatThrownBy(sent::join)
+        .cause()
+        .isInstanceOf(IOException.class)
+        .hasMessageContaining(cause);
+  }
+
+  /** The burst is larger than the number of streams that a member accepts at once. */
+  @Test
+  void a_burst_of_messages_reaches_only_its_recipient_and_in_order() throws Exception {
+    GossipNode a = nodes.start(config("a"));
+    BlockingQueue<String> atA = messagesAt(a);
+    BlockingQueue<String> atB = messagesAt(peerOf(a));
+
+    IntStream.range(0, 300)
+        .mapToObj(i -> a.send("b", Bytes.utf8("" + i)))
+        .toList()
+        .forEach(CompletableFuture::join);
+    a.send("a", HELLO).join();
+
+    for (int i = 0; i < 300; i++) {
+      assertThat(atB.take()).isEqualTo("a: " + i);
+    }
+    assertThat(atA.take()).isEqualTo("a: hello");
+  }
+
+  @Test
+  void a_message_that_no_listener_will_get_fails() throws Exception {
+    GossipNode a = nodes.start(config("a"));
+    GossipNode b = peerOf(a);
+
+    assertFails(a.send("absent", HELLO), "absent: the cluster has no such member");
+    assertFails(a.send("b", HELLO), "no message listener");
+    messagesAt(b);
+    a.send("b", HELLO).join();
+    b.abort();
+    assertFails(a.send("b", HELLO), "could not send a message to b");
+  }
+
+  @Test
+  void a_blocked_listener_makes_messages_fail_and_loses_none_that_succeeded() throws Exception {
+    GossipNode a = nodes.start(config("a"));
+    CompletableFuture<Void> gate = new CompletableFuture<>();
+    AtomicInteger received = new AtomicInteger();
+    peerOf(a)
+        .onMessage(
+            (sender, payload) -> {
+              gate.join();
+              received.incrementAndGet();
+            });
+    Bytes large = Bytes.wrap(new byte[1 << 20]);
+
+    long succeeded =
+        IntStream.range(0, 12)
+            .filter(i -> a.send("b", large).handle((sent, failure) -> failure == null).join())
+            .count();
+    gate.complete(null);
+
+    assertThat(succeeded).isBetween(7L, 8L);
+    await().atMost(PATIENCE).until(() -> received.get() == succeeded);
+  }
+
+  @Test
+  void a_message_is_not_delivered_to_a_member_that_took_over_the_address() throws Exception {
+    // Nothing tells a that b has stopped, because a rarely probes and agents have no crash watch.
+    GossipNode a = nodes.start(config("a").probe(Duration.ofMinutes(10), Duration.ofSeconds(1)));
+    GossipNode b = nodes.start(config("b").agent(true), a);
+    awaitStatus(a, b, MemberStatus.ALIVE);
+    InetSocketAddress address = b.address();
+    b.abort();
+    BlockingQueue<String> atC = messagesAt(nodes.start(config("c").bind(address)));
+
+    assertFails(a.send("b", HELLO), "its address has changed");
+    assertThat(atC).isEmpty();
+  }
+
+  @Test
+  void an_event_arrives_even_if_its_sender_stops_as_soon_as_the_future_succeeds() throws Exception {
+    GossipNode a = nodes.start(config("a"));
+    BlockingQueue<UserEvent> atB = new LinkedBlockingQueue<>();
+    peerOf(a).onEvent(atB::add);
+
+    for (int i = 0; i < 20; i++) {
+      a.fireEvent("event-" + i, HELLO).join();
+    }
+    a.abort();
+
+    await().atMost(PATIENCE).until(() -> atB.size() == 20);
+  }
+
+  @Test
+  void events_fail_if_the_queue_is_full_or_the_node_closes_first() throws Exception {
+    GossipNode a = nodes.start(config("a"));
+    peerOf(a);
+    Bytes large = Bytes.wrap(new byte[400]);
+
+    List<CompletableFuture<Void>> fired =
+        IntStream.range(0, 6_000).mapToObj(i -> a.fireEvent("evict", large)).toList();
+
+    a.metrics().join(); // a round trip to the engine, which has then handled all the calls
+    a.abort();
+
+    fired.get(0).join();
+    assertThat(
+            fired.stream()
+                .map(event -> event.handle((sent, failure) -> String.valueOf(failure)).join())
+                .distinct())
+        .containsExactlyInAnyOrder(
+            "null",
+            "java.lang.IllegalStateException: the node is closed",
+            "java.lang.IllegalStateException: 4096 events are already waiting to be sent");
+  }
+}
