@@ -5,6 +5,7 @@ import io.paceline.gossip.internal.swim.BroadcastQueue.Broadcast;
 import io.paceline.gossip.internal.swim.SwimView;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.function.LongConsumer;
@@ -83,8 +84,14 @@ final class EventSender {
   }
 
   private void sendWaiting(long nowNanos) {
+    List<Bytes> bodies = new ArrayList<>();
     while (!waiting.isEmpty() && hasRoom()) {
-      send(nowNanos, waiting.remove());
+      bodies.add(gossip(nowNanos, waiting.remove()));
+    }
+    if (!bodies.isEmpty()) {
+      directory
+          .random(random, DIRECT_PEERS_MAX, this::isCurrentPeer)
+          .forEach(peer -> swim.sendUserBatch(peer.swim().address(), bodies));
     }
     if (!waiting.isEmpty()) {
       swim.timers().at(nowNanos + pollNanos, this::sendWaiting);
@@ -96,14 +103,13 @@ final class EventSender {
     return broadcasts.eventsQueued() < WINDOW || last == null || last.isFinished() || !hasPeers();
   }
 
-  private void send(long nowNanos, Waiting event) {
+  private Bytes gossip(long nowNanos, Waiting event) {
     Bytes body = events.originate(nowNanos, event.name(), event.payload());
     if (hasPeers()) {
       last = broadcasts.event(body);
-      List<MemberEntry> peers = directory.random(random, DIRECT_PEERS_MAX, this::isCurrentPeer);
-      peers.forEach(peer -> swim.sendUser(peer.swim().address(), body));
     }
     onSent.accept(event.token());
+    return body;
   }
 
   private boolean hasPeers() {

@@ -316,6 +316,19 @@ public final class SwimProtocol implements SwimView {
     core.out.packet(to, List.of(new UserMessage(body)), false);
   }
 
+  @Override
+  public void sendUserBatch(PeerAddress to, List<Bytes> bodies) {
+    int next = 0;
+    while (next < bodies.size()) {
+      PacketBuilder packet = new PacketBuilder(null, to, core.sizer);
+      packet.begin(new UserMessage(bodies.get(next++)));
+      while (next < bodies.size() && packet.offer(new UserMessage(bodies.get(next)))) {
+        next++;
+      }
+      core.out.packet(to, packet.parts(), false);
+    }
+  }
+
   /** Sends one message from the upper layer over a stream, without expecting a response. */
   public void sendUserReliable(PeerAddress to, Bytes body) {
     streams.send(to, new UserMessage(body));

@@ -2,6 +2,7 @@ package io.paceline.gossip.internal.swim;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.gossip.internal.message.PeerAddress;
+import java.util.List;
 import java.util.Optional;
 
 /** The part of {@link SwimProtocol} that the Serf layer uses. */
@@ -33,6 +34,9 @@ public interface SwimView {
    * message is sent over TCP.
    */
   void sendUser(PeerAddress to, Bytes body);
+
+  /** Like {@link #sendUser}, but packs several messages into each datagram. */
+  void sendUserBatch(PeerAddress to, List<Bytes> bodies);
 
   /** Returns the engine's timer queue, which is shared with the upper layer. */
   DeadlineQueue timers();

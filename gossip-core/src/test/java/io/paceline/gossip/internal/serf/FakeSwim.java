@@ -154,6 +154,11 @@ final class FakeSwim implements SwimView {
   }
 
   @Override
+  public void sendUserBatch(PeerAddress to, List<Bytes> bodies) {
+    bodies.forEach(body -> sendUser(to, body));
+  }
+
+  @Override
   public DeadlineQueue timers() {
     return timers;
   }

@@ -64,10 +64,7 @@ class EventBurstTest {
     }
 
     int expected = EVENTS * simulation.nodes().size();
-    Duration t0 = simulation.now();
     simulation.runUntil(() -> received == expected, Duration.ofMinutes(3));
-    System.out.println(
-        "RATE " + simulation.nodes().size() + " " + senders + " " + simulation.now().minus(t0));
 
     assertThat(sent).isEqualTo(EVENTS);
     assertThat(received).as("deliveries with seed %s", simulation.seed()).isEqualTo(expected);
