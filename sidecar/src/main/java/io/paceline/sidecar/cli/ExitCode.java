@@ -12,7 +12,7 @@ enum ExitCode {
           + " belong to this host. The agent also exits with this code if it runs out of memory,"
           + " or if it started while the Consul servers were down and later finds that its"
           + " datacenter name is wrong."),
-  BAD_KEY(4, "A key, token or TLS file is missing, invalid, or readable by other users."),
+  BAD_KEY(4, "A key, token or TLS file is missing, invalid, or writable by other users."),
   AGENT_UNREACHABLE(5, "No agent can be reached at the HTTP address."),
   REFUSED(6, "The agent rejected the request. The message says why."),
   UNSAFE(7, "The agent refused to listen on a non-loopback address without a key, tokens or TLS."),

@@ -17,9 +17,11 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Base64;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Isolated("captures the standard error stream")
 class KeyFileTest {
   private static final String KEY_16 = Base64.getEncoder().encodeToString(new byte[16]);
   private static final String KEY_32 = "cg8StVXbQJ0gPvMd9o7yrg7LxHVHBHJLzGXQAoxvmfM=";
@@ -60,7 +62,7 @@ class KeyFileTest {
     assertThat(logOfReading(file))
         .contains("WARN", "chmod 600", "defaultMode")
         .doesNotContain(KEY_32);
-    assertThat(logOfReading(file)).isEmpty();
+    assertThat(logOfReading(file)).doesNotContain("may read");
   }
 
   private static String logOfReading(Path file) throws IOException {
@@ -87,7 +89,7 @@ class KeyFileTest {
         Files.createSymbolicLink(directory.resolve("keyring.json"), Path.of("..data/keyring.json"));
 
     Files.setPosixFilePermissions(content, PosixFilePermissions.fromString("rw-r--r--"));
-    assertThat(logOfReading(file)).isEmpty();
+    assertThat(logOfReading(file)).doesNotContain("may read");
     Files.setPosixFilePermissions(content, PosixFilePermissions.fromString("rw-rw-rw-"));
     assertRefused(file, "chmod 600");
     Files.setPosixFilePermissions(content, PosixFilePermissions.fromString("rw-r--r--"));
