@@ -7,12 +7,12 @@ final class StartupException extends RuntimeException {
   private final String action;
 
   StartupException(String problem, String action) {
-    super(problem);
+    super("Paceline " + problem);
     this.action = action;
   }
 
   StartupException(String problem, Exception cause, String action) {
-    super(problem + ": " + cause.getMessage(), cause);
+    super("Paceline " + problem + ": " + cause.getMessage(), cause);
     this.action = action;
   }
 

@@ -7,6 +7,6 @@ import org.springframework.boot.diagnostics.FailureAnalysis;
 final class StartupFailureAnalyzer extends AbstractFailureAnalyzer<StartupException> {
   @Override
   protected FailureAnalysis analyze(Throwable rootFailure, StartupException cause) {
-    return new FailureAnalysis("Paceline " + cause.getMessage(), cause.action(), cause);
+    return new FailureAnalysis(cause.getMessage(), cause.action(), cause);
   }
 }
