@@ -9,7 +9,6 @@ import io.paceline.catalog.CatalogEvent;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.Member;
-import io.paceline.gossip.cluster.MemberStatus;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -60,7 +59,6 @@ public final class PacelineMember {
   private static void printView(String name, GossipNode node) {
     System.out.println(
         node.members().stream()
-            .filter(member -> member.status() == MemberStatus.ALIVE)
             .map(Member::address)
             .map(address -> address.getHostString() + ":" + address.getPort())
             .collect(joining(" ", "view " + name + " ", "")));
