@@ -47,6 +47,13 @@ public final class ConsulResponse {
     this.bytesMax = bytesMax;
   }
 
+  static ConsulResponse of(RelayedResponse whole, int bytesMax) {
+    boolean gzipped = "gzip".equalsIgnoreCase(whole.headers().get("Content-Encoding"));
+    Headers headers = Headers.parse(whole.headers()::get);
+    return new ConsulResponse(
+        whole.status(), headers, whole.body().toByteArray(), gzipped, bytesMax);
+  }
+
   /**
    * Consul's response headers. Invalid headers are treated as absent.
    *

@@ -1,8 +1,6 @@
 package io.paceline.consul.internal.client;
 
-import io.netty.buffer.ByteBuf;
 import io.netty.channel.EventLoop;
-import io.netty.handler.codec.http.HttpResponse;
 import io.paceline.common.internal.concurrent.LoggedTask;
 import io.paceline.common.internal.net.SocketErrors;
 import io.paceline.common.internal.validation.DisplayText;
@@ -19,19 +17,6 @@ import org.jspecify.annotations.Nullable;
  * completes exactly once. It is confined to the transport's event loop.
  */
 final class Exchange {
-  /** Receives the response on the event loop. It must not block. */
-  interface Receiver {
-    /** Receives the status and the headers. Throwing an exception rejects the response. */
-    void onHead(HttpResponse head, Exchange exchange) throws IOException;
-
-    /** Receives a body chunk, which is valid only during the call. Throw to reject the response. */
-    void onContent(ByteBuf part, Exchange exchange) throws IOException;
-
-    void onEnd();
-
-    void onFailure(ConsulException failure);
-  }
-
   final ConsulAddress server;
   final WireRequest request;
   final Receiver receiver;

@@ -1,34 +1,26 @@
 package io.paceline.consul.internal.client;
 
-import static java.util.Objects.requireNonNull;
-
-import io.netty.buffer.ByteBuf;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.nio.NioEventLoopGroup;
-import io.netty.handler.codec.http.HttpResponse;
-import io.netty.handler.codec.http.HttpUtil;
 import io.netty.util.concurrent.FastThreadLocalThread;
 import io.paceline.common.internal.concurrent.LoggedTask;
 import io.paceline.common.internal.concurrent.OwnedThreads;
 import io.paceline.consul.ConsulException;
 import io.paceline.consul.ConsulException.Kind;
-import io.paceline.consul.internal.client.BoundedInput.BodyTooLargeException;
 import io.paceline.consul.internal.client.WireRequest.Pool;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -95,14 +87,21 @@ public final class HttpTransport implements AutoCloseable {
    *     It fails with {@link ConsulException} if there is no complete response
    */
   public CompletableFuture<ConsulResponse> fetch(ConsulAddress server, ConsulRequest request) {
-    Buffer buffer = new Buffer();
-    return start(new Exchange(loop, server, request.toWire(), buffer), buffer.response);
+    int bytesMax = config.bodyBytesMax();
+    CompletableFuture<RelayedResponse> received =
+        start(
+            server,
+            request.toWire(),
+            new Receiver(this, new AtomicLong(), OptionalInt.of(bytesMax)));
+    CompletableFuture<ConsulResponse> response =
+        received.thenApply(whole -> ConsulResponse.of(whole, bytesMax));
+    response.whenComplete((value, failure) -> received.cancel(false));
+    return response;
   }
 
   /** Like {@link #fetch}, but for a forwarded request, whose response may have any length. */
   CompletableFuture<RelayedResponse> relay(ConsulAddress server, WireRequest request) {
-    RelayReceiver receiver = new RelayReceiver(this, relayedBytes);
-    return start(new Exchange(loop, server, request, receiver), receiver.response);
+    return start(server, request, new Receiver(this, relayedBytes, OptionalInt.empty()));
   }
 
   Duration requestTimeout() {
@@ -122,7 +121,10 @@ public final class HttpTransport implements AutoCloseable {
     return e.getCause() instanceof Exchange.NotSentException;
   }
 
-  private <T> CompletableFuture<T> start(Exchange exchange, CompletableFuture<T> response) {
+  private CompletableFuture<RelayedResponse> start(
+      ConsulAddress server, WireRequest request, Receiver receiver) {
+    Exchange exchange = new Exchange(loop, server, request, receiver);
+    CompletableFuture<RelayedResponse> response = receiver.response;
     response.whenComplete(
         (received, failure) -> {
           if (response.isCancelled()) {
@@ -130,7 +132,7 @@ public final class HttpTransport implements AutoCloseable {
           }
         });
     if (!onLoop(() -> dispatch(exchange))) {
-      exchange.receiver.onFailure(new ConsulException(Kind.CANCELLED, "closed"));
+      receiver.onFailure(new ConsulException(Kind.CANCELLED, "closed"));
     }
     return response;
   }
@@ -184,47 +186,5 @@ public final class HttpTransport implements AutoCloseable {
     }
     group.shutdownGracefully(0, CLOSE_MAX.toSeconds(), TimeUnit.SECONDS);
     thread.join(CLOSE_MAX);
-  }
-
-  /** Buffers the raw response body. Decompression is deferred until it is parsed. */
-  private final class Buffer implements Exchange.Receiver {
-    final CompletableFuture<ConsulResponse> response = new CompletableFuture<>();
-    private final ByteArrayOutputStream body = new ByteArrayOutputStream();
-    private @Nullable HttpResponse head;
-
-    @Override
-    public void onHead(HttpResponse received, Exchange exchange) throws IOException {
-      head = received;
-      requireRoomFor(HttpUtil.getContentLength(received, 0L));
-    }
-
-    @Override
-    public void onContent(ByteBuf part, Exchange exchange) throws IOException {
-      requireRoomFor(part.readableBytes());
-      part.readBytes(body, part.readableBytes());
-    }
-
-    private void requireRoomFor(long bytes) throws IOException {
-      if (bytes > config.bodyBytesMax() - body.size()) {
-        throw new BodyTooLargeException(config.bodyBytesMax());
-      }
-    }
-
-    @Override
-    public void onEnd() {
-      HttpResponse received = requireNonNull(head);
-      response.complete(
-          new ConsulResponse(
-              received.status().code(),
-              ConsulResponse.Headers.parse(received.headers()::get),
-              body.toByteArray(),
-              "gzip".equalsIgnoreCase(received.headers().get("Content-Encoding")),
-              config.bodyBytesMax()));
-    }
-
-    @Override
-    public void onFailure(ConsulException failure) {
-      response.completeExceptionally(failure);
-    }
   }
 }

@@ -191,7 +191,7 @@ final class ServerConnection extends SimpleChannelInboundHandler<HttpObject> {
     if (message instanceof HttpResponse response && response.status().code() >= 200) {
       head = response;
       if (!current.hasEnded()) {
-        current.receiver.onHead(response, current);
+        current.receiver.onHead(response);
       }
     }
     HttpResponse finalHead = head;

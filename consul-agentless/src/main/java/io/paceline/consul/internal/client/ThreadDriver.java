@@ -1,6 +1,7 @@
 package io.paceline.consul.internal.client;
 
 import io.paceline.catalog.Subscription;
+import io.paceline.common.internal.concurrent.Futures;
 import io.paceline.common.internal.concurrent.LoggingScheduler;
 import io.paceline.common.internal.concurrent.OwnedThreads;
 import io.paceline.consul.ConsulException;
@@ -69,7 +70,7 @@ final class ThreadDriver implements ConsulDriver {
           if (failure == null) {
             driver.execute(() -> result.complete(received));
             // Any other exception means that the request was canceled.
-          } else if (failure instanceof ConsulException e) {
+          } else if (Futures.unwrap(failure) instanceof ConsulException e) {
             driver.execute(() -> result.fail(e));
           }
         });

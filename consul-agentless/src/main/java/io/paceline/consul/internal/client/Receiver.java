@@ -5,15 +5,18 @@ import static java.util.Objects.requireNonNull;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpUtil;
 import io.paceline.catalog.Bytes;
 import io.paceline.consul.ConsulException;
 import io.paceline.consul.ConsulException.Kind;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -22,11 +25,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Receives the response to a forwarded request. It buffers the body as long as the transport has
+ * Receives a response. It buffers the body of a forwarded request as long as the transport has
  * memory to spare, and otherwise streams it with backpressure on the socket. Its state is confined
  * to the transport's event loop.
  */
-final class RelayReceiver implements Exchange.Receiver, RelayedResponse.BodyStream {
+final class Receiver implements RelayedResponse.BodyStream {
   /** A body up to this size is always buffered. */
   private static final int SMALL_BYTES = 64 << 10;
 
@@ -37,6 +40,7 @@ final class RelayReceiver implements Exchange.Receiver, RelayedResponse.BodyStre
 
   private final HttpTransport transport;
   private final AtomicLong allBufferedBytes;
+  private final OptionalInt bytesMax;
   private final Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
   private final Queue<byte[]> parts = new ArrayDeque<>();
   private int status;
@@ -49,20 +53,33 @@ final class RelayReceiver implements Exchange.Receiver, RelayedResponse.BodyStre
   private @Nullable Future<?> stall;
   private @Nullable CompletableFuture<Bytes> wanted;
 
-  RelayReceiver(HttpTransport transport, AtomicLong allBufferedBytes) {
+  /**
+   * Creates a receiver.
+   *
+   * @param bytesMax the size above which the body is rejected. If present, it is never streamed
+   */
+  Receiver(HttpTransport transport, AtomicLong allBufferedBytes, OptionalInt bytesMax) {
     this.transport = transport;
     this.allBufferedBytes = allBufferedBytes;
+    this.bytesMax = bytesMax;
   }
 
-  @Override
-  public void onHead(HttpResponse head, Exchange exchange) {
+  void onHead(HttpResponse head) throws IOException {
+    requireRoomFor(HttpUtil.getContentLength(head, 0L));
     status = head.status().code();
     head.headers().forEach(header -> headers.putIfAbsent(header.getKey(), header.getValue()));
     HOP_HEADERS.forEach(headers::remove);
   }
 
-  @Override
-  public void onContent(ByteBuf part, Exchange exchange) {
+  private void requireRoomFor(long bytes) throws IOException {
+    if (bytesMax.isPresent() && bytes > bytesMax.getAsInt() - bufferedBytes) {
+      throw new BoundedInput.BodyTooLargeException(bytesMax.getAsInt());
+    }
+  }
+
+  /** Receives a part of the body, which is valid only during the call. */
+  void onContent(ByteBuf part, Exchange exchange) throws IOException {
+    requireRoomFor(part.readableBytes());
     if (!part.isReadable()) {
       return;
     }
@@ -70,7 +87,8 @@ final class RelayReceiver implements Exchange.Receiver, RelayedResponse.BodyStre
     charge(part.readableBytes());
     if (streaming != null) {
       deliver();
-    } else if (bufferedBytes > SMALL_BYTES
+    } else if (bytesMax.isEmpty()
+        && bufferedBytes > SMALL_BYTES
         && allBufferedBytes.get() > RelayedResponse.BUFFER_BYTES_MAX) {
       streaming = exchange;
       exchange.stopDeadline();
@@ -80,8 +98,7 @@ final class RelayReceiver implements Exchange.Receiver, RelayedResponse.BodyStre
     }
   }
 
-  @Override
-  public void onEnd() {
+  void onEnd() {
     ended = true;
     if (streaming != null) {
       deliver();
@@ -98,8 +115,7 @@ final class RelayReceiver implements Exchange.Receiver, RelayedResponse.BodyStre
         new RelayedResponse(status, Collections.unmodifiableMap(headers), body, stream));
   }
 
-  @Override
-  public void onFailure(ConsulException cause) {
+  void onFailure(ConsulException cause) {
     failure = cause;
     discardParts();
     response.completeExceptionally(cause);
