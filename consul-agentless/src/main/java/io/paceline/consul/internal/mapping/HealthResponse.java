@@ -18,10 +18,10 @@ import io.paceline.consul.internal.json.HealthEntryJson;
 import io.paceline.consul.internal.json.JsonText;
 import io.paceline.consul.internal.json.ServiceJson;
 import java.io.IOException;
+import java.io.Reader;
 import java.io.StringReader;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -47,7 +47,9 @@ public final class HealthResponse {
    * metadata.
    */
   public static List<ServiceEntry> parse(String body) throws ConsulException {
-    return parse(body, HealthResponse::addIfValid);
+    List<ServiceEntry> entries = new ArrayList<>();
+    forEach(new StringReader(body), HealthEntryJson.class, json -> addIfValid(json, entries));
+    return entries;
   }
 
   /**
@@ -59,35 +61,37 @@ public final class HealthResponse {
    */
   public static List<ServiceEntry> parseOfAgent(String body, Consumer<String> onNotCurrent)
       throws ConsulException {
-    return parse(
-        body,
-        (json, entries) -> {
+    List<ServiceEntry> entries = new ArrayList<>();
+    Consumer<HealthEntryJson> add =
+        json -> {
           if (json.node().node().isEmpty() && !json.service().service().isEmpty()) {
             onNotCurrent.accept(json.service().service());
           } else {
             addIfValid(json, ServiceJson::toInstanceWithExtras, entries);
           }
-        });
+        };
+    forEach(new StringReader(body), HealthEntryJson.class, add);
+    return entries;
   }
 
-  private static List<ServiceEntry> parse(
-      String body, BiConsumer<HealthEntryJson, List<ServiceEntry>> add) throws ConsulException {
-    try (JsonReader in = JsonText.reader(new StringReader(body))) {
-      List<ServiceEntry> entries = new ArrayList<>();
+  /** Decodes a list one element at a time, so that the whole response is never in memory. */
+  public static <T extends Record> void forEach(Reader body, Class<T> type, Consumer<T> action)
+      throws ConsulException {
+    try (JsonReader in = JsonText.reader(body)) {
       in.beginArray();
       for (int count = 0; in.hasNext(); count++) {
         if (count == INSTANCES_MAX) {
-          throw new IOException("more than " + INSTANCES_MAX + " instances");
+          throw new IOException("more than " + INSTANCES_MAX + " entries");
         }
-        add.accept(ConsulJson.readResponse(in, HealthEntryJson.class), entries);
+        action.accept(ConsulJson.readResponse(in, type));
       }
       in.endArray();
       if (in.peek() != JsonToken.END_DOCUMENT) {
-        throw new IOException("data after the list of instances");
+        throw new IOException("data after the list");
       }
-      return entries;
     } catch (IOException | IllegalStateException | JsonParseException e) {
-      throw new ConsulException(Kind.BAD_RESPONSE, "not a list of service entries", e);
+      throw new ConsulException(
+          Kind.BAD_RESPONSE, "not a list of service entries: " + e.getMessage(), e);
     }
   }
 

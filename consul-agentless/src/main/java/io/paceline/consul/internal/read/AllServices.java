@@ -1,6 +1,7 @@
 package io.paceline.consul.internal.read;
 
-import com.google.gson.JsonParseException;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.consul.ConsulException;
 import io.paceline.consul.ConsulException.Kind;
@@ -10,8 +11,11 @@ import io.paceline.consul.internal.client.ConsulResponse;
 import io.paceline.consul.internal.client.DatacenterCheck;
 import io.paceline.consul.internal.client.Pending;
 import io.paceline.consul.internal.client.ServerGroup;
+import io.paceline.consul.internal.json.NodeInfoJson;
+import io.paceline.consul.internal.mapping.HealthResponse;
 import java.io.IOException;
-import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.Reader;
 import java.util.List;
 
 /**
@@ -46,9 +50,9 @@ final class AllServices implements CatalogPart {
       throw new ConsulException(Kind.SERVER_ERROR, server + " has no leader");
     }
     NodeDump dump = new NodeDump(datacenter, previous);
-    try (InputStream body = response.open()) {
-      dump.read(body);
-    } catch (IOException | IllegalStateException | JsonParseException e) {
+    try (Reader body = new InputStreamReader(response.open(), UTF_8)) {
+      HealthResponse.forEach(body, NodeInfoJson.class, dump::add);
+    } catch (IOException e) {
       throw new ConsulException(Kind.BAD_RESPONSE, "not a list of nodes: " + e.getMessage(), e);
     }
     // The "consul" service always exists, so an empty result means that ACLs hid everything.
