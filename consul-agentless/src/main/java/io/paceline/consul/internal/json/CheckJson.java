@@ -115,23 +115,8 @@ public record CheckJson(
    */
   public static CheckJson forServers(
       String node, String serviceId, String serviceName, CheckReport check) {
-    return new CheckJson(
-        node,
-        check.id(),
-        check.name(),
-        check.status().text(),
-        check.notes(),
-        check.output(),
-        serviceId,
-        serviceName,
-        null,
-        check.type(),
-        null,
-        null,
-        null,
-        null,
-        null,
-        null);
+    return shown(node, serviceId, serviceName, List.of(), check)
+        .writable(check.status(), check.output(), null, null);
   }
 
   /**
@@ -141,33 +126,21 @@ public record CheckJson(
    */
   public static CheckJson forServers(
       String node, String id, String name, HealthStatus status, @Nullable String session) {
-    String type = session == null ? null : "session";
+    CheckReport check =
+        CheckReport.builder(id, status).name(name).type(session == null ? "" : "session").build();
     RawJson definition =
         session == null ? null : new RawJson(ConsulJson.write(Map.of("SessionName", session)));
-    return new CheckJson(
-        node,
-        id,
-        name,
-        status.text(),
-        "",
-        "",
-        "",
-        "",
-        null,
-        type,
-        null,
-        null,
-        null,
-        definition,
-        null,
-        null);
+    return ofNode(node, check).writable(status, "", definition, null);
   }
 
-  /**
-   * Returns a copy with the given result, for use in a transaction. Omits the definition and the
-   * response-only fields that transactions reject.
-   */
+  /** Returns a copy with the given result and no definition, for use in a transaction. */
   public CheckJson withResult(HealthStatus result, String text) {
+    return writable(result, text, null, modifyIndex);
+  }
+
+  /** Returns a copy without the response-only fields, which transactions reject. */
+  private CheckJson writable(
+      HealthStatus result, String text, @Nullable RawJson defined, @Nullable Long casIndex) {
     return new CheckJson(
         node,
         checkId,
@@ -182,9 +155,9 @@ public record CheckJson(
         null,
         null,
         null,
+        defined,
         null,
-        null,
-        modifyIndex);
+        casIndex);
   }
 
   /** Returns whether the check has exactly this status. */

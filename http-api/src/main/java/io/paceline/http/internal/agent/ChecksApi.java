@@ -19,6 +19,7 @@ import io.paceline.http.internal.registration.CheckDefinitions;
 import io.paceline.http.internal.registration.Registration;
 import io.paceline.http.internal.registration.ScopedRegistry;
 import io.paceline.http.internal.routing.HttpCall;
+import io.paceline.http.internal.routing.HttpHandler;
 import io.paceline.http.internal.routing.HttpProblem;
 import io.paceline.http.internal.routing.HttpReply;
 import io.paceline.http.internal.routing.Router;
@@ -44,18 +45,9 @@ final class ChecksApi {
         .get("/v1/agent/checks", Permission.READ, this::list)
         .write("/v1/agent/check/register", Permission.REGISTER, this::register)
         .write("/v1/agent/check/deregister/", Permission.REGISTER, this::deregister)
-        .write(
-            "/v1/agent/check/pass/",
-            Permission.REGISTER,
-            call -> report(call, HealthStatus.PASSING))
-        .write(
-            "/v1/agent/check/warn/",
-            Permission.REGISTER,
-            call -> report(call, HealthStatus.WARNING))
-        .write(
-            "/v1/agent/check/fail/",
-            Permission.REGISTER,
-            call -> report(call, HealthStatus.CRITICAL))
+        .write("/v1/agent/check/pass/", Permission.REGISTER, reporting(HealthStatus.PASSING))
+        .write("/v1/agent/check/warn/", Permission.REGISTER, reporting(HealthStatus.WARNING))
+        .write("/v1/agent/check/fail/", Permission.REGISTER, reporting(HealthStatus.CRITICAL))
         .write("/v1/agent/check/update/", Permission.REGISTER, this::update)
         .write("/v1/agent/service/maintenance/", Permission.REGISTER, this::serviceMaintenance)
         .write("/v1/agent/maintenance", Permission.REGISTER, this::nodeMaintenance);
@@ -113,8 +105,8 @@ final class ChecksApi {
                 Registration.removeCheck(draft, id) ? HttpReply.empty() : unknownCheck(id).reply());
   }
 
-  private CompletionStage<HttpReply> report(HttpCall call, HealthStatus status) {
-    return report(call, CheckResult.of(status, call.parameter("note").orElse("")));
+  private HttpHandler reporting(HealthStatus status) {
+    return call -> report(call, CheckResult.of(status, call.parameter("note").orElse("")));
   }
 
   private record Update(String status, String output) {}

@@ -112,9 +112,7 @@ public final class SelfApi {
             agent.datacenter(),
             agent.datacenter(),
             self.name(),
-            /* nodeId= */ "node".equals(self.tags().get("role"))
-                ? self.tags().getOrDefault("id", "")
-                : "",
+            /* nodeId= */ "",
             /* revision= */ "",
             view.isServer(),
             ConsulMemberView.VERSION,

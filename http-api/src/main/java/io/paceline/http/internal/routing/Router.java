@@ -168,15 +168,10 @@ public final class Router implements HttpHandler {
 
     private Builder() {}
 
-    /**
-     * Applies a wrapper to every route that {@code adder} adds. If calls to this method are nested,
-     * the inner call's wrapper sees each request first.
-     */
+    /** Applies a wrapper to every route that {@code adder} adds. Calls must not be nested. */
     public Builder wrapped(Wrapper around, Consumer<Builder> adder) {
       Wrapper before = wrapper;
-      wrapper =
-          (path, permission, handler) ->
-              around.wrap(path, permission, before.wrap(path, permission, handler));
+      wrapper = around;
       adder.accept(this);
       wrapper = before;
       return this;
