@@ -7,6 +7,7 @@ import io.paceline.catalog.internal.registry.RequestedInstances;
 import io.paceline.catalog.registry.Acknowledgements;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.common.internal.concurrent.Futures;
+import io.paceline.consul.internal.register.FailedWrite;
 import io.paceline.internal.wiring.ConsulIntegration;
 import java.time.Duration;
 import java.time.Instant;
@@ -81,7 +82,10 @@ final class OpenRegistrations {
 
   /** Returns the error that currently keeps this member from writing to Consul, if there is one. */
   Optional<String> consulProblem() {
-    return consul.flatMap(ConsulIntegration::registration).flatMap(own -> own.state().problem());
+    return consul
+        .flatMap(ConsulIntegration::registration)
+        .flatMap(own -> own.state().problem())
+        .map(FailedWrite::toString);
   }
 
   Acknowledgements drain(ServiceRegistration registration) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.consul.internal.client.BlockingCalls;
 import io.paceline.consul.internal.client.ConsulRequest;
 import io.paceline.consul.internal.client.LoadedConfig;
 import io.paceline.consul.internal.client.ScriptedServer;
@@ -82,7 +83,9 @@ final class AgentlessRegistrationTest {
   /** Reads the instance from the server. */
   private ServiceInstance shown() throws ConsulException {
     try (ServerGroup reader = ServerGroup.of(LoadedConfig.of(server.address().toString()))) {
-      String body = reader.call(ConsulRequest.get(PATIENCE, "health", "service", "web")).body();
+      String body =
+          BlockingCalls.call(reader, ConsulRequest.get(PATIENCE, "health", "service", "web"))
+              .body();
       return HealthResponse.parse(body).get(0).instance();
     }
   }

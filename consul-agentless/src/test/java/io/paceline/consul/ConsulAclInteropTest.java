@@ -114,7 +114,8 @@ final class ConsulAclInteropTest {
     allow("own-a", String.format(OWN, "a"));
     try (ConsulConnection servers = servers("own-a");
         NodeRegistration registration = start(servers, "a");
-        CatalogFront catalog = servers.startFullCatalog()) {
+        CatalogFront catalog = servers.startCatalog()) {
+      catalog.retainAll();
       register(registration, "a1");
       register(registration, "a2");
       eventually(() -> catalog.lookup("shop-a").entries().size() == 2);

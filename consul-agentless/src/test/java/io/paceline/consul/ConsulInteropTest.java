@@ -16,6 +16,7 @@ import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.Weights;
 import io.paceline.catalog.internal.front.CatalogFront;
 import io.paceline.consul.ConsulException.Kind;
+import io.paceline.consul.internal.client.BlockingCalls;
 import io.paceline.consul.internal.client.ConsulConnection;
 import io.paceline.consul.internal.client.ConsulRequest;
 import io.paceline.consul.internal.client.LoadedConfig;
@@ -339,7 +340,8 @@ class ConsulInteropTest {
   @Test
   void catalog_that_follows_all_shows_the_servers_own_service() throws Exception {
 
-    try (CatalogFront catalog = servers.startFullCatalog()) {
+    try (CatalogFront catalog = servers.startCatalog()) {
+      catalog.retainAll();
       await().until(() -> catalog.snapshot().services().size() > 0);
       ServiceView view = current(catalog, "consul");
       assertThat(view.entries()).hasSize(1);
@@ -372,7 +374,9 @@ class ConsulInteropTest {
   }
 
   private Kind kind(ConsulRequest request) {
-    return catchThrowableOfType(ConsulException.class, () -> servers.group().call(request)).kind();
+    return catchThrowableOfType(
+            ConsulException.class, () -> BlockingCalls.call(servers.group(), request))
+        .kind();
   }
 
   @Test

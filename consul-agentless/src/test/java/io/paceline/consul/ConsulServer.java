@@ -1,6 +1,7 @@
 package io.paceline.consul;
 
 import com.google.gson.JsonElement;
+import io.paceline.consul.internal.client.BlockingCalls;
 import io.paceline.consul.internal.client.ConsulAddress;
 import io.paceline.consul.internal.client.ConsulRequest;
 import io.paceline.consul.internal.client.ConsulResponse;
@@ -53,7 +54,7 @@ final class ConsulServer implements AutoCloseable {
   }
 
   ConsulResponse send(ConsulRequest request) throws ConsulException {
-    return servers.call(request);
+    return BlockingCalls.call(servers, request);
   }
 
   /**

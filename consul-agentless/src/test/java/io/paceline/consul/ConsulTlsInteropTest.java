@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.internal.front.CatalogFront;
 import io.paceline.consul.ConsulException.Kind;
+import io.paceline.consul.internal.client.BlockingCalls;
 import io.paceline.consul.internal.client.ConsulConnection;
 import io.paceline.consul.internal.client.ConsulRequest;
 import io.paceline.consul.internal.client.LoadedConfig;
@@ -97,7 +98,8 @@ final class ConsulTlsInteropTest {
 
   private static ConsulException failure(ConsulConfig.Builder config) throws IOException {
     try (ConsulConnection servers = servers(config)) {
-      return catchThrowableOfType(ConsulException.class, () -> servers.group().call(READ));
+      return catchThrowableOfType(
+          ConsulException.class, () -> BlockingCalls.call(servers.group(), READ));
     }
   }
 
@@ -105,7 +107,7 @@ final class ConsulTlsInteropTest {
   void client_certificate_opens_a_server_that_asks_for_one() throws Exception {
     for (String host : List.of("127.0.0.1", "localhost")) {
       try (ConsulConnection servers = servers(withCertificate(host))) {
-        assertThat(servers.group().call(READ).body()).contains("srv1");
+        assertThat(BlockingCalls.call(servers.group(), READ).body()).contains("srv1");
       }
     }
   }
@@ -115,7 +117,7 @@ final class ConsulTlsInteropTest {
     SSLContext context = contextFromPkcs12();
     try (ConsulConnection servers =
         servers(ConsulConfig.builder("localhost:" + port).sslContext(context))) {
-      assertThat(servers.group().call(READ).body()).contains("srv1");
+      assertThat(BlockingCalls.call(servers.group(), READ).body()).contains("srv1");
     }
     assertThat(failure(ConsulConfig.builder("127.0.0.2:" + port).sslContext(context)))
         .hasMessageContainingAll("127.0.0.2", "subject");
@@ -163,11 +165,12 @@ final class ConsulTlsInteropTest {
   void name_that_all_servers_share_is_verified_in_place_of_their_addresses() throws Exception {
     ConsulConfig.Builder config = withCertificate("127.0.0.2");
     try (ConsulConnection servers = servers(config.tlsServerName("server.dc1.consul"))) {
-      assertThat(servers.group().call(READ).body()).contains("srv1");
+      assertThat(BlockingCalls.call(servers.group(), READ).body()).contains("srv1");
     }
     try (ConsulConnection servers = servers(config.tlsServerName("server.dc2.consul"))) {
       ConsulException refused =
-          catchThrowableOfType(ConsulException.class, () -> servers.group().call(READ));
+          catchThrowableOfType(
+              ConsulException.class, () -> BlockingCalls.call(servers.group(), READ));
       assertThat(refused).hasMessageContaining("server.dc2.consul");
     }
   }
@@ -183,12 +186,12 @@ final class ConsulTlsInteropTest {
   void replaced_ca_file_is_used_without_a_restart() throws Exception {
     Path ca = Files.copy(directory.resolve("stranger-agent-ca.pem"), directory.resolve("ca.pem"));
     try (ConsulConnection servers = servers(withCertificate("localhost").caFile(ca))) {
-      assertThatThrownBy(() -> servers.group().call(READ))
+      assertThatThrownBy(() -> BlockingCalls.call(servers.group(), READ))
           .hasMessageContaining("certification path");
       Files.write(ca, Files.readAllBytes(directory.resolve("consul-agent-ca.pem")));
       await()
           .ignoreException(ConsulException.class)
-          .until(() -> servers.group().call(READ).body().contains("srv1"));
+          .until(() -> BlockingCalls.call(servers.group(), READ).body().contains("srv1"));
     }
   }
 

@@ -94,7 +94,9 @@ final class LargeCatalogInteropTest {
   @Test
   void one_query_follows_every_kind_of_change() throws Exception {
     try (ConsulConnection servers = servers();
-        CatalogFront catalog = servers.startFullCatalog()) {
+        CatalogFront catalog = servers.startCatalog()) {
+      catalog.retainAll();
+      await().atMost(WITHIN_ONE_QUERY).until(() -> catalog.snapshot().freshness().isCurrent());
       ServiceView untouched = current(catalog, "s0");
       assertThat(catalog.snapshot().services()).as("with the service consul").hasSize(SERVICES + 1);
 

@@ -47,7 +47,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 
 /**
  * Implements Consul's HTTP API on top of a catalog and a registry. It handles requests in-process
@@ -63,13 +62,12 @@ public final class HttpApi implements HttpHandler {
 
   private final Router router;
   private final LeaseApi leases;
-  private final UnaryOperator<HttpReply> addAclPolicy;
+  private final Optional<ConsulAcls> acls;
 
   private HttpApi(Router router, LeaseApi leases, Optional<ConsulAcls> acls) {
     this.leases = leases;
     this.router = router;
-    this.addAclPolicy =
-        reply -> withAclPolicy(reply, acls.isPresent() ? acls.get().defaultPolicy() : NO_ACLS);
+    this.acls = acls;
   }
 
   /**
@@ -111,14 +109,12 @@ public final class HttpApi implements HttpHandler {
   @Override
   public CompletionStage<HttpReply> handle(HttpCall call) {
     boolean forwarded = router.longestRoute(call.path()).equals(PassThrough.ROUTE);
-    return forwarded ? router.handle(call) : router.handle(call).thenApply(addAclPolicy);
+    return forwarded ? router.handle(call) : router.handle(call).thenApply(this::withAclPolicy);
   }
 
-  /** Adds the ACL policy header, unless a cached response already has one. */
-  private static HttpReply withAclPolicy(HttpReply reply, Optional<String> policy) {
-    return policy.isEmpty() || reply.headers().containsKey(ACL_POLICY)
-        ? reply
-        : reply.withHeader(ACL_POLICY, policy.get());
+  private HttpReply withAclPolicy(HttpReply reply) {
+    Optional<String> policy = acls.isPresent() ? acls.get().defaultPolicy() : NO_ACLS;
+    return policy.map(known -> reply.withHeader(ACL_POLICY, known)).orElse(reply);
   }
 
   /** Configures the API's data sources and optional endpoints. Not thread-safe. */
@@ -224,11 +220,7 @@ public final class HttpApi implements HttpHandler {
       LocalAgent agent =
           new LocalAgent(
               node, datacenter, catalog, registry, gossip, roundTripsFrom, new PoolDatacenters());
-      // With ACLs enabled, don't cache the policy header, because the servers' policy may change.
-      Optional<String> cachedPolicy = acls.isPresent() ? Optional.empty() : NO_ACLS;
-      BlockingQueries blocking =
-          new BlockingQueries(
-              catalog, RequestPool.EXECUTOR, reply -> withAclPolicy(reply, cachedPolicy));
+      BlockingQueries blocking = new BlockingQueries(catalog, RequestPool.EXECUTOR);
       agent.watch(blocking::onChange);
 
       LeaseApi leases = new LeaseApi(agent, acls.isPresent());
@@ -243,7 +235,8 @@ public final class HttpApi implements HttpHandler {
       if (acls.isPresent()) {
         ConsulAcls consul = acls.get();
         routes.wrapped(
-            consul.guard(node), guarded -> addOwnRoutes(guarded, agent, blocking, leases));
+            consul.guard(node, registry),
+            guarded -> addOwnRoutes(guarded, agent, blocking, leases));
       } else {
         addOwnRoutes(routes, agent, blocking, leases);
       }

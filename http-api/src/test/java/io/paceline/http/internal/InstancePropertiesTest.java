@@ -195,7 +195,7 @@ final class InstancePropertiesTest {
 
   /** Reads back what a member writes to the servers, which return a service as they received it. */
   private static ServiceInstance throughConsul(ServiceInstance instance) throws Exception {
-    OwnNode node = new OwnNode(NodeDescription.of("member", "10.0.0.1"), field -> true);
+    OwnNode node = new OwnNode(NodeDescription.of("member", "10.0.0.1"));
     ServiceInstance written =
         List.copyOf(node.entries(List.of(instance)).services().values()).get(0);
     var json =

@@ -250,7 +250,7 @@ public final class Settings {
           .sets((to, allowed) -> to.dns.allowStale(allowed));
 
   public static final Setting<Duration> DNS_MAX_STALE =
-      dns("dns-max-stale", TIME, "how long the DNS server may answer from a stale catalog")
+      dns("dns-max-stale", TIME, "how long DNS and forwarded reads may answer from stale data")
           .byDefault("10 years")
           .sets((to, time) -> to.dns.maxStale(time));
 

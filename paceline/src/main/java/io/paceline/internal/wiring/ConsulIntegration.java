@@ -6,6 +6,7 @@ import io.paceline.catalog.internal.source.SourceListener;
 import io.paceline.catalog.registry.Acknowledgements;
 import io.paceline.common.internal.concurrent.Futures;
 import io.paceline.common.internal.concurrent.SharedThreads;
+import io.paceline.consul.internal.client.ConsulAddress;
 import io.paceline.consul.internal.client.ConsulConnection;
 import io.paceline.consul.internal.client.DatacenterCheck;
 import io.paceline.consul.internal.client.ServerGroup;
@@ -141,6 +142,12 @@ public final class ConsulIntegration {
       return;
     }
     log.debug("registering the local services in Consul, on node {}", ownNode.node());
+    if (ConsulAddress.isLoopbackHost(ownNode.address())
+        && config.servers().servers().stream().noneMatch(ConsulAddress::isLoopback)) {
+      log.warn(
+          "registering the loopback address {} in Consul, whose servers are on other hosts; to let those hosts reach this member's services, set the bind or advertise address",
+          ownNode.address());
+    }
     NodeRegistration own = NodeRegistration.start(servers, ownNode);
     // Closing keeps the node in Consul. Only leave() deregisters it.
     parts.<AutoCloseable>add(own::abort);
@@ -270,6 +277,26 @@ public final class ConsulIntegration {
    */
   public Optional<NodeRegistration> registration() {
     return registration;
+  }
+
+  /**
+   * Describes why this member cannot use Consul as intended, if there is such a reason. The text
+   * never quotes a server's response, because anonymous clients may see it.
+   */
+  public Optional<String> problem() {
+    if (servers.group().isTokenRejected()) {
+      return Optional.of("Consul does not know this agent's ACL token; replace the token");
+    }
+    return registration
+        .map(NodeRegistration::state)
+        .filter(state -> !state.registered())
+        .map(
+            state ->
+                state
+                    .problem()
+                    .map(failed -> "could not " + failed.action() + "; the log has the reason")
+                    .orElse("the registration is still in progress"))
+        .map(cause -> "this agent is not fully registered in Consul: " + cause);
   }
 
   /** Returns the dead peer reaper, or empty if there is no {@link #registration}. */

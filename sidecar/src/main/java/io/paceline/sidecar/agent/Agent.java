@@ -263,19 +263,18 @@ public final class Agent implements AutoCloseable {
     return api.build();
   }
 
-  private ConsulAcls acls(ConsulIntegration consul, CheckedOptions checked) {
+  private static ConsulAcls acls(ConsulIntegration consul, CheckedOptions checked) {
     ConsulRole config = checked.member().consul().orElseThrow();
     Optional<String> node = consul.ownNode().map(NodeDescription::node);
-
-    return parts.add(
-        new ConsulAcls(consul.servers(), checked.defaultToken(), config.showsConsul(), node));
+    return new ConsulAcls(consul.servers(), checked.defaultToken(), config.showsConsul(), node);
   }
 
   private static void forward(
       HttpApi.Builder api, ConsulIntegration consul, CheckedOptions checked) {
     Optional<AgentNode> node = consul.ownNode().map(AgentNode::new);
     node.ifPresent(own -> consul.registerNode().thenRun(LoggedTask.of(own::onRegistered)));
-    api.passThrough(new PassThrough(consul.servers(), checked.defaultToken(), node));
+    Duration maxStale = checked.member().dns().orElseThrow().maxStale();
+    api.passThrough(new PassThrough(consul.servers(), checked.defaultToken(), node, maxStale));
     if (consul.catalog().isPresent()) {
       api.catalogInConsul(consul::written);
     }
@@ -305,18 +304,7 @@ public final class Agent implements AutoCloseable {
     List<String> problems = new ArrayList<>(files.problems());
     files.diskProblem().ifPresent(problems::add);
     problems.addAll(files.certificateProblems());
-    paceline
-        .consul()
-        .flatMap(ConsulIntegration::registration)
-        .map(registration -> registration.state())
-        .filter(state -> !state.registered())
-        // The problem may quote a server's response, which anonymous clients must not see.
-        .map(
-            state ->
-                state.problem().isPresent()
-                    ? "a write has failed; the agent's log has the reason"
-                    : "the registration is still in progress")
-        .ifPresent(cause -> problems.add("this agent is not fully registered in Consul: " + cause));
+    paceline.consul().flatMap(ConsulIntegration::problem).ifPresent(problems::add);
     return problems;
   }
 

@@ -29,6 +29,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterAll;
@@ -294,19 +295,60 @@ class AclParityInteropTest {
 
   @Test
   @Promise("C5")
-  void client_agent_without_acls_does_not_open_an_agent_that_has_no_token() throws Exception {
+  void client_agent_without_acls_does_not_lend_the_agents_token(@TempDir Path directory)
+      throws Exception {
     try (ConsulProcess client = ConsulProcess.launchClient("no-acls", consul)) {
       await()
           .ignoreExceptions()
           .until(() -> client.get("/v1/catalog/nodes?token=" + ROOT).contains("srv1"));
       assertThat(client.get("/v1/acl/token/self")).contains("ACL support disabled");
-      try (Agent misled = Agents.start("misled", "--consul " + client.http())) {
+      Path file = Secrets.write(directory.resolve("token"), token("host"));
+      try (Agent misled =
+          Agents.start("misled", "--consul " + client.http() + " --consul-token-file " + file)) {
         String address = "127.0.0.1:" + misled.httpAddress().getPort();
         Answer leave = send(address, "", "PUT agent/leave", "");
         assertThat(leave.status()).isEqualTo(500);
         assertThat(leave.body()).contains("has ACLs disabled");
-        assertThat(send(address, "", "GET paceline/services", "").status()).isEqualTo(403);
+        assertThat(send(address, "", "GET paceline/services", "").status()).isEqualTo(500);
       }
+    }
+  }
+
+  @Test
+  @Promise("C5")
+  void agent_without_a_token_enforces_a_default_deny_policy() throws Exception {
+    try (Agent bare = Agents.start("bare", "--consul " + consul.http())) {
+      String address = "127.0.0.1:" + bare.httpAddress().getPort();
+      await().until(() -> send(address, "", "GET agent/self", "").status() == 403);
+      assertThat(send(address, token("web"), "PUT agent/leave", "").status()).isEqualTo(403);
+    }
+  }
+
+  @Test
+  @Promise("C5")
+  void member_is_listed_to_a_token_that_may_read_its_node_in_consul() throws Exception {
+    createToken("its-node", "node \"paceline-srv1\" { policy = \"read\" }");
+    createToken("other-node", "node \"srv1\" { policy = \"read\" }");
+    assertThat(send(paceline(), token("its-node"), "GET agent/members", "").body())
+        .contains("srv1");
+    assertThat(send(paceline(), token("other-node"), "GET agent/members", "").body())
+        .isEqualTo("[]");
+  }
+
+  @Test
+  void status_reports_that_the_hosts_token_was_deleted(@TempDir Path directory) throws Exception {
+    String created =
+        send(consul.http(), ROOT, "PUT acl/token", "{\"Policies\":[{\"Name\":\"host\"}]}").body();
+    Path file = Secrets.write(directory.resolve("token"), field(created, "SecretID"));
+    String options =
+        "--consul %s --consul-token-file %s --consul-register false --consul-max-stale 3s";
+    try (Agent doomed = Agents.start("doomed", options.formatted(consul.http(), file))) {
+      String address = "127.0.0.1:" + doomed.httpAddress().getPort();
+      Callable<String> overview =
+          () -> send(address, Agents.ownerToken(doomed), "GET paceline/overview", "").body();
+      assertThat(overview.call()).doesNotContain("ACL token");
+      send(consul.http(), ROOT, "DELETE acl/token/" + field(created, "AccessorID"), "");
+      await().until(overview, body -> body.contains("does not know this agent's ACL token"));
     }
   }
 
@@ -366,8 +408,14 @@ class AclParityInteropTest {
   }
 
   private static void createToken(String name, String rules) throws IOException {
-    consul.put("/v1/acl/policy", new Gson().toJson(Map.of("Name", name, "Rules", rules)));
-    String created = consul.put("/v1/acl/token", "{\"Policies\":[{\"Name\":\"" + name + "\"}]}");
+    send(
+        consul.http(),
+        ROOT,
+        "PUT acl/policy",
+        new Gson().toJson(Map.of("Name", name, "Rules", rules)));
+    String created =
+        send(consul.http(), ROOT, "PUT acl/token", "{\"Policies\":[{\"Name\":\"" + name + "\"}]}")
+            .body();
     TOKENS.put(name, field(created, "SecretID"));
   }
 

@@ -2,8 +2,13 @@ package io.paceline.sidecar.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.paceline.sidecar.cli.Agents;
+import io.paceline.sidecar.log.AgentLog;
 import io.paceline.sidecar.options.AgentOptions;
 import io.paceline.testing.Http;
 import java.util.List;
@@ -11,6 +16,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(120)
@@ -33,6 +39,43 @@ class ConsulListenersTest {
   void consul_may_run_on_the_same_host(String flags) {
     assertThatCode(() -> Agent.check(Agents.options("--node a --consul " + flags)))
         .doesNotThrowAnyException();
+  }
+
+  /** The address 0.0.0.0 stands for another host: it is not loopback, but it is routed locally. */
+  @ParameterizedTest
+  @CsvSource({"0.0.0.0:1, 1", "127.0.0.1:1, 0"})
+  void loopback_address_causes_a_warning_if_the_servers_are_elsewhere(String server, int warnings)
+      throws Exception {
+    ListAppender<ILoggingEvent> log = new ListAppender<>();
+    log.start();
+    AgentLog.follow(log, Level.WARN);
+    try {
+      Agents.start("a", "--consul " + server).close();
+    } finally {
+      AgentLog.unfollow(log);
+    }
+    assertThat(log.list)
+        .extracting(ILoggingEvent::getFormattedMessage)
+        .filteredOn(message -> message.contains("registering the loopback address 127.0.0.1"))
+        .hasSize(warnings);
+  }
+
+  @Test
+  void without_a_token_the_api_works_before_a_server_responds() throws Exception {
+    try (Agent agent = Agents.start("a", "--consul 127.0.0.1:1")) {
+      String api = "http://127.0.0.1:" + agent.httpAddress().getPort();
+      assertThat(
+              List.of(
+                  Http.send("PUT", api + "/v1/agent/service/register", "{\"Name\":\"web\"}"),
+                  Http.send("GET", api + "/v1/agent/services", ""),
+                  Http.send("GET", api + "/metrics", "")))
+          .allSatisfy(reply -> assertThat(reply.statusCode()).isEqualTo(200));
+      await()
+          .untilAsserted(
+              () ->
+                  assertThat(Http.send("GET", api + "/v1/paceline/overview", "").body())
+                      .contains("could not register node paceline-a"));
+    }
   }
 
   @Test

@@ -50,14 +50,11 @@ final class CatalogNode implements RegistryOwner, AutoCloseable {
     return config != null ? config : nodeForService.apply("");
   }
 
-  /**
-   * Returns a catalog that watches every service, because an alias check specifies only an instance
-   * ID, not a service name.
-   */
+  /** Returns the catalog that alias checks watch. */
   @Override
   public synchronized ServiceCatalog catalog() {
     if (catalog == null) {
-      catalog = servers.startFullCatalog();
+      catalog = servers.startCatalog();
     }
     return catalog;
   }

@@ -16,6 +16,7 @@ import io.paceline.http.internal.routing.HttpCall;
 import io.paceline.http.internal.routing.HttpReply;
 import io.paceline.http.internal.routing.Router;
 import io.paceline.probes.internal.NettyProber;
+import java.time.temporal.ChronoUnit;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -39,7 +40,9 @@ final class InProcessAgent implements AutoCloseable {
 
   InProcessAgent(LoadedConfig config, Function<String, NodeDescription> nodeForService) {
     servers = ConsulConnection.of(config);
-    proxy = new PassThrough(servers, config.token(), Optional.empty());
+    proxy =
+        new PassThrough(
+            servers, config.token(), Optional.empty(), ChronoUnit.FOREVER.getDuration());
     node = new CatalogNode(servers, nodeForService);
     registry = LocalRegistry.of(LOCAL, node, new NettyProber(LOCAL, CheckTargets.ANYWHERE::admits));
     node.useTokensOf(registry);

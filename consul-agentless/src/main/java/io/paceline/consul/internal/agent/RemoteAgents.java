@@ -6,12 +6,12 @@ import io.paceline.catalog.internal.front.CatalogFront;
 import io.paceline.catalog.registry.Acknowledgements;
 import io.paceline.common.internal.concurrent.Futures;
 import io.paceline.common.internal.concurrent.SharedThreads;
+import io.paceline.consul.internal.client.ConsulConnection;
 import io.paceline.consul.internal.client.LoadedConfig;
 import io.paceline.consul.internal.client.Pending;
 import io.paceline.consul.internal.client.ServerGroup;
 import io.paceline.consul.internal.client.ServerKind;
 import io.paceline.consul.internal.cluster.Cluster;
-import io.paceline.consul.internal.read.ConsulSource;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -28,7 +28,7 @@ public final class RemoteAgents implements AutoCloseable {
   private static final Duration RELEASE_MAX = Duration.ofSeconds(2);
 
   private final ServerGroup agents;
-  private final SharedThreads.Lease sharedThreads;
+  private final ConsulConnection connection;
   private final CatalogFront catalog;
   private final Cluster local;
   private final String address;
@@ -49,8 +49,8 @@ public final class RemoteAgents implements AutoCloseable {
    */
   public RemoteAgents(LoadedConfig config, Cluster local, String address) {
     this.agents = ServerGroup.of(ServerKind.AGENT, config);
-    this.sharedThreads = SharedThreads.lease();
-    this.catalog = CatalogFront.open(new ConsulSource(agents, /* followAll= */ false));
+    this.connection = new ConsulConnection(agents);
+    this.catalog = connection.startCatalog();
     this.local = local;
     this.address = address;
   }
@@ -163,8 +163,6 @@ public final class RemoteAgents implements AutoCloseable {
   @Override
   public void close() {
     active = false;
-    catalog.close();
-    agents.close();
-    sharedThreads.close();
+    connection.close();
   }
 }

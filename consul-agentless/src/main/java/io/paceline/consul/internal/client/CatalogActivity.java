@@ -2,6 +2,7 @@ package io.paceline.consul.internal.client;
 
 import io.paceline.consul.ReadConsistency;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Watches the catalog index and reports when a node, service or check may have changed.
@@ -26,8 +27,9 @@ public final class CatalogActivity {
   private boolean quiet;
   private long index; // 0 if unknown
   private long changedAt;
+  private @Nullable ConsulAddress indexedBy;
 
-  public CatalogActivity(ServerGroup servers, Runnable onChange) {
+  CatalogActivity(ServerGroup servers, Runnable onChange) {
     this.servers = servers;
     this.onChange = onChange;
   }
@@ -52,7 +54,8 @@ public final class CatalogActivity {
   }
 
   /** Reads the index or waits for it to change, unless such a request is already in flight. */
-  public void poll(ConsulAddress server) {
+  void poll(ConsulAddress server) {
+    use(server);
     if (quiet && !blocking.isOpen()) {
       block(server);
     } else if (!quiet && !request.isOpen()) {
@@ -96,9 +99,17 @@ public final class CatalogActivity {
    * Reports a change if a probe saw a different index. The blocking query would miss the change if
    * its server is hung.
    */
-  void onProbe(long found) {
+  void onProbe(ConsulAddress server, long found) {
+    use(server);
     if (index != 0 && found != index) {
       changeTo(found);
+    }
+  }
+
+  private void use(ConsulAddress server) {
+    if (!server.equals(indexedBy)) {
+      indexedBy = server;
+      reset();
     }
   }
 
@@ -110,14 +121,14 @@ public final class CatalogActivity {
   }
 
   /** Clears the index and reverts to polling. */
-  void reset() {
+  private void reset() {
     request.cancel();
     quiet = false;
     index = 0;
   }
 
   /** Like {@link #reset}, but also aborts the blocking query. */
-  public void abort() {
+  void abort() {
     reset();
     blocking.cancel();
   }

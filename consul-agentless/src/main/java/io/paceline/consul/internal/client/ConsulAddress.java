@@ -69,9 +69,14 @@ public abstract class ConsulAddress {
   public abstract String destination();
 
   /** Returns whether connections stay on this host. Never resolves a name. */
-  final boolean isLoopback() {
-    InetAddress ip = NetUtil.createInetAddressFromIpAddressString(destination());
-    return ip == null ? destination().equals("localhost") : ip.isLoopbackAddress();
+  public final boolean isLoopback() {
+    return isLoopbackHost(destination());
+  }
+
+  /** Returns whether an IP address or a name stands for this host only. Never resolves a name. */
+  public static boolean isLoopbackHost(String host) {
+    InetAddress ip = NetUtil.createInetAddressFromIpAddressString(host);
+    return ip == null ? host.equals("localhost") : ip.isLoopbackAddress();
   }
 
   /** Returns a copy that keeps the host name but connects to the given IP address. */

@@ -33,23 +33,11 @@ public final class ConsulConnection implements AutoCloseable {
    *
    * @throws IllegalStateException if this client is closed
    */
-  public ConsulFront startCatalog() {
-    return start(/* followAll= */ false);
-  }
-
-  /**
-   * Like {@link #startCatalog}, but tracks all services and nodes from the start. The server
-   * resends the entire catalog on every change.
-   */
-  public ConsulFront startFullCatalog() {
-    return start(/* followAll= */ true);
-  }
-
-  private synchronized ConsulFront start(boolean followAll) {
+  public synchronized ConsulFront startCatalog() {
     if (closed) {
       throw new IllegalStateException("the Consul client is closed");
     }
-    ConsulFront catalog = new ConsulFront(new ConsulSource(group, followAll));
+    ConsulFront catalog = new ConsulFront(new ConsulSource(group));
     catalogs.add(catalog);
     return catalog;
   }

@@ -26,6 +26,7 @@ import java.util.stream.Collectors;
  * @param deadline the timeout for the whole exchange, from the wait for a connection to the last
  *     byte
  * @param token the ACL token, or {@link ConsulToken#NONE} to use this process's token
+ * @param pool the pool whose connections the request may use, unless it blocks
  * @param reuse which connection the request may use
  */
 public record ConsulRequest(
@@ -35,6 +36,7 @@ public record ConsulRequest(
     String body,
     Duration deadline,
     ConsulToken token,
+    Pool pool,
     Reuse reuse) {
 
   public enum Method {
@@ -53,18 +55,21 @@ public record ConsulRequest(
   }
 
   public static ConsulRequest get(Duration deadline, String... segments) {
-    return new ConsulRequest(
-        Method.GET, List.of(segments), Map.of(), "", deadline, ConsulToken.NONE, Reuse.IDLE);
+    return of(Method.GET, deadline, "", List.of(segments));
   }
 
   public static ConsulRequest put(Duration deadline, String body, String... segments) {
-    return new ConsulRequest(
-        Method.PUT, List.of(segments), Map.of(), body, deadline, ConsulToken.NONE, Reuse.IDLE);
+    return of(Method.PUT, deadline, body, List.of(segments));
   }
 
   public static ConsulRequest post(Duration deadline, String body, String... segments) {
+    return of(Method.POST, deadline, body, List.of(segments));
+  }
+
+  private static ConsulRequest of(
+      Method method, Duration deadline, String body, List<String> path) {
     return new ConsulRequest(
-        Method.POST, List.of(segments), Map.of(), body, deadline, ConsulToken.NONE, Reuse.IDLE);
+        method, path, Map.of(), body, deadline, ConsulToken.NONE, Pool.CONTROL, Reuse.IDLE);
   }
 
   /** Returns the timeout of a blocking query. The server adds up to 1/16 of the wait as jitter. */
@@ -75,15 +80,19 @@ public record ConsulRequest(
   public ConsulRequest with(String parameter, String value) {
     Map<String, String> more = new LinkedHashMap<>(query);
     more.put(parameter, value);
-    return new ConsulRequest(method, segments, more, body, deadline, token, reuse);
+    return new ConsulRequest(method, segments, more, body, deadline, token, pool, reuse);
   }
 
   public ConsulRequest with(ConsulToken other) {
-    return new ConsulRequest(method, segments, query, body, deadline, other, reuse);
+    return new ConsulRequest(method, segments, query, body, deadline, other, pool, reuse);
+  }
+
+  public ConsulRequest with(Pool other) {
+    return new ConsulRequest(method, segments, query, body, deadline, token, other, reuse);
   }
 
   public ConsulRequest with(Reuse other) {
-    return new ConsulRequest(method, segments, query, body, deadline, token, other);
+    return new ConsulRequest(method, segments, query, body, deadline, token, pool, other);
   }
 
   public ConsulRequest with(ReadConsistency consistency) {
@@ -110,7 +119,7 @@ public record ConsulRequest(
       return this;
     }
     Duration longer = blockingDeadline(deadline, wait);
-    return new ConsulRequest(method, segments, query, body, longer, token, Reuse.IDLE)
+    return new ConsulRequest(method, segments, query, body, longer, token, pool, Reuse.IDLE)
         .with("index", Long.toString(index))
         .with("wait", wait.toMillis() + "ms");
   }
@@ -125,7 +134,7 @@ public record ConsulRequest(
     Map<String, String> fewer = new LinkedHashMap<>(query);
     fewer.remove("index");
     fewer.remove("wait");
-    return new ConsulRequest(method, segments, fewer, body, timeout, token, reuse);
+    return new ConsulRequest(method, segments, fewer, body, timeout, token, pool, reuse);
   }
 
   /**
@@ -148,12 +157,12 @@ public record ConsulRequest(
     return "/v1" + path + (parameters.isEmpty() ? "" : "?" + String.join("&", parameters));
   }
 
-  private Pool pool() {
+  private Pool effectivePool() {
     if (isBlocking()) {
       return Pool.WATCHES;
     }
     // Only lease renewals wait without an index.
-    return query.containsKey("wait") ? Pool.LEASES : Pool.CONTROL;
+    return query.containsKey("wait") ? Pool.LEASES : pool;
   }
 
   public WireRequest toWire() {
@@ -164,7 +173,7 @@ public record ConsulRequest(
         Optional.of(token).filter(ConsulToken::isPresent),
         Bytes.utf8(body),
         deadline,
-        pool(),
+        effectivePool(),
         reuse);
   }
 

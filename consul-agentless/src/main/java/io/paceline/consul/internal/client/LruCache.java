@@ -3,6 +3,7 @@ package io.paceline.consul.internal.client;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.function.ToIntBiFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +45,11 @@ public final class LruCache<K, V> {
       weight -= eldest.next().weight;
       eldest.remove();
     }
+  }
+
+  /** Removes the values of all matching keys. */
+  public synchronized void removeIf(Predicate<K> matches) {
+    entries.keySet().stream().filter(matches).toList().forEach(this::remove);
   }
 
   /** Removes the key's value, if any. */

@@ -18,9 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -45,8 +43,6 @@ import org.slf4j.LoggerFactory;
 public final class ServerGroup implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(ServerGroup.class);
 
-  private static final Pattern UNKNOWN_FIELD = Pattern.compile("unknown field \"([^\"]{1,64})\"");
-
   private static final String TOO_MANY_CONNECTIONS = "too many concurrent connections";
 
   private final ServerKind kind;
@@ -68,6 +64,7 @@ public final class ServerGroup implements AutoCloseable {
 
   private final LongAdder requests = new LongAdder();
   private volatile Optional<String> defaultAclPolicy = Optional.empty();
+  private volatile boolean tokenRejected;
   private final Map<ConsulAddress, CircuitBreaker> breakers = new LinkedHashMap<>();
 
   /**
@@ -76,9 +73,6 @@ public final class ServerGroup implements AutoCloseable {
    * have gone elsewhere. Confined to the driver thread.
    */
   private @Nullable ConsulAddress lastUsed;
-
-  /** JSON fields to omit from requests because this cluster's servers do not support them. */
-  private final Set<String> unknownFields = new TreeSet<>();
 
   /** Creates a client with a dedicated thread. Closing it closes the transport. */
   public ServerGroup(
@@ -126,9 +120,9 @@ public final class ServerGroup implements AutoCloseable {
   }
 
   /**
-   * Returns whether a response may have been filtered by ACLs. Consul reports filtering only for
-   * requests with a token, so anonymous requests are assumed to be filtered if the default policy
-   * is deny.
+   * Returns whether a response may have been filtered by ACLs. Newer servers do not report
+   * filtering to the anonymous token, so anonymous requests are assumed to be filtered if the
+   * default policy is deny.
    */
   public boolean mayHide(ConsulResponse.Headers headers) {
     return headers.filteredByAcls() || (headers.defaultDeny() && !config().token().isPresent());
@@ -159,9 +153,9 @@ public final class ServerGroup implements AutoCloseable {
     return defaultAclPolicy;
   }
 
-  /** Like {@link #send}, but blocks. Never call it on the driver thread. */
-  public ConsulResponse call(ConsulRequest request) throws ConsulException {
-    return await(() -> send(request));
+  /** Returns whether the servers did not know this process's token when it was last used. */
+  public boolean isTokenRejected() {
+    return tokenRejected;
   }
 
   /**
@@ -184,18 +178,6 @@ public final class ServerGroup implements AutoCloseable {
       failSubmitted();
     }
     return result;
-  }
-
-  /** Like {@link #submit}, but blocks until completion. Never call it on the driver thread. */
-  public <T> T await(Supplier<Pending<T>> work) throws ConsulException {
-    try {
-      return submit(work).join();
-    } catch (CompletionException e) {
-      if (e.getCause() instanceof ConsulException failure) {
-        throw failure;
-      }
-      throw e;
-    }
   }
 
   private void failSubmitted() {
@@ -300,7 +282,7 @@ public final class ServerGroup implements AutoCloseable {
     refreshNames(false);
     ServerName name = names.get(server);
     return (name == null ? Pending.of(server) : name.awaitRoute())
-        .then(route -> driver.send(route, request))
+        .then(route -> driver.send(route, withExplicitToken(request)))
         .map(
             response -> {
               ConsulResponse accepted = accept(server, request, response);
@@ -317,6 +299,15 @@ public final class ServerGroup implements AutoCloseable {
               }
               throw recordFailure(server, request, e);
             });
+  }
+
+  /**
+   * Names the anonymous token if there is no other, as a Consul agent does. Otherwise the server
+   * would lend its own default token to this process, and thus to its callers.
+   */
+  private ConsulRequest withExplicitToken(ConsulRequest request) {
+    boolean hasToken = request.token().isPresent() || config.token().isPresent();
+    return hasToken || kind == ServerKind.AGENT ? request : request.with(ConsulToken.ANONYMOUS);
   }
 
   /**
@@ -346,6 +337,7 @@ public final class ServerGroup implements AutoCloseable {
     }
     onSuccess(server);
     defaultAclPolicy = Optional.of(response.headers().defaultDeny() ? "deny" : "allow");
+    tokenRejected &= request.token().isPresent();
     if (!request.token().isPresent()
         && response.headers().knownLeader().orElse(true)
         && outage.getAndSet(false)) {
@@ -362,6 +354,8 @@ public final class ServerGroup implements AutoCloseable {
     watches.onFailure(e);
     if (!request.token().isPresent() && isOutage(e)) {
       outage.set(true);
+      // Another datacenter does not know a token that is local to this one.
+      tokenRejected |= e.kind() == Kind.DENIED && !request.query().containsKey("dc");
     }
     return e;
   }
@@ -542,32 +536,6 @@ public final class ServerGroup implements AutoCloseable {
         names.values().stream().flatMap(name -> name.servers().stream()).toList();
     breakers.keySet().retainAll(wanted);
     wanted.forEach(server -> breakers.computeIfAbsent(server, s -> new CircuitBreaker()));
-  }
-
-  /**
-   * Handles an "unknown field" error by omitting that field from later requests. Consul rejects any
-   * request body that contains an unknown field and names the field in the error message.
-   *
-   * @return whether to retry without the field
-   */
-  public boolean dropsUnknownField(ConsulException e, Set<String> droppable) {
-    var named = UNKNOWN_FIELD.matcher(String.valueOf(e.getMessage()));
-    if (e.kind() != Kind.REJECTED || !named.find() || !droppable.contains(named.group(1))) {
-      return false;
-    }
-    dropField(named.group(1));
-    return true;
-  }
-
-  /** Omits a field from all later requests. */
-  public synchronized void dropField(String field) {
-    if (unknownFields.add(field)) {
-      log.debug("the Consul servers do not support the field {}; omitting it", field);
-    }
-  }
-
-  public synchronized boolean knowsField(String field) {
-    return !unknownFields.contains(field);
   }
 
   /** Returns the timeout of a non-blocking request. */

@@ -75,6 +75,7 @@ public final class WatchScheduler {
 
   private int lent; // the number of watches that forwarded queries are using
   private long displacedAt;
+  private long catalogChanges;
   private @Nullable ConsulAddress probed;
   private Duration round = Duration.ofSeconds(10);
 
@@ -180,12 +181,9 @@ public final class WatchScheduler {
    * @param interval the probe interval; polling is paced to cover all parked queries in this time
    */
   public void onProbe(ConsulAddress server, long index, Duration interval) {
-    if (!server.equals(probed)) {
-      activity.reset();
-    }
     probed = server;
     round = interval;
-    activity.onProbe(index);
+    activity.onProbe(server, index);
     if (!held.isEmpty() || !parked.isEmpty() || lent > 0) {
       budget.refresh(server);
     }
@@ -305,11 +303,22 @@ public final class WatchScheduler {
     if (agents) {
       onActivity();
     } else {
-      activity.poll(probed == null ? first(parked).server : probed);
+      pollCatalogIndex();
     }
   }
 
+  /** Looks for changes to the catalog. Call it every second while a query is parked. */
+  public void pollCatalogIndex() {
+    activity.poll(probed().orElseGet(servers::current));
+  }
+
+  /** Returns a number that grows whenever the catalog may have changed. */
+  public long catalogChanges() {
+    return catalogChanges;
+  }
+
   private void onActivity() {
+    catalogChanges++;
     parked.forEach(read -> read.due = true);
     polls.set(REPLICATION_NANOS);
   }

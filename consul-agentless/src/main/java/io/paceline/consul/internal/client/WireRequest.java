@@ -44,9 +44,12 @@ public record WireRequest(
   public enum Pool {
     CONTROL(12),
     WATCHES(72),
-    FORWARDED(32),
+    FORWARDED(24),
     /** Forwarded stale reads, which must not queue behind requests that wait for a leader. */
     FORWARDED_STALE(16),
+    /** DNS queries that the watched copy cannot answer. */
+    LOOKUPS(4),
+    AUTHORIZATIONS(4),
     LEASES(116);
 
     private final int connections;
@@ -60,7 +63,7 @@ public record WireRequest(
      * process's engines, may not retry them.
      */
     boolean isForwarded() {
-      return this == FORWARDED || this == FORWARDED_STALE;
+      return this != CONTROL && this != WATCHES && this != LEASES;
     }
 
     /** Returns the maximum number of connections to each server. */

@@ -14,7 +14,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -89,17 +88,14 @@ public record ServiceJson(
    * Converts an instance to send to the Consul servers, which reject unknown fields.
    *
    * @param meta the instance's metadata, plus entries that encode the fields Consul lacks
-   * @param knowsField whether the servers support {@code TaggedAddresses} and {@code Weights}
    */
-  public static ServiceJson forServers(
-      ServiceInstance instance, Map<String, String> meta, Predicate<String> knowsField) {
+  public static ServiceJson forServers(ServiceInstance instance, Map<String, String> meta) {
     return commonFields(instance)
         .id(instance.id())
-        .taggedAddresses(
-            knowsField.test("TaggedAddresses") ? ServiceAddressJson.shown(instance) : null)
+        .taggedAddresses(ServiceAddressJson.shown(instance))
         .meta(meta)
         .port(instance.port())
-        .weights(knowsField.test("Weights") ? WeightsJson.of(instance.weights()) : null)
+        .weights(WeightsJson.of(instance.weights()))
         .enableTagOverride(instance.enableTagOverride() ? Boolean.TRUE : null)
         .build();
   }

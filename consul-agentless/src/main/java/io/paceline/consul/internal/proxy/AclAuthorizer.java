@@ -1,15 +1,20 @@
 package io.paceline.consul.internal.proxy;
 
+import static io.paceline.consul.ReadConsistency.STALE;
+
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import io.paceline.common.internal.concurrent.OwnedThreads;
+import io.paceline.common.internal.concurrent.SharedThreads;
 import io.paceline.common.internal.hash.Sha256;
 import io.paceline.consul.ConsulException;
 import io.paceline.consul.ConsulException.Kind;
-import io.paceline.consul.ReadConsistency;
 import io.paceline.consul.internal.client.ConsulRequest;
+import io.paceline.consul.internal.client.ConsulResponse;
 import io.paceline.consul.internal.client.ConsulToken;
+import io.paceline.consul.internal.client.Pending;
+import io.paceline.consul.internal.client.Pending.Done;
 import io.paceline.consul.internal.client.ServerGroup;
+import io.paceline.consul.internal.client.WireRequest.Pool;
 import io.paceline.consul.internal.json.AclAuthorizationJson;
 import io.paceline.consul.internal.json.AclTokenJson;
 import io.paceline.consul.internal.json.ConsulJson;
@@ -18,16 +23,12 @@ import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.Semaphore;
 
 /**
  * Checks a token's permissions against the Consul servers (Consul: {@code ACLResolver}). The ACL
@@ -38,9 +39,12 @@ import org.jspecify.annotations.Nullable;
  * and extended for as long as no server responds ({@code down_policy = "extend-cache"}), but never
  * beyond the token's expiration time. Only token hashes are stored in the cache.
  */
-public final class AclAuthorizer implements AutoCloseable {
-  static final Duration TTL = Duration.ofSeconds(30);
+public final class AclAuthorizer {
+  private static final long TTL_NANOS = Duration.ofSeconds(30).toNanos();
   private static final Duration DEADLINE = Duration.ofSeconds(3);
+
+  /** The permission to create tokens, which even a default-allow policy does not grant. */
+  private static final AclPermission MANAGEMENT = new AclPermission("acl", "", "write");
 
   /** The maximum number of permissions that Consul accepts in one request. */
   private static final int BATCH_MAX = 64;
@@ -52,22 +56,24 @@ public final class AclAuthorizer implements AutoCloseable {
   private static final int DECISION_BYTES = 320;
 
   private static final int TOKENS_MAX = 10_000;
-  private static final int WAITING_MAX = 1_024;
+
+  /** The limit on the waiting requests of each accepted token, and of all other tokens together. */
+  static final int WAITING_MAX = 1_024;
 
   /**
-   * The number of worker threads. Kept low so that at least half of the connections remain
-   * available for registration.
+   * A token that the servers have accepted. No two values are equal, so forgetting one makes its
+   * decisions unreachable.
    */
-  private static final int THREADS = 4;
+  private record Accepted(Instant expiration, Semaphore room) {}
 
-  private record Key(String tokenHash, AclPermission permission) {}
+  private record Key(Accepted token, AclPermission permission) {}
 
   private record Decision(boolean allowed, long atNanos) {}
 
-  private record Accepted(long atNanos, Instant expiration) {}
-
   private final ServerGroup servers;
-  private final AclDetector detector;
+  private final Semaphore roomForUnknown = new Semaphore(WAITING_MAX);
+  private final Cache<String, Accepted> acceptedByHash =
+      Caffeine.newBuilder().maximumSize(TOKENS_MAX).executor(Runnable::run).build();
   private final Cache<Key, Decision> decisions =
       Caffeine.newBuilder()
           .maximumWeight(DECISIONS_BYTES_MAX)
@@ -76,35 +82,17 @@ public final class AclAuthorizer implements AutoCloseable {
           .executor(Runnable::run)
           .build();
 
-  /**
-   * When the servers first accepted each token, keyed by token hash. Cached decisions older than
-   * this are ignored, so a rejected token can be invalidated without scanning the decision cache.
-   */
-  private final Cache<String, Accepted> accepted =
-      Caffeine.newBuilder().maximumSize(TOKENS_MAX).executor(Runnable::run).build();
-
-  private final ThreadPoolExecutor threads =
-      new ThreadPoolExecutor(
-          THREADS,
-          THREADS,
-          1,
-          TimeUnit.MINUTES,
-          new ArrayBlockingQueue<>(WAITING_MAX),
-          new OwnedThreads("paceline-consul-acl"));
-
-  /** Creates an authorizer. Close it before closing the Consul client. */
+  /** Creates an authorizer. Closing the servers ends all of its requests. */
   public AclAuthorizer(ServerGroup servers) {
     this.servers = servers;
-    this.detector = new AclDetector(servers);
-    threads.allowCoreThreadTimeOut(true);
   }
 
   /**
-   * Returns whether the servers enforce ACLs. The future fails with {@link ConsulException} if no
-   * server has answered since this process started.
+   * Returns whether ACLs can restrict a caller, which they do unless the anonymous token may create
+   * tokens. This is an ordinary decision, which is cached and fails like those of {@link #denied}.
    */
   public CompletableFuture<Boolean> enabled() {
-    return detector.enabled();
+    return denied(ConsulToken.NONE, Set.of(MANAGEMENT)).thenApply(denied -> !denied.isEmpty());
   }
 
   /**
@@ -117,159 +105,134 @@ public final class AclAuthorizer implements AutoCloseable {
    *     token, or {@code RATE_LIMITED} if too many requests are queued
    */
   public CompletableFuture<Set<AclPermission>> denied(
-      ConsulToken token, Collection<AclPermission> wanted) {
-    return enabled()
-        .thenCompose(
-            enabled ->
-                enabled ? authorize(token, wanted) : CompletableFuture.completedFuture(Set.of()));
+      ConsulToken token, Set<AclPermission> wanted) {
+    Question question = new Question(token.secret(), wanted);
+    if (question.open.isEmpty()) {
+      return CompletableFuture.completedFuture(question.denied);
+    }
+    Semaphore room = question.accepted().map(Accepted::room).orElse(roomForUnknown);
+    if (!room.tryAcquire()) {
+      return CompletableFuture.failedFuture(
+          new ConsulException(Kind.RATE_LIMITED, WAITING_MAX + " requests are waiting for Consul"));
+    }
+    return servers
+        .submit(question::decide)
+        .whenCompleteAsync((denied, failure) -> room.release(), SharedThreads.EXECUTOR);
   }
 
-  private CompletableFuture<Set<AclPermission>> authorize(
-      ConsulToken token, Collection<AclPermission> wanted) {
-    // Read the secret only once, because the token may be rotated concurrently.
-    String secret = token.secret();
-    ConsulToken fixed = secret.isEmpty() ? ConsulToken.ANONYMOUS : ConsulToken.of(secret);
-    String hash = Sha256.hex(secret);
-    Set<AclPermission> denied = new HashSet<>();
-    List<Key> open = undecided(wanted.stream().map(one -> new Key(hash, one)).toList(), denied);
-    if (open.isEmpty()) {
-      return CompletableFuture.completedFuture(denied);
-    }
-    CompletableFuture<Set<AclPermission>> result = new CompletableFuture<>();
-    try {
-      threads.execute(
-          () -> {
-            try {
-              decide(fixed, open, denied);
-              result.complete(denied);
-            } catch (ConsulException | RuntimeException e) {
-              result.completeExceptionally(e);
-            }
-          });
-    } catch (RejectedExecutionException e) {
-      result.completeExceptionally(
-          new ConsulException(
-              Kind.RATE_LIMITED,
-              "could not check the token: "
-                  + WAITING_MAX
-                  + " requests are already waiting for Consul"));
-    }
-    return result;
-  }
+  /** One call of {@link #denied}. After its construction, it is confined to the driver thread. */
+  private final class Question {
+    private final ConsulToken token;
+    private final String hash;
+    private final List<AclPermission> open = new ArrayList<>();
+    private final Set<AclPermission> denied = new HashSet<>();
 
-  /**
-   * Returns the permission checks that have no fresh decision in the cache. Adds the cached denials
-   * to {@code denied}.
-   */
-  private List<Key> undecided(List<Key> keys, Set<AclPermission> denied) {
-    long now = servers.nanoTime();
-    List<Key> open = new ArrayList<>();
-    for (Key key : keys) {
-      Decision decision = cached(key);
-      if (decision == null || now - decision.atNanos() >= TTL.toNanos()) {
-        open.add(key);
-      } else if (!decision.allowed()) {
-        denied.add(key.permission());
+    Question(String secret, Set<AclPermission> wanted) {
+      this.token = secret.isEmpty() ? ConsulToken.ANONYMOUS : ConsulToken.of(secret);
+      this.hash = Sha256.hex(secret);
+      for (AclPermission permission : wanted) {
+        Decision decision = cached(permission).orElse(null);
+        if (decision == null || servers.nanoTime() - decision.atNanos() >= TTL_NANOS) {
+          open.add(permission);
+        } else if (!decision.allowed()) {
+          denied.add(permission);
+        }
       }
     }
-    return open;
-  }
 
-  private @Nullable Decision cached(Key key) {
-    Accepted token = accepted.getIfPresent(key.tokenHash());
-    Decision decision = decisions.getIfPresent(key);
-    return token != null
-            && decision != null
-            && decision.atNanos() - token.atNanos() >= 0
-            && Instant.now().isBefore(token.expiration())
-        ? decision
-        : null;
-  }
+    Optional<Accepted> accepted() {
+      return Optional.ofNullable(acceptedByHash.getIfPresent(hash));
+    }
 
-  private void decide(ConsulToken token, List<Key> keys, Set<AclPermission> denied)
-      throws ConsulException {
-    // Check the cache again, in case another request populated it while this one was queued.
-    List<Key> open = undecided(keys, denied);
-    for (int from = 0; from < open.size(); from += BATCH_MAX) {
-      List<Key> batch = open.subList(from, Math.min(from + BATCH_MAX, open.size()));
-      try {
-        List<Boolean> allowed = ask(token, batch);
-        String hash = batch.get(0).tokenHash();
-        if (accepted.getIfPresent(hash) == null) {
-          accepted.asMap().putIfAbsent(hash, new Accepted(servers.nanoTime(), expiration(token)));
-        }
-        for (int i = 0; i < batch.size(); i++) {
-          remember(batch.get(i), allowed.get(i), denied);
-        }
-      } catch (ConsulException e) {
-        extend(open.subList(from, open.size()), e, denied);
-        return;
+    private Optional<Decision> cached(AclPermission permission) {
+      return accepted()
+          .filter(known -> Instant.now().isBefore(known.expiration()))
+          .map(known -> decisions.getIfPresent(new Key(known, permission)));
+    }
+
+    Pending<Set<AclPermission>> decide() {
+      return (accepted().isPresent() ? Pending.done() : readExpiration())
+          .then(known -> ask())
+          .recover(e -> e.kind() == Kind.ACLS_DISABLED ? allowIfConfirmed(e) : Pending.failed(e))
+          .recover(this::extend)
+          .map(decided -> denied);
+    }
+
+    /** Reads the token's expiration time, which Consul never changes. */
+    private Pending<Done> readExpiration() {
+      return send(ConsulRequest.get(DEADLINE, "acl", "token", "self").with(STALE).with(token))
+          .map(response -> expiration(response.as(AclTokenJson.class).expirationTime()))
+          .then(expiration -> Pending.done().thenRun(() -> accept(expiration)));
+    }
+
+    private void accept(Instant expiration) {
+      acceptedByHash
+          .asMap()
+          .putIfAbsent(hash, new Accepted(expiration, new Semaphore(WAITING_MAX)));
+    }
+
+    private Pending<Done> ask() {
+      List<AclPermission> batch = open.subList(0, Math.min(BATCH_MAX, open.size()));
+      String body = ConsulJson.write(batch.stream().map(AclPermission::toJson).toList());
+      return send(ConsulRequest.post(DEADLINE, body, "internal", "acl", "authorize").with(token))
+          .then(
+              response -> {
+                List<AclAuthorizationJson> answers = response.asList(AclAuthorizationJson.class);
+                if (answers.size() != batch.size()) {
+                  throw new ConsulException(Kind.BAD_RESPONSE, "the response lacks decisions");
+                }
+                for (int i = 0; i < batch.size(); i++) {
+                  remember(batch.get(i), Boolean.TRUE.equals(answers.get(i).allow()));
+                }
+                batch.clear();
+                return open.isEmpty() ? Pending.done() : ask();
+              });
+    }
+
+    /**
+     * Allows everything if the servers accept an invented token. The response "ACL support
+     * disabled" is not enough, because a client agent without an {@code acl} block gives it too.
+     */
+    private Pending<Done> allowIfConfirmed(ConsulException disabled) {
+      ConsulRequest read = ConsulRequest.get(DEADLINE, "catalog", "nodes").matchingNoNode();
+      return send(read.with(STALE).with(ConsulToken.INVENTED))
+          .recover(e -> Pending.failed(e.kind() == Kind.DENIED ? disabled : e))
+          .thenRun(() -> accept(Instant.MAX))
+          .thenRun(() -> open.forEach(permission -> remember(permission, true)));
+    }
+
+    /** Renews the cached decisions if no server has responded. A refusal is final. */
+    private Pending<Done> extend(ConsulException failure) throws ConsulException {
+      if (failure.kind() == Kind.DENIED) {
+        acceptedByHash.invalidate(hash);
+      }
+      if (ServerGroup.isRefusal(failure) || failure.kind() == Kind.ACLS_DISABLED) {
+        throw failure;
+      }
+      for (AclPermission permission : open) {
+        remember(permission, cached(permission).orElseThrow(() -> failure).allowed());
+      }
+      return Pending.done();
+    }
+
+    private void remember(AclPermission permission, boolean allowed) {
+      Decision decision = new Decision(allowed, servers.nanoTime());
+      accepted().ifPresent(known -> decisions.put(new Key(known, permission), decision));
+      if (!allowed) {
+        denied.add(permission);
       }
     }
   }
 
-  static ConsulRequest request(ConsulToken token, List<AclPermission> wanted) {
-    List<AclAuthorizationJson> body =
-        wanted.stream()
-            .map(one -> new AclAuthorizationJson(one.resource(), one.segment(), one.access(), null))
-            .toList();
-    return ConsulRequest.post(DEADLINE, ConsulJson.write(body), "internal", "acl", "authorize")
-        .with(token);
+  private Pending<ConsulResponse> send(ConsulRequest request) {
+    return servers.send(request.with(Pool.AUTHORIZATIONS));
   }
 
-  private List<Boolean> ask(ConsulToken token, List<Key> batch) throws ConsulException {
-    ConsulRequest request = request(token, batch.stream().map(Key::permission).toList());
-    List<AclAuthorizationJson> answers = servers.call(request).asList(AclAuthorizationJson.class);
-    if (answers.size() != batch.size()) {
-      throw new ConsulException(Kind.BAD_RESPONSE, "the response lacks decisions");
-    }
-    return answers.stream().map(answer -> Boolean.TRUE.equals(answer.allow())).toList();
-  }
-
-  /** Reads a token's expiration time, which Consul never changes. */
-  private Instant expiration(ConsulToken token) throws ConsulException {
-    ConsulRequest request =
-        ConsulRequest.get(DEADLINE, "acl", "token", "self").with(ReadConsistency.STALE).with(token);
-    String time = servers.call(request).as(AclTokenJson.class).expirationTime();
+  private static Instant expiration(String time) throws ConsulException {
     try {
       return time.isEmpty() ? Instant.MAX : OffsetDateTime.parse(time).toInstant();
     } catch (DateTimeParseException e) {
       throw new ConsulException(Kind.BAD_RESPONSE, "the token's expiration time is invalid", e);
     }
-  }
-
-  /**
-   * Falls back to cached decisions after a failed request and renews their TTL. Rethrows the
-   * failure if the token has been deleted or a decision is not cached.
-   */
-  private void extend(List<Key> keys, ConsulException failure, Set<AclPermission> denied)
-      throws ConsulException {
-    if (failure.kind() == Kind.DENIED) {
-      accepted.invalidate(keys.get(0).tokenHash());
-      throw failure;
-    }
-    for (Key key : keys) {
-      Decision earlier = cached(key);
-      if (earlier == null) {
-        throw failure;
-      }
-      remember(key, earlier.allowed(), denied);
-    }
-  }
-
-  private void remember(Key key, boolean allowed, Set<AclPermission> denied) {
-    decisions.put(key, new Decision(allowed, servers.nanoTime()));
-    if (!allowed) {
-      denied.add(key.permission());
-    }
-  }
-
-  /**
-   * Stops accepting new requests. In-flight requests are aborted only when the server group is
-   * closed.
-   */
-  @Override
-  public void close() {
-    threads.shutdown();
   }
 }

@@ -1,5 +1,7 @@
 package io.paceline.consul.internal.proxy;
 
+import io.paceline.consul.internal.json.AclAuthorizationJson;
+
 /** A permission to access a named resource (Consul: {@code ACLAuthorizationRequest}). */
 public record AclPermission(String resource, String segment, String access) {
   public static AclPermission readService(String name) {
@@ -12,6 +14,10 @@ public record AclPermission(String resource, String segment, String access) {
 
   public static AclPermission readNode(String name) {
     return new AclPermission("node", name, "read");
+  }
+
+  AclAuthorizationJson toJson() {
+    return new AclAuthorizationJson(resource, segment, access, null);
   }
 
   /** Formats the permission as an ACL policy rule. */

@@ -37,12 +37,17 @@ public final class ConsulProxy {
   private static final Duration PATIENCE = Duration.ofSeconds(2);
 
   private final ServerGroup servers;
-  private final LastResponses last = new LastResponses();
+  private final LastResponses last;
   private final SharedQueries queries;
 
-  /** Creates a proxy to the given servers. Closing them ends all of its requests. */
-  public ConsulProxy(ServerGroup servers) {
+  /**
+   * Creates a proxy to the given servers. Closing them ends all of its requests.
+   *
+   * @param maxStale the age up to which a last response may replace an error
+   */
+  public ConsulProxy(ServerGroup servers, Duration maxStale) {
     this.servers = servers;
+    this.last = new LastResponses(maxStale);
     this.queries = new SharedQueries(servers, this);
   }
 
@@ -106,6 +111,13 @@ public final class ConsulProxy {
   private RelayedResponse recorded(ForwardedRequest request, RelayedResponse received) {
     RelayedResponse response = request.secret().isEmpty() ? withoutFilterHint(received) : received;
     last.record(request, response, servers.nanoTime());
+    // Other APIs and other datacenters also say this about a token that is valid here.
+    if (request.readsLocalCatalog()
+        && response.status() == 403
+        && response.body().utf8().contains("ACL not found")) {
+      last.forget(request.secret());
+      servers.driver().execute(() -> queries.refuse(request.secret(), response));
+    }
     return response;
   }
 

@@ -98,6 +98,11 @@ public record ForwardedRequest(
         && !query.containsKey("leader");
   }
 
+  /** Returns whether the result can change only if this datacenter's catalog index does. */
+  boolean readsLocalCatalog() {
+    return acceptsStale() && !query.containsKey("dc");
+  }
+
   /** Returns whether the request is safe to retry, even if a server has already executed it. */
   boolean isRetryable() {
     return method.equals("GET") || path.startsWith("/v1/session/renew/");

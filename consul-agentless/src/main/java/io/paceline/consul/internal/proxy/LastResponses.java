@@ -6,6 +6,7 @@ import io.paceline.consul.internal.client.LruCache;
 import io.paceline.consul.internal.client.RelayedResponse;
 import io.paceline.consul.internal.json.GoDuration;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -29,8 +30,13 @@ final class LastResponses {
   /** A response, and the time at which its data was last known to be current. */
   private record Entry(RelayedResponse response, long currentAtNanos) {}
 
+  private final Duration maxStale;
   private final LruCache<ForwardedRequest, Entry> entries =
       new LruCache<>(RelayedResponse.BUFFER_BYTES_MAX, LastResponses::bytes);
+
+  LastResponses(Duration maxStale) {
+    this.maxStale = maxStale;
+  }
 
   private static int bytes(ForwardedRequest key, Entry entry) {
     int values = key.query().values().stream().mapToInt(all -> 200 + 50 * all.size()).sum();
@@ -50,9 +56,12 @@ final class LastResponses {
         Bytes.EMPTY);
   }
 
-  /** Stores a successful response. A refusal removes the stored one, so no outage can undo it. */
+  /**
+   * Stores a successful response. A denial removes the stored one, so no outage can undo it. Other
+   * errors, such as 429, say nothing about the stored response.
+   */
   void record(ForwardedRequest request, RelayedResponse response, long nowNanos) {
-    if (!request.acceptsStale() || response.status() >= 500) {
+    if (!request.acceptsStale() || !List.of(200, 401, 403).contains(response.status())) {
       return;
     }
     if (response.status() == 200 && response.stream().isEmpty()) {
@@ -64,18 +73,23 @@ final class LastResponses {
     }
   }
 
+  /** Removes all responses to a token. */
+  void forget(String secret) {
+    entries.removeIf(key -> key.secret().equals(secret));
+  }
+
   boolean contains(ForwardedRequest request) {
     return request.acceptsStale() && entries.get(key(request)) != null;
   }
 
-  /** Returns the stored response, marked as stale, unless it is older than the request allows. */
+  /** Returns the stored response, marked as stale, unless it is older than either limit. */
   Optional<RelayedResponse> stale(ForwardedRequest request, long nowNanos) {
     Entry entry = request.acceptsStale() ? entries.get(key(request)) : null;
     if (entry == null) {
       return Optional.empty();
     }
     Duration age = Duration.ofNanos(nowNanos - entry.currentAtNanos());
-    if (maxStale(request).filter(limit -> age.compareTo(limit) > 0).isPresent()) {
+    if (age.compareTo(maxStale) > 0 || age.compareTo(callersLimit(request).orElse(maxStale)) > 0) {
       return Optional.empty();
     }
     Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
@@ -89,7 +103,7 @@ final class LastResponses {
   }
 
   /** Returns the caller's limit on the age. As in Consul, {@code ?max_stale=0s} is no limit. */
-  private static Optional<Duration> maxStale(ForwardedRequest request) {
+  private static Optional<Duration> callersLimit(ForwardedRequest request) {
     Matcher directive = STALE_IF_ERROR.matcher(request.headers().getOrDefault("Cache-Control", ""));
     return directive.find()
         ? Optional.of(Duration.ofSeconds(Long.parseLong(directive.group(1))))

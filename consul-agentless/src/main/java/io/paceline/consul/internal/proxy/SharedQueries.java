@@ -2,7 +2,6 @@ package io.paceline.consul.internal.proxy;
 
 import io.paceline.consul.ConsulException;
 import io.paceline.consul.internal.client.Alarm;
-import io.paceline.consul.internal.client.CatalogActivity;
 import io.paceline.consul.internal.client.ConsulAddress;
 import io.paceline.consul.internal.client.Pending;
 import io.paceline.consul.internal.client.RelayedResponse;
@@ -17,7 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 
 /**
  * The blocking queries of the proxy's clients (rule A9). Identical queries share one request, and
@@ -45,21 +44,18 @@ final class SharedQueries {
 
   private final ServerGroup servers;
   private final ConsulProxy proxy;
-  private final CatalogActivity activity;
   private final Alarm tick;
 
   private final Map<ForwardedRequest, Query> joinable = new HashMap<>();
   private final Set<Query> held = new LinkedHashSet<>();
   // Ordered by the time of the last poll, oldest first.
   private final Set<Query> parked = new LinkedHashSet<>();
-  private @Nullable ConsulAddress activityServer;
   private int polling;
   private int pollsLeft = POLLS_PER_TICK_MIN;
 
   SharedQueries(ServerGroup servers, ConsulProxy proxy) {
     this.servers = servers;
     this.proxy = proxy;
-    this.activity = new CatalogActivity(servers, this::onCatalogChanged);
     this.tick = new Alarm(servers.driver(), this::onTick);
   }
 
@@ -79,6 +75,14 @@ final class SharedQueries {
     return result;
   }
 
+  /** Ends all queries of a token that the servers no longer know. */
+  void refuse(String secret, RelayedResponse refusal) {
+    Stream.concat(held.stream(), parked.stream())
+        .filter(query -> query.request.secret().equals(secret))
+        .toList()
+        .forEach(query -> query.answer(refusal));
+  }
+
   private void onTick() {
     if (held.isEmpty() && parked.isEmpty()) {
       return;
@@ -87,24 +91,10 @@ final class SharedQueries {
     pollsLeft = Math.max(POLLS_PER_TICK_MIN, parked.size() / TICKS_PER_ROUND);
     List.copyOf(held).forEach(Query::leaveReplacedServer);
     List.copyOf(parked).forEach(Query::onTick);
-    if (parked.stream().anyMatch(Query::followsCatalog)) {
-      pollCatalogIndex();
+    if (parked.stream().anyMatch(query -> query.request.readsLocalCatalog())) {
+      servers.watches().pollCatalogIndex();
     }
     pollDue();
-  }
-
-  private void pollCatalogIndex() {
-    ConsulAddress server = servers.watches().probed().orElseGet(servers::current);
-    if (!server.equals(activityServer)) {
-      activity.abort();
-      activityServer = server;
-    }
-    activity.poll(server);
-  }
-
-  /** Marks the queries for the next tick, by when the change has reached the other servers. */
-  private void onCatalogChanged() {
-    parked.forEach(query -> query.catalogChanged = true);
   }
 
   private void pollDue() {
@@ -125,7 +115,7 @@ final class SharedQueries {
     private Optional<ConsulAddress> probedWhenSent = Optional.empty();
     private Optional<Long> polledIndex = Optional.empty();
     private boolean due;
-    private boolean catalogChanged;
+    private long catalogChangesSeen = servers.watches().catalogChanges();
     // Whether the last request failed, in which case the query is polled until one succeeds.
     private boolean failing;
     private long retryAt;
@@ -148,11 +138,6 @@ final class SharedQueries {
             }
           });
       return client;
-    }
-
-    /** Returns whether the result can change only if this datacenter's catalog index does. */
-    boolean followsCatalog() {
-      return request.acceptsStale() && !request.query().containsKey("dc");
     }
 
     void holdOrPark() {
@@ -221,8 +206,10 @@ final class SharedQueries {
 
     void onTick() {
       if (!exchange.isOpen() && !tryHold()) {
-        due |= failing ? servers.nanoTime() - retryAt >= 0 : catalogChanged || !followsCatalog();
-        catalogChanged = false;
+        long changes = servers.watches().catalogChanges();
+        boolean mayHaveChanged = changes != catalogChangesSeen || !request.readsLocalCatalog();
+        due |= failing ? servers.nanoTime() - retryAt >= 0 : mayHaveChanged;
+        catalogChangesSeen = changes;
       }
     }
 

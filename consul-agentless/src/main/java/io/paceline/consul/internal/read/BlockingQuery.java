@@ -325,8 +325,13 @@ final class BlockingQuery {
     return failure == Kind.UNREACHABLE;
   }
 
-  Freshness freshness(long nowNanos) {
-    String reason = failureReason();
+  /**
+   * Returns the freshness of the result.
+   *
+   * @param ofProbes why the probes fail, which is the reason unless this query knows a better one
+   */
+  Freshness freshness(long nowNanos, String ofProbes) {
+    String reason = failureReason(ofProbes);
     if (contact == null) {
       return Cause.UNAVAILABLE.unknown(reason + lastError);
     }
@@ -345,11 +350,11 @@ final class BlockingQuery {
     return freshness;
   }
 
-  private String failureReason() {
+  private String failureReason(String ofProbes) {
     if (failure == Kind.DENIED) {
       return kind.denied();
     }
-    return isUnknownToAgent(failure) ? kind.notCurrent() : kind.noResponse();
+    return isUnknownToAgent(failure) ? kind.notCurrent() : ofProbes;
   }
 
   /** Returns whether the failure came from a working agent that just doesn't know the answer. */

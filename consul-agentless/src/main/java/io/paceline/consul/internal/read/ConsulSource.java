@@ -45,25 +45,14 @@ public final class ConsulSource implements CatalogSource {
   /** The engine, or null before startup and after closing. It is confined to the driver thread. */
   private @Nullable ReadEngine engine;
 
-  /**
-   * Starts following services. Close this source before closing the Consul client.
-   *
-   * @param followAll whether to track all services and nodes from the start, in which case the
-   *     server resends the entire catalog on every change
-   */
-  public ConsulSource(ServerGroup servers, boolean followAll) {
+  /** Starts following services. Close this source before closing the Consul client. */
+  public ConsulSource(ServerGroup servers) {
     this.servers = servers;
     this.interest = new Interest(servers.config().idle(), servers::nanoTime);
     this.lookups =
         new ServerLookups(servers, servers.config().settings().consistency(), this::probedServer);
     published.publish(SnapshotPublisher.initial(servers.kind()));
-    servers
-        .driver()
-        .execute(() -> engine = new ReadEngine(servers, followAll, interest, published));
-  }
-
-  public ServerGroup servers() {
-    return servers;
+    servers.driver().execute(() -> engine = new ReadEngine(servers, interest, published));
   }
 
   /** Overlays this process's current instances on their entries in Consul. */
@@ -215,6 +204,5 @@ public final class ConsulSource implements CatalogSource {
           started.close();
           engine = null;
         });
-    lookups.close();
   }
 }

@@ -3,11 +3,9 @@ package io.paceline.consul.internal.read;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.common.internal.validation.Names;
 import io.paceline.consul.ConsulException;
-import io.paceline.consul.ReadConsistency;
 import io.paceline.consul.internal.client.ConsulAddress;
 import io.paceline.consul.internal.client.ConsulRequest;
 import io.paceline.consul.internal.client.ConsulResponse;
-import io.paceline.consul.internal.client.ConsulToken;
 import io.paceline.consul.internal.client.Pending;
 import io.paceline.consul.internal.client.ServerGroup;
 import io.paceline.consul.internal.mapping.HealthResponse;
@@ -42,27 +40,6 @@ record OneService(String name, ServerGroup servers) implements CatalogPart {
 
   @Override
   public Pending<Result> read(ConsulAddress server, ConsulRequest request) {
-    return send(server, request).then(result -> unlessHidden(server, result));
-  }
-
-  /**
-   * Checks whether ACLs caused an empty result, by retrying the read with the anonymous token. This
-   * is needed if the process has no token, because Consul then does not report filtering.
-   */
-  private Pending<Result> unlessHidden(ConsulAddress server, Result result) {
-    if (!result.entries().isEmpty()
-        || result.headers().filteredByAcls()
-        || !servers.mayHide(result.headers())) {
-      return Pending.of(result);
-    }
-    ConsulRequest again =
-        ConsulRequest.get(servers.requestDeadline(), path().toArray(String[]::new))
-            .with(ReadConsistency.STALE)
-            .with(ConsulToken.ANONYMOUS);
-    return send(server, again).map(named -> named.headers().filteredByAcls() ? named : result);
-  }
-
-  private Pending<Result> send(ConsulAddress server, ConsulRequest request) {
     // Set "near" to stop the server from using its streaming backend, which may get its data from
     // another server and reports neither leader status nor ACL filtering.
     return servers.watches().send(server, request.with("near", NO_NODE)).map(this::decode);

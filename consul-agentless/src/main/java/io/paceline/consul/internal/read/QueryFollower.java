@@ -70,7 +70,7 @@ final class QueryFollower {
   }
 
   Freshness freshness() {
-    return context.monitor().corrected(query.freshness(now()));
+    return context.monitor().corrected(query.freshness(now(), context.monitor().failureReason()));
   }
 
   /** Returns whether the last request has failed. */

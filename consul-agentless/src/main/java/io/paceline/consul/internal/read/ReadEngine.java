@@ -56,7 +56,6 @@ final class ReadEngine {
 
   private final ServerGroup servers;
   private final Duration maxStale;
-  private final boolean followAll;
   private final Interest interest;
   private final MemorySource published;
   private final ServerMonitor monitor;
@@ -71,14 +70,11 @@ final class ReadEngine {
   private ConsulAddress server;
   private boolean wasInContact;
   private boolean everythingWanted;
-  // If followAll is set, this stays false until the whole catalog has loaded.
-  private boolean started;
 
   /** Creates and starts the engine. */
-  ReadEngine(ServerGroup servers, boolean followAll, Interest interest, MemorySource published) {
+  ReadEngine(ServerGroup servers, Interest interest, MemorySource published) {
     this.servers = servers;
     this.maxStale = servers.config().settings().maxStale();
-    this.followAll = followAll;
     this.interest = interest;
     this.published = published;
     this.tick = new Alarm(servers.driver(), this::onTick);
@@ -95,9 +91,6 @@ final class ReadEngine {
             catchUp,
             new ReconnectJitter(servers.random()));
     this.server = monitor.server();
-    if (followAll) {
-      interest.onWatch(ALL);
-    }
     monitor.probe();
     tick.set(0);
   }
@@ -241,8 +234,7 @@ final class ReadEngine {
    */
   private Set<String> neededQueries(Set<String> wanted) {
     Set<String> needed = new LinkedHashSet<>(wanted);
-    boolean awaitsEverything = followAll && !hasResult(ALL);
-    needed.removeIf(name -> !name.equals(ALL) && (awaitsEverything || isCovered(name)));
+    needed.removeIf(name -> !name.equals(ALL) && isCovered(name));
     if (hasResult(ALL) && !wanted.stream().allMatch(this::canReplaceEverything)) {
       needed.add(ALL);
     }
@@ -332,10 +324,9 @@ final class ReadEngine {
   }
 
   private void publish() {
-    started = started || hasResult(ALL) || !followAll;
     LeaderContact contact = monitor.contact();
     ServerKind kind = servers.kind();
-    if (contact == null || !started) {
+    if (contact == null) {
       Cause cause = monitor.isOutage() ? Cause.UNAVAILABLE : Cause.LOADING;
       publisher.publish(cause.unknown(monitor.detailedFailureReason()));
     } else {

@@ -12,13 +12,13 @@ import io.paceline.common.internal.ratelimit.TokenBucket;
 import io.paceline.consul.ConsulException;
 import io.paceline.consul.ConsulException.Kind;
 import io.paceline.consul.ReadConsistency;
-import io.paceline.consul.internal.client.Alarm;
 import io.paceline.consul.internal.client.ConsulAddress;
 import io.paceline.consul.internal.client.ConsulRequest;
 import io.paceline.consul.internal.client.ConsulResponse;
 import io.paceline.consul.internal.client.LruCache;
 import io.paceline.consul.internal.client.Pending;
 import io.paceline.consul.internal.client.ServerGroup;
+import io.paceline.consul.internal.client.WireRequest.Pool;
 import io.paceline.consul.internal.json.GoDuration;
 import io.paceline.consul.internal.json.JsonText;
 import io.paceline.consul.internal.json.NodeServicesJson;
@@ -26,13 +26,10 @@ import io.paceline.consul.internal.json.QueryResultJson;
 import io.paceline.consul.internal.mapping.HealthResponse;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeoutException;
+import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -46,13 +43,7 @@ import org.slf4j.LoggerFactory;
 final class ServerLookups implements ForwardedLookups {
   private static final Logger log = LoggerFactory.getLogger(ServerLookups.class);
 
-  /**
-   * The maximum number of concurrent lookups. Kept low so that at least half of the connections
-   * remain available for registrations and probes.
-   */
-  private static final int RUNNING_MAX = 4;
-
-  private static final int QUEUED_MAX = 256;
+  private static final int OPEN_MAX = 256;
   private static final int CACHED_MAX = 1_024;
   private static final Duration CACHE_TTL = Duration.ofSeconds(1);
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
@@ -65,13 +56,10 @@ final class ServerLookups implements ForwardedLookups {
   private final ReadConsistency consistency;
   private final Supplier<@Nullable ConsulAddress> probedServer;
 
-  // Confined to the driver thread.
+  private final Semaphore room = new Semaphore(OPEN_MAX);
+  // Guarded by this.
   private final TokenBucket warnings = TokenBucket.onePer(Duration.ofMinutes(1));
-  private final Set<Lookup<?>> queued = new LinkedHashSet<>();
-  private final Set<Lookup<?>> running = new LinkedHashSet<>();
 
-  private final Set<Lookup<?>> open = ConcurrentHashMap.newKeySet();
-  private volatile boolean closed;
   private final Recent<List<String>> lists = new Recent<>();
   private final Recent<List<ServiceEntry>> services = new Recent<>();
   private final Recent<Optional<NodeEntry>> nodes = new Recent<>();
@@ -183,27 +171,10 @@ final class ServerLookups implements ForwardedLookups {
   }
 
   private Pending<ConsulResponse> get(String datacenter, String... path) {
-    ConsulRequest request = ConsulRequest.get(servers.requestDeadline(), path).with(consistency);
+    ConsulRequest request =
+        ConsulRequest.get(servers.requestDeadline(), path).with(consistency).with(Pool.LOOKUPS);
     return servers.send(
         datacenter.isEmpty() ? request : request.with("dc", datacenter), probedServer.get());
-  }
-
-  private <T> CompletableFuture<T> submit(Supplier<Pending<T>> read) {
-    Lookup<T> lookup = new Lookup<>(read);
-    // Add the lookup before checking the closed flag, so that a concurrent close() can't miss it.
-    open.add(lookup);
-    if (closed) {
-      lookup.abandon();
-    } else {
-      servers.driver().execute(lookup::enqueue);
-    }
-    return lookup.result;
-  }
-
-  /** Fails all pending and future lookups. */
-  void close() {
-    closed = true;
-    open.forEach(Lookup::abandon);
   }
 
   /** The lookups of one kind that were started within the cache's TTL. Thread-safe. */
@@ -224,75 +195,24 @@ final class ServerLookups implements ForwardedLookups {
   }
 
   /**
-   * A single lookup. Its future completes on a shared thread to keep callers' callbacks off the
-   * driver thread.
+   * Starts a lookup. Its timeout cancels the request, so that a slow remote datacenter is not
+   * counted as a server failure.
    */
-  private final class Lookup<T> {
-    private final Supplier<Pending<T>> read;
-    private final CompletableFuture<T> result = new CompletableFuture<>();
-
-    /**
-     * The lookup timeout. It cancels the request, so that a slow remote datacenter is not counted
-     * as a server failure.
-     */
-    private final Alarm timeout =
-        new Alarm(servers.driver(), () -> fail(new TimeoutException("no response in time")));
-
-    private Pending<T> request = Pending.none();
-
-    Lookup(Supplier<Pending<T>> read) {
-      this.read = read;
+  private <T> CompletableFuture<T> submit(Supplier<Pending<T>> read) {
+    if (!room.tryAcquire()) {
+      return CompletableFuture.failedFuture(
+          new ConsulException(Kind.RATE_LIMITED, OPEN_MAX + " lookups are waiting"));
     }
+    return SharedThreads.failAfter(TIMEOUT, servers.submit(read))
+        .whenCompleteAsync((value, failure) -> onEnded(failure), SharedThreads.EXECUTOR);
+  }
 
-    void enqueue() {
-      if (queued.size() >= QUEUED_MAX) {
-        fail(new ConsulException(Kind.RATE_LIMITED, QUEUED_MAX + " lookups are waiting"));
-        return;
-      }
-      timeout.set(TIMEOUT.toNanos());
-      queued.add(this);
-      startNext();
-    }
-
-    private void startNext() {
-      if (running.size() < RUNNING_MAX && !queued.isEmpty() && !closed) {
-        queued.iterator().next().start();
-      }
-    }
-
-    private void start() {
-      queued.remove(this);
-      running.add(this);
-      request = read.get();
-      request.onResult(
-          value -> {
-            SharedThreads.complete(result, value);
-            end();
-          },
-          this::fail);
-    }
-
-    private void fail(Exception failure) {
-      if (!closed && warnings.tryTake(servers.nanoTime())) {
-        log.warn(
-            "could not forward a lookup to Consul (logged once a minute): {}", failure.toString());
-      }
-      SharedThreads.fail(result, failure);
-      end();
-    }
-
-    private void end() {
-      timeout.cancel();
-      request.cancel();
-      open.remove(this);
-      queued.remove(this);
-      running.remove(this);
-      startNext();
-    }
-
-    void abandon() {
-      open.remove(this);
-      SharedThreads.fail(result, new ConsulException(Kind.CANCELLED, "the catalog is closed"));
+  private synchronized void onEnded(@Nullable Throwable failure) {
+    room.release();
+    boolean closed = failure instanceof ConsulException e && e.kind() == Kind.CANCELLED;
+    if (failure != null && !closed && warnings.tryTake(servers.nanoTime())) {
+      log.warn(
+          "could not forward a lookup to Consul (logged once a minute): {}", failure.toString());
     }
   }
 }

@@ -15,7 +15,6 @@ import io.paceline.consul.internal.client.CatalogActivity;
 import io.paceline.consul.internal.client.ConsulAddress;
 import io.paceline.consul.internal.client.ConsulRequest;
 import io.paceline.consul.internal.client.ConsulResponse;
-import io.paceline.consul.internal.client.ConsulToken;
 import io.paceline.consul.internal.client.Pending;
 import io.paceline.consul.internal.client.ServerGroup;
 import io.paceline.consul.internal.client.ServerKind;
@@ -345,13 +344,8 @@ final class SessionWatch {
     onListFailure(e);
   }
 
-  /**
-   * Builds a GET request. Falls back to the anonymous token if none is configured, because Consul
-   * only reports ACL filtering for requests that carry a token.
-   */
   private ConsulRequest get(String... path) {
-    ConsulRequest request = ConsulRequest.get(servers.requestDeadline(), path);
-    return servers.config().token().isPresent() ? request : request.with(ConsulToken.ANONYMOUS);
+    return ConsulRequest.get(servers.requestDeadline(), path);
   }
 
   /** Cancels all requests. The watch restarts if another node needs it. */

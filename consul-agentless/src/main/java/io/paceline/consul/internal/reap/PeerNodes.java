@@ -106,7 +106,8 @@ final class PeerNodes {
                   .filter(
                       member ->
                           !critical.contains(
-                              List.of(nodeName(member), NodeIdentity.livenessId(member))))
+                              List.of(
+                                  NodeDescription.nodeOf(member), NodeIdentity.livenessId(member))))
                   .toList();
             });
   }
@@ -129,7 +130,7 @@ final class PeerNodes {
     String member = session.name().substring(0, Math.max(0, session.name().lastIndexOf(':')));
     return Optional.of(member)
         .filter(name -> session.name().equals(NodeIdentity.sessionName(name)))
-        .filter(name -> session.node().equals(nodeName(name)));
+        .filter(name -> session.node().equals(NodeDescription.nodeOf(name)));
   }
 
   private ConsulRequest staleRead(String... path) {
@@ -140,11 +141,7 @@ final class PeerNodes {
   private Optional<String> memberOf(NodeJson node) {
     return Optional.ofNullable(node.meta().get("member"))
         .filter(member -> own.cluster().equals(node.meta().get("gossip")))
-        .filter(member -> node.node().equals(nodeName(member)));
-  }
-
-  String nodeName(String member) {
-    return NodeIdentity.of(member).name();
+        .filter(member -> node.node().equals(NodeDescription.nodeOf(member)));
   }
 
   Pending<SessionState> sessionOf(String member) {
@@ -179,7 +176,7 @@ final class PeerNodes {
 
   private Pending<ConsulResponse> fromLeader(String api, String member) {
     return servers.send(
-        ConsulRequest.get(DEADLINE, api, "node", nodeName(member))
+        ConsulRequest.get(DEADLINE, api, "node", NodeDescription.nodeOf(member))
             .with(ReadConsistency.CONSISTENT));
   }
 

@@ -4,6 +4,7 @@ import io.paceline.consul.ConsulException;
 import io.paceline.consul.internal.client.ChangeWatch;
 import io.paceline.consul.internal.client.ConsulResponse;
 import io.paceline.consul.internal.client.ServerGroup;
+import io.paceline.consul.internal.register.NodeDescription;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -59,7 +60,7 @@ final class SessionQueue implements AutoCloseable {
     watched = Set.copyOf(holders);
     if (own != 0 && !holders.isEmpty()) {
       String before = holders.get(Math.max(0, own - 1));
-      next = List.of("session", "node", peers.nodeName(before));
+      next = List.of("session", "node", NodeDescription.nodeOf(before));
       watched = Set.of(before);
     }
     watch(next);

@@ -3,19 +3,18 @@ package io.paceline.consul.internal.register;
 import static java.util.Objects.requireNonNullElse;
 
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.Weights;
 import io.paceline.consul.internal.json.CheckJson;
 import io.paceline.consul.internal.json.NodeJson;
 import io.paceline.consul.internal.json.NodeServicesJson;
 import io.paceline.consul.internal.json.ServiceAddressJson;
 import io.paceline.consul.internal.json.ServiceJson;
-import io.paceline.consul.internal.json.WeightsJson;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -149,9 +148,7 @@ record Drift(
         && (overridable || theirs.tags().equals(ours.tags()))
         && theirs.meta().equals(ours.meta())
         && taggedAddresses(theirs).equals(taggedAddresses(ours))
-        && (ours.weights() == null
-            || requireNonNullElse(theirs.weights(), WeightsJson.of(Weights.DEFAULT))
-                .equals(ours.weights()));
+        && Objects.equals(theirs.weights(), ours.weights());
   }
 
   private static Map<String, ServiceAddressJson> taggedAddresses(ServiceJson service) {

@@ -440,9 +440,12 @@ final class NodeContent {
         .filter(reason -> reason.kind() != Kind.SERVER_ERROR);
   }
 
-  Optional<String> problem() {
+  Optional<FailedWrite> problem() {
     return failures.entrySet().stream()
         .findFirst()
-        .map(one -> "could not " + one.getKey() + ": " + one.getValue().reason().getMessage());
+        .map(
+            one ->
+                new FailedWrite(
+                    one.getKey(), String.valueOf(one.getValue().reason().getMessage())));
   }
 }

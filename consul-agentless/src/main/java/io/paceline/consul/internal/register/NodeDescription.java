@@ -55,7 +55,12 @@ public abstract class NodeDescription {
 
   /** Returns the node's name in the Consul catalog. */
   public String node() {
-    return NodeIdentity.of(member()).name();
+    return nodeOf(member());
+  }
+
+  /** Returns the name of a member's node in the Consul catalog. */
+  public static String nodeOf(String member) {
+    return NodeIdentity.of(member).name();
   }
 
   /** Returns the node's ID in the Consul catalog. */

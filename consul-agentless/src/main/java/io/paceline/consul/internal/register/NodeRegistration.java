@@ -58,10 +58,10 @@ public final class NodeRegistration implements AutoCloseable {
    * The state of the registration.
    *
    * @param registered whether all instances are in the catalog, as far as this process knows
-   * @param problem the server or network error that prevents the registration
+   * @param problem the failure that prevents the registration
    * @param incarnation how many times this process has claimed or reclaimed its node
    */
-  public record State(boolean registered, Optional<String> problem, long incarnation) {}
+  public record State(boolean registered, Optional<FailedWrite> problem, long incarnation) {}
 
   /** A caller waiting for a registration, or for a deregistration if the instance is empty. */
   private record Waiter(

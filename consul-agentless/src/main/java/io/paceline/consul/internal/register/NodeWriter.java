@@ -13,10 +13,8 @@ import io.paceline.consul.internal.json.CheckJson;
 import io.paceline.consul.internal.json.ConsulJson;
 import io.paceline.consul.internal.json.DeregisterJson;
 import io.paceline.consul.internal.json.NodeServicesJson;
-import io.paceline.consul.internal.json.RegisterJson;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Reads and writes this process's node. Immutable. */
@@ -69,11 +67,11 @@ final class NodeWriter {
 
   /** Writes the node, its liveness check and an optional service in a single Raft entry. */
   Pending<Done> writeNode(long incarnation, @Nullable ServiceInstance service) {
-    return register(() -> node.registration(incarnation, service));
+    return put(node.registration(incarnation, service), "catalog", "register");
   }
 
   Pending<Done> writeCheck(CheckJson check) {
-    return register(() -> node.update(check));
+    return put(node.update(check), "catalog", "register");
   }
 
   /**
@@ -81,20 +79,7 @@ final class NodeWriter {
    * tagged addresses, check types and check intervals.
    */
   Pending<Done> writeService(ServiceInstance service) {
-    return register(() -> node.update(service));
-  }
-
-  /**
-   * Sends a register request. If the servers reject a field as unknown, retries without that field.
-   */
-  private Pending<Done> register(Supplier<RegisterJson> body) {
-    RegisterJson sent = body.get();
-    return put(sent, "catalog", "register")
-        .recover(
-            e ->
-                servers.dropsUnknownField(e, OwnNode.DROPPABLE) && !body.get().equals(sent)
-                    ? register(body)
-                    : Pending.failed(e));
+    return put(node.update(service), "catalog", "register");
   }
 
   Pending<Done> removeService(String id) {

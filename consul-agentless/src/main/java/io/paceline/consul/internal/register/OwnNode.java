@@ -17,37 +17,25 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Builds the JSON that represents this process's node, services and checks in the Consul catalog.
- * Fields that the servers do not support are omitted.
  */
 public final class OwnNode {
-  /** The fields that can be omitted if the servers are too old to support them. */
-  static final Set<String> DROPPABLE =
-      Set.of("SessionName", "Weights", "TaggedAddresses", "Interval", "Timeout");
-
   private final NodeDescription config;
   private final NodeIdentity identity;
-  private final Predicate<String> knowsField;
   private String address;
   private Map<String, String> userMeta;
   private boolean passing;
+  private boolean sessionBacked = true;
 
-  /**
-   * Creates the node. The predicate tests whether the servers support a given {@link #DROPPABLE}
-   * field.
-   */
-  public OwnNode(NodeDescription config, Predicate<String> knowsField) {
+  public OwnNode(NodeDescription config) {
     this.config = config;
     this.address = config.address();
     this.userMeta = config.meta();
     this.identity = new NodeIdentity(config.node(), config.nodeId());
-    this.knowsField = knowsField;
   }
 
   String name() {
@@ -84,7 +72,12 @@ public final class OwnNode {
 
   /** Returns whether the servers turn the liveness check critical when the session ends. */
   boolean isSessionBacked() {
-    return knowsField.test("SessionName");
+    return sessionBacked;
+  }
+
+  /** Records that the servers are too old for session checks. */
+  void onSessionCheckIgnored() {
+    sessionBacked = false;
   }
 
   /**
@@ -99,18 +92,15 @@ public final class OwnNode {
 
   /** Returns whether a node in the catalog has this node's addresses and metadata. */
   boolean matches(NodeJson found, long incarnation) {
-    Map<String, String> tagged = taggedAddresses();
     Map<String, String> meta = new HashMap<>(found.meta());
     meta.remove("consul-version"); // added by newer servers
     return found.address().equals(address)
         && meta.equals(meta(incarnation))
-        && (tagged == null || tagged.equals(found.taggedAddresses()));
+        && taggedAddresses().equals(found.taggedAddresses());
   }
 
-  private @Nullable Map<String, String> taggedAddresses() {
-    return knowsField.test("TaggedAddresses")
-        ? NodeJson.taggedAddresses(address, config.taggedAddresses())
-        : null;
+  private Map<String, String> taggedAddresses() {
+    return NodeJson.taggedAddresses(address, config.taggedAddresses());
   }
 
   /**
@@ -227,7 +217,7 @@ public final class OwnNode {
   }
 
   public ServiceJson service(ServiceInstance instance) {
-    return ServiceJson.forServers(instance, ServiceMeta.write(instance), knowsField);
+    return ServiceJson.forServers(instance, ServiceMeta.write(instance));
   }
 
   /** Converts instances to this node's service and check entries. */
@@ -250,8 +240,6 @@ public final class OwnNode {
 
   private CheckJson check(String serviceId, String service, CheckReport report) {
     CheckJson check = CheckJson.forServers(name(), serviceId, service, report);
-    return knowsField.test("Interval") && knowsField.test("Timeout")
-        ? report.definition().map(check::withTimesOf).orElse(check)
-        : check;
+    return report.definition().map(check::withTimesOf).orElse(check);
   }
 }

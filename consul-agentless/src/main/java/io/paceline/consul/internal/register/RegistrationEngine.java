@@ -179,7 +179,7 @@ public final class RegistrationEngine implements AutoCloseable {
     this.onRound = onRound;
     this.address = config.address();
     this.meta = config.meta();
-    this.node = new OwnNode(config, servers::knowsField);
+    this.node = new OwnNode(config);
     this.writer = new NodeWriter(servers, node, servers.requestDeadline());
     this.content = new NodeContent(node, writer, servers.driver());
     this.session = new Session(servers, node, this::onSessionEnded);
@@ -500,7 +500,7 @@ public final class RegistrationEngine implements AutoCloseable {
           .then(isNew -> isLivenessPassing(writer))
           .then(passing -> passing ? Pending.done() : turnPassing(true));
     }
-    servers.dropField("SessionName");
+    node.onSessionCheckIgnored();
     node.setPassing(true);
     return writer.writeNode(incarnation, null);
   }
@@ -513,7 +513,7 @@ public final class RegistrationEngine implements AutoCloseable {
               // Stop writing "session" checks: these servers ignore them, but readers would trust
               // them.
               if (node.isPassingWithoutSession(found)) {
-                servers.dropField("SessionName");
+                node.onSessionCheckIgnored();
               }
               return !node.isLivenessLost(found);
             });
@@ -669,10 +669,10 @@ public final class RegistrationEngine implements AutoCloseable {
   }
 
   /** Returns the error that keeps the catalog from reaching the desired state, if there is one. */
-  public Optional<String> problem() {
+  public Optional<FailedWrite> problem() {
     return tasks.stream()
         .flatMap(task -> Optional.ofNullable(task.problem).stream())
-        .map(problem -> String.valueOf(problem.getMessage()))
+        .map(e -> new FailedWrite("register node " + node.name(), String.valueOf(e.getMessage())))
         .findFirst()
         .or(content::problem);
   }

@@ -70,7 +70,7 @@ public final class RegistrySync implements AutoCloseable {
     this.cluster = cluster;
     this.registration = registration;
     this.catalog = catalog.map(ConsulFront::source);
-    this.node = new OwnNode(registration.config(), field -> true);
+    this.node = new OwnNode(registration.config());
     this.update = new CoalescedTask("the sync with Consul", this::update, servers.driver());
     this.watch = cluster.catalog().watchAll(snapshot -> update.wake(), servers.driver());
   }

@@ -184,6 +184,7 @@ final class HttpTransportTest {
             "",
             LONG,
             ConsulToken.NONE,
+            WireRequest.Pool.CONTROL,
             Reuse.IDLE));
     assertThat(server.received().get(0).path())
         .isEqualTo("/v1/catalog/nodes?filter=%22v%202%22%20in%20Service.Tags&stale");

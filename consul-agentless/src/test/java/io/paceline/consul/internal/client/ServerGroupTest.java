@@ -193,15 +193,4 @@ final class ServerGroupTest {
 
     assertThat(asked).containsExactlyInAnyOrder("consul at 10.1.0.1", "consul at 10.1.0.2");
   }
-
-  @Test
-  void field_that_the_servers_do_not_know_is_dropped_if_it_may_be() {
-    ConsulException e =
-        new ConsulException(
-            Kind.REJECTED, "Request decode failed: json: unknown field \"Weights\"");
-    assertThat(servers.dropsUnknownField(e, Set.of("SessionName"))).isFalse();
-    assertThat(servers.knowsField("Weights")).isTrue();
-    assertThat(servers.dropsUnknownField(e, Set.of("Weights"))).isTrue();
-    assertThat(servers.knowsField("Weights")).isFalse();
-  }
 }

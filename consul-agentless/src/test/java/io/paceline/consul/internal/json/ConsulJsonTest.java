@@ -51,10 +51,11 @@ class ConsulJsonTest {
   @Test
   void servers_get_no_field_that_they_might_reject() {
     ServiceInstance web = ServiceInstance.builder("web").port(80).zone("a").build();
-    assertThat(ConsulJson.write(ServiceJson.forServers(web, Map.of("k", "v"), field -> false)))
+    assertThat(ConsulJson.write(ServiceJson.forServers(web, Map.of("k", "v"))))
         .isEqualTo(
             quoted(
-                "{'ID':'web','Service':'web','Tags':[],'Address':'','Meta':{'k':'v'},'Port':80}"));
+                "{'ID':'web','Service':'web','Tags':[],'Address':'','Meta':{'k':'v'},'Port':80,"
+                    + "'Weights':{'Passing':1,'Warning':1}}"));
   }
 
   @Test

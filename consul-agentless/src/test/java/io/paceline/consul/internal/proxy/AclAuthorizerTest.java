@@ -19,8 +19,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -37,13 +37,12 @@ final class AclAuthorizerTest {
   private final LoadedConfig config = LoadedConfig.of(consul.address().toString());
   private final ServerGroup servers =
       new ServerGroup(config, new HttpTransport(config), clock, new Random(1));
-  private @Nullable AclAuthorizer started;
+  private final AclAuthorizer authorizer = new AclAuthorizer(servers);
 
   AclAuthorizerTest() throws IOException {}
 
   @AfterEach
   void close() throws IOException {
-    authorizer().close();
     servers.close();
     consul.close();
   }
@@ -54,19 +53,12 @@ final class AclAuthorizerTest {
         .answer(request, out);
   }
 
-  private AclAuthorizer authorizer() {
-    if (started == null) {
-      started = new AclAuthorizer(servers);
-    }
-    return started;
-  }
-
   private void respond(int status, String body) {
     authorize = always(status, body);
   }
 
   private boolean allows(String token) {
-    return authorizer().denied(ConsulToken.of(token), Set.of(WEB)).join().isEmpty();
+    return authorizer.denied(ConsulToken.of(token), Set.of(WEB)).join().isEmpty();
   }
 
   @Test
@@ -99,7 +91,7 @@ final class AclAuthorizerTest {
     respond(403, "ACL not found");
     clock.advance(Duration.ofSeconds(30));
     Set<AclPermission> other = Set.of(new AclPermission("service", "db", "read"));
-    assertThatThrownBy(() -> authorizer().denied(ConsulToken.of("a"), other).join())
+    assertThatThrownBy(() -> authorizer.denied(ConsulToken.of("a"), other).join())
         .hasMessageContaining("ACL not found");
     consul.script((request, out) -> false);
     assertThatThrownBy(() -> allows("a")).hasMessageContaining("connection closed");
@@ -112,11 +104,11 @@ final class AclAuthorizerTest {
     clock.advance(Duration.ofSeconds(1));
     Set<AclPermission> other = Set.of(new AclPermission("service", "db", "read"));
     respond(403, "ACL not found");
-    assertThatThrownBy(() -> authorizer().denied(ConsulToken.of("a"), other).join())
+    assertThatThrownBy(() -> authorizer.denied(ConsulToken.of("a"), other).join())
         .hasMessageContaining("ACL not found");
 
     respond(200, "[{\"Allow\":false}]");
-    assertThat(authorizer().denied(ConsulToken.of("a"), other).join()).isEqualTo(other);
+    assertThat(authorizer.denied(ConsulToken.of("a"), other).join()).isEqualTo(other);
     assertThat(allows("a")).isFalse();
   }
 
@@ -144,32 +136,72 @@ final class AclAuthorizerTest {
         IntStream.range(0, 10)
             .mapToObj(i -> Set.of(AclPermission.readService(i + padding)))
             .toList();
-    questions.forEach(one -> authorizer().denied(ConsulToken.NONE, one).join());
+    questions.forEach(one -> authorizer.denied(ConsulToken.NONE, one).join());
 
     consul.script((request, out) -> false);
 
     long remembered =
         questions.stream()
-            .map(one -> authorizer().denied(ConsulToken.NONE, one))
+            .map(one -> authorizer.denied(ConsulToken.NONE, one))
             .filter(answer -> answer.handle((denied, failure) -> failure == null).join())
             .count();
     assertThat(remembered).isBetween(1L, 8L);
   }
 
   @Test
-  void servers_without_acls_allow_everything_also_in_a_later_outage() {
+  void servers_without_acls_stay_so_in_an_outage_and_until_they_are_enabled() {
     catalog = always(200, "[]");
-    respond(401, "ACL support disabled");
+    self = authorize = always(401, "ACL support disabled");
+    assertThat(authorizer.enabled().join()).isFalse();
     assertThat(allows("a")).isTrue();
+
     consul.script((request, out) -> false);
-    assertThat(allows("b")).isTrue();
+    clock.advance(Duration.ofHours(1));
+    assertThat(authorizer.enabled().join()).isFalse();
+
+    consul.script(this::answer);
+    respond(200, "[{\"Allow\":false}]");
+    clock.advance(Duration.ofSeconds(30));
+    assertThat(authorizer.enabled().join()).isTrue();
+  }
+
+  @Test
+  @Promise("C5")
+  void rejected_request_does_not_extend_a_decision() {
+    respond(200, "[{\"Allow\":true}]");
+    assertThat(allows("a")).isTrue();
+    respond(400, "Bad Request");
+    clock.advance(Duration.ofSeconds(30));
+    assertThatThrownBy(() -> allows("a")).hasMessageContaining("400");
+  }
+
+  @Test
+  void flood_of_invented_tokens_leaves_room_for_a_token_that_was_accepted() {
+    respond(200, "[{\"Allow\":true}]");
+    assertThat(allows("a")).isTrue();
+    clock.advance(Duration.ofSeconds(30));
+    self = always(403, "ACL not found");
+    // Stall the driver, so that no request ends before all have been made.
+    CompletableFuture<Void> released = new CompletableFuture<>();
+    servers.driver().execute(released::join);
+
+    List<CompletableFuture<Set<AclPermission>>> flood =
+        IntStream.rangeClosed(0, AclAuthorizer.WAITING_MAX)
+            .mapToObj(i -> authorizer.denied(ConsulToken.of("invented" + i), Set.of(WEB)))
+            .toList();
+    var ofAccepted = authorizer.denied(ConsulToken.of("a"), Set.of(WEB));
+    released.complete(null);
+
+    assertThatThrownBy(flood.get(AclAuthorizer.WAITING_MAX)::join)
+        .hasMessageContaining("are waiting");
+    assertThat(ofAccepted.join()).isEmpty();
   }
 
   @Test
   @Promise("C5")
   void agent_without_acls_in_front_of_servers_with_acls_allows_nothing() {
     respond(401, "ACL support disabled");
-    assertThat(authorizer().enabled().join()).isTrue();
+    assertThatThrownBy(authorizer.enabled()::join).hasMessageContaining("ACL support disabled");
     assertThatThrownBy(() -> allows("a")).hasMessageContaining("ACL support disabled");
   }
 

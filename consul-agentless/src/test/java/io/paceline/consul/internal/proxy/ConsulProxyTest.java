@@ -42,6 +42,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class ConsulProxyTest {
   private static final int WATCHES = 2;
   private static final String WEB = "/v1/health/service/web";
+  private static final Duration MAX_STALE = Duration.ofDays(1);
   private static final Duration WAIT = Duration.ofMinutes(5);
 
   private final AtomicLong elapsedNanos = new AtomicLong();
@@ -79,7 +80,7 @@ final class ConsulProxyTest {
             new HttpTransport(config),
             () -> System.nanoTime() + elapsedNanos.get(),
             keepsOrder);
-    proxy = new ConsulProxy(servers);
+    proxy = new ConsulProxy(servers, MAX_STALE);
   }
 
   @AfterEach
@@ -230,6 +231,52 @@ final class ConsulProxyTest {
     assertThat(get(WEB, "a").status()).isEqualTo(500);
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {400, 429})
+  void error_that_denies_nothing_is_returned_and_keeps_the_last_response(int status) {
+    bothAnswer(200, "instances");
+    get(WEB, "a");
+    bothAnswer(status, "");
+    assertThat(get(WEB, "a").status()).isEqualTo(status);
+    bothAnswer(500, "");
+    assertThat(get(WEB, "a").body().utf8()).isEqualTo("instances");
+  }
+
+  @Test
+  @Promise("C5")
+  void deleted_token_loses_its_queries_and_all_of_its_last_responses() {
+    CompletableFuture<Void> changed = new CompletableFuture<>();
+    holdQueriesUntil(changed);
+    get(WEB, "deleted");
+    get(WEB, "valid");
+    CompletableFuture<RelayedResponse> ended = watch("/v1/kv/k?index=1", "deleted");
+    CompletableFuture<RelayedResponse> kept = watch("/v1/kv/k?index=1", "valid");
+    await().until(() -> heldQueries() == 2);
+
+    bothAnswer(403, "ACL not found");
+    get("/v1/acl/token/unknown-accessor", "valid");
+    get(WEB + "?dc=other", "valid");
+    get("/v1/catalog/nodes", "deleted");
+
+    assertThat(ended.join().status()).isEqualTo(403);
+    bothAnswer(500, "");
+    assertThat(get(WEB, "deleted").status()).isEqualTo(500);
+    assertThat(get(WEB, "valid").status()).isEqualTo(200);
+    changed.complete(null);
+    assertThat(kept.join().status()).isEqualTo(200);
+  }
+
+  @Test
+  @Promise("A9")
+  void caller_cannot_raise_the_configured_limit_on_the_age() {
+    bothAnswer(200, "instances");
+    get(WEB, "a");
+    bothAnswer(500, "");
+    elapsedNanos.set(MAX_STALE.toNanos());
+    assertThat(get(WEB, "a").status()).isEqualTo(500);
+    assertThat(get(WEB + "?max_stale=1000h", "a").status()).isEqualTo(500);
+  }
+
   @Test
   void age_includes_the_servers_lag_and_is_limited_by_the_caller() {
     bothAnswer(200, "instances", "X-Consul-LastContact: 3600000");
@@ -348,7 +395,7 @@ final class ConsulProxyTest {
             .connectTimeout(Duration.ofSeconds(1))
             .build();
     try (ServerGroup one = ServerGroup.of(config)) {
-      ConsulProxy busy = new ConsulProxy(one);
+      ConsulProxy busy = new ConsulProxy(one, MAX_STALE);
       List<CompletableFuture<RelayedResponse>> reads =
           IntStream.range(0, 300)
               .mapToObj(i -> busy.send(request("GET", WEB + i, ConsulToken.NONE), Duration.ZERO))

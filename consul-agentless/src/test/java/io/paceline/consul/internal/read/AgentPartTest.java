@@ -17,7 +17,7 @@ final class AgentPartTest {
   @Test
   void list_of_everything_does_not_report_a_stale_service_as_missing() {
     ServerGroup agents = new ServerGroup(ServerKind.AGENT, driver.servers().config(), driver);
-    ConsulSource source = new ConsulSource(agents, /* followAll= */ false);
+    ConsulSource source = new ConsulSource(agents);
     source.requestAll();
 
     respondWith("[{\"Service\":{\"Service\":\"Web\"}}]");

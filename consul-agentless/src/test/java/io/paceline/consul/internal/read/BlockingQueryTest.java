@@ -86,7 +86,7 @@ final class BlockingQueryTest {
   }
 
   private Freshness freshness() {
-    return web.freshness(clock.getAsLong());
+    return web.freshness(clock.getAsLong(), ServerKind.CONSUL.noResponse());
   }
 
   private boolean probe(ConsulAddress server, boolean leaderKnown) {
@@ -391,7 +391,8 @@ final class BlockingQueryTest {
     fresh.onResponse(clock.getAsLong(), index(1), ONE);
     fresh.next(B, clock.getAsLong());
     fresh.onResponse(clock.getAsLong(), headers(1, false, 0, false), ONE);
-    assertThat(fresh.freshness(clock.getAsLong()).isCurrent()).isTrue();
+    assertThat(fresh.freshness(clock.getAsLong(), ServerKind.CONSUL.noResponse()).isCurrent())
+        .isTrue();
   }
 
   @Test
@@ -480,9 +481,11 @@ final class BlockingQueryTest {
 
     query.onFailure(new ConsulException(Kind.SERVER_ERROR, "unknown"));
 
-    assertThat(query.freshness(clock.getAsLong()).isStale()).isTrue();
+    assertThat(query.freshness(clock.getAsLong(), ServerKind.CONSUL.noResponse()).isStale())
+        .isTrue();
     query.onFailure(new ConsulException(Kind.UNREACHABLE, "the agent has stopped"));
-    assertThat(query.freshness(clock.getAsLong()).isStale()).isTrue();
+    assertThat(query.freshness(clock.getAsLong(), ServerKind.CONSUL.noResponse()).isStale())
+        .isTrue();
     assertThat(isCurrentAfter(query, ONE)).isTrue();
   }
 
@@ -490,6 +493,6 @@ final class BlockingQueryTest {
       throws ConsulException {
     query.next(A, clock.getAsLong());
     assertThat(query.onResponse(clock.getAsLong(), index(1), found)).isTrue();
-    return query.freshness(clock.getAsLong()).isCurrent();
+    return query.freshness(clock.getAsLong(), ServerKind.CONSUL.noResponse()).isCurrent();
   }
 }

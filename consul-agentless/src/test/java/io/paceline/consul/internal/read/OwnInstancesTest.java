@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 final class OwnInstancesTest {
   private static final ServiceInstance WEB = ServiceInstance.builder("web").port(0).build();
 
-  private final OwnNode node = new OwnNode(NodeDescription.of("a", "10.0.0.1"), field -> true);
+  private final OwnNode node = new OwnNode(NodeDescription.of("a", "10.0.0.1"));
 
   private ServiceInstance shown(ServiceInstance local, ServiceInstance inConsul) {
     return shown(local, inConsul, "");

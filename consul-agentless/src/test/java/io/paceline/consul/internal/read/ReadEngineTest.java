@@ -81,6 +81,18 @@ final class ReadEngineTest {
     reader = new ReadingProcess(consul, ConsulToken.of("deleted"));
     reader.pass(5);
     assertThat(reader.catalog.snapshot().sourceFreshness().reason()).contains("ACLs");
+
+    // DNS answers as soon as the lookup has settled, which is before its own query has failed.
+    CatalogSource source = reader.catalog.source();
+    reader.driver.silentServers.addAll(
+        consul.servers().stream().map(ModelServer::address).toList());
+    reader.within(1, () -> !source.request("web"));
+    assertThat(reader.shown("web").freshness().reason()).contains("ACLs");
+    assertThat(reader.driver.servers().isTokenRejected()).isTrue();
+
+    reader.driver.silentServers.clear();
+    consul.setToken("deleted", "");
+    reader.within(60, () -> !reader.driver.servers().isTokenRejected());
   }
 
   @Test
@@ -443,7 +455,7 @@ final class ReadEngineTest {
 
   @Test
   void catalog_that_was_never_read_is_unknown_and_not_ready() {
-    reader = new ReadingProcess(consul, ConsulToken.NONE, /* followAll= */ true);
+    reader = new ReadingProcess(consul);
     reader.driver.setLink(Link.REFUSED);
     reader.pass(60);
     assertThat(reader.catalog.lookup("web").isInconclusive()).isTrue();
@@ -453,7 +465,7 @@ final class ReadEngineTest {
 
     reader.within(30, () -> !reader.catalog.snapshot().sourceFreshness().isUnknown());
     assertThat(reader.catalog.ready()).isDone();
-    assertThat(reader.shown("web").entries()).hasSize(1);
+    assertThat(reader.current("web").entries()).hasSize(1);
   }
 
   @Test

@@ -23,21 +23,17 @@ public final class ReadingProcess {
   }
 
   public ReadingProcess(ConsulModel consul, ConsulToken token) {
-    this(consul, token, /* followAll= */ false);
-  }
-
-  public ReadingProcess(ConsulModel consul, ConsulToken token, boolean followAll) {
-    this(consul, VirtualDriver.configFor(consul).token(token).build(), followAll);
+    this(consul, VirtualDriver.configFor(consul).token(token).build());
   }
 
   public ReadingProcess(ConsulModel consul, ConsulConfig settings) {
-    this(consul, LoadedConfig.builder(settings).build(), /* followAll= */ false);
+    this(consul, LoadedConfig.builder(settings).build());
   }
 
-  private ReadingProcess(ConsulModel consul, LoadedConfig config, boolean followAll) {
+  private ReadingProcess(ConsulModel consul, LoadedConfig config) {
     this.consul = consul;
     this.driver = new VirtualDriver(consul, config, 1);
-    this.catalog = new ConsulFront(new ConsulSource(driver.servers(), followAll));
+    this.catalog = new ConsulFront(new ConsulSource(driver.servers()));
   }
 
   /** Registers a single-instance service on the "ext" node. */

@@ -55,8 +55,10 @@ final class SessionWatchTest {
           "node_prefix \"\" { policy = \"read\" } service_prefix \"\" { policy = \"read\" }");
     }
     ReadingProcess reader =
-        new ReadingProcess(
-            consul, withAcls ? ConsulToken.of("reader") : ConsulToken.NONE, followAll);
+        new ReadingProcess(consul, withAcls ? ConsulToken.of("reader") : ConsulToken.NONE);
+    if (followAll) {
+      reader.catalog.retainAll();
+    }
     reader.current("web");
     reader.pass(45);
     assertThat(offers(reader.shown("web"))).isTrue();
@@ -160,7 +162,7 @@ final class SessionWatchTest {
             Optional.of(VirtualDriver.error(200, entries))
                 .filter(response -> request.target().contains("/paceline/health"));
     ServerGroup agents = new ServerGroup(ServerKind.AGENT, driver.servers().config(), driver);
-    ConsulSource source = new ConsulSource(agents, /* followAll= */ false);
+    ConsulSource source = new ConsulSource(agents);
 
     source.request("web");
     consul.time().runFor(Duration.ofSeconds(5));

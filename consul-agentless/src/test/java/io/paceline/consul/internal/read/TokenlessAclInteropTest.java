@@ -37,15 +37,15 @@ final class TokenlessAclInteropTest {
 
       consul.put("/v1/acl/policy", POLICY);
       consul.put(ANONYMOUS, "{\"Policies\":[{\"Name\":\"no-db\"}]}");
-      consul.put("/v1/agent/token/default", "{\"Token\":\"\"}");
-      assertThat(consul.get("/v1/catalog/services")).contains("consul").doesNotContain("db");
+      // The server's default token may read everything, but the client must not borrow it.
+      assertThat(consul.get("/v1/catalog/services")).contains("db");
 
       assertHiddenServiceIsUnknown(servers);
     }
   }
 
   private static void assertHiddenServiceIsUnknown(ServerGroup servers) {
-    try (var catalog = CatalogFront.open(new ConsulSource(servers, /* followAll= */ false))) {
+    try (var catalog = CatalogFront.open(new ConsulSource(servers))) {
       await()
           .atMost(Duration.ofSeconds(60))
           .untilAsserted(

@@ -1,6 +1,7 @@
 package io.paceline.consul.internal.reap;
 
 import io.paceline.consul.ConsulException;
+import io.paceline.consul.internal.client.BlockingCalls;
 import io.paceline.consul.internal.client.ServerGroup;
 import io.paceline.consul.internal.reap.PeerNodes.PeerRecord;
 import io.paceline.consul.internal.register.NodeDescription;
@@ -17,14 +18,14 @@ public final class FencedWrites {
   public FencedWrites(ServerGroup servers, String member) throws ConsulException {
     this.servers = servers;
     this.peers = new PeerNodes(servers, NodeDescription.of("reaper", "10.0.0.1"));
-    this.record = servers.await(() -> peers.read(member)).orElseThrow();
+    this.record = BlockingCalls.run(servers, () -> peers.read(member)).orElseThrow();
   }
 
   public void turnCritical() throws ConsulException {
-    servers.await(() -> peers.turnCritical(record, "declared dead"));
+    BlockingCalls.run(servers, () -> peers.turnCritical(record, "declared dead"));
   }
 
   public void remove() throws ConsulException {
-    servers.await(() -> peers.remove(record));
+    BlockingCalls.run(servers, () -> peers.remove(record));
   }
 }

@@ -310,7 +310,7 @@ final class RegistrationEngineTest {
     run(Duration.ofSeconds(1));
     assertThat(consul.services(NODE)).containsExactly("a", "b");
     assertThat(consul.status(NODE, LIVENESS)).isEqualTo("passing");
-    assertThat(engine.problem().orElse("")).contains("service bad", reason);
+    assertThat(engine.problem().orElseThrow().toString()).contains("service bad", reason);
 
     run(Duration.ofMinutes(5));
     want(service("bad"), checked("a", "c", HealthStatus.CRITICAL));
@@ -335,7 +335,7 @@ final class RegistrationEngineTest {
     want(service("b"));
     run(Duration.ofMillis(50));
     assertThat(consul.services(NODE)).contains("b");
-    assertThat(engine.problem().orElse("")).contains("Permission denied");
+    assertThat(engine.problem().orElseThrow().toString()).contains("Permission denied");
   }
 
   @Test
@@ -345,11 +345,11 @@ final class RegistrationEngineTest {
     driver.refusal =
         request -> {
           String token = request.token().secret();
-          if (!token.isEmpty() || request.body().contains("\"job\"")) {
+          if (token.equals("own") || request.body().contains("\"job\"")) {
             sent.add(request.target() + " " + token);
           }
           return Optional.of(VirtualDriver.error(403, "ACL not found"))
-              .filter(deleted -> !token.isEmpty() && request.target().endsWith("deregister"));
+              .filter(deleted -> token.equals("own") && request.target().endsWith("deregister"));
         };
     tokens.put("job", ConsulToken.of("own"));
     want(service("job"), service("a"), service("b"));
@@ -360,7 +360,9 @@ final class RegistrationEngineTest {
     assertThat(consul.services(NODE)).containsExactly("a", "b");
     assertThat(sent)
         .containsExactly(
-            "/v1/catalog/register own", "/v1/catalog/deregister own", "/v1/catalog/deregister ");
+            "/v1/catalog/register own",
+            "/v1/catalog/deregister own",
+            "/v1/catalog/deregister anonymous");
   }
 
   @Test
@@ -429,7 +431,7 @@ final class RegistrationEngineTest {
     want(service("b"));
     run(Duration.ofSeconds(45));
     assertThat(consul.raftEntries()).isEqualTo(before);
-    assertThat(engine.problem().orElse("")).contains("belongs to another process");
+    assertThat(engine.problem().orElseThrow().toString()).contains("belongs to another process");
   }
 
   @Test
@@ -623,7 +625,7 @@ final class RegistrationEngineTest {
     run(Duration.ofMinutes(2));
     assertThat(leave()).contains("belongs to another process");
     assertThat(consul.raftEntries()).isEqualTo(before);
-    assertThat(engine.problem().orElse("")).contains("belongs to another process");
+    assertThat(engine.problem().orElseThrow().toString()).contains("belongs to another process");
   }
 
   @Test

@@ -19,7 +19,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,7 +54,6 @@ public final class BlockingQueries {
 
   private final CatalogFront catalog;
   private final Executor executor;
-  private final UnaryOperator<HttpReply> addHeaders;
   private final QueryIndexes indexes;
 
   private final Map<Awaited, Group> held = new ConcurrentHashMap<>(); // at most one per connection
@@ -67,14 +65,11 @@ public final class BlockingQueries {
    * Creates a blocking query handler for the catalog.
    *
    * @param executor the executor that builds responses to timed-out queries
-   * @param addHeaders adds the headers common to all responses
    */
-  public BlockingQueries(
-      CatalogFront catalog, Executor executor, UnaryOperator<HttpReply> addHeaders) {
+  public BlockingQueries(CatalogFront catalog, Executor executor) {
     this.catalog = catalog;
     this.indexes = new QueryIndexes(catalog.heap());
     this.executor = executor;
-    this.addHeaders = addHeaders;
   }
 
   /**
@@ -84,9 +79,7 @@ public final class BlockingQueries {
    */
   public CompletionStage<HttpReply> answer(
       HttpCall call, Function<HttpCall, HttpReply> read, Function<CatalogSnapshot, Object> inputs) {
-    // Add the headers before caching, to avoid copying the response for each client.
-    Function<HttpCall, HttpReply> indexed =
-        asked -> addHeaders.apply(indexes.indexed(asked, read.apply(asked)));
+    Function<HttpCall, HttpReply> indexed = asked -> indexes.indexed(asked, read.apply(asked));
     long index = index(call);
     String seen =
         index == NEXT_CHANGE

@@ -1,8 +1,8 @@
 package io.paceline.http.internal.cluster;
 
-import io.paceline.catalog.Freshness;
 import io.paceline.catalog.HostAndPort;
 import io.paceline.consul.internal.proxy.AclPermission;
+import io.paceline.consul.internal.register.NodeDescription;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.internal.embedded.DefaultGossipNode;
 import io.paceline.gossip.internal.message.PeerAddress;
@@ -55,7 +55,7 @@ public final class MembersApi {
     Predicate<MemberJson> filter = ConsulFilters.of(call, MemberJson.FILTER);
     return call.replyWithReadable(
         call.has("wan") ? List.<Member>of() : List.copyOf(node.serfMembers()),
-        member -> AclPermission.readNode(member.name()),
+        member -> AclPermission.readNode(NodeDescription.nodeOf(member.name())),
         readable -> readable.map(view::show).filter(filter).toList());
   }
 
@@ -83,12 +83,7 @@ public final class MembersApi {
   }
 
   static String leader(LocalAgent agent, DefaultGossipNode node) {
-    Freshness sources = agent.catalog().sourceFreshness();
-    // When backed by Consul, report a leader even if the catalog is partial. Only gossip data can
-    // be partial, and it has no bearing on whether Consul has a leader.
-    boolean withConsul = agent.services().source().forwardedLookups().isPresent();
-    boolean hasLeader = sources.isCurrent() || (withConsul && sources.isPartial());
-    return hasLeader ? address(node.localMember()) : "";
+    return agent.catalog().sourceFreshness().isCurrent() ? address(node.localMember()) : "";
   }
 
   private HttpReply peers(HttpCall call) {

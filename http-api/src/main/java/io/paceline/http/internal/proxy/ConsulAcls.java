@@ -1,7 +1,10 @@
 package io.paceline.http.internal.proxy;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
+import io.paceline.catalog.internal.registry.ManagedRegistry;
+import io.paceline.catalog.internal.registry.RegisteredService;
 import io.paceline.common.internal.concurrent.Futures;
 import io.paceline.consul.ConsulException;
 import io.paceline.consul.internal.client.ConsulConnection;
@@ -20,6 +23,7 @@ import io.paceline.http.internal.routing.HttpHandler;
 import io.paceline.http.internal.routing.HttpProblem;
 import io.paceline.http.internal.routing.HttpReply;
 import io.paceline.http.internal.routing.Router;
+import java.security.MessageDigest;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -44,7 +48,7 @@ import org.slf4j.LoggerFactory;
  * <p>A Paceline token is enough for everything except changes to the registry, which are written to
  * Consul with a stored token that the caller must not borrow.
  */
-public final class ConsulAcls implements AutoCloseable {
+public final class ConsulAcls {
   private static final Logger log = LoggerFactory.getLogger(ConsulAcls.class);
 
   private static final String REGISTER = "/v1/agent/service/register";
@@ -64,8 +68,7 @@ public final class ConsulAcls implements AutoCloseable {
   private final Optional<String> node;
 
   /**
-   * Creates the guard, which sends authorization requests to the given servers. Close the guard
-   * before closing the server connection.
+   * Creates the guard, which sends authorization requests to the given servers.
    *
    * @param defaultToken the token to use if a request has none (Consul: {@code acl.tokens.default})
    * @param showsConsul whether the agent's catalog comes from Consul
@@ -81,6 +84,8 @@ public final class ConsulAcls implements AutoCloseable {
     this.defaultToken = defaultToken;
     this.showsConsul = showsConsul;
     this.node = node;
+    // Ask now, so that the answer is cached if the servers fail before the first request.
+    CompletableFuture<Boolean> unused = authorizer.enabled();
   }
 
   /**
@@ -95,7 +100,7 @@ public final class ConsulAcls implements AutoCloseable {
    *
    * @param agent the name to match against {@code agent} ACL rules
    */
-  public Router.Wrapper guard(String agent) {
+  public Router.Wrapper guard(String agent, ManagedRegistry registry) {
     return (route, permission, handler) -> {
       if (isPublic(route, permission)) {
         return handler;
@@ -106,10 +111,28 @@ public final class ConsulAcls implements AutoCloseable {
         if (isOwner(call) || (hasPacelineToken(call) && permission != Permission.REGISTER)) {
           return open.handle(call);
         }
+        if (!expectsAcls(call, registry)) {
+          return handler.handle(call);
+        }
         return then(
             orProblem(authorizer.enabled()), enabled -> (enabled ? guarded : handler).handle(call));
       };
     };
+  }
+
+  /**
+   * Returns whether the agent holds a token that the caller could borrow, or has seen that Consul
+   * denies by default. Otherwise the agent can do no more in Consul than the caller can by itself,
+   * so it need not wait for a server to say whether ACLs are enabled.
+   */
+  private boolean expectsAcls(HttpCall call, ManagedRegistry registry) {
+    byte[] own = call.aclToken().orElse("").getBytes(UTF_8);
+    return servers.config().token().isPresent()
+        || defaultToken.isPresent()
+        || defaultPolicy().equals(Optional.of("deny"))
+        || registry.registrations().stream()
+            .flatMap(one -> registry.service(one.id()).flatMap(RegisteredService::token).stream())
+            .anyMatch(stored -> !MessageDigest.isEqual(own, stored.secret().getBytes(UTF_8)));
   }
 
   private HttpHandler guard(String route, String agent, HttpHandler handler) {
@@ -185,7 +208,7 @@ public final class ConsulAcls implements AutoCloseable {
         });
   }
 
-  /** Continues at once if the answer is known, and otherwise off the Consul client's threads. */
+  /** Continues at once if the answer is known, and otherwise on the request pool. */
   private static <T> CompletionStage<HttpReply> then(
       CompletableFuture<T> answer, Function<T, CompletionStage<HttpReply>> next) {
     return answer.isDone()
@@ -211,11 +234,5 @@ public final class ConsulAcls implements AutoCloseable {
           new HttpProblem(500, failed + "--consul names an agent that has ACLs disabled");
       default -> new HttpProblem(500, failed + "no Consul server has answered");
     };
-  }
-
-  /** Closes the authorizer. Later requests fail if they need authorization from the servers. */
-  @Override
-  public void close() {
-    authorizer.close();
   }
 }

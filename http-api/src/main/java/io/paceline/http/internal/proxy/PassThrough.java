@@ -48,10 +48,15 @@ public final class PassThrough {
    * @param defaultToken the token to use if a request has none (Consul: {@code acl.tokens.default})
    * @param node the agent's node in Consul; if empty, sessions that don't specify a node are
    *     attached to the server's node
+   * @param maxStale the age up to which a last response may replace an error
    */
-  public PassThrough(ConsulConnection servers, ConsulToken defaultToken, Optional<AgentNode> node) {
+  public PassThrough(
+      ConsulConnection servers,
+      ConsulToken defaultToken,
+      Optional<AgentNode> node,
+      Duration maxStale) {
     this.servers = servers.group();
-    this.proxy = new ConsulProxy(this.servers);
+    this.proxy = new ConsulProxy(this.servers, maxStale);
     this.defaultToken = defaultToken;
     this.node = node;
   }

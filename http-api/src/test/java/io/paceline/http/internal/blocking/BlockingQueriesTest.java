@@ -36,8 +36,7 @@ class BlockingQueriesTest {
 
   private final FakeSource catalog = ConsulFixture.catalog();
   @AutoClose private final TestAgent agent = new TestAgent("srv1", node -> catalog.front());
-  private final BlockingQueries queries =
-      new BlockingQueries(catalog.front(), Runnable::run, reply -> reply);
+  private final BlockingQueries queries = new BlockingQueries(catalog.front(), Runnable::run);
   private final Router router;
 
   BlockingQueriesTest() {

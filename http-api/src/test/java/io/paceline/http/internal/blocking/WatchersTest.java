@@ -47,8 +47,7 @@ final class WatchersTest {
   void a_watcher_is_behind_while_its_response_waits_for_an_acl_decision() {
     try (TestAgent agent = new TestAgent("a")) {
       Watchers watchers = new Watchers(Duration.ofHours(1));
-      BlockingQueries queries =
-          new BlockingQueries(agent.node.catalog(), Runnable::run, reply -> reply);
+      BlockingQueries queries = new BlockingQueries(agent.node.catalog(), Runnable::run);
       CompletableFuture<HttpReply> unfiltered = new CompletableFuture<>();
       Router.Wrapper undecided =
           (path, right, read) ->

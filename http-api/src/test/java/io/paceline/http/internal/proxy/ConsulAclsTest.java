@@ -40,7 +40,7 @@ class ConsulAclsTest {
   private final ConsulConnection servers =
       ConsulConnection.of(LoadedConfig.of("127.0.0.1:" + consul.getAddress().getPort()));
   private final ConsulAcls acls =
-      new ConsulAcls(servers, ConsulToken.NONE, false, Optional.of("a"));
+      new ConsulAcls(servers, ConsulToken.of("default"), false, Optional.of("a"));
   private final HttpApi api =
       HttpApi.builder(agent.node.catalog(), agent.registry(), "a").acls(acls).build();
 
@@ -66,7 +66,6 @@ class ConsulAclsTest {
 
   @AfterEach
   void close() {
-    acls.close();
     servers.close();
     agent.close();
     consul.stop(0);
@@ -130,24 +129,41 @@ class ConsulAclsTest {
 
   @Test
   @Promise("C5")
-  void agent_without_a_token_that_has_never_reached_a_server_serves_only_paceline_tokens() {
-    try (ConsulConnection nobody = ConsulConnection.of(LoadedConfig.of("127.0.0.1:1"));
-        ConsulAcls unknown = new ConsulAcls(nobody, ConsulToken.NONE, true, Optional.of("a"))) {
+  void agent_that_has_never_reached_a_server_refuses_only_callers_that_could_borrow_a_token() {
+    try (ConsulConnection nobody = ConsulConnection.of(LoadedConfig.of("127.0.0.1:1"))) {
       HttpApi guarded =
-          HttpApi.builder(agent.node.catalog(), agent.registry(), "a").acls(unknown).build();
-      HttpCaller anonymous =
-          new HttpCaller(
-              name -> null, token -> false, Identity.anonymous(Permissions.OPERATE), client);
-      for (String path : List.of("/v1/agent/services", "/v1/paceline/services")) {
-        HttpCall call = HttpCall.of("GET", path, "", Map.of(), Bytes.EMPTY, anonymous);
-        HttpReply reply = guarded.handle(call).toCompletableFuture().join();
+          HttpApi.builder(agent.node.catalog(), agent.registry(), "a")
+              .acls(new ConsulAcls(nobody, ConsulToken.NONE, true, Optional.of("a")))
+              .build();
+      String register = "/v1/agent/service/register";
+      assertThat(send(guarded, "PUT", register, "", "{\"Name\":\"web\"}").status()).isEqualTo(200);
+      assertThat(send(guarded, "GET", "/v1/paceline/services", "", "").status()).isEqualTo(200);
+
+      assertThat(send(guarded, "PUT", register, SECRET, "{\"Name\":\"db\"}").status())
+          .isEqualTo(200);
+
+      String deregister = "/v1/agent/service/deregister/db";
+      for (String other : List.of("", "other")) {
+        HttpReply reply = send(guarded, "PUT", deregister, other, "");
         assertThat(reply.status()).isEqualTo(500);
         assertThat(reply.body().utf8()).contains("no Consul server").doesNotContain("127.0.0.1");
-        assertThat(
-                guarded.handle(client.call("GET", path, "")).toCompletableFuture().join().status())
-            .isEqualTo(200);
       }
+      HttpCall withPacelineToken = client.call("GET", "/v1/agent/services", "");
+      assertThat(guarded.handle(withPacelineToken).toCompletableFuture().join().status())
+          .isEqualTo(200);
+      assertThat(send(guarded, "PUT", deregister, SECRET, "").status()).isEqualTo(200);
     }
+  }
+
+  /** Sends a request without a Paceline token. */
+  private HttpReply send(HttpApi to, String method, String path, String consulToken, String body) {
+    HttpCaller anonymous =
+        new HttpCaller(
+            name -> null, token -> false, Identity.anonymous(Permissions.OPERATE), client);
+    Map<String, List<String>> query = Map.of("token", List.of(consulToken));
+    return to.handle(HttpCall.of(method, path, "", query, Bytes.utf8(body), anonymous))
+        .toCompletableFuture()
+        .join();
   }
 
   private CompletableFuture<HttpReply> put(String path, String body) {

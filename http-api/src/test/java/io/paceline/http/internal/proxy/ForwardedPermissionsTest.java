@@ -9,6 +9,7 @@ import io.paceline.http.internal.access.TestClient;
 import io.paceline.http.internal.routing.HttpReply;
 import io.paceline.http.internal.routing.Router;
 import io.paceline.testing.Promise;
+import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -52,7 +53,8 @@ class ForwardedPermissionsTest {
   void a_request_is_passed_through_only_if_it_cannot_reach_a_secret_or_an_uncovered_service(
       String permissions, String method, String path, String body, int status) {
     try (ConsulConnection servers = ConsulConnection.of(LoadedConfig.of("127.0.0.1:1"))) {
-      PassThrough passThrough = new PassThrough(servers, ConsulToken.NONE, Optional.empty());
+      PassThrough passThrough =
+          new PassThrough(servers, ConsulToken.NONE, Optional.empty(), Duration.ZERO);
       Router.Builder routes = Router.builder();
       passThrough.addTo(routes);
       HttpReply reply =

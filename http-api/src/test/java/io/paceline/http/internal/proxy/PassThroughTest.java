@@ -10,6 +10,7 @@ import io.paceline.http.internal.access.TestClient;
 import io.paceline.http.internal.routing.HttpCall;
 import io.paceline.http.internal.routing.Router;
 import io.paceline.testing.Promise;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,7 +24,8 @@ class PassThroughTest {
   void a_write_that_may_have_reached_consul_is_audited_without_its_session_but_a_renewal_is_not() {
     TestClient client = new TestClient("operate");
     try (ConsulConnection unreachable = ConsulConnection.of(LoadedConfig.of("127.0.0.1:1"))) {
-      PassThrough passThrough = new PassThrough(unreachable, ConsulToken.NONE, Optional.empty());
+      PassThrough passThrough =
+          new PassThrough(unreachable, ConsulToken.NONE, Optional.empty(), Duration.ZERO);
       Router.Builder routes = Router.builder();
       passThrough.addTo(routes);
       for (String path : List.of("/v1/session/renew/secret", "/v1/session/destroy/secret")) {
@@ -55,7 +57,7 @@ class PassThroughTest {
   void no_spelling_of_a_path_reaches_the_agent_api_of_a_server(String path) {
     try (ConsulConnection servers = ConsulConnection.of(LoadedConfig.of("127.0.0.1:1"))) {
       Router.Builder routes = Router.builder();
-      new PassThrough(servers, ConsulToken.NONE, Optional.empty()).addTo(routes);
+      new PassThrough(servers, ConsulToken.NONE, Optional.empty(), Duration.ZERO).addTo(routes);
       HttpCall call = HttpCall.of("GET", path, "", Map.of(), Bytes.EMPTY);
 
       assertThat(routes.build().handle(call).toCompletableFuture().join().status()).isIn(400, 404);
