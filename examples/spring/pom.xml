@@ -40,6 +40,29 @@
       <artifactId>paceline-spring</artifactId>
     </dependency>
     <dependency>
+      <!-- This and the next only compile com.example.billing, so their libraries stay out of the other applications. -->
+      <groupId>io.paceline</groupId>
+      <artifactId>paceline-consul-agentless-ecwid</artifactId>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>com.ecwid.consul</groupId>
+      <artifactId>consul-api</artifactId>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-web</artifactId>
       <exclusions>

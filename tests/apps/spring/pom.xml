@@ -207,6 +207,27 @@
       </dependencies>
     </profile>
     <profile>
+      <id>ecwid</id>
+      <dependencies>
+        <dependency>
+          <groupId>io.paceline</groupId>
+          <artifactId>paceline-consul-agentless-ecwid</artifactId>
+        </dependency>
+        <dependency>
+          <!-- Has the bean that the guide shows. -->
+          <groupId>io.paceline</groupId>
+          <artifactId>paceline-example-spring</artifactId>
+          <version>${paceline.version}</version>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
       <id>dns</id>
       <dependencies>
         <dependency>

@@ -1,10 +1,10 @@
 package app;
 
-import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.cloud.client.loadbalancer.LoadBalancerClient;
 import org.springframework.cloud.client.loadbalancer.LoadBalancerInterceptor;
+import org.springframework.core.env.Environment;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RestController;
@@ -14,18 +14,23 @@ import org.springframework.web.client.RestClient;
 @SpringBootApplication
 @RestController
 public class ConsulCaller {
-  private final String name;
+  private final Environment environment;
   private final RestClient client;
 
-  ConsulCaller(@Value("${spring.application.name}") String name, LoadBalancerClient balancer) {
-    this.name = name;
+  ConsulCaller(Environment environment, LoadBalancerClient balancer) {
+    this.environment = environment;
     this.client =
         RestClient.builder().requestInterceptor(new LoadBalancerInterceptor(balancer)).build();
   }
 
   @GetMapping("/name")
   String name() {
-    return name;
+    return property("spring.application.name");
+  }
+
+  @GetMapping("/property/{name}")
+  String property(@PathVariable String name) {
+    return environment.getProperty(name);
   }
 
   @GetMapping("/call/{service}")

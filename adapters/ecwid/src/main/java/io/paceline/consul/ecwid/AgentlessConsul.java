@@ -16,7 +16,8 @@ import java.io.IOException;
  * isConsulKnownLeader()} false and its age in {@code getConsulLastContact()}.
  *
  * <p>Thread-safe. As in the Ecwid library, calls block and throw {@code OperationException} on an
- * error status or {@code TransportException} if no server responds.
+ * error status or {@code TransportException} if no server responds. An interrupt makes a blocking
+ * query return the current result, and aborts any other call.
  */
 public final class AgentlessConsul extends ConsulClient implements AutoCloseable {
   private final InProcessAgent agent;

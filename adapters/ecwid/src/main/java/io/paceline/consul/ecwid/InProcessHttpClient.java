@@ -48,15 +48,33 @@ final class InProcessHttpClient extends CloseableHttpClient {
   @Override
   protected CloseableHttpResponse doExecute(
       HttpHost target, HttpRequest request, HttpContext context) throws IOException {
-    CompletableFuture<RelayedResponse> reply = agent.handle(call(request));
+    HttpCall call = call(request);
+    try {
+      return send(call);
+    } catch (InterruptedException e) {
+      try {
+        // Ecwid's own client ignores interrupts, so Spring Cloud Consul would log an exception as
+        // an error each time it stops a watch. A blocking query may return early instead.
+        if (call.has("index")) {
+          return send(call.withParameter("index", "0"));
+        }
+      } catch (InterruptedException again) {
+        // Give up, as for any other request.
+      } finally {
+        Thread.currentThread().interrupt();
+      }
+      throw new InterruptedIOException("interrupted while waiting for Consul");
+    }
+  }
+
+  private Response send(HttpCall call) throws IOException, InterruptedException {
+    CompletableFuture<RelayedResponse> reply = agent.handle(call);
     try {
       return new Response(reply.get(), body(reply.get()));
     } catch (ExecutionException e) {
       throw new IOException(e.getCause());
-    } catch (InterruptedException e) {
+    } finally {
       reply.cancel(false);
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException("interrupted while waiting for Consul");
     }
   }
 

@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -198,6 +199,50 @@ final class AgentlessConsulInteropTest {
     assertThat(watch.join().getValue().getDecodedValue()).isEqualTo("ä");
     client.deleteKVValue("a b");
     assertThat(client.getKVValue("a b").getValue()).isNull();
+  }
+
+  @Test
+  void an_interrupt_ends_a_blocking_query_with_the_current_result() throws Exception {
+    client.setKVValue("watched", "unchanged");
+    var blocking = new QueryParams(600, client.getKVValue("watched").getConsulIndex());
+    FutureTask<String> watch =
+        new FutureTask<>(
+            () -> {
+              String value = client.getKVValue("watched", blocking).getValue().getDecodedValue();
+              assertThat(Thread.currentThread().isInterrupted()).isTrue();
+              return value;
+            });
+    Thread thread = new Thread(watch);
+    thread.start();
+    await().until(() -> thread.getState() == Thread.State.WAITING);
+    thread.interrupt();
+    assertThat(watch.get()).isEqualTo("unchanged");
+  }
+
+  @Test
+  void a_read_returns_its_last_result_while_the_servers_are_down() throws IOException {
+    try (ConsulProcess only = ConsulProcess.startDev();
+        AgentlessConsul reader = AgentlessConsul.client(only.http())) {
+      var request = HealthServicesRequest.newBuilder().build();
+      await().until(() -> !reader.getHealthServices("consul", request).getValue().isEmpty());
+      assertThat(reader.getHealthServices("consul", request).isConsulKnownLeader()).isTrue();
+
+      only.kill();
+
+      var last = reader.getHealthServices("consul", request);
+      assertThat(last.getValue())
+          .extracting(it -> it.getNode().getNode())
+          .containsOnly(only.node());
+      assertThat(last.isConsulKnownLeader()).isFalse();
+      var consistent =
+          HealthServicesRequest.newBuilder()
+              .setQueryParams(new QueryParams(ConsistencyMode.CONSISTENT))
+              .build();
+      assertThatThrownBy(() -> reader.getHealthServices("consul", consistent))
+          .isInstanceOf(TransportException.class);
+      assertThatThrownBy(() -> reader.getHealthServices("never-read", request))
+          .isInstanceOf(TransportException.class);
+    }
   }
 
   @Test
