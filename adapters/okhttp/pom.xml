@@ -30,6 +30,23 @@
       <version>${okhttp.version}</version>
     </dependency>
     <dependency>
+      <!--
+        The name of OkHttp's jar before version 5, and an empty jar since. The brackets make Maven prefer it to the OkHttp 4
+        of a library such as Retrofit, in any order of declaration. That jar would otherwise hide the classes of okhttp-jvm.
+      -->
+      <groupId>com.squareup.okhttp3</groupId>
+      <artifactId>okhttp</artifactId>
+      <version>[${okhttp.version}]</version>
+      <scope>runtime</scope>
+      <exclusions>
+        <exclusion>
+          <!-- A BOM, such as Spring Cloud's, can still pin OkHttp 4. Its libraries must not replace those of okhttp-jvm. -->
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
       <groupId>io.paceline</groupId>
       <artifactId>paceline-test-support</artifactId>
       <scope>test</scope>

@@ -64,11 +64,7 @@
               <transformers>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
                   <mainClass>app.Application</mainClass>
-                  <manifestEntries>
-                    <Multi-Release>true</Multi-Release>
-                  </manifestEntries>
                 </transformer>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer" />
               </transformers>
             </configuration>
             <executions>
@@ -107,7 +103,112 @@
       </dependencies>
     </profile>
     <profile>
-      <!-- This and the next two are older than the adapters support. -->
+      <!-- Of two versions at the same depth, Maven keeps the one that is declared first. So the order of these three matters. -->
+      <id>clients-first</id>
+      <dependencies>
+        <dependency>
+          <groupId>com.ecwid.consul</groupId>
+          <artifactId>consul-api</artifactId>
+          <version>1.4.5</version>
+        </dependency>
+        <dependency>
+          <groupId>com.squareup.retrofit2</groupId>
+          <artifactId>retrofit</artifactId>
+          <version>3.0.0</version>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <id>adapters</id>
+      <dependencies>
+        <dependency>
+          <groupId>io.paceline</groupId>
+          <artifactId>paceline</artifactId>
+        </dependency>
+        <dependency>
+          <groupId>io.paceline</groupId>
+          <artifactId>paceline-consul-agentless-ecwid</artifactId>
+        </dependency>
+        <dependency>
+          <groupId>io.paceline</groupId>
+          <artifactId>paceline-okhttp</artifactId>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <id>clients-last</id>
+      <dependencies>
+        <dependency>
+          <groupId>com.ecwid.consul</groupId>
+          <artifactId>consul-api</artifactId>
+          <version>1.4.5</version>
+        </dependency>
+        <dependency>
+          <groupId>com.squareup.retrofit2</groupId>
+          <artifactId>retrofit</artifactId>
+          <version>3.0.0</version>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <!-- The oldest versions that docs/reference/adapters.md names. Netty and Micrometer are those of Spring Boot 3.1.0. -->
+      <id>oldest</id>
+      <dependencyManagement>
+        <dependencies>
+          <dependency>
+            <groupId>io.netty</groupId>
+            <artifactId>netty-bom</artifactId>
+            <version>4.1.92.Final</version>
+            <type>pom</type>
+            <scope>import</scope>
+          </dependency>
+        </dependencies>
+      </dependencyManagement>
+      <dependencies>
+        <dependency>
+          <groupId>com.google.code.gson</groupId>
+          <artifactId>gson</artifactId>
+          <version>2.8.2</version>
+        </dependency>
+        <dependency>
+          <groupId>com.google.re2j</groupId>
+          <artifactId>re2j</artifactId>
+          <version>1.1</version>
+        </dependency>
+        <dependency>
+          <groupId>dnsjava</groupId>
+          <artifactId>dnsjava</artifactId>
+          <version>3.4.0</version>
+        </dependency>
+        <dependency>
+          <groupId>io.micrometer</groupId>
+          <artifactId>micrometer-core</artifactId>
+          <version>1.11.0</version>
+        </dependency>
+        <dependency>
+          <groupId>net.java.dev.jna</groupId>
+          <artifactId>jna</artifactId>
+          <version>5.5.0</version>
+        </dependency>
+        <dependency>
+          <groupId>org.jmdns</groupId>
+          <artifactId>jmdns</artifactId>
+          <version>3.5.8</version>
+        </dependency>
+        <dependency>
+          <groupId>org.slf4j</groupId>
+          <artifactId>slf4j-api</artifactId>
+          <version>1.7.36</version>
+        </dependency>
+        <dependency>
+          <groupId>org.slf4j</groupId>
+          <artifactId>slf4j-simple</artifactId>
+          <version>1.7.36</version>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <!-- This and the next are older than the adapters support. -->
       <id>old-grpc</id>
       <dependencies>
         <dependency>
@@ -124,16 +225,6 @@
           <groupId>com.squareup.okhttp3</groupId>
           <artifactId>okhttp-jvm</artifactId>
           <version>5.3.0</version>
-        </dependency>
-      </dependencies>
-    </profile>
-    <profile>
-      <id>retrofit</id>
-      <dependencies>
-        <dependency>
-          <groupId>com.squareup.retrofit2</groupId>
-          <artifactId>retrofit</artifactId>
-          <version>3.0.0</version>
         </dependency>
       </dependencies>
     </profile>

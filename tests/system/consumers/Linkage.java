@@ -26,9 +26,12 @@ import java.util.jar.JarFile;
  * file with a class path.
  */
 public final class Linkage {
-  /** The JDK, Paceline, optional dependencies, and annotations for the compiler. */
+  /** The JDK, Paceline, the agent's Caffeine, and annotations for the compiler. */
   private static final String UNCHECKED =
-      "(\\[|java/|io/paceline/|com/sun/jna/|io/micrometer/|com/google/auto/value/).*";
+      "(\\[|java/|io/paceline/|com/github/benmanes/|com/google/auto/value/).*";
+
+  /** The packages of optional dependencies, which are checked if the class path has them. */
+  private static final List<String> OPTIONAL = List.of("com/sun/jna/", "io/micrometer/core/");
 
   /** Constant pool tags (JVMS section 4.4). */
   private static final int UTF8 = 1,
@@ -85,7 +88,7 @@ public final class Linkage {
         continue;
       }
       String owner = pool[each.tag == CLASS ? each.first : pool[each.first].first].text;
-      if (owner.matches(UNCHECKED)) {
+      if (owner.matches(UNCHECKED) || isOfAbsentOption(owner)) {
         continue;
       }
       try {
@@ -100,6 +103,10 @@ public final class Linkage {
         missing.add(user + " needs " + owner + ": " + e);
       }
     }
+  }
+
+  private boolean isOfAbsentOption(String type) {
+    return OPTIONAL.stream().anyMatch(it -> type.startsWith(it) && loader.getResource(it) == null);
   }
 
   /** The names and descriptors of declared and inherited members. */

@@ -104,15 +104,14 @@ public final class DiscoveryInterceptor {
     return client.addInterceptor(discovery::onCall).addNetworkInterceptor(discovery::onConnected);
   }
 
-  /** Fails fast if OkHttp 4 shadows OkHttp 5. Their artifact names differ, so Maven keeps both. */
+  /** Fails fast if the application's build, or a BOM that it imports, pins an older OkHttp. */
   private static void requireSupportedVersion() {
     try {
       Interceptor.Chain.class.getMethod("withDns", Dns.class);
     } catch (NoSuchMethodException e) {
       throw new IllegalStateException(
           "paceline-okhttp needs OkHttp 5.4 or later, but an older one comes first on the class"
-              + " path; import com.squareup.okhttp3:okhttp-bom 5.4.0 or later, or exclude"
-              + " com.squareup.okhttp3:okhttp from the dependency that brings it, such as Retrofit",
+              + " path; import com.squareup.okhttp3:okhttp-bom 5.4.0 or later before any other BOM",
           e);
     }
   }

@@ -16,6 +16,7 @@ import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpObject;
+import io.netty.handler.codec.http.HttpObjectDecoder;
 import io.netty.handler.codec.http.HttpRequestEncoder;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseDecoder;
@@ -188,15 +189,16 @@ final class HttpProbe {
    * written as shell scripts.
    */
   private static HttpResponseDecoder decoder() {
-    HttpDecoderConfig config =
-        new HttpDecoderConfig()
-            .setMaxInitialLineLength(ResponseLimit.BYTES_MAX)
-            .setMaxHeaderSize(ResponseLimit.BYTES_MAX);
+    int max = ResponseLimit.BYTES_MAX;
     try {
-      return new HttpResponseDecoder(config.setStrictLineParsing(false));
-    } catch (NoSuchMethodError e) {
+      return new HttpResponseDecoder(
+          new HttpDecoderConfig()
+              .setMaxInitialLineLength(max)
+              .setMaxHeaderSize(max)
+              .setStrictLineParsing(false));
+    } catch (NoClassDefFoundError | NoSuchMethodError e) {
       // Older Netty versions lack this option and always parse leniently.
-      return new HttpResponseDecoder(config);
+      return new HttpResponseDecoder(max, max, HttpObjectDecoder.DEFAULT_MAX_CHUNK_SIZE);
     }
   }
 

@@ -29,7 +29,6 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /**
  * Keeps the instances of this process registered with one of several agents. It is confined to the
@@ -259,8 +258,12 @@ final class LeaseEngine {
 
     private void onFailure(ConsulException e) {
       boolean isRefusal = ServerGroup.isRefusal(e);
-      log.atLevel(isRefusal && !refused ? Level.WARN : Level.DEBUG)
-          .log("could not register instance {}; retrying: {}", id, e.getMessage());
+      String message = "could not register instance {}; retrying: {}";
+      if (isRefusal && !refused) {
+        log.warn(message, id, e.getMessage());
+      } else {
+        log.debug(message, id, e.getMessage());
+      }
       registered = false;
       refused = isRefusal && (sending == null || sending.equals(wanted));
       sending = null;

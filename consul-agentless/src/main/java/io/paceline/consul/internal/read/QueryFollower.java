@@ -14,7 +14,6 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /**
  * Runs a {@link BlockingQuery} in a loop and holds its latest result. Pauses between requests to
@@ -164,12 +163,12 @@ final class QueryFollower {
   private void onFailure(ConsulAddress server, ConsulException e) {
     // Server failures are logged once for all queries. Warn only about query-specific errors.
     boolean ownFault = !ServerGroup.mayWorkElsewhere(e) && e.kind() != Kind.CANCELLED;
-    log.atLevel(ownFault && !warned ? Level.WARN : Level.DEBUG)
-        .log(
-            "could not read {} from {}; retrying: {}",
-            query,
-            context.kind().source(),
-            e.getMessage());
+    String message = "could not read {} from {}; retrying: {}";
+    if (ownFault && !warned) {
+      log.warn(message, query, context.kind().source(), e.getMessage());
+    } else {
+      log.debug(message, query, context.kind().source(), e.getMessage());
+    }
     warned |= ownFault;
     failedAt = now();
     failures++;

@@ -25,7 +25,6 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /**
  * Selects and probes the server used for all of a catalog's blocking queries (rule A4). When a
@@ -301,8 +300,12 @@ public final class ServerMonitor {
     // The server group logs the failures that are a server's fault.
     boolean unreported =
         !ServerGroup.isServersFault(e) && e.kind() != ConsulException.Kind.CANCELLED;
-    log.atLevel(unreported && !warned ? Level.WARN : Level.DEBUG)
-        .log("could not probe {} {}: {}", servers.kind().server(), server, e.getMessage());
+    String message = "could not probe {} {}: {}";
+    if (unreported && !warned) {
+      log.warn(message, servers.kind().server(), server, e.getMessage());
+    } else {
+      log.debug(message, servers.kind().server(), server, e.getMessage());
+    }
     warned |= unreported;
   }
 

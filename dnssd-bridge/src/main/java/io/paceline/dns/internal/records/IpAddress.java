@@ -4,8 +4,6 @@ import io.netty.util.NetUtil;
 import io.paceline.catalog.Bytes;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
-import org.xbill.DNS.AAAARecord;
-import org.xbill.DNS.ARecord;
 import org.xbill.DNS.DClass;
 import org.xbill.DNS.Name;
 import org.xbill.DNS.Record;
@@ -52,9 +50,6 @@ public record IpAddress(Bytes bytes) {
 
   /** Returns the A or AAAA record; the TTL is in seconds. */
   public Record record(Name owner, long ttl) {
-    byte[] address = bytes.toByteArray();
-    return type() == Type.A
-        ? new ARecord(owner, DClass.IN, ttl, address)
-        : new AAAARecord(owner, DClass.IN, ttl, address);
+    return Record.newRecord(owner, type(), DClass.IN, ttl, bytes.toByteArray());
   }
 }

@@ -178,7 +178,8 @@ final class Listeners {
         datagrams(loop, address, handler)
             .option(ChannelOption.AUTO_READ, batch == null)
             .option(ChannelOption.SO_RCVBUF, UDP_RECEIVE_BUFFER_BYTES);
-    if (!transport.isEpoll()) {
+    // Before 4.1.94, Netty reports wrong lengths if it reads several datagrams per call.
+    if (!transport.isEpoll() || !NettyTransport.IS_NETTY_4_2) {
       return bootstrap;
     }
     return bootstrap

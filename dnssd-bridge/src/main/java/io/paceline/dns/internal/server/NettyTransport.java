@@ -29,7 +29,8 @@ import java.util.function.Function;
  *     wildcard address, because they have to convert every IPv4 address
  * @param client creates outgoing TCP sockets
  * @param server creates listening TCP sockets
- * @param isEpoll whether sockets can share a port and read multiple datagrams per call
+ * @param isEpoll whether sockets can share a port and, with Netty 4.2, read multiple datagrams per
+ *     call
  * @param isBatched whether UDP I/O goes through {@link BatchedUdpHandler}
  */
 public record NettyTransport(
@@ -44,8 +45,7 @@ public record NettyTransport(
    * Whether Netty 4.2 is present. Only {@link TicklessEventLoop} and {@link BatchedUdpHandler} need
    * it (ADR 106).
    */
-  private static final boolean IS_NETTY_4_2 =
-      RequiredLibraries.isPresent(() -> TicklessEventLoop.class);
+  static final boolean IS_NETTY_4_2 = RequiredLibraries.isPresent(() -> TicklessEventLoop.class);
 
   public static NettyTransport best() {
     return available().get(0);
