@@ -11,7 +11,6 @@ nav:
   - Home:
       - index.md
       - known-limitations.md
-      - glossary.md
       - repository/CHANGELOG.md
   - Tutorials:
       - tutorials/*.md
