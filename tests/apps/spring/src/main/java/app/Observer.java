@@ -57,7 +57,9 @@ final class Observer {
 
   private static void respond(HttpExchange exchange) throws IOException {
     String path = exchange.getRequestURI().getPath();
-    String headers = new TreeMap<>(exchange.getRequestHeaders()).toString().replaceAll(":\\d+", "");
+    // The ports differ between runs.
+    String headers =
+        new TreeMap<>(exchange.getRequestHeaders()).toString().replaceAll("(:|port=\\[)\\d+", "");
     String body = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
     System.out.println(String.join(" ", "call", exchange.getRequestMethod(), path, headers, body));
     exchange.getResponseHeaders().add("Set-Cookie", "SESSION=alice; Path=/");
