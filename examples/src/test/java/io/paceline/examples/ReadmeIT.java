@@ -44,7 +44,7 @@ class ReadmeIT {
     }
   }
 
-  /** Runs in a network namespace, on the README's ports. Needs root. */
+  /** Runs in network namespaces, on the README's ports. Needs root. */
   @Test
   @Interop
   void every_step_prints_what_the_page_shows() throws IOException {
@@ -55,34 +55,29 @@ class ReadmeIT {
     }
     try (IsolatedHost laptop = new IsolatedHost();
         Terminal terminal = Terminal.open(directory, laptop)) {
-      terminal.run("PATH='" + RealProgram.CONSUL.path().getParent() + "':$PATH");
       tryIt(terminal);
       cluster(terminal);
-      agentlessConsul(terminal);
+      secondHost(laptop, terminal);
       page.assertFinished();
     }
   }
 
   private void tryIt(Terminal terminal) throws IOException {
-    page.take("java"); // SnippetsTest checks that this is QuickStart.java, which runs below
+    page.take("java"); // the other test runs it
     page.take("xml");
     Step demo = page.next("mvn package");
     terminal.run(new Step(demo.command().replaceFirst("mvn .* && ", ""), demo.output()));
-    terminal.run(page.next("QuickStart.java"));
     page.skip("mvn verify");
   }
 
   private void cluster(Terminal terminal) throws IOException {
-    page.take("mermaid");
     terminal.run(page.next("--node first"));
     terminal.repeat(new Step("grep 'is up' first.log", ""));
     terminal.run(page.next("service/register"));
-    terminal.run(page.next("--node second"));
     page.save(directory.resolve("Web.java"));
     terminal.run(page.next("Web.java"));
     terminal.repeat(page.next("SRV"));
     terminal.run(page.next("TXT"));
-    terminal.run(page.next("PTR"));
 
     terminal.run(page.next("kill -9"));
     terminal.repeat(page.next("SRV"));
@@ -90,16 +85,21 @@ class ReadmeIT {
     terminal.run(page.next("kill"));
   }
 
-  private void agentlessConsul(Terminal terminal) throws IOException {
-    terminal.run(page.next("consul agent"));
-    terminal.repeat(new Step("consul catalog nodes", ""));
-    terminal.run(page.next("register"));
-    terminal.repeat(page.next("dig"));
+  /** The hosts share the directory, so the key does not have to be copied. */
+  private void secondHost(IsolatedHost firstHost, Terminal first) throws IOException {
+    try (IsolatedHost secondHost = new IsolatedHost();
+        Terminal second = Terminal.open(directory, secondHost)) {
+      firstHost.connect(secondHost, "eth0");
+      firstHost.ip("address add 10.0.0.1/24 dev eth0");
+      secondHost.ip("address add 10.0.0.2/24 dev eth0");
 
-    terminal.run(page.next("kill -9"));
-    terminal.repeat(page.next("dig"));
-    terminal.run(page.next("leave"));
-    terminal.run("wait");
-    page.take("java"); // ConsulExamplesIT runs EcwidExample
+      first.run(page.next("keygen"));
+      second.run("cp sidecar/target/paceline.jar .");
+      second.run(page.next("--join 10.0.0.1"));
+
+      String register = "curl -fsS localhost:8500/v1/agent/service/register -d ";
+      first.repeat(new Step(register + "'{\"Name\": \"db\", \"Port\": 5432}'", ""));
+      second.repeat(new Step("dig @127.0.0.1 -p 8600 +short db.service.consul", "10.0.0.1"));
+    }
   }
 }
