@@ -17,7 +17,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
-import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
@@ -33,8 +32,6 @@ class CommandLineReferenceTest {
       Pattern.compile(
           "(?<!\\w)'(.+?)'(?!\\w)" + "|(--[a-z-]+|\\$[A-Z_]+|HOST\\[:PORT]|[a-z]+:[A-Z]+|mdns)");
 
-  private static final String CONNECTION = "--http-addr";
-
   private final List<CommandSpec> commands =
       PacelineCommand.commandLine().getSubcommands().values().stream()
           .map(CommandLine::getCommandSpec)
@@ -43,10 +40,10 @@ class CommandLineReferenceTest {
   @Test
   void the_page_of_commands_is_current() throws IOException {
     Path page = REFERENCE.resolve("command-line.md");
-    GeneratedPage.assertCurrent(page, "connection", arguments(connectionOptions().stream()));
-    Stream<String> sections =
-        commands.stream().filter(command -> !command.name().equals("help")).map(this::section);
-    GeneratedPage.assertCurrent(page, "commands", sections.collect(joining("\n\n")));
+    GeneratedPage.assertCurrent(page, "connection", connectionOptions());
+    Stream<String> rows =
+        commands.stream().filter(command -> !command.name().equals("help")).map(this::commandRow);
+    GeneratedPage.assertCurrent(page, "commands", table("Command | Description | Example", rows));
   }
 
   @Test
@@ -82,55 +79,20 @@ class CommandLineReferenceTest {
             line -> PacelineCommand.commandLine().parseArgs(line.split(" ", 2)[1].split(" ")));
   }
 
-  private String section(CommandSpec command) {
-    List<String> parts = new ArrayList<>();
-    parts.add("### paceline " + command.name());
-    parts.add(markdown(String.join(" ", description(command))));
-    if (command.findOption("--bind") != null) {
-      parts.add("See [Options](agent-options.md).");
-      return String.join("\n\n", parts);
-    }
-    if (!ownArguments(command).isEmpty()) {
-      parts.add(arguments(ownArguments(command).stream()));
-    }
-    if (!examples(command).isEmpty()) {
-      parts.add("```sh\n" + String.join("\n", examples(command)) + "\n```");
-    }
-    return String.join("\n\n", parts);
+  private String commandRow(CommandSpec command) {
+    return String.join(
+        " | ",
+        code(command.name()),
+        cell(summary(command)),
+        examples(command).stream().findFirst().map(CommandLineReferenceTest::code).orElse(""));
   }
 
-  /**
-   * Formats an argument for a synopsis: in brackets if it is optional, and with dots if it may be
-   * repeated.
-   */
-  private static String usage(ArgSpec argument) {
-    boolean required = argument.isOption() ? argument.required() : argument.arity().min() > 0;
-    String form = required ? form(argument) : "[" + form(argument) + "]";
-    return argument.isMultiValue() ? form + "..." : form;
-  }
-
-  /**
-   * Returns a command's options and then its positional parameters, omitting the common options.
-   */
-  private List<ArgSpec> ownArguments(CommandSpec command) {
-    List<String> shared =
-        callsAgent(command)
-            ? connectionOptions().stream().map(OptionSpec::longestName).toList()
-            : List.of();
-    Stream<OptionSpec> options =
-        command.options().stream()
-            .filter(option -> !option.usageHelp() && !option.versionHelp())
-            .filter(option -> !shared.contains(option.longestName()));
-    return Stream.<ArgSpec>concat(options, command.positionalParameters().stream()).toList();
-  }
-
-  private String arguments(Stream<? extends ArgSpec> arguments) {
-    return arguments
+  private String connectionOptions() {
+    return CommandSpec.forAnnotatedObject(new AgentConnection()).options().stream()
         .map(
-            argument ->
+            option ->
                 "- `%s`: %s"
-                    .formatted(
-                        usage(argument), markdown(sentences(List.of(argument.description())))))
+                    .formatted(form(option), markdown(sentences(List.of(option.description())))))
         .collect(joining("\n"));
   }
 
@@ -157,34 +119,18 @@ class CommandLineReferenceTest {
     return String.join(" ", sentences);
   }
 
-  private static String form(ArgSpec argument) {
-    if (argument instanceof OptionSpec option) {
-      return option.longestName() + (isSwitch(option) ? "" : " " + option.paramLabel());
-    }
-    return argument.paramLabel();
+  private static String form(OptionSpec option) {
+    return option.longestName() + (option.arity().max() == 0 ? "" : " " + option.paramLabel());
   }
 
-  private static boolean isSwitch(ArgSpec argument) {
-    return argument.arity().max() == 0;
-  }
-
-  private static boolean callsAgent(CommandSpec command) {
-    return command.findOption(CONNECTION) != null;
-  }
-
-  private static List<OptionSpec> connectionOptions() {
-    return CommandSpec.forAnnotatedObject(new AgentConnection()).options();
-  }
-
-  /**
-   * Returns the command's description lines. The first is the summary shown in the command list.
-   */
-  private static List<String> description(CommandSpec command) {
+  /** Returns the first line of the command's description, as shown in the command list. */
+  private static String summary(CommandSpec command) {
     return Stream.of(command.usageMessage().header(), command.usageMessage().description())
         .flatMap(Arrays::stream)
         .map(line -> line.replace("%n", " ").strip())
         .filter(line -> !line.isEmpty())
-        .toList();
+        .findFirst()
+        .orElseThrow();
   }
 
   private static List<String> examples(CommandSpec command) {
