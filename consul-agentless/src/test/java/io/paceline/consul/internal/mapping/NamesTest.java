@@ -59,7 +59,7 @@ final class NamesTest {
     NodeIdentity node = NodeIdentity.of("web-1");
     assertThat(node.name()).isEqualTo("paceline-web-1");
     assertThat(node).isEqualTo(NodeIdentity.of("web-1"));
-    assertThat(UUID.fromString(node.id()).version()).isEqualTo(5);
+    assertThat(UUID.fromString(node.id()).version()).isEqualTo(3);
     assertThat(UUID.fromString(node.id()).variant()).isEqualTo(2);
   }
 
