@@ -21,9 +21,9 @@ final class ForwardedPermissions {
   private static final Pattern OF_APPLICATIONS =
       Pattern.compile("/v1/(kv|session|txn|catalog)(/|$)");
 
-  /** The APIs whose responses contain tokens or keys. */
+  /** The APIs whose responses contain tokens or keys. A proxy may merge repeated slashes. */
   private static final Pattern WITH_SECRETS =
-      Pattern.compile("/v1/(acl|connect/ca/configuration|operator/keyring|snapshot)(/|$)");
+      Pattern.compile("/v1/(acl|connect/+ca/+configuration|operator/+keyring|snapshot)(/|$)");
 
   private ForwardedPermissions() {}
 
@@ -50,7 +50,8 @@ final class ForwardedPermissions {
     }
     // Catalog writes require access to all services, because an instance ID could belong to a
     // different service by the time the write reaches Consul.
-    if (path.startsWith("/v1/catalog/") || (path.equals("/v1/txn") && !hasOnlyKeys(call.body()))) {
+    if (path.startsWith("/v1/catalog/")
+        || (path.startsWith("/v1/txn") && !hasOnlyKeys(call.body()))) {
       throw call.refuse("lacks the register:* permission");
     }
     return requireOwnToken(call, "register:*", deniesByDefault);

@@ -44,6 +44,9 @@ class ForwardedPermissionsTest {
           read,register:*   | PUT    | event/fire/deploy  | {}                                       | 403
           read,register:*   | GET    | acl/token/self     | {}                                       | 403
           read,register:*   | GET    | operator/keyring   | {}                                       | 403
+          read,register:*   | GET    | operator//keyring  | {}                                       | 403
+          read              | GET    | connect//ca//configuration | {}                               | 403
+          read,register:web | PUT    | txn/?token=own     | [{'Node': {}}]                           | 403
           read,register:*   | GET    | snapshot           | {}                                       | 403
           read              | GET    | connect/ca/configuration | {}                                 | 403
           read              | GET    | snapshot?token=own | {}                                       | 500
