@@ -1,6 +1,8 @@
 package io.paceline.catalog.internal.registry;
 
 import com.google.auto.value.AutoValue;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
 
 /**
  * The ACL token used to write a local service to Consul. It is kept separate from the instance so
@@ -30,6 +32,12 @@ public abstract class ServiceToken {
   public abstract String secret();
 
   /** Returns a string with the secret redacted. */
+  /** Compares the secret with another, in a time that does not reveal where they differ. */
+  public boolean hasSecret(String other) {
+    return MessageDigest.isEqual(
+        other.getBytes(StandardCharsets.UTF_8), secret().getBytes(StandardCharsets.UTF_8));
+  }
+
   @Override
   public final String toString() {
     return "ServiceToken[hidden]";

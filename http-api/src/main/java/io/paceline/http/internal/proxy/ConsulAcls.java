@@ -1,6 +1,5 @@
 package io.paceline.http.internal.proxy;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.paceline.catalog.internal.registry.ManagedRegistry;
@@ -23,7 +22,6 @@ import io.paceline.http.internal.routing.HttpHandler;
 import io.paceline.http.internal.routing.HttpProblem;
 import io.paceline.http.internal.routing.HttpReply;
 import io.paceline.http.internal.routing.Router;
-import java.security.MessageDigest;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -112,6 +110,7 @@ public final class ConsulAcls {
           return open.handle(call);
         }
         if (!expectsAcls(call, registry)) {
+          call.caller().skipAcls();
           return handler.handle(call);
         }
         return then(
@@ -126,13 +125,12 @@ public final class ConsulAcls {
    * so it need not wait for a server to say whether ACLs are enabled.
    */
   private boolean expectsAcls(HttpCall call, ManagedRegistry registry) {
-    byte[] own = call.aclToken().orElse("").getBytes(UTF_8);
     return servers.config().token().isPresent()
         || defaultToken.isPresent()
         || defaultPolicy().equals(Optional.of("deny"))
         || registry.registrations().stream()
             .flatMap(one -> registry.service(one.id()).flatMap(RegisteredService::token).stream())
-            .anyMatch(stored -> !MessageDigest.isEqual(own, stored.secret().getBytes(UTF_8)));
+            .anyMatch(stored -> !stored.hasSecret(call.aclToken().orElse("")));
   }
 
   private HttpHandler guard(String route, String agent, HttpHandler handler) {

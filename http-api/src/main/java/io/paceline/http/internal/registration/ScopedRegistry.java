@@ -113,6 +113,7 @@ public final class ScopedRegistry {
     Consumer<RegisteredService> guard =
         owner -> {
           requireCovered(owner.key(), owner.instance());
+          requireNoBorrowedToken(owner);
           if (!check.check().isTtl()) {
             throw new HttpProblem(500, "CheckID \"" + checkId + "\" does not have associated TTL");
           }
@@ -141,6 +142,17 @@ public final class ScopedRegistry {
       if (!granted.contains(needed)) {
         throw new NotAuthorizedYet(needed);
       }
+    }
+  }
+
+  /**
+   * Rejects a change that skipped Consul's ACLs if the service has gained another caller's token
+   * since. A retry finds that token, and is authorized.
+   */
+  private void requireNoBorrowedToken(RegisteredService service) {
+    if (call.caller().hasSkippedAcls()
+        && service.token().filter(one -> !one.hasSecret(call.aclToken().orElse(""))).isPresent()) {
+      throw new HttpProblem(503, "another caller has just registered the service; try again");
     }
   }
 
@@ -240,6 +252,7 @@ public final class ScopedRegistry {
       if (record.isPresent()) {
         ServiceInstance instance = record.get().instance();
         requireCovered(id, instance);
+        requireNoBorrowedToken(record.get());
         written.add(isNode(id, instance) ? "the node" : id + " of service " + instance.service());
       }
       return record;

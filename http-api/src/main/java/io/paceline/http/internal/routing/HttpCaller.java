@@ -29,6 +29,7 @@ public final class HttpCaller {
   private final CompletableFuture<Void> disconnected = new CompletableFuture<>();
   private volatile @Nullable String change = ""; // null if the request has changed nothing
   private volatile @Nullable AclCheck acl; // null if Consul's ACLs don't apply
+  private volatile boolean aclsSkipped;
 
   /**
    * Creates the caller for a request received over the network.
@@ -66,6 +67,19 @@ public final class HttpCaller {
   /** Returns the check passed to {@link #restrictBy}, if it was called. Thread-safe. */
   public Optional<AclCheck> acl() {
     return Optional.ofNullable(acl);
+  }
+
+  /**
+   * Records that Consul's ACLs were not consulted, because the agent held no token that the caller
+   * could borrow. Thread-safe.
+   */
+  public void skipAcls() {
+    aclsSkipped = true;
+  }
+
+  /** Returns whether {@link #skipAcls} was called. Thread-safe. */
+  public boolean hasSkippedAcls() {
+    return aclsSkipped;
   }
 
   /** Describes the change for the audit log when the path alone is not enough. Thread-safe. */

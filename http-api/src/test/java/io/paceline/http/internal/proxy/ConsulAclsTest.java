@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -152,6 +153,39 @@ class ConsulAclsTest {
       assertThat(guarded.handle(withPacelineToken).toCompletableFuture().join().status())
           .isEqualTo(200);
       assertThat(send(guarded, "PUT", deregister, SECRET, "").status()).isEqualTo(200);
+    }
+  }
+
+  @Test
+  @Promise("C5")
+  void request_that_skipped_the_acls_cannot_borrow_a_token_that_is_stored_while_it_is_queued() {
+    try (ConsulConnection nobody = ConsulConnection.of(LoadedConfig.of("127.0.0.1:1"))) {
+      HttpApi guarded =
+          HttpApi.builder(agent.node.catalog(), agent.registry(), "a")
+              .acls(new ConsulAcls(nobody, ConsulToken.NONE, true, Optional.of("a")))
+              .build();
+      CompletableFuture<Void> gate = new CompletableFuture<>();
+      var registered =
+          agent
+              .registry()
+              .change(
+                  draft -> {
+                    gate.join();
+                    draft.register(
+                        ServiceInstance.builder("db").port(0).id("db").build(), List.of());
+                    draft.setToken("db", ServiceToken.of(SECRET));
+                    return true;
+                  });
+      List<CompletableFuture<HttpReply>> replies =
+          Stream.of("maintenance/db?enable=true", "deregister/db?token=other")
+              .map(path -> client.call("PUT", "/v1/agent/service/" + path, ""))
+              .map(call -> guarded.handle(call).toCompletableFuture())
+              .toList();
+      gate.complete(null);
+      registered.join();
+
+      assertThat(replies).extracting(reply -> reply.join().status()).containsOnly(503);
+      assertThat(agent.registry().service("db").orElseThrow().instance().checks()).isEmpty();
     }
   }
 
