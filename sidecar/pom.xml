@@ -196,7 +196,7 @@
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
                   <mainClass>io.paceline.sidecar.Main</mainClass>
                   <manifestEntries>
-                    <!-- Only the image has this file (ADR 108). The JVM ignores the entry elsewhere. -->
+                    <!-- Only the image has this file (ADR 16). The JVM ignores the entry elsewhere. -->
                     <Class-Path>kubernetes-client.jar</Class-Path>
                     <!-- Netty loads its epoll library. JDK 24 and later warn about that unless native access is enabled. -->
                     <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>

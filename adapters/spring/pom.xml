@@ -22,7 +22,7 @@
   <dependencyManagement>
     <dependencies>
       <!--
-        As in our users' builds. It also pins Netty 4.1, and so the tests here run gossip-core on that: see ADR 106.
+        As in our users' builds. It also pins Netty 4.1, and so the tests here run gossip-core on that: see ADR 21.
       -->
       <dependency>
         <groupId>org.springframework.boot</groupId>
@@ -36,7 +36,7 @@
 
   <dependencies>
     <dependency>
-      <!-- Spring Boot configures the libraries that it finds. Only Consul and DNS need these three: see ADR 106. -->
+      <!-- Spring Boot configures the libraries that it finds. Only Consul and DNS need these three: see ADR 21. -->
       <groupId>io.paceline</groupId>
       <artifactId>paceline</artifactId>
       <exclusions>

@@ -7,7 +7,7 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
-/** Checks the architecture rules of the multicast DNS package (ADR 46). */
+/** Checks the architecture rules of the multicast DNS package (ADR 9). */
 @AnalyzeClasses(packages = "io.paceline.dns", importOptions = DoNotIncludeTests.class)
 final class DnsArchitectureTest {
 

@@ -9,7 +9,7 @@ import org.springframework.core.annotation.Order;
 
 /**
  * Tells the user which dependency to add when a configured feature needs libraries that this
- * adapter does not include (ADR 106).
+ * adapter does not include (ADR 21).
  */
 @Order(0) // takes precedence over the generic StartupException analyzer
 final class MissingPartAnalyzer extends AbstractFailureAnalyzer<ClassNotFoundException> {

@@ -1,4 +1,4 @@
-/** The built-in seed providers and the syntax for configuring them (ADR 104). */
+/** The built-in seed providers and the syntax for configuring them. */
 @NullMarked
 package io.paceline.internal.seeds;
 

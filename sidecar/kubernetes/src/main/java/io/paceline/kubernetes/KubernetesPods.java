@@ -35,11 +35,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a member's registry in sync with the annotated pods on a Kubernetes node (ADR 108).
+ * Keeps a member's registry in sync with the annotated pods on a Kubernetes node (ADR 16).
  *
  * <p>Each agent registers the pods on its own node, so they are hidden when gossip detects that the
  * node has failed. However, pods keep running when their agent is replaced, is killed, fails to
- * start or cannot reach the API server. All of these cases are handled the same way (ADR 131). Each
+ * start or cannot reach the API server. All of these cases are handled the same way (ADR 17). Each
  * agent lists the nodes it serves in a tag. If no agent serves a node, another agent {@linkplain
  * NodeAgents stands in} and registers the node's pods for as long as {@linkplain Kubelet its
  * kubelet is running}. An agent keeps a node's instances registered until the responsible agent has

@@ -21,7 +21,7 @@ import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 
 /**
- * Decides which pods an agent registers and what it advertises about them (ADR 131). {@link #plan}
+ * Decides which pods an agent registers and what it advertises about them (ADR 17). {@link #plan}
  * is a pure function that has no side effects and does not read the clock.
  */
 final class PodPlanner {

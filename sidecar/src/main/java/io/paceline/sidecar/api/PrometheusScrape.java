@@ -24,8 +24,8 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * Formats a metrics snapshot using the Prometheus client library (ADR 66). No other class uses the
- * library, so it is not loaded until the first scrape.
+ * Formats a metrics snapshot using the Prometheus client library. No other class uses the library,
+ * so it is not loaded until the first scrape.
  */
 final class PrometheusScrape {
   private static final double NANOS_PER_SECOND = 1e9;

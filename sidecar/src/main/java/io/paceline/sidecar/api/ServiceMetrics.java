@@ -25,7 +25,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Exposes the health of the cluster's services as metrics (ADR 130).
+ * Exposes the health of the cluster's services as metrics.
  *
  * <p>Each service is reported by the agents that run it, plus {@value #REPORTERS} more live agents
  * chosen by rendezvous hashing. All of them report cluster-wide instance counts. Reporting every

@@ -18,10 +18,9 @@ import org.yaml.snakeyaml.nodes.SequenceNode;
 import org.yaml.snakeyaml.nodes.Tag;
 
 /**
- * Parses HCL 1, Consul's configuration language, in either its native or JSON syntax (ADR 140). HCL
- * 1 has no expressions, so nothing is evaluated. The result is the same node tree that an
- * equivalent YAML file would produce. Error messages never quote the input, because it may contain
- * secrets.
+ * Parses HCL 1, Consul's configuration language, in either its native or JSON syntax. HCL 1 has no
+ * expressions, so nothing is evaluated. The result is the same node tree that an equivalent YAML
+ * file would produce. Error messages never quote the input, because it may contain secrets.
  */
 final class HclParser {
   private static final Pattern SPACE =

@@ -40,7 +40,7 @@ class MetricsReferenceTest {
           new Section(
               "Services",
               "paceline_service",
-              "Only [a few agents](../adr/0130-few-agents-report-each-service.md) report each"
+              "Only a few agents report each"
                   + " service, so scrape all agents. When a member fails, its instances are"
                   + " reported as lost, but only by agents that were running at the time."),
           new Section("Gossip", "paceline_gossip", ""),

@@ -17,7 +17,7 @@ import java.util.random.RandomGenerator;
 /**
  * Starts engines preloaded with the member list of a converged cluster. Preloaded members trigger
  * no verification, broadcasts or events. All engines share each layer's immutable index, so an
- * engine uses additional memory only for later changes (ADR 51).
+ * engine uses additional memory only for later changes.
  *
  * <p>The production engine has no API for preloading, so this class sets its private fields by
  * reflection.

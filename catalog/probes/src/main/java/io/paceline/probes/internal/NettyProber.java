@@ -106,7 +106,7 @@ public final class NettyProber implements Prober {
   }
 
   // NioEventLoopGroup is deprecated in Netty 4.2, but its replacement does not exist in 4.1 (ADR
-  // 106).
+  // 21).
   @SuppressWarnings("deprecation")
   private EventLoop loop() {
     if (closed) {

@@ -26,8 +26,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * An asynchronous HTTP/1.1 client for Consul servers that runs on a single Netty event loop (ADR
- * 126). Each call sends one request to one server. The client does not retry failed requests,
- * follow redirects, store cookies, use the JVM's proxy settings or log headers.
+ * 13). Each call sends one request to one server. The client does not retry failed requests, follow
+ * redirects, store cookies, use the JVM's proxy settings or log headers.
  *
  * <p>Each request is represented by an {@link Exchange}. The server's {@link ConnectionPool}
  * assigns it a {@link ServerConnection}, using the {@link Dialer} to open one if necessary. The
@@ -70,7 +70,7 @@ public final class HttpTransport implements AutoCloseable {
     this(config, IDLE_MAX);
   }
 
-  // NioEventLoopGroup is deprecated in Netty 4.2, but 4.1 lacks its replacement (ADR 106).
+  // NioEventLoopGroup is deprecated in Netty 4.2, but 4.1 lacks its replacement (ADR 21).
   @SuppressWarnings("deprecation")
   HttpTransport(LoadedConfig config, Duration idleMax) {
     this.config = config;

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A map with a maximum total weight, which evicts the least recently used entries. It stands in for
  * Caffeine in code that runs inside applications, because Spring Boot changes its cache manager if
- * it finds Caffeine (ADR 106). Thread-safe.
+ * it finds Caffeine (ADR 21). Thread-safe.
  */
 public final class LruCache<K, V> {
   private record Weighed<V>(V value, int weight) {}

@@ -16,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Limits how many blocking catalog queries this process keeps open (ADR 125). Each query occupies a
+ * Limits how many blocking catalog queries this process keeps open (ADR 12). Each query occupies a
  * connection, and servers limit connections per client IP address (Consul: {@code
  * http_max_conns_per_client}). Other processes may be using the same address.
  *

@@ -29,8 +29,7 @@ import org.xbill.DNS.TXTRecord;
 /**
  * Publishes a gossip address as a {@code _paceline._tcp.local} instance and discovers other
  * instances on the same link (Serf: {@code -discover}). The records contain only the address, the
- * port and a random name, so they reveal nothing about the cluster or its key (ADR 104).
- * Thread-safe.
+ * port and a random name, so they reveal nothing about the cluster or its key. Thread-safe.
  */
 public final class LinkMembers implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(LinkMembers.class);

@@ -61,8 +61,7 @@ public final class InstanceTxt {
 
   /**
    * Returns the record that accompanies an SRV record at the name of a service. All instances share
-   * that name, so the record begins with the target and port, which metadata cannot override (ADR
-   * 57):
+   * that name, so the record begins with the target and port, which metadata cannot override:
    *
    * <pre>
    * "srv-target=n1.node.dc1.consul." "srv-port=8080" "path=/cart"

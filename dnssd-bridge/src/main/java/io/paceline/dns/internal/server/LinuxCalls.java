@@ -10,7 +10,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Linux system calls that neither the JDK nor Netty exposes, bound through JNA when it is available
- * (ADR 13). Pointers are passed as longs to avoid allocation. Stateless.
+ * (ADR 8). Pointers are passed as longs to avoid allocation. Stateless.
  */
 final class LinuxCalls {
   private static final Logger log = LoggerFactory.getLogger(LinuxCalls.class);
@@ -34,7 +34,7 @@ final class LinuxCalls {
 
   /**
    * Whether JNA is usable. JNA is not used if the application can be undeployed, because its
-   * cleaner thread would leak the class loader (ADR 103).
+   * cleaner thread would leak the class loader (ADR 20).
    */
   private static final boolean ARE_AVAILABLE =
       (IS_X86_64 || IS_AARCH64) && !Unloading.isPossible() && bind();

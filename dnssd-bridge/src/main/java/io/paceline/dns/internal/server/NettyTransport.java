@@ -43,7 +43,7 @@ public record NettyTransport(
 
   /**
    * Whether Netty 4.2 is present. Only {@link TicklessEventLoop} and {@link BatchedUdpHandler} need
-   * it (ADR 106).
+   * it (ADR 21).
    */
   static final boolean IS_NETTY_4_2 = RequiredLibraries.isPresent(() -> TicklessEventLoop.class);
 

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Indexes the members of a {@link MemberTable} by name and by address. Immutable, so that simulated
- * engines can share the same initial index (ADR 51).
+ * engines can share the same initial index.
  */
 final class MemberIndex {
   static final MemberIndex EMPTY =

@@ -9,7 +9,7 @@ import java.util.random.RandomGenerator;
 /**
  * A hash ring of the members that participate in crash watches. Each member watches its {@value
  * #WATCHERS} successors. Ordering by name hash separates members with similar names, which tend to
- * share a host and restart together. Immutable, so that simulated engines can share it (ADR 51).
+ * share a host and restart together. Immutable, so that simulated engines can share it.
  */
 final class WatchRing {
   /**

@@ -11,8 +11,8 @@ import java.util.Map;
 
 /**
  * Maintains a separate {@code X-Consul-Index} for each query. The index increases when the response
- * content changes, becomes stale or becomes fresh again (ADR 31). An evicted query is assigned a
- * new index, so its client receives one redundant response. Thread-safe.
+ * content changes, becomes stale or becomes fresh again. An evicted query is assigned a new index,
+ * so its client receives one redundant response. Thread-safe.
  */
 public final class QueryIndexes {
   public static final String HEADER = "X-Consul-Index";

@@ -135,7 +135,7 @@ class LauncherIT {
 
   /**
    * The agent falls back to Netty silently, so this test detects batching by looking for a socket
-   * that is open twice. Only the batched path does that (ADR 13).
+   * that is open twice. Only the batched path does that (ADR 8).
    */
   @Test
   @JvmOnly

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>This class replaces {@link CompletableFuture}'s default executor and timer. On JDK 17, that
  * executor starts a new thread per task on machines with fewer than three cores. The timer's thread
- * never exits, so it leaks the class loader of the first application to use it (ADR 103).
+ * never exits, so it leaks the class loader of the first application to use it (ADR 20).
  */
 public final class SharedThreads {
   private static final long LEASED_IDLE_MILLIS = 60_000;

@@ -9,7 +9,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Prevents static fields in the JDK from pinning Paceline's class loader, so that a container can
- * unload the application (ADR 103). Does nothing if Paceline was loaded by the system class loader.
+ * unload the application (ADR 20). Does nothing if Paceline was loaded by the system class loader.
  * Thread-safe.
  */
 public final class Unloading {

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 public final class FollowedFile<T> implements Supplier<T> {
   /*
    * Contents are compared, because neither file events nor modification times show every change:
-   * Kubernetes swaps a symbolic link to a parent directory, and `cp -p` keeps the time (ADR 48).
+   * Kubernetes swaps a symbolic link to a parent directory, and `cp -p` keeps the time.
    */
   private static final Logger log = LoggerFactory.getLogger(FollowedFile.class);
 

@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
  *
  * <pre>SEQUENCE { INTEGER 0, SEQUENCE { algorithm, parameters }, OCTET STRING { old form } }</pre>
  *
- * <p>Bouncy Castle can do this too, but would add 9.5 MB of dependencies (ADR 62).
+ * <p>Bouncy Castle can do this too, but would add 9.5 MB of dependencies.
  */
 final class PemKey {
   private static final Pattern BLOCK =
