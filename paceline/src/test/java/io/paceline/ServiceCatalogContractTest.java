@@ -168,7 +168,10 @@ final class ServiceCatalogContractTest {
       switch (method) {
         case "ready()" -> stays_ready();
         case "lookup(String)" ->
-            lookup_finds_a_service_in_any_letter_case_and_never_reports_it_missing();
+            lookup_finds_a_service_in_any_letter_case_and_never_reports_it_missing(catalog::lookup);
+        case "lookupRegistered(String)" ->
+            lookup_finds_a_service_in_any_letter_case_and_never_reports_it_missing(
+                catalog::lookupRegistered);
         case "lookup(String, Predicate)" -> lookup_returns_the_instances_that_pass_the_filter();
         case "load(String)" -> load_brings_a_service_into_the_snapshot();
         case "snapshot()" -> a_snapshot_does_not_change();
@@ -215,16 +218,16 @@ final class ServiceCatalogContractTest {
       assertThat(catalog.snapshot().sourceFreshness().isUnknown()).isFalse();
     }
 
-    private void lookup_finds_a_service_in_any_letter_case_and_never_reports_it_missing()
-        throws IOException {
+    private void lookup_finds_a_service_in_any_letter_case_and_never_reports_it_missing(
+        Function<String, ServiceView> lookup) throws IOException {
       setup.owner().register(service, "a");
       eventually(
           () -> {
-            ServiceView view = catalog.lookup(service.toUpperCase(Locale.ROOT));
+            ServiceView view = lookup.apply(service.toUpperCase(Locale.ROOT));
             assertThat(view.isAbsent()).isFalse();
             return view.entries().size() == 1 && view.freshness().isCurrent();
           });
-      eventually(() -> catalog.lookup("never-registered").isAbsent());
+      eventually(() -> lookup.apply("never-registered").isAbsent());
     }
 
     private void lookup_returns_the_instances_that_pass_the_filter() throws IOException {
