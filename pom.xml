@@ -815,7 +815,7 @@
     </profile>
 
     <profile>
-      <!-- Compares the packages of the API with the release that -Dpaceline.latestRelease names (docs/reference/api-stability.md). -->
+      <!-- Compares the packages of the API with the release that -Dpaceline.latestRelease names (docs/reference/java.md). -->
       <id>api-compatibility</id>
       <activation>
         <property>

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Tests grpc-java's built-in DNS resolver, without this adapter, as described in
- * docs/how-to/configure-dns-clients.md.
+ * docs/how-to/forward-dns.md.
  */
 @Interop
 class DnsResolverInteropTest {

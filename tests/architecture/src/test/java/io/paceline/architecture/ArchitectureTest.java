@@ -36,7 +36,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /**
- * Compares docs/ARCHITECTURE.md and docs/reference/api-stability.md with the compiled classes of
+ * Compares docs/ARCHITECTURE.md and docs/reference/java.md with the compiled classes of
  * all modules.
  */
 class ArchitectureTest {
@@ -116,7 +116,7 @@ class ArchitectureTest {
   @Test
   void the_documented_api_is_what_the_modules_export() throws IOException {
     assertThat(
-            find("`(io\\.paceline[\\w.]*)`", "docs/reference/api-stability.md")
+            find("`(io\\.paceline[\\w.]*)`", "docs/reference/java.md")
                 .map(row -> row.group(1)))
         .containsExactlyInAnyOrderElementsOf(apiPackages());
   }
