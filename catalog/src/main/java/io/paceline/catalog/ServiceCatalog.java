@@ -24,7 +24,7 @@ public interface ServiceCatalog {
   /**
    * Returns a future that completes when the catalog is ready to use, meaning that {@link
    * CatalogSnapshot#sourceFreshness()} is no longer unknown. This usually happens when the first
-   * complete catalog arrives, but a member that cannot find its peers becomes ready after 20
+   * complete catalog arrives, but a member that cannot find its peers becomes ready after 10
    * seconds with a stale catalog.
    *
    * <p>Wait with a timeout, because the future stays pending as long as the seeds reject the

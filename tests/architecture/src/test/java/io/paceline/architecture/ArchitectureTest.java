@@ -36,8 +36,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /**
- * Compares docs/ARCHITECTURE.md and docs/reference/java.md with the compiled classes of
- * all modules.
+ * Compares docs/ARCHITECTURE.md and docs/reference/java.md with the compiled classes of all
+ * modules.
  */
 class ArchitectureTest {
   private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
@@ -115,9 +115,7 @@ class ArchitectureTest {
 
   @Test
   void the_documented_api_is_what_the_modules_export() throws IOException {
-    assertThat(
-            find("`(io\\.paceline[\\w.]*)`", "docs/reference/java.md")
-                .map(row -> row.group(1)))
+    assertThat(find("`(io\\.paceline[\\w.]*)`", "docs/reference/java.md").map(row -> row.group(1)))
         .containsExactlyInAnyOrderElementsOf(apiPackages());
   }
 

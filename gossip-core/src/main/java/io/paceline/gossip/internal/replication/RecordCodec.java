@@ -20,10 +20,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Encodes a service instance as a msgpack map with single-letter keys.
- * Fields with default values are omitted. The ID and node come from the enclosing log, so they are
- * omitted too, except for external nodes. The decoder skips unknown keys, but they are not lost
- * because replicas store and forward the original bytes.
+ * Encodes a service instance as a msgpack map with single-letter keys. Fields with default values
+ * are omitted. The ID and node come from the enclosing log, so they are omitted too, except for
+ * external nodes. The decoder skips unknown keys, but they are not lost because replicas store and
+ * forward the original bytes.
  */
 public final class RecordCodec {
   private static final List<HealthStatus> STATUS_CODES =
