@@ -37,7 +37,7 @@ final class EventSender {
    * The maximum number of peers that get an event directly. In a larger LAN cluster, each member
    * retransmits an event at least 12 times, so gossip misses a member with a probability of e^-12.
    */
-  private static final int DIRECT_PEERS_MAX = 128;
+  static final int DIRECT_PEERS_MAX = 128;
 
   private record Waiting(long token, String name, Bytes payload) {}
 

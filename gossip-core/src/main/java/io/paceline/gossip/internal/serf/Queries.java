@@ -58,6 +58,9 @@ final class Queries {
   /** The maximum timeout for an incoming query. Longer timeouts are clamped to this value. */
   private static final long TIMEOUT_NANOS_MAX = TimeUnit.HOURS.toNanos(1);
 
+  /** The number of Lamport ticks between the direct queries that other peers get a copy of. */
+  private static final int CLOCK_COPY_TICKS = 64;
+
   private static final String CONFLICT = "_serf_conflict";
 
   private final SwimView swim;
@@ -120,24 +123,54 @@ final class Queries {
     if (running.size() >= RUNNING_MAX) {
       throw new IllegalArgumentException(RUNNING_MAX + " queries are already running");
     }
-    QueryMessage query = query(request);
+    int id = random.nextInt() & Integer.MAX_VALUE; // Serf agents use 31-bit query IDs
+    QueryMessage query = query(request, id, 0);
     Bytes body = SerfCodec.encode(query);
     RequestRules.requireSize("query", body, BYTES_MAX);
     running.put(query.lTime(), new Running(nowNanos, query, isComplete, onFinished));
-    broadcasts.query(body);
+    if (request.nodeFilter().isEmpty()) {
+      broadcasts.query(body);
+    } else {
+      sendToNamed(request, id);
+      broadcasts.latestQuery(body);
+    }
     clock.tick();
     buffer.offer(query.lTime(), query.id(), clock.time());
     respondIfTargeted(nowNanos, query);
   }
 
-  private QueryMessage query(QueryRequest request) {
+  /**
+   * Sends a query directly to the members that it names. Gossip carries only a few dozen queries
+   * per second, so much of a burst would time out in the broadcast queue.
+   *
+   * <p>Direct queries advance the clock faster than gossip can spread it, and a member whose clock
+   * falls too far behind has its own queries rejected as old. The other peers therefore get an
+   * occasional copy.
+   */
+  private void sendToNamed(QueryRequest request, int id) {
+    Bytes body = SerfCodec.encode(query(request, id, QueryMessage.FLAG_NO_BROADCAST));
+    Set<String> recipients = new LinkedHashSet<>(request.nodeFilter());
+    if (clock.time() % CLOCK_COPY_TICKS == 0) {
+      directory
+          .random(random, EventSender.DIRECT_PEERS_MAX, entry -> entry.status().isUp())
+          .forEach(entry -> recipients.add(entry.name()));
+    }
+    for (String name : recipients) {
+      MemberEntry named = directory.get(name);
+      if (named != null && named.status().isUp() && !name.equals(swim.local().name())) {
+        swim.sendUser(named.swim().address(), body);
+      }
+    }
+  }
+
+  private QueryMessage query(QueryRequest request, int id, long flags) {
     return new QueryMessage(
         clock.time(),
-        random.nextInt() & Integer.MAX_VALUE, // Serf agents use 31-bit query IDs
+        id,
         swim.local().address(),
         swim.local().name(),
         QueryFilters.encode(request),
-        request.ack() ? QueryMessage.FLAG_ACK : 0,
+        flags | (request.ack() ? QueryMessage.FLAG_ACK : 0),
         request.relayFactor(),
         request.timeout().orElseGet(this::defaultTimeout).toNanos(),
         request.name(),

@@ -53,6 +53,23 @@ class QueriesTest {
     return new QueryResponse(query.lTime(), query.id(), from, flags, ack ? Bytes.EMPTY : ANSWER);
   }
 
+  @Test
+  void queries_go_directly_to_named_members_and_only_the_latest_is_gossiped() {
+    QueryRequest request = QueryRequest.builder("load").filterNodes("b", "absent").build();
+    for (int token = 0; token < 250; token++) {
+      a.serf.ask(a.nowNanos, token, request);
+    }
+    assertThat(a.swim.sent).hasSize(250 + 3); // c gets every 64th, which keeps its clock current
+    List<QueryMessage> direct =
+        a.sentTo(TestSerf.B).stream().map(QueryMessage.class::cast).toList();
+    assertThat(direct)
+        .hasSize(250)
+        .allMatch(query -> (query.flags() & QueryMessage.FLAG_NO_BROADCAST) != 0);
+    assertThat(a.spread())
+        .map(message -> ((QueryMessage) message).id())
+        .containsExactly(direct.get(249).id());
+  }
+
   // ---- responding to queries ----
 
   @Test
