@@ -248,6 +248,14 @@ public final class DefaultGossipNode implements GossipNode {
     if (gossiping && !config.leaveTimeout().isZero()) {
       leaveAndWait();
     }
+    int unsent = events.sends().unfinished();
+    if (unsent > 0) {
+      LOG.warn(
+          "{} is stopping with {} events or messages still queued; wait for their futures before"
+              + " stopping, or they may be lost",
+          config.node(),
+          unsent);
+    }
   }
 
   @Override

@@ -31,7 +31,7 @@ import java.util.Queue;
  *
  * <pre>
  * message   c1 | sender | recipient | payload      a name is one length byte, followed by UTF-8
- * answer    c1 | 1 if a listener will get the message, otherwise 0
+ * answer    c1 | 1 if a listener will get the message, 0 if none will, 2 if it is misaddressed
  * </pre>
  *
  * <p>The first byte is necessary because Serf's messages are user messages too. Without it, a Serf
@@ -44,6 +44,7 @@ public final class DirectMessages {
 
   private static final Bytes ACCEPTED = Bytes.wrap(new byte[] {FIRST_BYTE, 1});
   private static final Bytes REFUSED = Bytes.wrap(new byte[] {FIRST_BYTE, 0});
+  private static final Bytes MISADDRESSED = Bytes.wrap(new byte[] {FIRST_BYTE, 2});
 
   static final int PAYLOAD_BYTES_MAX = 1 << 20;
   private static final int QUEUED_BYTES_MAX = 8 << 20;
@@ -106,9 +107,12 @@ public final class DirectMessages {
   }
 
   private static Optional<String> errorOf(Bytes answer) {
+    if (answer.equals(MISADDRESSED)) {
+      return Optional.of("its address has changed, and another member now has the old one");
+    }
     return answer.equals(ACCEPTED)
         ? Optional.empty()
-        : Optional.of("it has no message listener with room for it, or its address has changed");
+        : Optional.of("it has no message listener, or its listeners are too far behind");
   }
 
   /** memberlist never answers a user message. It closes the stream once it has read the message. */
@@ -159,11 +163,13 @@ public final class DirectMessages {
   void onMessage(Bytes body, Optional<StreamId> stream) {
     ByteBuffer in = body.asByteBuffer().position(1);
     Optional<String> from = readName(in);
-    Optional<String> to = readName(in).filter(swim.local().name()::equals);
-    if (from.isPresent() && to.isPresent() && in.remaining() <= PAYLOAD_BYTES_MAX) {
+    Optional<String> recipient = readName(in);
+    boolean isLocal = recipient.equals(Optional.of(swim.local().name()));
+    if (from.isPresent() && isLocal && in.remaining() <= PAYLOAD_BYTES_MAX) {
       out.event(new EngineEvent.MessageReceived(from.get(), read(in, in.remaining()), stream));
     } else {
-      stream.ifPresent(open -> swim.replyToUser(open, REFUSED));
+      Bytes answer = from.isPresent() && recipient.isPresent() && !isLocal ? MISADDRESSED : REFUSED;
+      stream.ifPresent(open -> swim.replyToUser(open, answer));
     }
   }
 

@@ -33,6 +33,11 @@ public final class SendTracker {
     return result;
   }
 
+  /** Returns the number of events and messages whose futures have not completed. */
+  public int unfinished() {
+    return pending.size();
+  }
+
   void onSent(EngineEvent.Sent sent) {
     CompletableFuture<Void> result = pending.remove(sent.token());
     if (result == null) {

@@ -88,7 +88,7 @@ public final class CoalescedTask {
       callback.run();
       // Catch Errors too, so that the listener still receives later events.
     } catch (Throwable e) {
-      LOG.error("{} failed; it keeps receiving events", listener, e);
+      LOG.error("{} failed; it stays registered", listener, e);
     }
   }
 
