@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.MembershipEvent;
-import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -24,9 +24,11 @@ public final class HashRingExample {
   public static void main(String[] args) throws Exception {
     HashRingExample example = new HashRingExample();
     try (GossipNode a = GossipNode.builder("a").bind("127.0.0.1:0").start();
-        GossipNode b = join("b", a);
-        GossipNode c = join("c", b)) {
+        GossipNode b = GossipNode.builder("b").bind("127.0.0.1:0").start();
+        GossipNode c = GossipNode.builder("c").bind("127.0.0.1:0").start()) {
       a.onMembership(example::update);
+      b.join(List.of("127.0.0.1:" + a.address().getPort())).get();
+      c.join(List.of("127.0.0.1:" + b.address().getPort())).get();
       example.changes.acquire(3);
       example.print("Three members");
 
@@ -34,11 +36,6 @@ public final class HashRingExample {
       example.changes.acquire();
       example.print("After c is killed");
     }
-  }
-
-  private static GossipNode join(String name, GossipNode seed) throws IOException {
-    String address = "127.0.0.1:" + seed.address().getPort();
-    return GossipNode.builder(name).bind("127.0.0.1:0").join(address).start();
   }
 
   private synchronized void update(MembershipEvent event) {

@@ -117,6 +117,9 @@ public interface GossipNode extends AutoCloseable {
    * Adds a listener for changes in {@link #members}. It first receives a {@code JOINED} event for
    * each current member, including this one. If it falls far behind, its events are coalesced per
    * member.
+   *
+   * <p>A member that restarts at the same address before its crash is noticed stays in the list. It
+   * causes an event only if its tags have changed.
    */
   Subscription onMembership(Consumer<? super MembershipEvent> listener);
 
@@ -132,7 +135,8 @@ public interface GossipNode extends AutoCloseable {
    * Sends a user event to all members, including this one. The future completes when the event has
    * been sent. A cluster carries about 50 small events per second, and further events wait in a
    * queue. The future fails with {@link IllegalStateException} if 4,096 events are already waiting,
-   * or if the node is closed first.
+   * or if the node is closed first. Neither {@link #close} nor the shutdown hook waits for the
+   * queue, but both log how much is left in it.
    *
    * <p>If the future succeeds and no packet is lost, each of the current {@link #members} receives
    * the event exactly once. In a cluster of more than 128 members, that is very likely but not
@@ -176,6 +180,10 @@ public interface GossipNode extends AutoCloseable {
    * Sends a query to the cluster, including this node. The future completes with the responses when
    * the request's timeout elapses, or when all {@linkplain QueryRequest.Builder#filterNodes named
    * members} have responded. It fails if 256 queries are already running.
+   *
+   * <p>A member that did not respond in time is missing from the result. Queries travel over UDP.
+   * They go directly to named members, and otherwise by gossip, which carries a few dozen per
+   * second.
    *
    * @throws IllegalArgumentException if the encoded query exceeds 1,024 bytes or has a reserved
    *     name
@@ -322,6 +330,9 @@ public interface GossipNode extends AutoCloseable {
     /**
      * Sets the seed members to join, each as {@code HOST} or {@code HOST:PORT}. By default there
      * are none, and the node starts a new cluster.
+     *
+     * <p>The node may join before you can add a listener. If it must not miss an event or a
+     * message, add the listeners first and then call {@link GossipNode#join} instead.
      */
     public Builder join(String... seeds) {
       config.join(seeds);

@@ -124,6 +124,21 @@ final class NodeMessagesTest {
   }
 
   @Test
+  void a_new_tag_reveals_a_restart_whose_crash_went_unnoticed() throws Exception {
+    GossipNode a = nodes.start(config("a").probe(Duration.ofMinutes(10), Duration.ofSeconds(1)));
+    GossipNode b = nodes.start(config("b").agent(true).tag("run", "1"), a);
+    BlockingQueue<String> atA = new LinkedBlockingQueue<>();
+    a.onMembership(event -> atA.add(event.kind() + " " + event.member().tags()));
+    await().atMost(PATIENCE).until(() -> atA.contains("JOINED {run=1}"));
+    InetSocketAddress address = b.address();
+
+    b.abort();
+    nodes.start(config("b").agent(true).tag("run", "2").bind(address), a);
+
+    await().atMost(PATIENCE).until(() -> atA.contains("UPDATED {run=2}"));
+  }
+
+  @Test
   void an_event_arrives_even_if_its_sender_stops_as_soon_as_the_future_succeeds() throws Exception {
     GossipNode a = nodes.start(config("a"));
     BlockingQueue<UserEvent> atB = new LinkedBlockingQueue<>();
