@@ -70,7 +70,7 @@ final class FaultsOfMemberlistInteropTest {
   }
 
   private static PeerAddress addressOf(DefaultGossipNode seenBy, String member) {
-    return seenBy.member(member).map(Member::address).map(PeerAddress::of).orElseThrow();
+    return seenBy.serfMember(member).map(Member::address).map(PeerAddress::of).orElseThrow();
   }
 
   private static Alive alive(long incarnation, String name, PeerAddress at) {

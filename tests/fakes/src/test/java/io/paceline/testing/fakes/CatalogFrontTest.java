@@ -44,10 +44,13 @@ final class CatalogFrontTest {
               new Class<?>[] {ServiceCatalog.class},
               (proxy, method, arguments) -> method.invoke(catalog, arguments));
 
+  /** The exception is {@code lookup}, which only filters the result of {@code lookupRegistered}. */
   @ParameterizedTest
   @ValueSource(classes = {ServiceCatalog.class, CatalogSource.class})
   void an_implementation_cannot_omit_a_method(Class<?> type) {
-    assertThat(type.getMethods()).noneMatch(Method::isDefault);
+    assertThat(type.getMethods())
+        .filteredOn(method -> !method.getName().equals("lookup"))
+        .noneMatch(Method::isDefault);
   }
 
   @Test
