@@ -8,8 +8,11 @@ import java.util.stream.Collectors;
  * the search, no matter who dialed whom. Without a peer, the search ends after {@link #TIMEOUT}.
  */
 final class ClusterSearch {
-  /** Long enough for several join attempts by a peer that uses this node as its seed. */
-  static final Duration TIMEOUT = Duration.ofSeconds(30);
+  /**
+   * Long enough for several join attempts by a peer that uses this node as its seed. It is just
+   * below the 30 s after its start by which a member promises current answers (guarantee 6).
+   */
+  static final Duration TIMEOUT = Duration.ofSeconds(28);
 
   enum State {
     /** The node has not begun to gossip, so the timeout is not running yet. */

@@ -64,7 +64,7 @@ class ClusterSearchTest {
         "local unresolved"
       })
   @Promise("F3")
-  void a_lone_node_is_ready_after_ten_seconds_and_current_after_thirty(String seeds) {
+  void a_lone_node_is_ready_after_ten_seconds_and_current_within_thirty(String seeds) {
     assertFollowsTheTimers(start(PreviousRun.NONE, seeds));
   }
 
@@ -127,9 +127,9 @@ class ClusterSearchTest {
     assertThat(a.freshness().isUnknown()).isTrue();
     a.pass(Duration.ofSeconds(3));
     assertThat(a.freshness().isStale()).isTrue();
-    a.pass(Duration.ofSeconds(17));
+    a.pass(Duration.ofSeconds(15));
     assertThat(a.freshness().isStale()).isTrue();
-    a.pass(Duration.ofSeconds(3));
+    a.pass(Duration.ofSeconds(2));
     assertThat(a.freshness().isCurrent()).isTrue();
   }
 

@@ -10,10 +10,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that a node with seeds denies nothing while it looks for its first peer (rule F3). Its
- * catalog may become current without a peer only after 30 s.
+ * catalog may become current without a peer only after 28 s.
  */
 public final class AloneIsNotCurrent implements Checker {
-  private static final Duration WAIT = Duration.ofSeconds(30);
+  private static final Duration WAIT = Duration.ofSeconds(28);
 
   private static final class Search {
     /** When the node began to look for a peer, or null if it is not looking. */

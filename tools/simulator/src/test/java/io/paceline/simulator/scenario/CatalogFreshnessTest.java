@@ -104,13 +104,13 @@ class CatalogFreshnessTest {
 
   @Test
   @Promise("F3")
-  void a_node_without_a_peer_is_ready_after_ten_seconds_and_current_after_thirty() {
+  void a_node_without_a_peer_is_ready_after_ten_seconds_and_current_within_thirty() {
     add("seed");
     VirtualNode node = start("a", "seed");
     simulation.run(ofSeconds(9));
     assertThat(freshness(node).isUnknown()).isTrue();
 
-    simulation.run(ofSeconds(20));
+    simulation.run(ofSeconds(18));
     assertThat(freshness(node).isStale()).isTrue();
     assertThat(node.catalog().service("a").entries()).hasSize(1);
     assertThat(node.catalog().service("seed").isInconclusive()).isTrue();
