@@ -17,7 +17,8 @@ class PacelineHeartbeatsTest {
     ServiceInstance web = ServiceInstance.builder("web").node("n").port(80).build();
 
     var alive = availableServices(source.instance(web).snapshot());
-    var suspect = availableServices(source.instance(web.toBuilder(), Suspicion.SUSPECTED).snapshot());
+    var suspect =
+        availableServices(source.instance(web.toBuilder(), Suspicion.SUSPECTED).snapshot());
     var removed = availableServices(source.remove(web).snapshot());
 
     assertThat(List.of(alive, suspect, removed)).doesNotHaveDuplicates();
