@@ -149,10 +149,11 @@ final class ConsulCatalogTest {
         (request, out) ->
             ScriptedServer.write(
                 out, 200, request.path().contains("datacenters") ? "[\"dc1\"]" : dump));
-    // Once the dump is stale, the service gets a query of its own, for which "[]" is valid.
+    // Without a current dump, the service gets a query of its own, for which "[]" is valid.
     try (ConsulConnection patient = connect(Duration.ofSeconds(30));
         CatalogFront all = patient.startCatalog()) {
       all.retainAll();
+      await().until(() -> all.snapshot().freshness().isCurrent());
       ServiceView web = current(all, "web");
       assertThat(web.entries()).as("neither the invalid nor the imported instance").hasSize(1);
       for (String invalid : List.of("[]", "{}", dump.substring(0, 60))) {
