@@ -18,7 +18,7 @@
         <dependency>
           <groupId>org.slf4j</groupId>
           <artifactId>slf4j-simple</artifactId>
-          <version>${slf4j.version}</version>
+          <version>${slf4j-simple.version}</version>
         </dependency>
       </dependencies>
     </profile>
