@@ -481,8 +481,9 @@ public final class Paceline implements AutoCloseable {
     /**
      * Binds the ports, but keeps the member hidden from peers and Consul until {@link
      * Paceline#activate} is called. This lets a process check that its other servers start
-     * successfully before it announces itself. Blocking behavior and exceptions are the same as for
-     * {@link #start}.
+     * successfully before it announces itself. Activate the member before you look up services,
+     * because it may not load its catalog until then. Blocking behavior and exceptions are the same
+     * as for {@link #start}.
      */
     public Paceline prepare() throws IOException {
       RequiredLibraries.requireHostResolver();

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.balancer.ServiceChooser;
@@ -329,6 +330,33 @@ class EntryPointTest {
         .withMessageContaining("needs gossip");
     try (Paceline paceline = consulAlone().prepare()) {
       assertThat(paceline.gossip()).isEmpty();
+    }
+  }
+
+  @Test
+  @Interop
+  void restarted_member_never_returns_the_dead_instances_of_its_previous_run() throws Exception {
+    try (ConsulProcess consul = ConsulProcess.startDev()) {
+      Paceline.Builder member = Paceline.builder().node("a").consul(consul.http());
+      try (Paceline crashed = member.start()) {
+        crashed.register("dead", 8080).awaitConsul(PATIENCE);
+        crashed.register("kept", 8081).awaitConsul(PATIENCE);
+        crashed.abort();
+      }
+
+      try (Paceline restarted = member.prepare()) {
+        ServiceCatalog catalog = restarted.catalog();
+        CompletableFuture.allOf(catalog.load("dead"), catalog.load("kept")).join();
+        assertThat(consul.get("/v1/health/service/dead")).contains("8080");
+        assertThat(catalog.lookupRegistered("dead").entries()).isEmpty();
+        assertThat(catalog.lookup("kept").isInconclusive()).isTrue();
+
+        restarted.register("kept", 8081);
+        restarted.activate();
+
+        restarted.service("kept").await(PATIENCE);
+        await().atMost(PATIENCE).until(() -> catalog.lookup("dead").isAbsent());
+      }
     }
   }
 

@@ -67,6 +67,7 @@ final class MemberProcess {
       node.get().command(new Command.SetTags(Map.of(ClusterMember.ACCESS_TAG, "dc1")));
       VirtualCluster cluster = new VirtualCluster(node.get());
       world.gossip.orElseThrow().watch(cluster);
+      source.deferReadsUntilOverlay();
       source.trustAliveMembers(cluster, "");
       registration =
           NodeRegistration.start(servers, NodeDescription.of(name, "10.0.0." + name.substring(1)));

@@ -69,8 +69,8 @@ public final class ConsulIntegration {
   private volatile boolean ended;
 
   /**
-   * Starts reading from Consul in the background. Nothing is written until {@link #register} is
-   * called.
+   * Connects to Consul in the background. A member that registers in Consul neither reads nor
+   * writes services until {@link #register} is called.
    *
    * @param parts collects the components that must be closed on shutdown
    */
@@ -103,6 +103,9 @@ public final class ConsulIntegration {
     ownNode = describeNode();
     members.registry().addAcknowledger(this::acknowledged);
     catalog = config.showsConsul() ? Optional.of(servers.startCatalog()) : Optional.empty();
+    if (config.register()) {
+      catalog.ifPresent(shown -> shown.source().deferReadsUntilOverlay());
+    }
     node.ifPresent(own -> catalog.ifPresent(shown -> connect(own, shown.source())));
   }
 

@@ -55,6 +55,15 @@ public final class ConsulSource implements CatalogSource {
     servers.driver().execute(() -> engine = new ReadEngine(servers, interest, published));
   }
 
+  /**
+   * Keeps the catalog loading until the first {@link #overlay}. Consul may still have the entries
+   * of this process's previous run, and only the overlay can tell which of them are dead. Call this
+   * method before the first lookup.
+   */
+  public void deferReadsUntilOverlay() {
+    withEngine(ReadEngine::deferReadsUntilOverlay);
+  }
+
   /** Overlays this process's current instances on their entries in Consul. */
   public void overlay(OwnInstances own) {
     withEngine(started -> started.overlay(own));

@@ -70,6 +70,7 @@ final class ReadEngine {
   private ConsulAddress server;
   private boolean wasInContact;
   private boolean everythingWanted;
+  private boolean readsDeferred;
 
   /** Creates and starts the engine. */
   ReadEngine(ServerGroup servers, Interest interest, MemorySource published) {
@@ -109,9 +110,17 @@ final class ReadEngine {
     servers.watches().pollNow(partFor(running.containsKey(name) ? name : ALL).path());
   }
 
+  void deferReadsUntilOverlay() {
+    readsDeferred = true;
+  }
+
   void overlay(OwnInstances own) {
     publisher.overlay(own);
     publish();
+    if (readsDeferred) {
+      readsDeferred = false;
+      update.setNoLaterThan(0);
+    }
   }
 
   ConsulAddress server() {
@@ -185,7 +194,7 @@ final class ReadEngine {
     withNewVerdict.forEach(publisher::refresh);
     withNewVerdict.clear();
     Set<String> wanted = wanted();
-    Set<String> needed = neededQueries(wanted);
+    Set<String> needed = readsDeferred ? Set.of() : neededQueries(wanted);
     for (String name : List.copyOf(running.keySet())) {
       if (!needed.contains(name)) {
         end(name);
