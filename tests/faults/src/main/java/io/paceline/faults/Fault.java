@@ -18,6 +18,7 @@ import static io.paceline.faults.Target.BERLIN;
 import static io.paceline.faults.Target.BERLINS_AGENT;
 import static io.paceline.faults.Target.BERLINS_AGENTS;
 import static io.paceline.faults.Target.CONSUL;
+import static io.paceline.faults.Target.MORTAL_BERLIN;
 import static io.paceline.faults.Target.THE_DATACENTER;
 import static io.paceline.faults.Target.THE_EMBEDDED;
 import static io.paceline.faults.Target.THE_SEED;
@@ -155,7 +156,7 @@ enum Fault {
       BERLINS_AGENTS, at -> Machine.allStopped(at.machines(), "KILL", at.hold(5, 20)), PROCESS),
 
   /** All members in a datacenter leave and later restart. */
-  DATACENTER_SHUT_DOWN(BERLIN, Fault::datacenterShutDown, WHOLE_POOL),
+  DATACENTER_SHUT_DOWN(MORTAL_BERLIN, Fault::datacenterShutDown, WHOLE_POOL),
 
   /** The mDNS printer sends a goodbye packet and then announces a new instance. */
   NEW_PRINTER(BERLIN, Fault::newPrinter, WHOLE_POOL, PRINTER),

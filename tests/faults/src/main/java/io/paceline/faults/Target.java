@@ -30,6 +30,8 @@ enum Target {
   THE_DATACENTER,
   CONSUL,
   BERLIN,
+  /** All of Berlin, if its seed may be stopped. */
+  MORTAL_BERLIN,
   BERLINS_AGENT,
   BERLINS_AGENTS;
 
@@ -48,6 +50,7 @@ enum Target {
       case THE_DATACENTER -> allOf();
       case CONSUL -> isBerlin ? List.of() : allOf();
       case BERLIN -> isBerlin ? allOf() : List.of();
+      case MORTAL_BERLIN -> isSeedMortal ? allOf() : List.of();
       case BERLINS_AGENT -> isBerlin ? oneOf(AGENT) : List.of();
       case BERLINS_AGENTS -> isSeedMortal ? allOf(SEED, AGENT) : List.of();
     };

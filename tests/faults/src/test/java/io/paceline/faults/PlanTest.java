@@ -62,6 +62,13 @@ class PlanTest {
   }
 
   @Test
+  void the_seed_of_the_only_datacenter_keeps_running_for_the_leak_check() {
+    assertThat(new Plan(1, Set.of(), Set.of(Mode.ONE_DATACENTER)).faults())
+        .contains(Fault.ALL_BUT_ONE_KILLED)
+        .doesNotContain(Fault.DATACENTER_SHUT_DOWN, Fault.SEEDS_KILLED);
+  }
+
+  @Test
   void six_consecutive_seeds_have_each_mode() {
     assertThat(LongStream.range(71, 77).mapToObj(Mode::of).flatMap(Set::stream))
         .contains(Mode.values());
