@@ -210,12 +210,6 @@ public final class RegistrationEngine implements AutoCloseable {
     wanted = new LinkedHashMap<>(instances);
     tokens = new LinkedHashMap<>(ownTokens);
     nodeWanted |= !instances.isEmpty();
-    // Retry refused tasks soon, because a caller may be waiting for its registration.
-    for (Task task : tasks) {
-      if (task.problem != null && isRefusal(task.problem)) {
-        task.dueNoLaterThan(SECOND);
-      }
-    }
     onUpdate();
   }
 
@@ -307,6 +301,12 @@ public final class RegistrationEngine implements AutoCloseable {
   }
 
   private void takeUpdates() {
+    // After an update, retry refused tasks soon, because a caller may be waiting for the result.
+    for (Task task : tasks) {
+      if (hasUpdates && task.problem != null && isRefusal(task.problem)) {
+        task.dueNoLaterThan(SECOND);
+      }
+    }
     hasUpdates = false;
     nodeRefusal = null;
     takeInstances();

@@ -366,6 +366,20 @@ final class RegistrationEngineTest {
   }
 
   @Test
+  void registration_during_a_denied_request_learns_of_the_denial_without_the_long_backoff() {
+    driver.latency = Duration.ofMillis(100);
+    refuse("catalog", 403, "Permission denied");
+    run(driver.latency);
+    assertThat(driver.requests).as("the search for an earlier node").isNotEmpty();
+
+    want(service("a"));
+    run(Duration.ofSeconds(2));
+
+    assertThat(engine.refusal(service("a")).orElseThrow())
+        .hasMessageContaining("Permission denied");
+  }
+
+  @Test
   void failed_service_does_not_stay_passing_when_its_token_is_deleted() {
     want(checked("job", "ttl", HealthStatus.PASSING), service("a"));
     useToken("job", "own");
