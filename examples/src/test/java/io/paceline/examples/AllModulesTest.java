@@ -34,8 +34,7 @@ class AllModulesTest {
         Paceline peer = Paceline.builder().bind("127.0.0.1:0").start();
         Shell shell = new Shell(directory, variables(peer, consul))) {
       String classPath = System.getProperty("java.class.path");
-      Shell.Job application =
-          shell.java("-XX:TieredStopAtLevel=1", "-cp", classPath, Application.class.getName());
+      Shell.Job application = shell.java("-cp", classPath, Application.class.getName());
       List<String> digs =
           application.awaitOutput(" TXT").lines().filter(line -> line.startsWith("dig ")).toList();
 

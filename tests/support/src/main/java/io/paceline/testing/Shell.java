@@ -73,11 +73,9 @@ public final class Shell implements AutoCloseable {
     shell.environment().merge("PATH", JAVA_BIN.toString(), (path, java) -> java + ":" + path);
   }
 
-  /** Starts {@code java} without a shell. */
+  /** Starts {@code java} without a shell, in a JVM that is tuned for short runs. */
   public Job java(String... arguments) throws IOException {
-    ProcessBuilder java = new ProcessBuilder(JAVA_BIN.resolve("java").toString());
-    java.command().addAll(List.of(arguments));
-    return start(java);
+    return start(new ProcessBuilder(ChildProcess.java(arguments)));
   }
 
   private Job start(ProcessBuilder builder) throws IOException {

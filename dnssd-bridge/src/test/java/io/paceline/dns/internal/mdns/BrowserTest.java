@@ -314,9 +314,11 @@ class BrowserTest implements MdnsOutbox {
   @Test
   void large_txt_records_fill_the_cache_before_the_limit_on_records() throws IOException {
     announce(POINTER, SERVICE, TEXT, ADDRESS);
-    String large = (" " + "x".repeat(255)).repeat(32);
+    Record large = VirtualLink.record("large.local. TXT 4500" + (" " + "x".repeat(255)).repeat(32));
     for (int i = 0; i < BrowserCache.RECORDS_MAX / 4; i++) {
-      announce(i + "._ipp._tcp.local. TXT 4500" + large);
+      Message message = response();
+      message.addRecord(large.withName(Name.fromString(i + "._ipp._tcp.local.")), Section.ANSWER);
+      receive(DEVICE, message);
     }
 
     assertThat(browser.overflows()).isPositive();
