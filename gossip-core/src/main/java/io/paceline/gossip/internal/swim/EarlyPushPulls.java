@@ -4,15 +4,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Starts a push/pull ahead of schedule if the local member has probably missed broadcasts, as about
- * one member in ten does when a partition heals. There are two triggers:
+ * one member in ten does when a partition heals. There are three triggers:
  *
  * <ul>
  *   <li>A member that is not known to be alive sends this member a ping or a catalog message, or
  *       appears in a peer's catalog (rule M8).
  *   <li>Several members join at once, causing their broadcasts to crowd each other out (rule M8).
+ *   <li>A {@link ProbeSweep} finds that peers have vanished. Most recent broadcasts went to them,
+ *       so the survivors may not even know each other.
  * </ul>
  *
- * <p>A non-member can fake either trigger. To limit abuse, the push/pull always targets a known
+ * <p>A non-member can fake the first two. To limit abuse, the push/pull always targets a known
  * member, and consecutive early push/pulls back off exponentially up to the regular interval.
  */
 final class EarlyPushPulls {
@@ -37,7 +39,7 @@ final class EarlyPushPulls {
   private int joins;
   private long lastJoinNanos;
 
-  /** The member that triggered the latest push/pull, or null if a burst of joins triggered it. */
+  /** The member that triggered the latest push/pull, or null if it had another trigger. */
   private @Nullable String unknownMember;
 
   private boolean scheduled;
@@ -66,11 +68,16 @@ final class EarlyPushPulls {
     joins = nowNanos - lastJoinNanos > burstNanos ? 1 : joins + 1;
     lastJoinNanos = nowNanos;
     if (joins >= Math.max(2, core.clusterSize() / MEMBERS_PER_JOIN)) {
-      unknownMember = null;
-      // Add jitter, because all members see the same burst.
-      if (!scheduled) {
-        schedule(nowNanos, burstNanos / 2 + core.random.nextLong(burstNanos));
-      }
+      onBroadcastsLost(nowNanos);
+    }
+  }
+
+  /** Schedules a push/pull that is needed even if no particular member is missing. */
+  void onBroadcastsLost(long nowNanos) {
+    unknownMember = null;
+    // Add jitter, because the other members notice the same event.
+    if (!scheduled) {
+      schedule(nowNanos, burstNanos / 2 + core.random.nextLong(burstNanos));
     }
   }
 

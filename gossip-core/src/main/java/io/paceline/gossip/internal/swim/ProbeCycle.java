@@ -9,6 +9,7 @@ import io.paceline.gossip.internal.message.Versions;
 import io.paceline.gossip.internal.swim.PendingPings.PendingPing;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,6 +47,7 @@ final class ProbeCycle {
       Dissemination gossip,
       PendingPings pings,
       EarlyProbes early,
+      ProbeSweep sweep,
       PeerPaths paths) {
     this.core = core;
     this.local = local;
@@ -53,7 +55,7 @@ final class ProbeCycle {
     this.gossip = gossip;
     this.pings = pings;
     this.early = early;
-    this.sweep = new ProbeSweep(core, membership, pings);
+    this.sweep = sweep;
     this.paths = paths;
     this.unreachable = new UnreachableAddress(core);
     this.intervalNanos = core.config.probe().interval().toNanos();
@@ -166,13 +168,17 @@ final class ProbeCycle {
     }
   }
 
+  /**
+   * Picks the peers for indirect pings, preferring those that have acked the current sweep.
+   * Vanished helpers send no nack, so this member would wrongly conclude that it is lagging (rule
+   * M5).
+   */
   private List<SwimMember> helpers(long nowNanos, SwimMember target) {
-    return core.table.random(
-        core.config.probe().indirectChecks(),
-        m ->
-            m.state() == SwimState.ALIVE
-                && isProbed(nowNanos, m)
-                && !m.name().equals(target.name()));
+    int count = core.config.probe().indirectChecks();
+    Predicate<SwimMember> canHelp =
+        m -> isAlive(m) && isProbed(nowNanos, m) && !m.name().equals(target.name());
+    List<SwimMember> responsive = core.table.random(count, canHelp.and(m -> !sweep.awaits(m)));
+    return responsive.isEmpty() ? core.table.random(count, canHelp) : responsive;
   }
 
   private static boolean sendsNacks(SwimMember helper) {

@@ -2,6 +2,8 @@ package io.paceline.gossip.internal.swim;
 
 import io.paceline.gossip.internal.swim.PendingPings.PendingPing;
 import io.paceline.gossip.internal.swim.SuspicionEvent.Kind;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /**
@@ -19,32 +21,39 @@ final class ProbeSweep {
   private final SwimCore core;
   private final Membership membership;
   private final PendingPings pings;
-  private int pending;
+  private final EarlyPushPulls pushPulls;
+  private final Set<String> pending = new HashSet<>();
 
-  ProbeSweep(SwimCore core, Membership membership, PendingPings pings) {
+  ProbeSweep(SwimCore core, Membership membership, PendingPings pings, EarlyPushPulls pushPulls) {
     this.core = core;
     this.membership = membership;
     this.pings = pings;
+    this.pushPulls = pushPulls;
   }
 
   /** Begins a sweep of the peers that match the filter, unless one is in progress. */
   void begin(long nowNanos, Predicate<SwimMember> filter) {
-    if (pending > 0) {
+    if (!pending.isEmpty()) {
       return;
     }
     for (SwimMember target : core.table.random(PEERS_MAX, filter)) {
       PendingPing ping = pings.add(target.name(), target.address());
-      ping.whenAcked((now, from, ack) -> onAck(ping));
-      pending++;
+      ping.whenAcked((now, from, ack) -> onAck(target, ping));
+      pending.add(target.name());
       step(nowNanos, target, ping, 0);
     }
+  }
+
+  /** Returns whether a sweep has pinged the peer and is still waiting for its ack. */
+  boolean awaits(SwimMember peer) {
+    return pending.contains(peer.name());
   }
 
   /** Each step is scheduled when the previous one ends, so a local pause costs only one step. */
   private void step(long nowNanos, SwimMember target, PendingPing ping, int sent) {
     SwimConfig.Probe probe = core.config.probe();
     if (sent == probe.healthMultiplierMax()) {
-      end(ping);
+      end(target, ping);
       core.note(
           nowNanos,
           target.name(),
@@ -53,6 +62,7 @@ final class ProbeSweep {
           "",
           "no ack in a sweep");
       membership.onProbeFailed(nowNanos, target);
+      pushPulls.onBroadcastsLost(nowNanos);
       return;
     }
     ping.sendUdp();
@@ -62,13 +72,13 @@ final class ProbeSweep {
     ping.timeoutAt(nowNanos + probe.interval().toNanos(), now -> step(now, target, ping, sent + 1));
   }
 
-  private void onAck(PendingPing ping) {
+  private void onAck(SwimMember target, PendingPing ping) {
     core.health.onProbeAnswered();
-    end(ping);
+    end(target, ping);
   }
 
-  private void end(PendingPing ping) {
+  private void end(SwimMember target, PendingPing ping) {
     ping.end();
-    pending--;
+    pending.remove(target.name());
   }
 }

@@ -96,10 +96,11 @@ public final class SwimProtocol implements SwimView {
     membership =
         new Membership(
             core, local, localNameConflict, gossip, challenges, pings, early, this::onJoined);
-    probes = new ProbeCycle(core, local, membership, gossip, pings, early, paths);
 
     pushPulls = new PushPullExchange(core, local, membership, streams, fallback, paths);
     earlyPushPulls = new EarlyPushPulls(core, gossip, pushPulls::openToRandom);
+    ProbeSweep sweep = new ProbeSweep(core, membership, pings, earlyPushPulls);
+    probes = new ProbeCycle(core, local, membership, gossip, pings, early, sweep, paths);
     responder = new PingResponder(core, local, gossip, pings, paths, earlyPushPulls);
     watches = new CrashWatches(core, pings, this::onWatchBroken);
     acceptedWatches = new AcceptedWatches(core, watches);

@@ -12,6 +12,7 @@ import io.paceline.gossip.internal.message.Message.Ack;
 import io.paceline.gossip.internal.message.Message.IndirectPing;
 import io.paceline.gossip.internal.message.Message.Nack;
 import io.paceline.gossip.internal.message.Message.Ping;
+import io.paceline.gossip.internal.message.Message.PushPull;
 import io.paceline.gossip.internal.message.Message.Suspect;
 import io.paceline.gossip.internal.message.PeerAddress;
 import io.paceline.gossip.internal.message.SwimState;
@@ -129,6 +130,47 @@ class ProbeCycleTest {
     a.passAcking(6_000);
 
     assertThat(peers).filteredOn(peer -> a.stateOf(peer) != SwimState.ALIVE).hasSize(2);
+  }
+
+  @Test
+  @Promise("M3")
+  void indirect_probes_go_through_the_peers_that_have_acked_a_sweep() {
+    PeerAddress survivor = sweepWithOneSurvivor();
+
+    a.pass(500);
+
+    assertThat(a.out.messages(IndirectPing.class))
+        .hasSize(1)
+        .isEqualTo(a.out.messagesTo(survivor, IndirectPing.class));
+  }
+
+  @Test
+  @Promise("M8")
+  void a_sweep_that_finds_vanished_peers_ends_in_a_push_pull_with_a_survivor() {
+    PeerAddress survivor = sweepWithOneSurvivor();
+
+    a.pass(11_000);
+
+    assertThat(a.out.opened)
+        .anyMatch(s -> s.to().equals(survivor) && s.first() instanceof PushPull);
+  }
+
+  /** Waits until a sweep has just begun, and acks it from one peer, whose address it returns. */
+  private PeerAddress sweepWithOneSurvivor() {
+    String[] peers = "bcdefghijklmnop".split("");
+    a.knows(peers);
+    while (a.out.messages(Ping.class).size() < peers.length) {
+      a.out.clear();
+      a.passUntilPing();
+    }
+    Ping acked =
+        a.out.messages(Ping.class).stream()
+            .filter(ping -> a.stateOf(ping.node()) == SwimState.ALIVE)
+            .findFirst()
+            .orElseThrow();
+    a.ack(acked);
+    a.out.clear();
+    return address(acked.node());
   }
 
   @Test
