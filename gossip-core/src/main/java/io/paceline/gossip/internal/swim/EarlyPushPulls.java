@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>A member that is not known to be alive sends this member a ping or a catalog message, or
  *       appears in a peer's catalog (rule M8).
- *   <li>Several members join at once, causing their broadcasts to crowd each other out (rule M8).
+ *   <li>Several members join or move at once, causing their broadcasts to crowd each other out
+ *       (rule M8).
  *   <li>A {@link ProbeSweep} finds that peers have vanished. Most recent broadcasts went to them,
  *       so the survivors may not even know each other.
  * </ul>

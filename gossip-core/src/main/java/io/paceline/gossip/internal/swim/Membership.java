@@ -257,6 +257,9 @@ final class Membership {
       joined.accept(nowNanos);
     } else {
       core.delegate.onUpdated(nowNanos, known, member);
+      if (!known.address().equals(member.address())) {
+        joined.accept(nowNanos); // a move causes as many broadcasts as a join (rule M8)
+      }
     }
   }
 

@@ -1,12 +1,18 @@
 package io.paceline.gossip.internal.swim;
 
 import static io.paceline.gossip.internal.swim.TestEngine.B;
+import static io.paceline.gossip.internal.swim.TestEngine.address;
 import static io.paceline.gossip.internal.swim.TestEngine.alive;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.catalog.Bytes;
+import io.paceline.gossip.internal.message.Message.Alive;
 import io.paceline.gossip.internal.message.Message.Ping;
 import io.paceline.gossip.internal.message.Message.PushPull;
+import io.paceline.gossip.internal.message.PeerAddress;
+import io.paceline.gossip.internal.message.Versions;
 import io.paceline.testing.Promise;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** A burst of joins triggers an early push/pull. */
@@ -28,6 +34,23 @@ class JoinBurstsTest {
     a.passAcking(SPREAD_MILLIS / 2 - 1);
     assertThat(exchanges()).as("the broadcasts are under way").isZero();
     a.passAcking(SPREAD_MILLIS + 1);
+    assertThat(exchanges()).isEqualTo(1);
+  }
+
+  @Test
+  @Promise("M8")
+  void a_burst_of_restarts_at_new_addresses_triggers_an_early_push_pull() {
+    a.knows("b", "c", "d");
+    a.passAcking(2 * SPREAD_MILLIS);
+    a.out.clear();
+    Map<String, PeerAddress> moves = Map.of("c", address("x"), "d", address("y"));
+
+    moves.forEach((name, to) -> a.receive(B, new Alive(2, name, to, Bytes.EMPTY, Versions.SERF)));
+    a.pass(1_100); // the old addresses do not ack
+    moves.values().forEach(a::ackLastPingAt);
+    a.pass(2 * SPREAD_MILLIS);
+
+    moves.forEach((name, to) -> assertThat(a.member(name).address()).isEqualTo(to));
     assertThat(exchanges()).isEqualTo(1);
   }
 
@@ -59,7 +82,7 @@ class JoinBurstsTest {
   @Promise("M8")
   void a_burst_and_an_unknown_pinger_share_one_push_pull() {
     a.knows("b", "c", "d");
-    a.receive(TestEngine.address("x"), new Ping(7, "a", "x", TestEngine.address("x")));
+    a.receive(address("x"), new Ping(7, "a", "x", address("x")));
     a.passAcking(2 * SPREAD_MILLIS);
     assertThat(exchanges()).isEqualTo(1);
   }
