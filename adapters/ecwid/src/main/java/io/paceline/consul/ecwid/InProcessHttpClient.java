@@ -8,7 +8,6 @@ import io.paceline.consul.internal.client.RelayedResponse.BodyStream;
 import io.paceline.http.internal.routing.HttpCall;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -17,6 +16,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import org.apache.http.Header;
 import org.apache.http.HttpEntityEnclosingRequest;
@@ -48,38 +48,34 @@ final class InProcessHttpClient extends CloseableHttpClient {
   @Override
   protected CloseableHttpResponse doExecute(
       HttpHost target, HttpRequest request, HttpContext context) throws IOException {
-    HttpCall call = call(request);
     try {
-      return send(call);
-    } catch (InterruptedException e) {
-      try {
-        // Ecwid's own client ignores interrupts, so Spring Cloud Consul would log an exception as
-        // an error each time it stops a watch. A blocking query may return early instead.
-        if (call.has("index")) {
-          return send(call.withParameter("index", "0"));
-        }
-      } catch (InterruptedException again) {
-        // Give up, as for any other request.
-      } finally {
-        Thread.currentThread().interrupt();
-      }
-      throw new InterruptedIOException("interrupted while waiting for Consul");
+      RelayedResponse response = send(call(request));
+      return new Response(response, body(response));
+    } catch (ExecutionException | CompletionException e) {
+      throw new IOException(e.getCause());
     }
   }
 
-  private Response send(HttpCall call) throws IOException, InterruptedException {
+  /**
+   * Waits for the response. As with Ecwid's own client, an interrupt never fails a request, because
+   * Spring Cloud Consul would log an error each time it stops a watch. An interrupted blocking
+   * query returns the current result early.
+   */
+  private RelayedResponse send(HttpCall call) throws ExecutionException {
     CompletableFuture<RelayedResponse> reply = agent.handle(call);
     try {
-      return new Response(reply.get(), body(reply.get()));
-    } catch (ExecutionException e) {
-      throw new IOException(e.getCause());
-    } finally {
-      reply.cancel(false);
+      return reply.get();
+    } catch (InterruptedException e) {
+      if (call.has("index")) {
+        reply.cancel(false);
+        reply = agent.handle(call.withParameter("index", "0"));
+      }
+      Thread.currentThread().interrupt();
+      return reply.join();
     }
   }
 
-  private byte[] body(RelayedResponse response)
-      throws IOException, ExecutionException, InterruptedException {
+  private byte[] body(RelayedResponse response) throws IOException {
     if (response.stream().isEmpty()) {
       return response.body().toByteArray();
     }
@@ -87,7 +83,7 @@ final class InProcessHttpClient extends CloseableHttpClient {
     BodyStream stream = response.stream().get();
     ByteArrayOutputStream body = new ByteArrayOutputStream();
     try {
-      for (Bytes part = stream.next().get(); !part.isEmpty(); part = stream.next().get()) {
+      for (Bytes part = stream.next().join(); !part.isEmpty(); part = stream.next().join()) {
         if (part.size() > bodyBytesMax - body.size()) {
           throw new IOException(
               "the response of Consul exceeds the limit of " + bodyBytesMax + " bytes");

@@ -215,8 +215,23 @@ final class AgentlessConsulInteropTest {
     Thread thread = new Thread(watch);
     thread.start();
     await().until(() -> thread.getState() == Thread.State.WAITING);
-    thread.interrupt();
+    // Spring interrupts a watch when it cancels the task, and again when it stops the scheduler.
+    while (!watch.isDone()) {
+      thread.interrupt();
+    }
     assertThat(watch.get()).isEqualTo("unchanged");
+  }
+
+  @Test
+  void an_interrupt_fails_no_request_and_stays_set() {
+    Thread.currentThread().interrupt();
+    try {
+      client.setKVValue("written", "at shutdown");
+      assertThat(client.getKVValue("written").getValue().getDecodedValue())
+          .isEqualTo("at shutdown");
+    } finally {
+      assertThat(Thread.interrupted()).isTrue();
+    }
   }
 
   @Test
