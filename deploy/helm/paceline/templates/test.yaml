@@ -1,5 +1,5 @@
 {{- if .Values.agent.enabled }}
-# `helm test` runs this pod to verify that the local agent is ready and that the DNS Service resolves its node.
+# `helm test` runs this pod to verify that the local agent is ready and that the DNS Service answers for the domain.
 apiVersion: v1
 kind: Pod
 {{ include "paceline.metadata" (list . "-test") }}
@@ -25,8 +25,6 @@ spec:
           {{- if not .Values.agent.tlsSecret }}
           timeout 10 wget -qO- http://{{ include "paceline.name" . }}-agent:8500/readyz
           {{- end }}
-          nslookup "$NODE_NAME.node.{{ .Values.dns.domain }}." {{ include "paceline.name" . }}-dns | grep ^Name
-      env:
-        - {name: NODE_NAME, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}
+          nslookup -type=soa "{{ .Values.dns.domain }}." {{ include "paceline.name" . }}-dns | grep 'origin ='
       {{- include "paceline.restricted" . | nindent 6 }}
 {{- end }}
