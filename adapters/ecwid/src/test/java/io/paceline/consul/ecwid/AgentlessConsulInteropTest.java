@@ -218,6 +218,7 @@ final class AgentlessConsulInteropTest {
     // Spring interrupts a watch when it cancels the task, and again when it stops the scheduler.
     while (!watch.isDone()) {
       thread.interrupt();
+      thread.join(1);
     }
     assertThat(watch.get()).isEqualTo("unchanged");
   }

@@ -159,7 +159,8 @@ class ProbeCycleTest {
   private PeerAddress sweepWithOneSurvivor() {
     String[] peers = "bcdefghijklmnop".split("");
     a.knows(peers);
-    while (a.out.messages(Ping.class).size() < peers.length) {
+    for (int probes = 0; a.out.messages(Ping.class).size() < peers.length; probes++) {
+      assertThat(probes).as("probes without a sweep").isLessThan(peers.length);
       a.out.clear();
       a.passUntilPing();
     }
