@@ -17,7 +17,7 @@ class ScaleRunTest {
       textBlock =
           """
           members, replacements, crash, join, registration, bytes
-          10,      15,           5.6,   0.18, 0.1,          488
+          10,      150,          5.7,   0.18, 0.1,          488
           100,     9,            9.6,   0.51, 0.1,          596
           400,     5,            12.0,  0.55, 0.2,          845
           """)
