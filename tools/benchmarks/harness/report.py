@@ -60,11 +60,16 @@ def table(part, samples):
     return markdown(['Measurement', *systems, 'Ratio', 'Samples'], rows)
 
 
+def headline_cell(metric, averages):
+    """Returns one line per system. Lines must not wrap, or a figure would appear to belong to the next system."""
+    lines = (f'{system} {number(value)} {metric.unit}'.removeprefix('Paceline ') for system, value in averages.items())
+    return '<br>'.join(lines).replace(' ', '&nbsp;')
+
+
 def headline_rows(part, samples):
     for metric, series in measured(part, samples):
         if metric.headline and any(map(is_ours, series)):
-            cells = ('<br>'.join(f'{system} {number(value)}'.removeprefix('Paceline ') + f'&nbsp;{metric.unit}' for system, value in side.items())
-                     for side in split_averages(metric, series))
+            cells = (headline_cell(metric, side) for side in split_averages(metric, series))
             yield [f'[{metric.headline}](docs/explanation/{part.SECTION})', *cells, sample_count(series)]
 
 
