@@ -169,7 +169,7 @@ final class ProbeCycle {
   }
 
   /**
-   * Picks the peers for indirect pings, preferring those that have acked the current sweep.
+   * Picks the peers for indirect pings, avoiding those that the current sweep is waiting for.
    * Vanished helpers send no nack, so this member would wrongly conclude that it is lagging (rule
    * M5).
    */
@@ -202,14 +202,14 @@ final class ProbeCycle {
       paths.check(nowNanos, of.target.address());
       return;
     }
+    if (of.nacksExpected > 0 && core.health.score() > 0) {
+      // Probing has already slowed down, and only an ack can speed it up again.
+      sweep.begin(nowNanos, member -> isProbed(nowNanos, member));
+    }
     core.health.apply(of.healthDelta());
     if (of.ping.nacks() > 0) {
       core.health.onProbeAnswered();
     } else {
-      if (of.nacksExpected > 0 && core.health.seemsIsolated()) {
-        // This is the second probe in a row to which neither the target nor a helper responded.
-        sweep.begin(nowNanos, member -> isProbed(nowNanos, member));
-      }
       core.health.onProbeUnanswered(of.nacksExpected > 0);
     }
     core.counters.increment(SwimCounter.PROBES_FAILED);

@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Probes many peers at once, after the regular probes have stopped getting any response (rule M3).
+ * Probes many peers at once, after a probe has failed while local health was degraded (rule M3).
  * SWIM detects a failure quickly because every member probes. If most of them vanish together, the
  * survivors would need minutes to probe the lost peers one by one.
  *

@@ -119,6 +119,19 @@ class ProbeCycleTest {
   }
 
   @Test
+  void the_nacks_of_a_survivor_do_not_prevent_a_sweep() {
+    String[] peers = "bcdefghi".split("");
+    a.knows(peers);
+    a.passUntilPing();
+    a.pass(999);
+    Ping slowed = a.passUntilPing();
+    a.pass(600);
+    a.receive(C, new Nack(slowed.seqNo()));
+    a.pass(3_500);
+    assertThat(a.out.messages(Ping.class)).extracting(Ping::node).contains(peers);
+  }
+
+  @Test
   void a_sweep_suspects_no_peer_that_acks_late() {
     String[] peers = "bcdefghijklmnop".split("");
     a.knows(peers);
