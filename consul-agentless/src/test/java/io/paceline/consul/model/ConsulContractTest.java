@@ -223,6 +223,9 @@ final class ConsulContractTest {
                     + check.formatted(
                         "cas", "passing", side.first("health/node/one", "ModifyIndex"))
                     + "]"));
+    String create = "[{Check:{Verb:cas,Check:{Node:d,CheckID:created,Status:critical}}}]";
+    write(put("txn", create));
+    write(put("txn", create));
     write(put("txn", "[{Service:{Verb:set,Node:missing,Service:{Service:web}}}]"));
     write(put("txn", "[" + (service + ",").repeat(128) + service + "]"));
     String delete = "[{Node:{Verb:delete-cas,Node:{Node:d,ModifyIndex:%s}}}]";

@@ -40,9 +40,9 @@ final class PeerNodes {
   /**
    * A peer's node as read from the leader.
    *
-   * @param liveness the node's liveness check, or empty if the node has no such check
+   * @param liveness the node's liveness check
    */
-  record PeerRecord(NodeJson node, Optional<CheckJson> liveness) {
+  record PeerRecord(NodeJson node, CheckJson liveness) {
     /**
      * Returns a value that changes with each registration. The incarnation is unsuitable, because
      * it resets when the node is removed.
@@ -52,7 +52,7 @@ final class PeerNodes {
     }
 
     boolean isCritical() {
-      return liveness.map(check -> check.is(HealthStatus.CRITICAL)).orElse(true);
+      return liveness.is(HealthStatus.CRITICAL);
     }
   }
 
@@ -160,10 +160,8 @@ final class PeerNodes {
    * before the node, so that a registration between the two reads shows up as a new node version.
    */
   Pending<Optional<PeerRecord>> read(String member) {
-    String livenessId = NodeIdentity.livenessId(member);
     return fromLeader("health", member)
-        .map(response -> response.asList(CheckJson.class))
-        .map(checks -> checks.stream().filter(one -> one.checkId().equals(livenessId)).findFirst())
+        .map(response -> livenessOf(member, response.asList(CheckJson.class)))
         .then(
             liveness ->
                 fromLeader("catalog", member)
@@ -172,6 +170,20 @@ final class PeerNodes {
                             Optional.of(response.as(NodeServicesJson.class).node())
                                 .filter(node -> memberOf(node).equals(Optional.of(member)))
                                 .map(node -> new PeerRecord(node, liveness))));
+  }
+
+  /**
+   * Returns the member's liveness check. After data loss, a service update recreates the node
+   * without it, and Consul considers that node healthy. The result is then a passing check without
+   * an index, which a compare-and-set writes only if the check is still missing.
+   */
+  private static CheckJson livenessOf(String member, List<CheckJson> checks) {
+    String id = NodeIdentity.livenessId(member);
+    String node = NodeDescription.nodeOf(member);
+    return checks.stream()
+        .filter(check -> check.checkId().equals(id))
+        .findFirst()
+        .orElseGet(() -> CheckJson.forServers(node, id, id, HealthStatus.PASSING, null));
   }
 
   private Pending<ConsulResponse> fromLeader(String api, String member) {
@@ -185,7 +197,7 @@ final class PeerNodes {
    * drops the check definition, but the member restores it when it comes back.
    */
   Pending<ConsulResponse> turnCritical(PeerRecord record, String reason) {
-    CheckJson dead = record.liveness().orElseThrow().withResult(HealthStatus.CRITICAL, reason);
+    CheckJson dead = record.liveness().withResult(HealthStatus.CRITICAL, reason);
     return transact(TxnOpJson.compareAndSet(dead));
   }
 

@@ -221,6 +221,14 @@ final class DeadPeerReaperTest {
   }
 
   @Test
+  void dead_peer_whose_node_has_lost_its_liveness_check_turns_critical() {
+    kill("m3");
+    consul.put("catalog/deregister", "{Node:paceline-m3,CheckID:'m3:liveness'}");
+    run(Duration.ofSeconds(3));
+    assertThat(liveness("m3")).isEqualTo("critical");
+  }
+
+  @Test
   void next_survivor_acts_when_the_first_is_dead_too() {
     // Gossip has not detected these two failures yet.
     freeze("m1", "m2");
