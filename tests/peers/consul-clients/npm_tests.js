@@ -80,7 +80,8 @@ const tests = {
 
   async npm_session_of_the_agents_node_holds_a_lock() {
     const [first, second] = [(await session.create({ lockdelay: '0s' })).ID, (await session.create()).ID];
-    deepEqual((await session.node('node1')).filter(({ Name }) => !Name).map(({ ID }) => ID).sort(), [first, second].sort());
+    const node = (await agent.self()).Config.NodeName;
+    deepEqual((await session.node(node)).filter(({ Name }) => !Name).map(({ ID }) => ID).sort(), [first, second].sort());
     ok(await kv.set('lock', '', { acquire: first }));
     ok(!(await kv.set('lock', '', { acquire: second })));
     await session.destroy(first);
