@@ -1,10 +1,12 @@
 package io.paceline.spring;
 
+import io.paceline.catalog.balancer.CallOutcome;
 import io.paceline.catalog.balancer.NoInstanceException;
 import io.paceline.catalog.internal.balancer.CallAttempt;
 import io.paceline.catalog.internal.balancer.CallAttempt.Delivery;
 import java.io.IOException;
 import java.net.URI;
+import java.util.concurrent.CancellationException;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.gateway.server.mvc.handler.ProxyExchange;
 import org.springframework.http.HttpHeaders;
@@ -69,6 +71,9 @@ final class ServletGatewayAttempts implements ProxyExchange {
             throw e;
           }
           next = attempt.retryAfter(e, delivery).orElseThrow(() -> e);
+        } catch (CancellationException e) { // a timeout, as in ChosenInstance.send
+          attempt.end(hasUnreadBody(request) ? CallOutcome.CANCELLED : CallOutcome.NO_RESPONSE);
+          throw e;
         }
       }
     }

@@ -18,6 +18,7 @@ import java.net.http.HttpClient;
 import java.time.Duration;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterAll;
@@ -72,6 +73,9 @@ class ServletGatewayContractTest extends ForwardingContract {
     @Bean
     ClientHttpRequestFactory transportOfTheTests() {
       return (url, method) -> {
+        if (url.getPath().equals("/cancelled")) {
+          throw new CancellationException();
+        }
         JdkClientHttpRequestFactory transport = new JdkClientHttpRequestFactory(client);
         transport.setReadTimeout(timeout);
         return transport.createRequest(url, method);
@@ -208,6 +212,16 @@ class ServletGatewayContractTest extends ForwardingContract {
     public ServletInputStream getInputStream() {
       return body;
     }
+  }
+
+  /** In Spring 6.2.7, a race decides whether a timeout surfaces as a cancellation. */
+  @Test
+  void a_timeout_that_spring_reports_as_a_cancellation_ejects() throws Exception {
+    nearHttp("a");
+    far("b");
+    Request request = new Request("http", service, "/cancelled", Routing.DEFAULT, PATIENCE);
+    assertThatThrownBy(send(request)::get).hasRootCauseInstanceOf(CancellationException.class);
+    assertThat(ejected()).contains("a");
   }
 
   @Test
