@@ -185,10 +185,17 @@ final class SessionWatch {
   private static Optional<CheckReport> unbackedLiveness(ServiceEntry entry) {
     return MemberNode.registrant(entry.node())
         .map(NodeIdentity::livenessId)
-        .flatMap(
-            id -> entry.instance().checks().stream().filter(one -> one.id().equals(id)).findFirst())
+        .map(id -> checkOf(entry, id))
         .filter(check -> check.status() != HealthStatus.CRITICAL)
         .filter(check -> !check.type().equals("session"));
+  }
+
+  /** After data loss, a node may lack the check, and Consul then considers the node healthy. */
+  private static CheckReport checkOf(ServiceEntry entry, String id) {
+    return entry.instance().checks().stream()
+        .filter(check -> check.id().equals(id))
+        .findFirst()
+        .orElseGet(() -> CheckReport.builder(id, HealthStatus.PASSING).build());
   }
 
   private static Key keyOf(ServiceEntry entry) {

@@ -95,6 +95,18 @@ final class SessionWatchTest {
   }
 
   @Test
+  @Promise("A6")
+  void node_that_has_lost_its_liveness_check_still_needs_a_session() {
+    putOfMember(consul, "a", "web");
+    consul.put("catalog/deregister", "{Node:paceline-a,CheckID:'a:liveness'}");
+    ReadingProcess reader = new ReadingProcess(consul);
+    assertThat(offers(reader.current("web"))).isFalse();
+
+    openSession("a", 25);
+    reader.within(4, () -> offers(reader.shown("web")));
+  }
+
+  @Test
   void node_that_is_newer_than_the_list_of_sessions_is_never_shown_as_critical() {
     putOfMember(consul, "a", "web");
     openSession("a", 600);
