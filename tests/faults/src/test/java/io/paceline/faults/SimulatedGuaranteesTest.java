@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Checks all six guarantees in the simulator, using the same checker as the real runs. Each seed
@@ -60,6 +61,12 @@ class SimulatedGuaranteesTest {
   void the_guarantees_hold_for_seeds_that_once_failed(long seed, String situation) {
     Verdict verdict = Verdict.ofAnswers(new SimulatedHistory(seed, 3, Distances.NONE).facts());
     assertThat(verdict.timelines()).as(situation).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {100_067, 100_469})
+  void a_member_that_was_cut_off_learns_of_the_failures_that_it_missed(long seed) {
+    assertThat(passes(seed)).isTrue();
   }
 
   /** Runs the simulation for one seed, printing the first violation if there is one. */

@@ -75,7 +75,7 @@ final class Membership {
     this.checks = new IncarnationChecks(core);
     this.early = early;
 
-    this.suspicions = new Suspicions(core, this::onSuspicionExpired);
+    this.suspicions = new Suspicions(core, pings, this::onSuspicionExpired);
   }
 
   // ---- alive ----

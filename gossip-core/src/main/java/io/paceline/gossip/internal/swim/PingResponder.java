@@ -7,7 +7,6 @@ import io.paceline.gossip.internal.message.Message.Ack;
 import io.paceline.gossip.internal.message.Message.IndirectPing;
 import io.paceline.gossip.internal.message.Message.Nack;
 import io.paceline.gossip.internal.message.Message.Ping;
-import io.paceline.gossip.internal.message.Message.Suspect;
 import io.paceline.gossip.internal.message.PeerAddress;
 import io.paceline.gossip.internal.message.SwimState;
 import io.paceline.gossip.internal.swim.PendingPings.PendingPing;
@@ -223,22 +222,6 @@ final class PingResponder {
     task.ping.timeoutAt(nowNanos + restNanos, now -> end(task));
     if (task.request.nack()) {
       respond(nowNanos, task, new Nack(task.request.seqNo()));
-    }
-    confirmIfDead(nowNanos, task);
-  }
-
-  /**
-   * Confirms the requester's suspicion if the target is already known to be dead. Other members
-   * have stopped probing the target, so the suspicion would otherwise stay unconfirmed and take six
-   * times as long to expire (rule M4).
-   */
-  private void confirmIfDead(long nowNanos, Task task) {
-    SwimMember target = core.table.get(task.request.node());
-    if (task.amongMembers
-        && target != null
-        && target.state() == SwimState.DEAD
-        && target.address().equals(task.request.target())) {
-      respond(nowNanos, task, new Suspect(target.incarnation(), target.name(), core.localName));
     }
   }
 

@@ -2,6 +2,7 @@ package io.paceline.gossip.internal.swim;
 
 import io.paceline.gossip.internal.message.Message.Suspect;
 import io.paceline.gossip.internal.message.SwimState;
+import io.paceline.gossip.internal.swim.PendingPings.PendingPing;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -21,6 +22,10 @@ import org.jspecify.annotations.Nullable;
  * broadcasts from causing false positives, without delaying the detection of real failures. The
  * reminders are spread evenly to avoid flooding the suspect, and cost each member a few packets per
  * failure.
+ *
+ * <p>A suspicion that outlasts the minimum timeout is overdue. Its confirmations may never come,
+ * because peers stop probing a member once they have declared it dead. This member therefore asks a
+ * few peers to ping the suspect, and counts their nacks as confirmations (rule M4).
  */
 final class Suspicions {
   static final int REMINDERS = 10;
@@ -32,13 +37,13 @@ final class Suspicions {
   private static final int REMINDERS_MIN = 5;
 
   /**
-   * The maximum number of members to examine when choosing alive recipients for a reminder. In a
-   * mass failure nearly all members are suspect, so without this cap each suspicion would scan the
-   * whole table.
+   * The maximum number of members to examine when choosing alive peers to ask. In a mass failure
+   * nearly all members are suspect, so without this cap each suspicion would scan the whole table.
    */
   private static final int DRAWS_MAX = 64;
 
   private final SwimCore core;
+  private final PendingPings pings;
   private final ObjLongConsumer<String> onExpired;
   private final long reminderIntervalNanos;
   private final Map<String, Timer> running = new HashMap<>();
@@ -47,8 +52,9 @@ final class Suspicions {
    * Creates an instance with no running timers. When a suspicion expires, {@code onExpired} is
    * called with the suspect's name and the current time.
    */
-  Suspicions(SwimCore core, ObjLongConsumer<String> onExpired) {
+  Suspicions(SwimCore core, PendingPings pings, ObjLongConsumer<String> onExpired) {
     this.core = core;
+    this.pings = pings;
     this.onExpired = onExpired;
     this.reminderIntervalNanos = core.config.gossip().interval().toNanos();
   }
@@ -68,6 +74,11 @@ final class Suspicions {
     }
   }
 
+  private List<SwimMember> alivePeers(int count) {
+    return core.table.random(
+        count, m -> m.state() == SwimState.ALIVE && !core.isLocal(m.name()), DRAWS_MAX);
+  }
+
   /** The suspicion timer for a single member. */
   final class Timer {
     private final Suspect raised;
@@ -79,6 +90,8 @@ final class Suspicions {
     private final List<String> accusers = new ArrayList<>();
     private DeadlineQueue.Timer expiry;
     private DeadlineQueue.Timer reminder;
+    private DeadlineQueue.Timer overdue;
+    private int nacks;
     private boolean confirmedOnce;
     private boolean declaredDead;
 
@@ -97,6 +110,7 @@ final class Suspicions {
       expiry = core.timers.at(deadlineNanos(), this::onTimeout);
       reminder =
           core.timers.at(deadlineNanos() - REMINDERS * reminderIntervalNanos, this::onReminderDue);
+      overdue = core.timers.at(nowNanos + minNanos, this::onOverdue);
     }
 
     /** Returns the minimum time that a suspect is given to refute a suspicion. */
@@ -110,10 +124,54 @@ final class Suspicions {
         return false;
       }
       accusers.add(accuser);
+      shorten(nowNanos);
+      return true;
+    }
+
+    private void shorten(long nowNanos) {
       if (!declaredDead) {
         expireIn(nowNanos, Math.max(refutationNanos(), deadlineNanos() - nowNanos));
       }
-      return true;
+    }
+
+    private void onOverdue(long nowNanos) {
+      overdue = core.timers.at(nowNanos + minNanos, this::onOverdue);
+      SwimMember suspect = core.table.get(raised.node());
+      if (suspect != null
+          && confirmations() < confirmationsExpected
+          && !core.delegate.isRestarting(nowNanos, suspect)) {
+        pingIndirectly(nowNanos, suspect);
+      }
+    }
+
+    private void pingIndirectly(long nowNanos, SwimMember suspect) {
+      SwimConfig.Probe probe = core.config.probe();
+      PendingPing ping = pings.add(suspect.name(), suspect.address());
+      ping.whenAcked((now, from, ack) -> ping.end());
+      // An indirect ping takes two round trips.
+      long waitNanos =
+          probe.interval().toNanos() + 2 * pings.roundTrips().timeoutNanos(suspect.name());
+      ping.timeoutAt(nowNanos + waitNanos, now -> onNoAck(now, ping));
+      for (SwimMember helper : alivePeers(probe.indirectChecks())) {
+        core.out.packet(helper.address(), List.of(ping.indirect(true)), false);
+      }
+    }
+
+    private void onNoAck(long nowNanos, PendingPing ping) {
+      ping.end();
+      int counted = Math.min(ping.nacks(), confirmationsExpected);
+      if (of(raised.node()) == this && counted > confirmations()) {
+        nacks = counted;
+        shorten(nowNanos);
+        String detail = progress().concat(", by nacks");
+        core.note(
+            nowNanos,
+            raised.node(),
+            SuspicionEvent.Kind.CONFIRMED,
+            raised.incarnation(),
+            "",
+            detail);
+      }
     }
 
     /**
@@ -132,7 +190,8 @@ final class Suspicions {
     }
 
     private void expireIn(long nowNanos, long leftNanos) {
-      cancel();
+      expiry.cancel();
+      reminder.cancel();
       expiry = core.timers.at(nowNanos + leftNanos, this::onTimeout);
       // Clamp to zero, because a deadline in the past would be mistaken for a process stall.
       long waitNanos = Math.max(0, leftNanos - REMINDERS * reminderIntervalNanos);
@@ -161,7 +220,7 @@ final class Suspicions {
      * once all peers are suspect, no nacks are expected, so no more lag is detected.
      */
     private void onTimeout(long nowNanos) {
-      boolean unconfirmed = !confirmedOnce && !declaredDead;
+      boolean unconfirmed = !confirmedOnce && nacks == 0 && !declaredDead;
       if (lagged.getAsBoolean() && unconfirmed) {
         drop(raised.node());
         running.put(raised.node(), new Timer(nowNanos, raised, core.health.watchForLag(false)));
@@ -184,15 +243,7 @@ final class Suspicions {
      */
     private void remind(SwimMember suspect) {
       Suspect original = new Suspect(suspect.incarnation(), suspect.name(), raised.from());
-      List<SwimMember> asked =
-          core.table.random(
-              core.config.gossip().nodes(),
-              m ->
-                  m.state() == SwimState.ALIVE
-                      && !core.isLocal(m.name())
-                      && !m.name().equals(suspect.name()),
-              DRAWS_MAX);
-      for (SwimMember member : asked) {
+      for (SwimMember member : alivePeers(core.config.gossip().nodes())) {
         core.out.packet(member.address(), List.of(original), false);
       }
       if (core.drawsContact()) {
@@ -204,10 +255,12 @@ final class Suspicions {
     private void cancel() {
       expiry.cancel();
       reminder.cancel();
+      overdue.cancel();
     }
 
+    /** Accusers and nacks are not added up, because they may be the same peers. */
     private int confirmations() {
-      return accusers.size() - 1;
+      return Math.max(accusers.size() - 1, nacks);
     }
 
     private long deadlineNanos() {

@@ -6,10 +6,15 @@ import static io.paceline.gossip.internal.swim.TestEngine.D;
 import static io.paceline.gossip.internal.swim.TestEngine.alive;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.catalog.Bytes;
+import io.paceline.gossip.internal.message.Message.Ack;
 import io.paceline.gossip.internal.message.Message.Dead;
+import io.paceline.gossip.internal.message.Message.IndirectPing;
+import io.paceline.gossip.internal.message.Message.Nack;
 import io.paceline.gossip.internal.message.Message.Suspect;
 import io.paceline.gossip.internal.message.SwimState;
 import io.paceline.testing.Promise;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Tests how long a suspect has to refute (wire reference, section 6.5), with LAN timing. */
@@ -127,6 +132,59 @@ class SuspicionTimerTest {
     a.receive(C, new Suspect(1, "b", "d"));
     a.passAcking(100);
     assertThat(a.swim.counters().count(SwimCounter.STALLS)).isZero();
+  }
+
+  // ---- overdue suspicions (rule M4) ----
+
+  @Test
+  @Promise("M4")
+  void nacks_confirm_an_overdue_suspicion() {
+    long seqNo = suspectUntilOverdue();
+    a.receive(C, new Nack(seqNo));
+    a.receive(D, new Nack(seqNo));
+    a.passAcking(1_900);
+    assertThat(a.stateOf("b")).isEqualTo(SwimState.SUSPECT);
+    a.passAcking(1_000);
+    assertThat(a.stateOf("b")).isEqualTo(SwimState.DEAD);
+  }
+
+  @Test
+  void nacks_do_not_count_if_another_peer_reaches_the_suspect() {
+    long seqNo = suspectUntilOverdue();
+    a.receive(C, new Nack(seqNo));
+    a.receive(D, new Ack(seqNo, Bytes.EMPTY));
+    a.passAcking(19_000);
+    assertThat(a.stateOf("b")).isEqualTo(SwimState.SUSPECT);
+  }
+
+  @Test
+  void nacks_for_a_refuted_suspicion_do_not_shorten_the_next_one() {
+    long seqNo = suspectUntilOverdue();
+    a.receive(C, new Nack(seqNo));
+    a.receive(D, new Nack(seqNo));
+    a.receive(C, alive(2, "b"));
+    a.receive(C, new Suspect(2, "b", "c"));
+    a.passAcking(23_000);
+    assertThat(a.stateOf("b")).isEqualTo(SwimState.SUSPECT);
+  }
+
+  @Test
+  void peers_that_did_not_respond_are_asked_again() {
+    suspectUntilOverdue();
+    a.passAcking(4_000);
+    assertThat(a.out.messagesTo(D, IndirectPing.class)).hasSize(2);
+  }
+
+  /** Returns the sequence number of the indirect ping that follows the minimum timeout. */
+  private long suspectUntilOverdue() {
+    a.knows("b", "c", "d");
+    a.receive(C, new Suspect(1, "b", "c"));
+    a.passAcking(3_900);
+    assertThat(a.out.messages(IndirectPing.class)).isEmpty();
+    a.passAcking(100);
+    List<IndirectPing> requests = a.out.messagesTo(D, IndirectPing.class);
+    assertThat(requests).extracting(IndirectPing::node).containsExactly("b");
+    return requests.get(0).seqNo();
   }
 
   // ---- after a partition (rule M6) ----

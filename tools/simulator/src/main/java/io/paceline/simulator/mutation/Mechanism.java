@@ -36,6 +36,9 @@ public enum Mechanism {
   SUSPICION_REMINDERS,
   /** Rule M4: a suspect is probed out of turn. */
   EARLY_PROBES,
+
+  /** Rule M4: peers are asked to ping a suspect if the confirmations are overdue. */
+  OVERDUE_SUSPICIONS,
   /** Rule M8: a ping from an unknown or dead member triggers a push/pull. */
   UNKNOWN_PINGERS,
   /** Rule M7: the first broadcast after an idle interval does not wait for a tick. */
@@ -85,8 +88,9 @@ public enum Mechanism {
           List.of(
               in("Membership", "sendEntry", doesNothing()),
               in("Suspicions$Timer", "remind", doesNothing()),
-              in("Suspicions$Timer", "confirm", getsZeroFrom("refutationNanos")));
+              in("Suspicions$Timer", "shorten", getsZeroFrom("refutationNanos")));
       case EARLY_PROBES -> List.of(in("EarlyProbes", "onSuspected", doesNothing()));
+      case OVERDUE_SUSPICIONS -> List.of(in("Suspicions$Timer", "onOverdue", doesNothing()));
       case UNKNOWN_PINGERS -> List.of(in("PingResponder", "onUnknownPinger", doesNothing()));
       case IMMEDIATE_GOSSIP ->
           List.of(
