@@ -52,8 +52,9 @@ public final class MemberDiagnosis {
             .flatMap(event -> event.by().stream())
             .distinct()
             .toList();
-    if (witnesses.size() > 1) {
-      return witnesses.size()
+    // A confirmation by nacks names no witness.
+    if (witnesses.size() > 1 || has(episode, Kind.CONFIRMED)) {
+      return (witnesses.size() > 1 ? Integer.toString(witnesses.size()) : "several")
           + " members could not reach it, so its process or host has stopped, or its network is down";
     }
     if (episode.stream().anyMatch(MemberDiagnosis::helpersWereSilent)) {

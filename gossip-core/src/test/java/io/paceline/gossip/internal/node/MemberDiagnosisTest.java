@@ -19,6 +19,7 @@ class MemberDiagnosisTest {
           SUSPECTED/a/, CONFIRMED/b/, DECLARED_DEAD/a/, PROBE_FAILED//nacks 0 of 1 | c failed: 2 members could not reach it
           PROBE_FAILED//nacks 0 of 0, SUSPECTED/a/, DECLARED_DEAD/a/    | c failed: a could not reach it
           PROBE_FAILED//nacks 0 of 3, SUSPECTED/a/, DECLARED_DEAD/a/    | c failed: other members did not respond either
+          PROBE_FAILED//nacks 0 of 3, SUSPECTED/a/, CONFIRMED//, DECLARED_DEAD/a/ | c failed: several members could not reach it
           SUSPECTED/a/, CRASHED/b/, CONFIRMED/b/                        | c has crashed: its process has ended
           CRASHED/b/, DECLARED_DEAD/a/                                  | c failed: its process has ended
           CRASHED/b/, BACK/c/, SUSPECTED/a/, DECLARED_DEAD/a/           | c failed: a could not reach it
