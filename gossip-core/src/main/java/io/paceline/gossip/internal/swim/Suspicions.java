@@ -160,7 +160,7 @@ final class Suspicions {
     private void onNoAck(long nowNanos, PendingPing ping) {
       ping.end();
       int counted = Math.min(ping.nacks(), confirmationsExpected);
-      if (of(raised.node()) == this && counted > confirmations()) {
+      if (of(raised.node()) == this && counted > nacks) {
         nacks = counted;
         shorten(nowNanos);
         String detail = progress().concat(", by nacks");
@@ -214,19 +214,29 @@ final class Suspicions {
     }
 
     /**
-     * Expires the suspicion, or restarts it if it is unconfirmed and the local member has been
+     * Expires the suspicion, or restarts it if it is uncorroborated and the local member has been
      * lagging (rules M5 and M6). In that case the refutation may still be in the local input queue,
      * or may have been lost in a partition that has just healed. The restarts cannot go on forever:
      * once all peers are suspect, no nacks are expected, so no more lag is detected.
      */
     private void onTimeout(long nowNanos) {
-      boolean unconfirmed = !confirmedOnce && nacks == 0 && !declaredDead;
-      if (lagged.getAsBoolean() && unconfirmed) {
+      if (lagged.getAsBoolean() && !isCorroborated()) {
         drop(raised.node());
         running.put(raised.node(), new Timer(nowNanos, raised, core.health.watchForLag(false)));
       } else {
         onExpired.accept(raised.node(), nowNanos);
       }
+    }
+
+    /**
+     * Returns whether even a lagging member may act on this suspicion. It needs all expected
+     * confirmations, because two slow members that sweep will confirm each other's suspicions. One
+     * nack is enough, because it shows that this member reads its input in time.
+     */
+    private boolean isCorroborated() {
+      return declaredDead
+          || nacks > 0
+          || (confirmedOnce && confirmations() == confirmationsExpected);
     }
 
     private void onReminderDue(long nowNanos) {

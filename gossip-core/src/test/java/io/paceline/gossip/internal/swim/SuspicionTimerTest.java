@@ -99,9 +99,19 @@ class SuspicionTimerTest {
 
   @Test
   @Promise("M5")
-  void a_confirmed_suspicion_is_not_repeated() {
+  void a_suspicion_with_too_few_confirmations_is_repeated() {
     suspectAndMissAProbe();
     a.receive(C, new Suspect(1, "b", "d"));
+    a.passAcking(24_000);
+    assertThat(a.stateOf("b")).isEqualTo(SwimState.SUSPECT);
+  }
+
+  @Test
+  @Promise("M5")
+  void a_fully_confirmed_suspicion_is_not_repeated() {
+    suspectAndMissAProbe();
+    a.receive(C, new Suspect(1, "b", "d"));
+    a.receive(C, new Suspect(1, "b", "e"));
     a.passAcking(9_000);
     assertThat(a.stateOf("b")).isEqualTo(SwimState.DEAD);
   }
@@ -237,6 +247,7 @@ class SuspicionTimerTest {
     // Keep c alive so that at least one peer can receive broadcasts.
     a.receive(C, alive(9, "c"));
     a.receive(C, new Suspect(1, "b", "d"));
+    a.receive(C, new Suspect(1, "b", "e"));
     a.pass(2_000);
     assertThat(a.stateOf("b")).isEqualTo(SwimState.DEAD);
     assertThat(a.out.messagesTo(C, Dead.class)).isEmpty();
