@@ -145,8 +145,15 @@ class ForwardingInteropTest {
         // The agent names the anonymous token, so that a server's default token never applies.
         // Two endpoints tell that from a request without a token in their response body.
         boolean showsToken = token.isEmpty() && request.target().matches("txn|acl/token/self.*");
-        Response expected = send(server, request.explicit(), showsToken ? "anonymous" : token);
-        assertThat(send(agent, request, token))
+        HttpRequest direct = toHttp(server, request.explicit(), showsToken ? "anonymous" : token);
+        Response expected = send(direct);
+        Response forwarded = send(toHttp(agent, request, token));
+        if (!forwarded.equals(expected) && request.method().equals("GET")) {
+          // The server updates its Raft statistics and its coordinate in the background. The
+          // forwarded read must show the state either before or after such an update.
+          expected = send(direct);
+        }
+        assertThat(forwarded)
             .as("%s with token %d, -Dpaceline.seed=%d", request, caller, seed)
             .isEqualTo(expected);
         statuses.add(expected.status());
@@ -253,8 +260,8 @@ class ForwardingInteropTest {
     return secret;
   }
 
-  /** Sends a request, with the token in one of the three places where Consul looks for it. */
-  private Response send(String address, Request request, String token) {
+  /** Builds a request, with the token in one of the three places where Consul looks for it. */
+  private HttpRequest toHttp(String address, Request request, String token) {
     int place = token.isEmpty() ? -1 : random.nextInt(3);
     String target = (place == 0 ? request.with("token=" + token) : request).target();
     HttpRequest.Builder http =
@@ -265,8 +272,11 @@ class ForwardingInteropTest {
     } else if (place == 2) {
       http.header("Authorization", "Bearer " + token);
     }
-    HttpResponse<String> response =
-        Http.CLIENT.sendAsync(http.build(), BodyHandlers.ofString()).join();
+    return http.build();
+  }
+
+  private static Response send(HttpRequest request) {
+    HttpResponse<String> response = Http.CLIENT.sendAsync(request, BodyHandlers.ofString()).join();
     Map<String, List<String>> headers = new TreeMap<>();
     response
         .headers()
