@@ -7,10 +7,6 @@ import com.google.gson.Gson;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import io.paceline.catalog.Bytes;
-import io.paceline.gossip.GossipNode;
-import io.paceline.gossip.cluster.QueryRequest;
-import io.paceline.gossip.cluster.QueryResult;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
@@ -19,24 +15,21 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Sends the {@code who} query from a Serf agent or a Paceline node, retrying until all targets
- * respond.
+ * Sends the {@code who} query from a Serf agent, retrying until all targets respond.
  *
  * <p>Retries are needed because anti-entropy does not recover missed queries. With the test
  * profile, each member transmits a query twice. If the originator sends both copies to one peer and
- * that peer sends both back, the third member never receives the query. Serf agents have the same
- * problem, especially on a busy machine, so Serf users have to retry too.
+ * that peer sends both back, the third member never receives the query. Unlike Paceline, a Serf
+ * agent does not resend it.
  *
  * <p>A response from a member that is not a target fails the test immediately.
  */
 final class RepeatedQueries {
   private final SerfAgent agent;
-  private final GossipNode node;
   private final Duration patience;
 
-  RepeatedQueries(SerfAgent agent, GossipNode node, Duration patience) {
+  RepeatedQueries(SerfAgent agent, Duration patience) {
     this.agent = agent;
-    this.node = node;
     this.patience = patience;
   }
 
@@ -71,28 +64,6 @@ final class RepeatedQueries {
 
   static Map<String, JsonElement> answers(JsonObject result) {
     return result.getAsJsonObject("Responses").asMap();
-  }
-
-  static QueryRequest request() {
-    return QueryRequest.builder("who")
-        .payload(Bytes.utf8("are you"))
-        .timeout(Duration.ofSeconds(2))
-        .build();
-  }
-
-  /** Retries the query until all addressed members respond. */
-  QueryResult query(Set<String> targets, QueryRequest request) {
-    return await()
-        .atMost(patience)
-        .until(
-            () -> node.query(request).join(),
-            result -> {
-              assertThat(targets)
-                  .containsAll(result.acknowledged())
-                  .containsAll(result.responses().keySet());
-              return result.responses().size() == targets.size()
-                  && result.acknowledged().size() == (request.ack() ? targets.size() : 0);
-            });
   }
 
   static String[] concat(String[] first, String... second) {

@@ -3,7 +3,6 @@ package io.paceline.gossip.interop;
 import static io.paceline.gossip.interop.RepeatedQueries.acks;
 import static io.paceline.gossip.interop.RepeatedQueries.answers;
 import static io.paceline.gossip.interop.RepeatedQueries.concat;
-import static io.paceline.gossip.interop.RepeatedQueries.request;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -13,6 +12,7 @@ import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.Subscription;
 import io.paceline.gossip.cluster.KeyringReport;
 import io.paceline.gossip.cluster.MemberStatus;
+import io.paceline.gossip.cluster.QueryRequest;
 import io.paceline.gossip.cluster.QueryResult;
 import io.paceline.gossip.cluster.UserEvent;
 import io.paceline.gossip.internal.embedded.DefaultGossipNode;
@@ -82,7 +82,7 @@ final class SerfOperationsInteropTest {
     other = agent("other", "-tag", "role=web");
     other.join(agent.seed());
     node = node("node");
-    queries = new RepeatedQueries(agent, node, PATIENCE);
+    queries = new RepeatedQueries(agent, PATIENCE);
     node.handleQuery("who", query -> query.respond(answer("node", query.payload())));
     for (SerfAgent seenBy : List.of(agent, other)) {
       seenBy.awaitStatus("node", "alive");
@@ -142,24 +142,37 @@ final class SerfOperationsInteropTest {
     assertThat(answers(result)).containsOnlyKeys("node");
   }
 
+  private static QueryRequest.Builder who() {
+    return QueryRequest.builder("who")
+        .payload(Bytes.utf8("are you"))
+        .timeout(Duration.ofSeconds(5));
+  }
+
+  /** Sends a query once, and asserts that exactly the given members reply. */
+  private QueryResult query(Set<String> targets, QueryRequest request) {
+    QueryResult result = node.query(request).join();
+    assertThat(result.responses()).containsOnlyKeys(targets);
+    assertThat(result.acknowledged())
+        .containsExactlyInAnyOrderElementsOf(request.ack() ? targets : Set.of());
+    return result;
+  }
+
   @Test
   void a_local_query_is_acknowledged_and_answered_by_the_handlers_of_agents() {
-    QueryResult result = queries.query(ALL, request());
+    QueryResult result = query(ALL, who().build());
     assertThat(result.responses()).containsEntry("agent", Bytes.utf8("agent:are you"));
   }
 
   @Test
   void a_local_query_reaches_only_agents_that_its_filters_match_and_not_all_need_acknowledge() {
-    queries.query(Set.of("agent"), request().toBuilder().filterTag("role", "^d").build());
-    QueryResult quiet =
-        queries.query(
-            Set.of("other"), request().toBuilder().filterNodes("other").ack(false).build());
+    query(Set.of("agent"), who().filterTag("role", "^d").build());
+    QueryResult quiet = query(Set.of("other"), who().filterNodes("other").ack(false).build());
     assertThat(quiet.acknowledged()).isEmpty();
   }
 
   @Test
   void responses_of_agents_that_also_come_by_relays_count_once() {
-    QueryResult result = queries.query(ALL, request().toBuilder().relayFactor(2).build());
+    QueryResult result = query(ALL, who().relayFactor(2).build());
     assertThat(result.acknowledged()).containsExactlyInAnyOrderElementsOf(ALL);
   }
 

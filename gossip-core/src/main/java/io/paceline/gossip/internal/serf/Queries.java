@@ -127,11 +127,12 @@ final class Queries {
     QueryMessage query = query(request, id, 0);
     Bytes body = SerfCodec.encode(query);
     RequestRules.requireSize("query", body, BYTES_MAX);
-    running.put(query.lTime(), new Running(nowNanos, query, isComplete, onFinished));
+    Bytes direct = SerfCodec.encode(query(request, id, QueryMessage.FLAG_NO_BROADCAST));
+    running.put(query.lTime(), new Running(nowNanos, query, direct, isComplete, onFinished));
     if (request.nodeFilter().isEmpty()) {
       broadcasts.query(body);
     } else {
-      sendToNamed(request, id);
+      sendToNamed(request, direct);
       broadcasts.latestQuery(body);
     }
     clock.tick();
@@ -147,8 +148,7 @@ final class Queries {
    * falls too far behind has its own queries rejected as old. The other peers therefore get an
    * occasional copy.
    */
-  private void sendToNamed(QueryRequest request, int id) {
-    Bytes body = SerfCodec.encode(query(request, id, QueryMessage.FLAG_NO_BROADCAST));
+  private void sendToNamed(QueryRequest request, Bytes body) {
     Set<String> recipients = new LinkedHashSet<>(request.nodeFilter());
     if (clock.time() % CLOCK_COPY_TICKS == 0) {
       directory
@@ -157,10 +157,14 @@ final class Queries {
     }
     for (String name : recipients) {
       MemberEntry named = directory.get(name);
-      if (named != null && named.status().isUp() && !name.equals(swim.local().name())) {
+      if (named != null && isLivePeer(named)) {
         swim.sendUser(named.swim().address(), body);
       }
     }
+  }
+
+  private boolean isLivePeer(MemberEntry entry) {
+    return entry.status().isUp() && !entry.name().equals(swim.local().name());
   }
 
   private QueryMessage query(QueryRequest request, int id, long flags) {
@@ -189,6 +193,7 @@ final class Queries {
     final QueryMessage query;
     final Predicate<Set<String>> isComplete;
     final Consumer<QueryResult> onFinished;
+    final Timer resend;
     final Timer timeout;
     final Set<String> acknowledged = new LinkedHashSet<>();
     final Map<String, Bytes> responses = new LinkedHashMap<>();
@@ -196,12 +201,30 @@ final class Queries {
     Running(
         long nowNanos,
         QueryMessage query,
+        Bytes direct,
         Predicate<Set<String>> isComplete,
         Consumer<QueryResult> onFinished) {
       this.query = query;
       this.isComplete = isComplete;
       this.onFinished = onFinished;
+      this.resend = swim.timers().at(nowNanos + query.timeoutNanos() / 2, now -> resend(direct));
       this.timeout = swim.timers().at(nowNanos + query.timeoutNanos(), now -> finish());
+    }
+
+    /**
+     * Sends the query directly to the members that gossip may have missed (rule M22). Those that
+     * already have it discard the duplicate.
+     */
+    private void resend(Bytes body) {
+      directory.random(random, EventSender.DIRECT_PEERS_MAX, this::isSilentPeer).stream()
+          .filter(peer -> QueryFilters.pass(query.filters(), peer.name(), peer.tags()))
+          .forEach(peer -> swim.sendUser(peer.swim().address(), body));
+    }
+
+    private boolean isSilentPeer(MemberEntry entry) {
+      return isLivePeer(entry)
+          && !acknowledged.contains(entry.name())
+          && !responses.containsKey(entry.name());
     }
 
     void onResponse(QueryResponse response) {
@@ -216,6 +239,7 @@ final class Queries {
     }
 
     private void finish() {
+      resend.cancel();
       timeout.cancel();
       running.remove(query.lTime());
       onFinished.accept(QueryResult.of(acknowledged, responses));

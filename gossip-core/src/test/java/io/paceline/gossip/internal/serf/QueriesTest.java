@@ -15,6 +15,7 @@ import io.paceline.gossip.internal.message.SwimState;
 import io.paceline.gossip.internal.message.Versions;
 import io.paceline.gossip.internal.serf.RecordingSerfEvents.Finished;
 import io.paceline.gossip.internal.wire.SerfCodec;
+import io.paceline.testing.Promise;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -284,6 +285,32 @@ class QueriesTest {
   }
 
   @Test
+  @Promise("M22")
+  void after_half_of_its_timeout_a_query_is_resent_once_to_members_that_have_not_replied() {
+    a.up("d");
+    QueryMessage query = ask(request("load"));
+    a.receive(response(query, "b", true));
+    a.receive(response(query, "d", false));
+    a.pass(Duration.ofMillis(1599));
+    assertThat(a.swim.sent).isEmpty();
+
+    a.pass(Duration.ofSeconds(4));
+    assertThat(a.swim.sent).hasSize(1);
+    assertThat((QueryMessage) a.sentTo(TestSerf.C).get(0))
+        .returns(query.lTime(), QueryMessage::lTime)
+        .returns(query.id(), QueryMessage::id)
+        .returns(QueryMessage.FLAG_NO_BROADCAST, QueryMessage::flags);
+  }
+
+  @Test
+  @Promise("M22")
+  void a_query_is_not_resent_to_members_that_its_filters_exclude() {
+    ask(QueryRequest.builder("load").filterTag("role", "db").build());
+    a.pass(Duration.ofSeconds(4));
+    assertThat(a.swim.sent).isEmpty();
+  }
+
+  @Test
   void a_query_to_named_members_ends_when_all_of_them_have_responded() {
     QueryMessage query = ask(QueryRequest.builder("load").filterNodes("b", "c", "b").build());
     a.receive(response(query, "b", false));
@@ -310,7 +337,7 @@ class QueriesTest {
     a.pass(patience);
     assertThat(a.events.finished)
         .containsExactly(new Finished(42, QueryResult.of(Set.of("a"), Map.of("a", ANSWER))));
-    assertThat(a.swim.sent).isEmpty();
+    assertThat(a.sentTo(TestSerf.A)).isEmpty();
   }
 
   @Test
