@@ -478,7 +478,7 @@ class KubernetesIT {
             """
             set +e
             kubectl get pods -A -o wide; kubectl get events -A --field-selector type=Warning
-            for namespace in paceline shop blog; do
+            for namespace in paceline default shop blog; do
               kubectl logs -n $namespace -l paceline.io/member -c paceline --tail 60 --prefix
             done
             tail -60 agent.log; true
