@@ -257,7 +257,7 @@ class ServiceDiscoveryTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "_web._tcp.dnssd.consul",
+        "_web._tcp.other.consul",
         "x.svc.example",
         "_x._tcp.svc.example",
         "x._services._dns-sd._udp.svc.example",
