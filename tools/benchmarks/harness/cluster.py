@@ -1,9 +1,9 @@
 """Starts the members of any of the membership systems, and timestamps what they report.
 
 A member is named after its advertised IP:PORT. The libraries' programs take the arguments BIND_IP SEED,SEED NAME..., and run one member
-per name. They print "view MEMBER NAME..." when a member list changes. Those that take part in the propagation benchmark also read
-"MEMBER CHANGE" from standard input, and print "saw MEMBER CHANGE" when the change arrives. Those in the overload benchmark print
-"lost MEMBER NAME" each time that a member removes another. The agents' logs report member lists and changes.
+per name; memberlist's takes only one name. They print "view MEMBER NAME..." when a member list changes. Those that take part in the
+propagation benchmark also read "MEMBER CHANGE" from standard input, and print "saw MEMBER CHANGE" when the change arrives. Those in the
+overload benchmark print "lost MEMBER NAME" each time that a member removes another. The agents' logs report member lists and changes.
 """
 import re
 import time
