@@ -215,8 +215,8 @@ public interface GossipNode extends AutoCloseable {
    *
    * <p>A member that did not respond in time is missing from the result. Queries travel over UDP.
    * They go directly to named members, and otherwise by gossip, which carries a few dozen per
-   * second. After half of the timeout, the query is resent directly to up to 128 members that have
-   * not replied. A member handles it only once.
+   * second. The query is later resent directly to up to 128 members that have not replied. A
+   * process handles it only once.
    *
    * @throws IllegalArgumentException if the encoded query exceeds 1,024 bytes or has a reserved
    *     name

@@ -207,7 +207,9 @@ final class Queries {
       this.query = query;
       this.isComplete = isComplete;
       this.onFinished = onFinished;
-      this.resend = swim.timers().at(nowNanos + query.timeoutNanos() / 2, now -> resend(direct));
+      // A late copy could reach the successor of a process that has already handled the query.
+      long resendNanos = Math.min(query.timeoutNanos(), defaultTimeout().toNanos()) / 2;
+      this.resend = swim.timers().at(nowNanos + resendNanos, now -> resend(direct));
       this.timeout = swim.timers().at(nowNanos + query.timeoutNanos(), now -> finish());
     }
 

@@ -304,6 +304,17 @@ class QueriesTest {
 
   @Test
   @Promise("M22")
+  void a_long_query_is_not_resent_to_a_member_that_starts_after_gossip_has_ended() {
+    ask(QueryRequest.builder("restart").timeout(Duration.ofMinutes(1)).build());
+    a.pass(Duration.ofMillis(1600));
+    assertThat(a.sentTo(TestSerf.B)).hasSize(1);
+    a.up("d");
+    a.pass(Duration.ofMinutes(1));
+    assertThat(a.sentTo(TestSerf.address("d"))).isEmpty();
+  }
+
+  @Test
+  @Promise("M22")
   void a_query_is_not_resent_to_members_that_its_filters_exclude() {
     ask(QueryRequest.builder("load").filterTag("role", "db").build());
     a.pass(Duration.ofSeconds(4));
