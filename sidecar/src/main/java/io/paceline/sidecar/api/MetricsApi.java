@@ -38,7 +38,7 @@ public final class MetricsApi {
    * Creates the metrics and readiness endpoints.
    *
    * @param catalog the catalog that clients read
-   * @param hasLoadedFiles whether the services of {@code --service-dir} have been registered
+   * @param hasLoadedFiles whether the services defined in files have been registered
    */
   public MetricsApi(
       DefaultGossipNode node,
@@ -76,7 +76,7 @@ public final class MetricsApi {
    */
   private HttpReply readiness() {
     if (!hasLoadedFiles.getAsBoolean()) {
-      return HttpReply.text(503, "waiting for the services of --service-dir\n");
+      return HttpReply.text(503, "waiting for the services defined in files\n");
     }
     Freshness freshness = catalog.snapshot().sourceFreshness();
     return switch (freshness.state()) {

@@ -3,6 +3,7 @@ package io.paceline.sidecar.options;
 import io.paceline.internal.settings.Setting;
 import io.paceline.internal.settings.Settings;
 import io.paceline.internal.settings.ValueType.Shape;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -58,7 +59,14 @@ public final class ConfigFile {
    *     column
    */
   static Map<Setting<?>, List<String>> read(Path file) {
-    return new ConfigFile(file, key -> true).options();
+    ConfigFile config = new ConfigFile(file, key -> true);
+    Map<Setting<?>, List<String>> options = config.options();
+    if (!config.definitions.isEmpty() && !Files.isRegularFile(file)) {
+      throw config.file.invalid(
+          config.definitions.get(0).getKeyNode(),
+          "services and checks must be in a regular file, because the agent rereads them");
+    }
+    return options;
   }
 
   /** Reads only the given settings. All other keys are ignored, even if they are invalid. */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.http.internal.registration.Registration;
 import io.paceline.sidecar.cli.Agents;
+import io.paceline.testing.Interop;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,6 +57,21 @@ class DefinitionFilesTest {
     assertThat(json.checks()).singleElement().matches(check -> check.isTtl());
     assertThat(service(read, "db").checks()).hasSize(1);
     assertThat(service(read, "db").instance().meta()).containsEntry("path", "/");
+  }
+
+  @Test
+  @Interop
+  void definitions_in_a_piped_configuration_are_rejected() throws Exception {
+    String pipe = files.resolve("pipe").toString();
+    assertThat(new ProcessBuilder("mkfifo", pipe).start().waitFor()).isZero();
+    Process writer =
+        new ProcessBuilder("sh", "-c", "echo 'service: {name: web}' >\"$0\"", pipe).start();
+    try {
+      assertThatThrownBy(() -> Agents.options("--config " + pipe))
+          .hasMessageContaining("must be in a regular file");
+    } finally {
+      writer.destroy();
+    }
   }
 
   @Test
