@@ -163,24 +163,75 @@ final class AgentlessConsulInteropTest {
     ConsulClient client = AgentlessConsul.client(config(address[0]));
     client.agentServiceRegister(service("twin", "twin-2"));
     awaitInstances(client, "twin", true, 2);
+    client.sessionDestroy(createSession(client), QueryParams.DEFAULT);
   }
 
   @Test
   void second_process_on_the_host_has_its_own_node_until_it_exits() throws Exception {
     client.agentServiceRegister(service("twin", "twin-1"));
+    runToExit(getClass());
+    assertThat(server.get("/v1/catalog/service/twin")).contains("twin-1").doesNotContain("twin-2");
+    assertThat(server.get("/v1/catalog/nodes")).contains("twin-1").doesNotContain("twin-2");
+  }
+
+  /** An application that still holds a lock when its JVM shuts down. */
+  static final class LockHolder {
+    private LockHolder() {}
+
+    public static void main(String[] address) throws IOException {
+      ConsulClient client = AgentlessConsul.client(config(address[0]));
+      client.agentServiceRegister(service("worker", "worker-1"));
+      awaitInstances(client, "worker", true, 1);
+      PutParams lock = new PutParams();
+      lock.setAcquireSession(createSession(client));
+      assertThat(client.setKVValue("job", "mine", lock).getValue()).isTrue();
+    }
+  }
+
+  @Test
+  void the_shutdown_hook_deregisters_services_but_releases_no_lock() throws Exception {
+    runToExit(LockHolder.class);
+    assertThat(client.getKVValue("job").getValue().getSession()).isNotNull();
+    assertThat(server.get("/v1/catalog/service/worker")).doesNotContain("worker-1");
+  }
+
+  private static String createSession(ConsulClient client) {
+    return client.sessionCreate(new NewSession(), QueryParams.DEFAULT).getValue();
+  }
+
+  private static void runToExit(Class<?> application) throws IOException, InterruptedException {
     String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
     Process other =
         new ProcessBuilder(
                 java,
                 "-cp",
                 System.getProperty("java.class.path"),
-                getClass().getName(),
+                application.getName(),
                 server.http())
             .redirectErrorStream(true)
             .start();
     String output = new String(other.getInputStream().readAllBytes(), UTF_8);
     assertThat(other.waitFor()).as("%s", output).isZero();
-    assertThat(server.get("/v1/catalog/service/twin")).contains("twin-1").doesNotContain("twin-2");
+  }
+
+  @Test
+  void a_denied_registration_keeps_the_previous_one() {
+    NewService shop = service("shop", "shop-1");
+    shop.setCheck(new NewService.Check());
+    shop.getCheck().setTtl("10m");
+    client.agentServiceRegister(shop, "root");
+    client.agentCheckPass("service:shop-1");
+    awaitInstances(client, "shop", true, 1);
+
+    shop.setPort(9090);
+    assertThatThrownBy(() -> client.agentServiceRegister(shop, "anonymous"))
+        .hasMessageContaining("statusCode=403");
+
+    assertThat(client.getAgentServices().getValue().get("shop-1").getPort()).isEqualTo(8080);
+    awaitInstances(client, "shop", true, 1);
+    client.agentCheckFail("service:shop-1");
+    awaitInstances(client, "shop", true, 0);
+    awaitInstances(client, "shop", false, 1);
   }
 
   @Test
@@ -194,7 +245,7 @@ final class AgentlessConsulInteropTest {
             () -> client.getKVValue("a b", new QueryParams(60, read.getConsulIndex())));
 
     PutParams lock = new PutParams();
-    lock.setAcquireSession(client.sessionCreate(new NewSession(), QueryParams.DEFAULT).getValue());
+    lock.setAcquireSession(createSession(client));
     assertThat(client.setKVValue("a b", "ä", lock).getValue()).isTrue();
     assertThat(watch.join().getValue().getDecodedValue()).isEqualTo("ä");
     client.deleteKVValue("a b");

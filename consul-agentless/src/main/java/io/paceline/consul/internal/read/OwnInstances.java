@@ -28,7 +28,7 @@ public record OwnInstances(OwnNode node, String address, String datacenter, Node
   List<ServiceEntry> of(String service) {
     return wanted.services().values().stream()
         .filter(instance -> Names.equal(instance.service(), service))
-        .map(instance -> ServiceEntry.of(instance, node.toEntry(datacenter)))
+        .map(instance -> ServiceEntry.of(instance, update(node.toEntry(datacenter))))
         .toList();
   }
 

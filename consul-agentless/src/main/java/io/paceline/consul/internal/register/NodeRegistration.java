@@ -8,9 +8,11 @@ import io.paceline.common.internal.concurrent.Futures;
 import io.paceline.common.internal.concurrent.SharedThreads;
 import io.paceline.consul.ConsulException;
 import io.paceline.consul.internal.client.ConsulConnection;
+import io.paceline.consul.internal.client.ConsulRequest;
 import io.paceline.consul.internal.client.ConsulToken;
 import io.paceline.consul.internal.client.ServerGroup;
 import io.paceline.consul.internal.json.AddressFamily;
+import io.paceline.consul.internal.json.SessionJson;
 import io.paceline.consul.internal.mapping.ServiceMeta;
 import io.paceline.consul.internal.reap.DeadPeerReaper;
 import java.time.Duration;
@@ -110,6 +112,14 @@ public final class NodeRegistration implements AutoCloseable {
     return nodeRegistered.whenCompleteAsync((done, failure) -> {}, SharedThreads.EXECUTOR);
   }
 
+  /** Asks the leader whether the node has sessions besides the one that shows its liveness. */
+  public CompletableFuture<Boolean> hasApplicationSessions() {
+    ConsulRequest request = ConsulRequest.get(servers.requestDeadline(), "session", "node", node());
+    return servers
+        .submit(() -> servers.send(request).map(response -> response.asList(SessionJson.class)))
+        .thenApply(all -> all.stream().anyMatch(one -> !one.name().equals(config.sessionName())));
+  }
+
   /** Registers an instance with the client's token. The future fails if the servers reject it. */
   public CompletableFuture<Void> register(ServiceInstance instance) {
     return register(instance, ConsulToken.NONE);
@@ -189,6 +199,11 @@ public final class NodeRegistration implements AutoCloseable {
   private synchronized void tellEngine() {
     changed = false;
     engine.want(wanted, tokens);
+  }
+
+  /** Returns the node's current address, which may not have been written to Consul yet. */
+  public synchronized String address() {
+    return address;
   }
 
   /**

@@ -3,6 +3,7 @@ package io.paceline.consul.internal.sync;
 import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.registry.Acknowledgements;
+import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.common.internal.concurrent.Futures;
 import io.paceline.common.internal.concurrent.SharedThreads;
 import io.paceline.common.internal.validation.DisplayText;
@@ -29,7 +30,7 @@ import org.slf4j.LoggerFactory;
 /**
  * This process's node in Consul. It writes the local registry's services to the servers, keeps the
  * node's session alive, and removes the node when the process leaves. Every entry point registers
- * through this class. Thread-safe; only {@link #awaitAccepted} and {@link #leave} block.
+ * through this class. Thread-safe; only {@link #awaitAccepted} and the methods that leave block.
  */
 public final class ConsulNode implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(ConsulNode.class);
@@ -98,6 +99,11 @@ public final class ConsulNode implements AutoCloseable {
   /** Returns the registration, or empty before {@link #start}. */
   public Optional<NodeRegistration> registration() {
     return registration;
+  }
+
+  /** Changes the address of a running node, both in Consul and in this process's lookups. */
+  public void moveTo(String address) {
+    running().ifPresent(started -> started.moveTo(address));
   }
 
   /** Replaces the node's metadata in the background. */
@@ -194,10 +200,7 @@ public final class ConsulNode implements AutoCloseable {
    */
   public synchronized void leave() {
     if (running().isPresent()) {
-      Duration limit = Acknowledgements.TIME_LIMIT.plus(READ_DELAY);
-      SharedThreads.completeAfter(limit, members.registry().drainAll(), Acknowledgements.NONE)
-          .exceptionally(closedAlready -> Acknowledgements.NONE)
-          .join();
+      drain();
       ended = true;
       // Stop syncing first, to prevent writes to the node after it is removed.
       sync.orElseThrow().close();
@@ -206,6 +209,38 @@ public final class ConsulNode implements AutoCloseable {
       }
     }
     ended = true;
+  }
+
+  /**
+   * Like {@link #leave}, but removes only the services if the application has a session. Removing
+   * the node would release locks under which the application may still be working.
+   */
+  public synchronized void leaveKeepingSessions() {
+    if (running().isEmpty() || !mayHaveSessions()) {
+      leave();
+      return;
+    }
+    drain();
+    ServiceRegistry registry = members.registry();
+    registry.registrations().forEach(instance -> registry.deregister(instance.id()).join());
+    awaitBriefly(Acknowledgements.TIME_LIMIT, this::written).join();
+  }
+
+  private boolean mayHaveSessions() {
+    if (!wanted.isDone()) {
+      return false;
+    }
+    CompletableFuture<Boolean> found = registration.orElseThrow().hasApplicationSessions();
+    return SharedThreads.failAfter(Acknowledgements.TIME_LIMIT, found)
+        .exceptionally(unknown -> true)
+        .join();
+  }
+
+  private void drain() {
+    Duration limit = Acknowledgements.TIME_LIMIT.plus(READ_DELAY);
+    SharedThreads.completeAfter(limit, members.registry().drainAll(), Acknowledgements.NONE)
+        .exceptionally(closedAlready -> Acknowledgements.NONE)
+        .join();
   }
 
   /** Stops writing. Without a prior {@link #leave}, the node stays in Consul. */

@@ -117,6 +117,13 @@ public final class RegistrySync implements AutoCloseable {
     return !Origin.Kind.MDNS.marks(instance) && instance.externalNode().isEmpty();
   }
 
+  void moveTo(String address) {
+    if (!address.equals(registration.address())) {
+      registration.moveTo(address);
+      update.wake();
+    }
+  }
+
   /** Completes when the catalog reflects all local changes published before this call. */
   CompletableFuture<Void> caughtUp() {
     long wanted = cluster.catalog().snapshot().version();
@@ -194,9 +201,8 @@ public final class RegistrySync implements AutoCloseable {
         .flatMap(self -> NodeRecord.ofMember(self.checks()))
         .ifPresent(record -> wanted.put(record.id(), record));
     wanted.replaceAll((id, instance) -> withCheckTimes(instance));
-    Optional<NodeEntry> local = snapshot.node(cluster.localName());
-    String address = local.map(NodeEntry::address).orElse(registration.config().address());
-    String dc = local.map(NodeEntry::datacenter).orElse("");
+    String address = registration.address();
+    String dc = snapshot.node(cluster.localName()).map(NodeEntry::datacenter).orElse("");
     catalog.ifPresent(
         shown -> shown.overlay(new OwnInstances(node, address, dc, node.entries(wanted.values()))));
     for (String id : registered.keySet()) {

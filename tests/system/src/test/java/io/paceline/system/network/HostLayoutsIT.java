@@ -74,6 +74,9 @@ class HostLayoutsIT {
     awaitCall(CONSUL_PORT, "library-keyless");
     awaitCall(CONSUL_PORT, "agentless-localhost");
     awaitCall(CONSUL_PORT, "spring-localhost");
+    awaitCall(CONSUL_PORT, "library-answering-from-gossip");
+    awaitOwnLookup("library-consul-early");
+    awaitOwnLookup("library-keyless");
   }
 
   private void setHostNames(String entry) throws IOException {
@@ -148,6 +151,15 @@ class HostLayoutsIT {
                   .as("%s", instance)
                   .startsWith("hello from port " + instance.port());
             });
+  }
+
+  /** Waits until a member finds its own service at the address that Consul has for it. */
+  private void awaitOwnLookup(String service) throws IOException {
+    HostAndPort instance = lookUp(CONSUL_PORT, service);
+    await("the own lookup of " + service)
+        .atMost(Duration.ofMinutes(1))
+        .untilAsserted(
+            () -> assertThat(get(instance + "/lookup/" + service)).isEqualTo(instance.host()));
   }
 
   private HostAndPort lookUp(int registryPort, String service) throws IOException {
