@@ -48,7 +48,8 @@ record PacelineProperties(
    * @param enabled Whether the application registers itself. If false, it only calls other
    *     services.
    * @param service Service name. Defaults to the application name.
-   * @param id Instance ID, which must be unique on this node. Defaults to the service name.
+   * @param id Instance ID, which must be unique on this node, or in the cluster if it contains an
+   *     at sign. Defaults to the service name.
    * @param address IP address or host name that clients connect to. Defaults to server.address,
    *     then to the address that spring.cloud.inetutils selects, and then to the node's address.
    * @param port Port that clients connect to. If this is 0, the web server's port is used. An
