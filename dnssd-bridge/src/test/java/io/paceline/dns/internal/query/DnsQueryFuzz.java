@@ -21,6 +21,11 @@ public final class DnsQueryFuzz {
 
   private DnsQueryFuzz() {}
 
+  /** Has Jazzer instrument the server's classes before the time limits start. */
+  public static void fuzzerInitialize() {
+    fuzzerTestOneInput(new byte[0]);
+  }
+
   public static void fuzzerTestOneInput(byte[] in) {
     check(SERVER, in, false);
     check(SERVER, in, true);

@@ -28,6 +28,11 @@ public final class DnsResponseFuzz {
 
   private DnsResponseFuzz() {}
 
+  /** Has Jazzer instrument the server's classes before the time limits start. */
+  public static void fuzzerInitialize() {
+    fuzzerTestOneInput(new byte[0]);
+  }
+
   public static void fuzzerTestOneInput(byte[] in) {
     Message response = FuzzRules.decode(EXPANSION * in.length, () -> MessageCodec.decode(in));
     if (response != null) {
