@@ -227,7 +227,9 @@ final class AgentlessConsulInteropTest {
     assertThatThrownBy(() -> client.agentServiceRegister(shop, "anonymous"))
         .hasMessageContaining("statusCode=403");
 
-    assertThat(client.getAgentServices().getValue().get("shop-1").getPort()).isEqualTo(8080);
+    assertThat(client.getAgentServices().getValue().values())
+        .extracting(registered -> registered.getPort())
+        .containsExactly(8080);
     awaitInstances(client, "shop", true, 1);
     client.agentCheckFail("service:shop-1");
     awaitInstances(client, "shop", true, 0);
