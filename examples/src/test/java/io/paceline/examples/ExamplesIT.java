@@ -37,7 +37,9 @@ class ExamplesIT {
       int port = seed.gossip().orElseThrow().address().getPort();
       String text =
           Files.readString(Path.of("src/main/java/io/paceline/examples/OrdersExample.java"));
-      Path source = directory.resolve("OrdersExample.java");
+      // Since JDK 22, a source file must be in the directory of its package.
+      Path folder = Files.createDirectories(directory.resolve("io/paceline/examples"));
+      Path source = folder.resolve("OrdersExample.java");
       Files.writeString(source, text.replace("localhost", "localhost:" + port));
 
       assertThat(shell.java("-cp", "sidecar/target/paceline.jar", source.toString()).awaitExit(0))
