@@ -55,7 +55,7 @@ public final class EcwidExample {
       }
     } catch (IOException e) {
       System.err.printf(
-          "This example needs Consul at %s:%d: run `consul agent -dev`, or set CONSUL_HTTP_ADDR.%n",
+          "This example needs Consul at %s:%s: run `consul agent -dev`, or set CONSUL_HTTP_ADDR.%n",
           server.getHost(), server.getPort());
       System.exit(1);
     }
