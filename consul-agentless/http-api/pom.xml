@@ -6,6 +6,7 @@
     <groupId>io.paceline</groupId>
     <artifactId>paceline-parent</artifactId>
     <version>0.1.0</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
 
   <artifactId>paceline-http-api</artifactId>
