@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.paceline.catalog.internal.snapshot.InstanceBuilder;
 import io.paceline.dns.internal.server.UnicastServer;
 import io.paceline.testing.ChildProcess;
+import io.paceline.testing.Extended;
 import io.paceline.testing.Interop;
 import io.paceline.testing.IsolatedHost;
 import io.paceline.testing.MarkdownPage;
@@ -26,6 +27,7 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -228,6 +230,8 @@ class ForwarderTest {
   }
 
   @Test
+  @Extended // CoreDNS takes minutes to compile, and only this part of the suite installs it
+  @Tag("deploy")
   void coredns_forwards_the_domain() throws Exception {
     Path config = folder.resolve("Corefile");
     Files.writeString(

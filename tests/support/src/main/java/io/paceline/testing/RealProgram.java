@@ -21,7 +21,6 @@ public enum RealProgram {
   SERF("serf", "0.11.0", "SERF_BIN"),
   SERF_OLD("serf", "0.9.4", "SERF_OLD_BIN"),
   CONSUL("consul", "1.14.11", "CONSUL_BIN"),
-  CONSUL_TEMPLATE("consul-template", "0.41.1", "CONSUL_TEMPLATE_BIN"),
   /** Nomad, pinned to an open-source version. Versions 1.7 and later are not open source. */
   NOMAD("nomad", "1.6.3", "NOMAD_BIN"),
   TRAEFIK("traefik", "3.7.1", "TRAEFIK_BIN"),
@@ -39,11 +38,8 @@ public enum RealProgram {
   /** A Python interpreter with grpcio, pymongo and dnspython. */
   PYTHON_CLIENTS("python-clients", "1", "PYTHON_CLIENTS_BIN"),
   PROMTOOL("promtool", "any", "PROMTOOL_BIN"),
-  /**
-   * Prometheus, built with the service discovery mechanisms that Paceline supports. The Debian
-   * build lacks Consul discovery.
-   */
-  PROMETHEUS("prometheus", "3.12.0", "PROMETHEUS_BIN"),
+  /** Prometheus from conda-forge. The Debian build lacks Consul discovery. */
+  PROMETHEUS("prometheus", "2.34.0", "PROMETHEUS_BIN"),
   OPENSSL("openssl", "any", "OPENSSL_BIN"),
   BASH("bash", "any", "BASH_BIN"),
   CURL("curl", "any", "CURL_BIN"),
