@@ -1,7 +1,5 @@
 package io.paceline.testing;
 
-import static java.lang.StackWalker.Option.RETAIN_CLASS_REFERENCE;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,12 +10,11 @@ import org.opentest4j.AssertionFailedError;
  * code.
  *
  * <p>The page is committed so that it can be read without a build. If it is out of date, the test
- * fails with instructions to update it by rerunning the test with {@code
+ * fails. {@code tools/regenerate} updates the page by rerunning the test with {@code
  * -Dpaceline.docs.update=true}. Paths are relative to the test's module.
  */
 public final class GeneratedPage {
   static final String UPDATE_PROPERTY = "paceline.docs.update";
-  private static final StackWalker STACK = StackWalker.getInstance(RETAIN_CLASS_REFERENCE);
 
   private GeneratedPage() {}
 
@@ -36,12 +33,12 @@ public final class GeneratedPage {
     }
     String expected =
         actual.substring(0, from) + begin + "\n\n" + text.strip() + "\n\n" + actual.substring(to);
-    compare(page, actual, expected, updateCommand(STACK.getCallerClass()));
+    compare(page, actual, expected);
   }
 
   /** Asserts that the file's content is exactly {@code text}. */
   public static void assertFileIsCurrent(Path file, String text) throws IOException {
-    compare(file, Files.readString(file), text, updateCommand(STACK.getCallerClass()));
+    compare(file, Files.readString(file), text);
   }
 
   /** Formats text as a Markdown table cell: one line, with pipes escaped. */
@@ -49,8 +46,7 @@ public final class GeneratedPage {
     return text.strip().replaceAll("\\s*\\R\\s*", " ").replace("|", "\\|");
   }
 
-  private static void compare(Path page, String actual, String expected, String command)
-      throws IOException {
+  private static void compare(Path page, String actual, String expected) throws IOException {
     if (actual.equals(expected)) {
       return;
     }
@@ -59,11 +55,8 @@ public final class GeneratedPage {
       return;
     }
     String message =
-        """
-        %s differs from the code, first in line %s. Do not edit generated text. To update it, run:
-            %s\
-        """
-            .formatted(page, firstDifferentLine(actual, expected), command);
+        "%s differs from the code, first in line %s. Do not edit generated text: run tools/regenerate"
+            .formatted(page, firstDifferentLine(actual, expected));
     throw new AssertionFailedError(message, expected, actual);
   }
 
@@ -75,10 +68,5 @@ public final class GeneratedPage {
       }
     }
     return line;
-  }
-
-  private static String updateCommand(Class<?> test) {
-    return "mvn test -Dtest=%s -D%s=true"
-        .formatted(test.getNestHost().getSimpleName(), UPDATE_PROPERTY);
   }
 }

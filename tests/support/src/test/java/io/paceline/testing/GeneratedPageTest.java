@@ -34,7 +34,7 @@ class GeneratedPageTest {
   void an_outdated_page_fails_with_the_update_command_and_is_not_changed() {
     assertThatThrownBy(() -> GeneratedPage.assertCurrent(page, "table", "new"))
         .hasMessageContainingAll(
-            "line 4", "mvn test -Dtest=GeneratedPageTest", "-Dpaceline.docs.update=true");
+            "line 4", "tools/regenerate");
     assertThat(page).hasContent(PAGE);
   }
 
