@@ -16,7 +16,7 @@ import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestIdentifier;
 
 /**
- * Prints a summary line for each test class and the reason for each skipped test. Each class's
+ * Prints the reason for each skipped test, which Maven only counts. Each class's
  * standard output and error are redirected to {@code target/test-output/CLASS.txt}, and the tail of
  * that file is printed if a test fails. JUnit discovers this listener through the service loader.
  * It does nothing outside Maven.
@@ -47,6 +47,8 @@ public final class TestOutput implements TestExecutionListener {
   public void executionSkipped(TestIdentifier test, String reason) {
     if (running != null) {
       running.skipped.add(test.getDisplayName() + ": " + reason);
+    } else if (isMaven()) {
+      System.out.println("Skipped " + test.getDisplayName() + ": " + reason);
     }
   }
 
@@ -56,7 +58,7 @@ public final class TestOutput implements TestExecutionListener {
     if (run == null) {
       return;
     }
-    run.count(test, result);
+    run.record(test, result);
     if (test.equals(run.testClass)) {
       running = null;
       run.end();
@@ -76,11 +78,9 @@ public final class TestOutput implements TestExecutionListener {
     private final String name;
     private final PrintStream console = System.out;
     private final PrintStream errors = System.err;
-    private final long startNanos = System.nanoTime();
     private final Path file;
     private final PrintStream output;
-    private int passed;
-    private int failed;
+    private boolean failed;
 
     ClassRun(TestIdentifier testClass, String name) {
       this.testClass = testClass;
@@ -96,10 +96,10 @@ public final class TestOutput implements TestExecutionListener {
       System.setErr(output);
     }
 
-    synchronized void count(TestIdentifier test, TestExecutionResult result) {
+    synchronized void record(TestIdentifier test, TestExecutionResult result) {
       switch (result.getStatus()) {
-        case SUCCESSFUL -> passed += test.isTest() ? 1 : 0;
-        case FAILED -> failed++;
+        case SUCCESSFUL -> {}
+        case FAILED -> failed = true;
         case ABORTED ->
             skipped.add(
                 test.getDisplayName()
@@ -112,27 +112,15 @@ public final class TestOutput implements TestExecutionListener {
       System.setOut(console);
       System.setErr(errors);
       output.close();
-      long millis = (System.nanoTime() - startNanos) / 1_000_000;
-      StringBuilder line = new StringBuilder();
-      line.append(failed > 0 ? "FAILED  " : "ok      ").append(name).append(": ").append(passed);
-      line.append(" passed");
-      if (failed > 0) {
-        line.append(", ").append(failed).append(" failed");
-      }
-      if (!skipped.isEmpty()) {
-        line.append(", ").append(skipped.size()).append(" skipped");
-      }
-      line.append(" (").append(millis / 1000).append('.').append(millis / 100 % 10).append(" s)");
       skipped.stream()
           .distinct()
           .map(
               reason ->
                   reason.length() > REASON_MAX ? reason.substring(0, REASON_MAX) + " ..." : reason)
-          .forEach(reason -> line.append("\n        skipped: ").append(reason));
-      if (failed > 0) {
-        line.append("\n--- ").append(file).append('\n').append(endOfOutput()).append("---");
+          .forEach(reason -> console.println("Skipped in " + name + ": " + reason));
+      if (failed) {
+        console.println("--- " + file + "\n" + endOfOutput() + "---");
       }
-      console.println(line);
     }
 
     private String endOfOutput() {
