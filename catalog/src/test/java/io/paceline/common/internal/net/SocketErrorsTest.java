@@ -13,7 +13,7 @@ import java.net.Socket;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests socket error classification. {@code .ci/extended locale} also runs these tests with
+ * Tests socket error classification. {@code .ci/extended portability} also runs these tests with
  * localized OS error messages.
  */
 class SocketErrorsTest {

@@ -3,6 +3,8 @@ package io.paceline.benchmarks.calls;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.testing.Extended;
+import org.junit.jupiter.api.Tag;
 import io.paceline.benchmarks.calls.CallLog.Call;
 import io.paceline.benchmarks.calls.FaultTrial.Fault;
 import io.paceline.benchmarks.calls.FaultTrial.Kind;
@@ -19,6 +21,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /** Verifies that the benchmark actually detects and counts failed calls. */
+@Extended
+@Tag("benchmarks")
 class CallCountingTest {
   private static final long MILLI = 1_000_000;
 
