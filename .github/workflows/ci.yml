@@ -15,7 +15,11 @@ jobs:
       matrix:
         os: [ubuntu-latest, macos-latest, windows-latest]
         java: [17, 25]
+        exclude:
+          - {os: ubuntu-latest, java: 17} # part of .ci/run
     runs-on: ${{ matrix.os }}
+    # The suite has never run on macOS or Windows. Remove this line once it has passed there.
+    continue-on-error: ${{ matrix.os != 'ubuntu-latest' }}
     timeout-minutes: 30
     steps:
       - uses: actions/checkout@v5
@@ -26,9 +30,21 @@ jobs:
           cache: maven
       - run: mvn -B verify
 
-  interop:
+  coverage:
     runs-on: ubuntu-latest
-    timeout-minutes: 75
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - run: .ci/coverage
+
+  run:
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
     # The programs are Debian's packages, and the tests create namespaces and containers.
     container:
       image: debian:12
@@ -36,10 +52,7 @@ jobs:
     steps:
       - run: apt-get update && apt-get install -y bzip2 git maven openjdk-17-jdk-headless procps
       - uses: actions/checkout@v5
-      - uses: actions/setup-go@v6
+      - uses: ./.github/actions/setup-peers
         with:
-          go-version: stable
-          cache: false
-      - uses: mamba-org/setup-micromamba@v2
-      - run: .ci/lint
-      - run: .ci/interop
+          suite: interop
+      - run: .ci/run

@@ -13,7 +13,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [slow, faults, regions, hosts, kubernetes, frameworks, applications, release, benchmarks, consumers, spring, versions, clients, platforms, jdk25, offline, locale, fuzz]
+        part: [portability, randomized, faults, applications, deploy, benchmarks]
     runs-on: ubuntu-latest
     timeout-minutes: 90
     # The programs are Debian's packages, and the tests create namespaces and containers. Kubernetes needs the machine's root cgroup.
@@ -23,11 +23,9 @@ jobs:
     steps:
       - run: apt-get update && apt-get install -y bzip2 git maven openjdk-17-jdk-headless procps
       - uses: actions/checkout@v5
-      - uses: actions/setup-go@v6
+      - uses: ./.github/actions/setup-peers
         with:
-          go-version: stable
-          cache: false
-      - uses: mamba-org/setup-micromamba@v2
+          suite: ${{ matrix.part }}
       - run: .ci/extended ${{ matrix.part }}
 
   # Not a part of .ci/extended, because its result depends on an online database.

@@ -1,0 +1,25 @@
+name: Set up peers
+description: Installs the tools that .ci/install-peers needs, and caches the programs that it builds with Go.
+
+inputs:
+  suite:
+    description: Names the cache, because each suite builds different programs.
+    required: true
+
+runs:
+  using: composite
+  steps:
+    - uses: actions/setup-go@v6
+      with:
+        go-version: stable
+        cache: false # the finished programs are cached instead
+    - uses: mamba-org/setup-micromamba@v2
+    - uses: actions/cache@v4
+      with:
+        key: go-programs-${{ inputs.suite }}-${{ hashFiles('.ci/install-peers', 'tests/peers/*/go.*', 'tests/peers/*/*.go') }}
+        path: |
+          ~/.cache/paceline/consul-*
+          ~/.cache/paceline/coredns-*
+          ~/.cache/paceline/go_api-*
+          ~/.cache/paceline/memberlist-*
+          ~/.cache/paceline/serf-*
