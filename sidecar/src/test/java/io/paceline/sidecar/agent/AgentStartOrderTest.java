@@ -4,10 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
+import io.paceline.sidecar.agent.Agent;
 import io.paceline.sidecar.cli.Agents;
-import io.paceline.sidecar.log.AgentLog;
+import io.paceline.sidecar.log.CapturedLog;
 import java.net.BindException;
 import org.junit.jupiter.api.Test;
 
@@ -18,18 +17,14 @@ class AgentStartOrderTest {
    */
   @Test
   void only_an_agent_that_has_bound_its_ports_registers_in_consul() throws Exception {
-    ListAppender<ILoggingEvent> log = new ListAppender<>();
-    log.start();
-    AgentLog.follow(log, Level.DEBUG);
-    try (Agent first = start(0)) {
+    CapturedLog log = new CapturedLog(Level.DEBUG);
+    try (log;
+        Agent first = start(0)) {
       assertThatThrownBy(() -> start(first.httpAddress().getPort()))
           .isInstanceOf(BindException.class);
-    } finally {
-      AgentLog.unfollow(log);
     }
 
-    assertThat(log.list)
-        .extracting(ILoggingEvent::getFormattedMessage)
+    assertThat(log.messages())
         .containsOnlyOnce("registering the local services in Consul, on node paceline-a");
   }
 

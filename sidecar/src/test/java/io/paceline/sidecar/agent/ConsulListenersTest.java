@@ -5,10 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.awaitility.Awaitility.await;
 
 import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
+import io.paceline.sidecar.agent.Agent;
 import io.paceline.sidecar.cli.Agents;
-import io.paceline.sidecar.log.AgentLog;
+import io.paceline.sidecar.log.CapturedLog;
 import io.paceline.sidecar.options.AgentOptions;
 import io.paceline.testing.Http;
 import java.util.List;
@@ -46,16 +45,11 @@ class ConsulListenersTest {
   @CsvSource({"0.0.0.0:1, 1", "127.0.0.1:1, 0"})
   void loopback_address_causes_a_warning_if_the_servers_are_elsewhere(String server, int warnings)
       throws Exception {
-    ListAppender<ILoggingEvent> log = new ListAppender<>();
-    log.start();
-    AgentLog.follow(log, Level.WARN);
-    try {
+    CapturedLog log = new CapturedLog(Level.WARN);
+    try (log) {
       Agents.start("a", "--consul " + server).close();
-    } finally {
-      AgentLog.unfollow(log);
     }
-    assertThat(log.list)
-        .extracting(ILoggingEvent::getFormattedMessage)
+    assertThat(log.messages())
         .filteredOn(message -> message.contains("registering the loopback address 127.0.0.1"))
         .hasSize(warnings);
   }

@@ -4,14 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.paceline.consul.internal.client.ConsulAddress;
 import io.paceline.consul.internal.client.ConsulRequest;
 import io.paceline.consul.internal.client.ConsulToken;
 import io.paceline.consul.internal.client.HttpTransport;
 import io.paceline.consul.internal.client.LoadedConfig;
-import io.paceline.sidecar.log.AgentLog;
+import io.paceline.sidecar.log.CapturedLog;
 import java.time.Duration;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,20 +29,16 @@ class PlainTextWarningTest {
       String url, String token, int warnings) {
     ConsulRequest request =
         ConsulRequest.get(Duration.ofSeconds(10), "status", "leader").with(ConsulToken.of(token));
-    ListAppender<ILoggingEvent> log = new ListAppender<>();
-    log.start();
-    AgentLog.follow(log, Level.WARN);
-    try (HttpTransport transport = new HttpTransport(LoadedConfig.of(url))) {
+    CapturedLog log = new CapturedLog(Level.WARN);
+    try (log;
+        HttpTransport transport = new HttpTransport(LoadedConfig.of(url))) {
       for (int i = 0; i < 2; i++) {
         assertThatThrownBy(transport.fetch(ConsulAddress.parse(url), request)::join)
             .isInstanceOf(CompletionException.class);
       }
-    } finally {
-      AgentLog.unfollow(log);
     }
 
-    assertThat(log.list)
-        .extracting(ILoggingEvent::getFormattedMessage)
+    assertThat(log.messages())
         .noneMatch(message -> message.contains("s3cret"))
         .filteredOn(message -> message.contains("unencrypted"))
         .hasSize(warnings);

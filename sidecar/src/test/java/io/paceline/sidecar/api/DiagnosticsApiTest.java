@@ -5,8 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.paceline.catalog.Bytes;
 import io.paceline.http.internal.routing.HttpCall;
 import io.paceline.http.internal.routing.Router;
+import io.paceline.sidecar.agent.Agent;
+import io.paceline.sidecar.cli.Agents;
+import io.paceline.testing.Http;
 import io.paceline.testing.Promise;
 import java.io.IOException;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -35,5 +39,22 @@ class DiagnosticsApiTest {
         .contains("jdk.OSInformation")
         .noneMatch(
             name -> name.matches(".*(Environment|SystemProperty|JVMInformation|SystemProcess).*"));
+  }
+
+  @Test
+  @Promise("T10")
+  void diagnostics_are_served_only_if_they_are_enabled() throws IOException {
+    try (Agent enabled = Agents.start("a", "--diagnostics");
+        Agent disabled = Agents.start("b", "")) {
+      assertThat(debug(enabled, "threads").body()).contains("\"paceline-http");
+      assertThat(debug(enabled, "heap").body()).contains("java.lang.String");
+      assertThat(debug(enabled, "jfr?seconds=1").body()).startsWith("FLR"); // the JFR magic number
+      assertThat(debug(enabled, "jfr?seconds=x").statusCode()).isEqualTo(400);
+      assertThat(debug(disabled, "threads").statusCode()).isEqualTo(404);
+    }
+  }
+
+  private static HttpResponse<String> debug(Agent agent, String path) throws IOException {
+    return Http.send("GET", "http://" + Agents.http(agent) + "/debug/" + path, "");
   }
 }

@@ -3,13 +3,17 @@ package io.paceline.sidecar.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonParser;
+import io.paceline.common.internal.concurrent.SharedThreads;
 import io.paceline.internal.settings.MemberConfig;
 import io.paceline.internal.settings.Setting;
 import io.paceline.sidecar.agent.Agent;
 import io.paceline.sidecar.api.OwnerTokenApi;
+import io.paceline.sidecar.cli.PacelineCommand;
 import io.paceline.sidecar.options.AgentOptions;
 import io.paceline.sidecar.options.AgentSettings;
 import io.paceline.testing.Http;
+import io.paceline.testing.agent.InProcessCommand;
+import io.paceline.testing.agent.PacelineJar.Result;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -26,6 +30,12 @@ public final class Agents {
   @Command
   private static final class Parsed {
     @Mixin final AgentOptions options = new AgentOptions();
+  }
+
+  static {
+    // Keep the shared threads for the next test. Closing the JVM's only agent would otherwise wait
+    // up to two seconds for them to exit.
+    SharedThreads.lease();
   }
 
   private Agents() {}
@@ -64,13 +74,32 @@ public final class Agents {
     return err.toString().substring("paceline: ".length()).strip();
   }
 
-  /** Starts an agent on free ports. */
+  /** Starts an agent, by default on free ports and with the {@code local} profile. */
   public static Agent start(String name, String line) throws IOException {
     String free = "127.0.0.1:0";
     return Agent.start(
         options(
-            "--node " + name + " --profile local " + line,
-            Map.of("PACELINE_BIND", free, "PACELINE_DNS", free, "PACELINE_HTTP", free)));
+            "--node " + name + " " + line,
+            Map.of(
+                "PACELINE_PROFILE", "local",
+                "PACELINE_BIND", free,
+                "PACELINE_DNS", free,
+                "PACELINE_HTTP", free)));
+  }
+
+  /** Returns the agent's gossip address as {@code HOST:PORT}. */
+  public static String gossip(Agent agent) {
+    return "127.0.0.1:" + agent.gossipAddress().getPort();
+  }
+
+  /** Returns the agent's HTTP address as {@code HOST:PORT}. */
+  public static String http(Agent agent) {
+    return "127.0.0.1:" + agent.httpAddress().getPort();
+  }
+
+  /** Runs a command against the agent. */
+  public static Result run(Agent agent, String line) {
+    return InProcessCommand.run(words(line + " --http-addr " + http(agent)));
   }
 
   /**
@@ -78,13 +107,13 @@ public final class Agents {
    * the body are replaced with double quotes.
    */
   public static void put(Agent agent, String path, String body) throws Exception {
-    String url = "http://127.0.0.1:" + agent.httpAddress().getPort() + "/v1/agent/" + path;
+    String url = "http://" + http(agent) + "/v1/agent/" + path;
     Http.put(url, body.replace('\'', '"'));
   }
 
   /** Reads the owner token, as the command line does. */
   public static String ownerToken(Agent agent) throws IOException {
-    String url = "http://127.0.0.1:" + agent.httpAddress().getPort() + OwnerTokenApi.PATH;
+    String url = "http://" + http(agent) + OwnerTokenApi.PATH;
     Path file = Path.of(field(Http.send("GET", url, "").body(), "File"));
     return field(Files.readString(file), "token");
   }

@@ -1,14 +1,13 @@
 package io.paceline.sidecar.cli;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static io.paceline.sidecar.cli.Agents.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.sidecar.agent.Agent;
 import io.paceline.testing.Ports;
 import io.paceline.testing.Secrets;
-import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
+import io.paceline.testing.agent.PacelineJar.Result;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -19,8 +18,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests the diagnostic commands against real agents. */
 @Timeout(120)
 class DiagnosisCommandsTest {
-  private record Result(int status, String out, String err) {}
-
   @TempDir private Path directory;
 
   @Test
@@ -50,9 +47,9 @@ class DiagnosisCommandsTest {
             .containsPattern("b-2 +d +lost +20\\S+Z +d failed: ")
             .contains("billing has no healthy instance; b-1 on a is out, like 1 more");
         assertThat(run(a, "why billing --json").out()).contains("\"Status\":\"lost\"");
-        assertThat(run(a, "why " + b.name() + "-unknown").status()).isEqualTo(6);
+        assertThat(run(a, "why " + b.name() + "-unknown").exitCode()).isEqualTo(6);
         await().until(() -> run(a, "status").out().contains("1 service down (mail)"));
-        await().until(() -> run(a, "status").status() == 0);
+        await().until(() -> run(a, "status").exitCode() == 0);
         assertThat(run(a, "status").out())
             .contains(
                 "1 failed (d)", "1 here, 1 not passing (b-1)", "not encrypted", "a is healthy.");
@@ -65,10 +62,10 @@ class DiagnosisCommandsTest {
     Files.writeString(directory.resolve("web.yaml"), "service: {name: web, prot: 80}");
     try (Agent agent = Agents.start("a", "--service-dir " + directory)) {
       Result reload = run(agent, "reload");
-      assertThat(reload.status()).isEqualTo(6);
+      assertThat(reload.exitCode()).isEqualTo(6);
       assertThat(reload.out()).isEqualTo("read the service files\n");
       Result status = run(agent, "status");
-      assertThat(status.status()).isEqualTo(11);
+      assertThat(status.exitCode()).isEqualTo(11);
       assertThat(status.out()).contains("a is not healthy:", "web.yaml:1:");
       assertThat(run(agent, "why a").out()).startsWith("This agent reports:").contains("web.yaml");
     }
@@ -79,7 +76,7 @@ class DiagnosisCommandsTest {
     try (Agent a = Agents.start("a", "");
         Agent b =
             Agents.start("b", "--join 127.0.0.1:1,127.0.0.1:" + a.gossipAddress().getPort())) {
-      await().until(() -> run(b, "status").status() == 0);
+      await().until(() -> run(b, "status").exitCode() == 0);
       String warning = "Warning: +could not join 127.0.0.1:1: ";
       await().untilAsserted(() -> assertThat(run(b, "status").out()).containsPattern(warning));
     }
@@ -92,15 +89,15 @@ class DiagnosisCommandsTest {
         Agent b = Agents.start("b", "--join " + seed)) {
       String problem = "- this member is alone: .* " + a.name() + " advertises 127.0.0.1:1,";
       await().untilAsserted(() -> assertThat(run(b, "status").out()).containsPattern(problem));
-      assertThat(run(b, "status").status()).isEqualTo(11);
+      assertThat(run(b, "status").exitCode()).isEqualTo(11);
     }
   }
 
   @Test
   void a_mistyped_join_leaves_no_warning() throws Exception {
     try (Agent agent = Agents.start("a", "")) {
-      assertThat(run(agent, "join 127.0.0.1:1").status()).isNotZero();
-      await().until(() -> run(agent, "status").status() == 0);
+      assertThat(run(agent, "join 127.0.0.1:1").exitCode()).isNotZero();
+      await().until(() -> run(agent, "status").exitCode() == 0);
       assertThat(run(agent, "status").out()).doesNotContain("Warning");
     }
   }
@@ -125,12 +122,12 @@ class DiagnosisCommandsTest {
     Path other = Secrets.write(directory.resolve("other"), "[\"AAECAwQFBgcICQoLDA0ODw==\"]");
     try (Agent a = Agents.start("a", "--key-file " + ours);
         Agent b = Agents.start("b", "--key-file " + other)) {
-      await().until(() -> run(a, "status").status() == 0);
-      assertThat(run(b, "join 127.0.0.1:" + a.gossipAddress().getPort()).status()).isNotZero();
+      await().until(() -> run(a, "status").exitCode() == 0);
+      assertThat(run(b, "join 127.0.0.1:" + a.gossipAddress().getPort()).exitCode()).isNotZero();
 
       String warning = "rejected gossip from 127.0.0.1:\\d+: it has another gossip key";
       await().untilAsserted(() -> assertThat(run(a, "status").out()).containsPattern(warning));
-      assertThat(run(a, "status").status()).isZero();
+      assertThat(run(a, "status").exitCode()).isZero();
       assertThat(run(a, "why a").out()).containsPattern(warning);
     }
   }
@@ -156,32 +153,14 @@ class DiagnosisCommandsTest {
   void maint_changes_nothing_unless_it_is_told_what() throws Exception {
     try (Agent agent = Agents.start("a", "")) {
       Agents.put(agent, "service/register", "{'Name':'web'}");
-      assertThat(run(agent, "maint").status()).isZero();
-      assertThat(run(agent, "maint --service=").status()).isEqualTo(2);
-      assertThat(run(agent, "maint --reason upgrade").status()).isEqualTo(2);
+      assertThat(run(agent, "maint").exitCode()).isZero();
+      assertThat(run(agent, "maint --service=").exitCode()).isEqualTo(2);
+      assertThat(run(agent, "maint --reason upgrade").exitCode()).isEqualTo(2);
       assertThat(run(agent, "maint").out()).isEqualTo("nothing is in maintenance\n");
 
       run(agent, "maint --service web --reason upgrade");
       assertThat(run(agent, "maint").out()).containsPattern("web +upgrade\n");
       assertThat(run(agent, "why web").out()).contains("no healthy instance", "upgrade");
-    }
-  }
-
-  private static Result run(Agent agent, String line) {
-    String address = " --http-addr 127.0.0.1:" + agent.httpAddress().getPort();
-    PrintStream stdout = System.out;
-    PrintStream stderr = System.err;
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
-    ByteArrayOutputStream err = new ByteArrayOutputStream();
-    System.setOut(new PrintStream(out, true, UTF_8));
-    System.setErr(new PrintStream(err, true, UTF_8));
-    try {
-      int status = PacelineCommand.run(List.of((line + address).split(" ", -1)));
-      return new Result(
-          status, out.toString(UTF_8).replace(System.lineSeparator(), "\n"), err.toString(UTF_8));
-    } finally {
-      System.setOut(stdout);
-      System.setErr(stderr);
     }
   }
 }

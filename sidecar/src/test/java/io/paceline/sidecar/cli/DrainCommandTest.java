@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.consul.internal.client.ConsulAddress;
 import io.paceline.sidecar.agent.Agent;
-import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -13,16 +12,12 @@ import org.junit.jupiter.api.Test;
 class DrainCommandTest {
   private static final String PASSING = "/v1/health/service/web?passing";
 
-  private static String address(Agent agent) {
-    return "127.0.0.1:" + agent.httpAddress().getPort();
-  }
-
   private static int run(Agent agent, String line) {
-    return PacelineCommand.run(List.of((line + " --http-addr " + address(agent)).split(" ")));
+    return Agents.run(agent, line).exitCode();
   }
 
   private static String get(Agent agent, String path) throws CommandFailure {
-    return new AgentClient(ConsulAddress.parse(address(agent)), "", Optional.empty()).get(path);
+    return new AgentClient(ConsulAddress.parse(Agents.http(agent)), "", Optional.empty()).get(path);
   }
 
   @Test

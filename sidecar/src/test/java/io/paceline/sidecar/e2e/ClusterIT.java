@@ -15,11 +15,9 @@ import io.paceline.testing.agent.PacelineJar.Result;
 import io.paceline.testing.agent.RunningAgent;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -76,7 +74,7 @@ class ClusterIT {
     RunningAgent agent = RunningAgent.start(directory, name, "--join", a.gossip()).awaitReady();
     third = agent;
     for (RunningAgent shared : List.of(a, c)) {
-      eventually(() -> status(shared, name) == ALIVE);
+      await().until(() -> status(shared, name) == ALIVE);
     }
     return agent;
   }
@@ -101,7 +99,7 @@ class ClusterIT {
     assertThat(registered.err()).isEmpty();
     assertThat(registered.out()).isEqualTo("registered web (id web-1)\n");
 
-    eventually(() -> !UDP.answer(a, "web.service.consul", Type.A).isEmpty());
+    await().until(() -> !UDP.answer(a, "web.service.consul", Type.A).isEmpty());
     assertThat(UDP.answer(a, "_web._tcp.service.consul", Type.SRV))
         .containsExactly("1 1 8080 c.node.dc1.consul.");
     assertThat(TCP.answer(a, "_web._tcp.service.consul", Type.SRV))
@@ -114,33 +112,13 @@ class ClusterIT {
 
     Result deregistered = c.cli("deregister", "web-1");
     assertThat(deregistered.out()).isEqualTo("deregistered web-1\n");
-    eventually(() -> UDP.query(a, "web.service.consul", Type.A).getRcode() == Rcode.NXDOMAIN);
-  }
-
-  @Test
-  void a_node_without_an_agent_is_resolved_everywhere_until_its_agent_is_gone() throws IOException {
-    String database =
-        """
-        {"Node": "rds", "Address": "10.0.0.9", "Service": {"Service": "db", "Port": 5432}}
-        """;
-    RunningAgent b = third("speaker");
-    assertThat(HttpExchange.ask(b.http(), "PUT /v1/catalog/register", database).status())
-        .isEqualTo(200);
-    eventually(() -> UDP.answer(a, "db.service.consul", Type.A).equals(List.of("10.0.0.9")));
-    eventually(() -> UDP.answer(c, "rds.node.consul", Type.A).equals(List.of("10.0.0.9")));
-    assertThat(UDP.answer(a, "db.service.consul", Type.SRV))
-        .containsExactly("1 1 5432 rds.node.dc1.consul.");
-    assertThat(HttpExchange.ask(a.http(), "PUT /v1/catalog/register", database).status())
-        .as("at another agent")
-        .isEqualTo(409);
-    b.cli("leave");
-    eventually(() -> UDP.query(a, "rds.node.consul", Type.A).getRcode() == Rcode.NXDOMAIN);
+    await().until(() -> UDP.query(a, "web.service.consul", Type.A).getRcode() == Rcode.NXDOMAIN);
   }
 
   @Test
   void services_are_shown_as_text_and_json() {
     c.cli("register", "--name", "api", "--id", "x", "--port", "1", "--tag", "v1", "--meta", "k=v");
-    eventually(() -> a.cli("services").out().contains("api"));
+    await().until(() -> a.cli("services").out().contains("api"));
     assertThat(a.cli("services").out())
         .containsPattern("SERVICE +ID +NODE +ADDRESS +STATUS +TAGS +META\n")
         .containsPattern("api +x +c +127.0.0.1:1 +passing +v1 +k=v\n");
@@ -155,7 +133,7 @@ class ClusterIT {
   @Test
   void instance_is_browsed_as_rfc_6763_says() {
     c.cli("register", "--name", "site", "--id", "s1", "--port", "80", "--meta", "path=/x");
-    eventually(() -> !UDP.answer(a, "site.service.consul", Type.A).isEmpty());
+    await().until(() -> !UDP.answer(a, "site.service.consul", Type.A).isEmpty());
     assertThat(UDP.answer(a, "_services._dns-sd._udp.service.consul", Type.PTR))
         .contains("_site._tcp.service.consul.");
     String instance = UDP.answer(a, "_site._tcp.service.consul", Type.PTR).get(0);
@@ -180,12 +158,12 @@ class ClusterIT {
   void leaving_ends_the_agent_with_0_and_its_services_are_gone() {
     RunningAgent b = third("leaver");
     b.cli("register", "--name", "short", "--port", "80");
-    eventually(() -> !UDP.answer(a, "short.service.consul", Type.A).isEmpty());
+    await().until(() -> !UDP.answer(a, "short.service.consul", Type.A).isEmpty());
     assertThat(b.cli("leave").out()).isEqualTo("the agent has left\n");
     assertThat(b.awaitEnd()).isZero();
-    eventually(() -> status(a, "leaver") == LEFT && status(c, "leaver") == LEFT);
+    await().until(() -> status(a, "leaver") == LEFT && status(c, "leaver") == LEFT);
     assertThat(a.cli("members").out()).containsPattern("leaver +\\S+ +left");
-    eventually(() -> UDP.answer(a, "short.service.consul", Type.A).isEmpty());
+    await().until(() -> UDP.answer(a, "short.service.consul", Type.A).isEmpty());
   }
 
   @Test
@@ -194,7 +172,7 @@ class ClusterIT {
     RunningAgent b = third("terminated");
     b.terminate();
     assertThat(b.awaitEnd()).isZero();
-    eventually(() -> status(a, "terminated") == LEFT);
+    await().until(() -> status(a, "terminated") == LEFT);
   }
 
   @Test
@@ -206,11 +184,11 @@ class ClusterIT {
       words.addAll(List.of(address, "127.0.0.1:0"));
     }
     Process early = PacelineJar.command(words).redirectError(log.toFile()).start();
-    eventually(() -> PacelineJar.text(log).contains("listening on"));
+    await().until(() -> PacelineJar.text(log).contains("listening on"));
     early.destroy();
     assertThat(early.onExit().orTimeout(60, TimeUnit.SECONDS).join().exitValue()).isZero();
     assertThat(PacelineJar.text(log)).doesNotContain("Exception");
-    eventually(() -> status(a, "early") == 0 || status(a, "early") == LEFT);
+    await().until(() -> status(a, "early") == 0 || status(a, "early") == LEFT);
   }
 
   /** Returns the member's Serf status code, or 0 if the member is unknown. */
@@ -228,9 +206,5 @@ class ClusterIT {
   private static JsonArray json(Result result) {
     assertThat(result.exitCode()).as(result.err()).isZero();
     return JsonParser.parseString(result.out()).getAsJsonArray();
-  }
-
-  private static void eventually(Callable<Boolean> condition) {
-    await().pollInterval(Duration.ofMillis(100)).until(condition);
   }
 }

@@ -21,9 +21,11 @@ enum DnsClient {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   Message query(RunningAgent agent, String name, int type) {
-    String[] server = agent.dns();
-    var resolver =
-        new SimpleResolver(new InetSocketAddress(server[0], Integer.parseInt(server[1])));
+    return query(address(agent), name, type);
+  }
+
+  Message query(InetSocketAddress server, String name, int type) {
+    var resolver = new SimpleResolver(server);
     resolver.setTCP(this == TCP);
     resolver.setTimeout(TIMEOUT);
     try {
@@ -36,9 +38,17 @@ enum DnsClient {
 
   /** Returns the RDATA of each answer record as a sorted list of strings. */
   List<String> answer(RunningAgent agent, String name, int type) {
-    return query(agent, name, type).getSection(Section.ANSWER).stream()
+    return answer(address(agent), name, type);
+  }
+
+  List<String> answer(InetSocketAddress server, String name, int type) {
+    return query(server, name, type).getSection(Section.ANSWER).stream()
         .map(Record::rdataToString)
         .sorted()
         .toList();
+  }
+
+  private static InetSocketAddress address(RunningAgent agent) {
+    return new InetSocketAddress(agent.dns()[0], Integer.parseInt(agent.dns()[1]));
   }
 }

@@ -25,7 +25,7 @@ class NettySettingsIT {
             "-Dio.netty.jfr.enabled=true",
             "-Dio.netty.leakDetection.level=paranoid");
     try (RunningAgent agent = RunningAgent.start(program, directory, "a")) {
-      assertThat(agent.cliProcess("register", "--name", "web", "--port", "80").exitCode()).isZero();
+      assertThat(agent.cli("register", "--name", "web", "--port", "80").exitCode()).isZero();
       assertThat(UDP.answer(agent, "web.service.consul", Type.SRV)).hasSize(1);
     }
   }

@@ -1,15 +1,16 @@
 package io.paceline.sidecar.e2e;
 
+import static io.paceline.sidecar.e2e.DnsClient.UDP;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
 import io.paceline.testing.Http;
 import io.paceline.testing.Interop;
 import io.paceline.testing.Promise;
 import io.paceline.testing.RealProgram;
 import io.paceline.testing.Secrets;
+import io.paceline.testing.agent.InProcessCommand;
 import io.paceline.testing.agent.PacelineJar;
 import io.paceline.testing.agent.PacelineJar.Result;
 import io.paceline.testing.agent.RunningAgent;
@@ -17,15 +18,14 @@ import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.xbill.DNS.Type;
 
 /**
  * Tests operator commands and third-party tools against two packaged agents with encrypted gossip.
@@ -42,10 +42,10 @@ class OperatorIT {
   @BeforeAll
   static void start() throws IOException {
     String keys = secret("keys", "[\"" + KEY + "\"]").toString();
-    a = RunningAgent.start(directory, "a", "--key-file", keys, "--diagnostics");
+    a = RunningAgent.start(directory, "a", "--key-file", keys);
     b = RunningAgent.start(directory, "b", "--key-file", keys, "--join", a.gossip()).awaitReady();
     // Wait until both agents have answered a ping.
-    eventually(() -> get(a, "/v1/paceline/rtt/b").statusCode() == 200);
+    await().until(() -> get(a, "/v1/paceline/rtt/b").statusCode() == 200);
   }
 
   @AfterAll
@@ -60,8 +60,8 @@ class OperatorIT {
 
   @Test
   void event_is_seen_by_all() throws Exception {
-    assertThat(succeed(a.cliProcess("event", "deploy", "v2"))).isEqualTo("sent deploy\n");
-    eventually(() -> get(b, "/v1/event/list?name=deploy").body().contains("\"Payload\":\"djI=\""));
+    assertThat(succeed(a.cli("event", "deploy", "v2"))).isEqualTo("sent deploy\n");
+    await().until(() -> get(b, "/v1/event/list?name=deploy").body().contains("\"Payload\":\"djI=\""));
     HttpResponse<String> list = get(b, "/v1/event/list");
     String index = list.headers().firstValue("X-Consul-Index").orElseThrow();
 
@@ -96,28 +96,27 @@ class OperatorIT {
   @Test
   void changes_are_watched_as_they_happen() throws Exception {
     succeed(b.cli("register", "--name", "seen", "--id", "s0", "--port", "79"));
-    try (FollowingCommand text = follow("watch", "services", "seen");
-        FollowingCommand prefixed = follow("watch", "services", "see*");
-        FollowingCommand programs = follow("watch", "members", "--json")) {
-      eventually(() -> text.out().matches("(?s)TIME .* s0 +b +127.0.0.1:79 +passing\n"));
-      eventually(() -> prefixed.out().contains(" s0 "));
-      eventually(() -> programs.out().contains("{\"Event\":\"ready\",\"Data\":{}}\n"));
-      assertThat(programs.out().lines())
-          .anyMatch(line -> line.startsWith("{\"Event\":\"member\",\"Data\":{\"Name\":\"b\""));
-      succeed(b.cli("register", "--name", "seen", "--id", "s1", "--port", "80"));
-      succeed(b.cli("register", "--name", "unseen", "--port", "81"));
-      eventually(() -> text.out().matches("(?s).* new +s1 +b +127.0.0.1:80 +passing\n.*"));
-      succeed(b.cli("drain", "s1", "--linger", "1ms"));
-      eventually(() -> text.out().matches("(?s).* s1 +b +\\S+ +passing \\(draining\\)\n.*"));
-      assertThat(b.cli("services", "seen").out()).containsOnlyOnce("passing (draining)");
-      assertThat(b.cli("services", "SEE*").out()).contains(" s0 ", " s1 ").doesNotContain("unseen");
-      succeed(b.cli("deregister", "s0"));
-      succeed(b.cli("deregister", "s1"));
-      succeed(b.cli("deregister", "unseen"));
-      eventually(() -> text.out().matches("(?s).* gone +s1 +b\n.*"));
-      eventually(() -> prefixed.out().matches("(?s).* gone +s1 +b\n.*"));
-      assertThat(text.out() + prefixed.out()).doesNotContain("unseen");
-    }
+    InProcessCommand text = a.startCli("watch", "services", "seen");
+    InProcessCommand prefixed = a.startCli("watch", "services", "see*");
+    InProcessCommand programs = a.startCli("watch", "members", "--json");
+    await().until(() -> text.out().matches("(?s)TIME .* s0 +b +127.0.0.1:79 +passing\n"));
+    await().until(() -> prefixed.out().contains(" s0 "));
+    await().until(() -> programs.out().contains("{\"Event\":\"ready\",\"Data\":{}}\n"));
+    assertThat(programs.out().lines())
+        .anyMatch(line -> line.startsWith("{\"Event\":\"member\",\"Data\":{\"Name\":\"b\""));
+    succeed(b.cli("register", "--name", "seen", "--id", "s1", "--port", "80"));
+    succeed(b.cli("register", "--name", "unseen", "--port", "81"));
+    await().until(() -> text.out().matches("(?s).* new +s1 +b +127.0.0.1:80 +passing\n.*"));
+    succeed(b.cli("drain", "s1", "--linger", "1ms"));
+    await().until(() -> text.out().matches("(?s).* s1 +b +\\S+ +passing \\(draining\\)\n.*"));
+    assertThat(b.cli("services", "seen").out()).containsOnlyOnce("passing (draining)");
+    assertThat(b.cli("services", "SEE*").out()).contains(" s0 ", " s1 ").doesNotContain("unseen");
+    succeed(b.cli("deregister", "s0"));
+    succeed(b.cli("deregister", "s1"));
+    succeed(b.cli("deregister", "unseen"));
+    await().until(() -> text.out().matches("(?s).* gone +s1 +b\n.*"));
+    await().until(() -> prefixed.out().matches("(?s).* gone +s1 +b\n.*"));
+    assertThat(text.out() + prefixed.out()).doesNotContain("unseen");
     assertThat(a.cli("watch", "zork").err())
         .contains("did you mean 'paceline watch services zork'?");
     assertThat(a.cli("watch", "members", "web").exitCode()).isEqualTo(2);
@@ -125,24 +124,19 @@ class OperatorIT {
 
   @Test
   void monitor_uses_its_own_log_level() throws Exception {
-    try (FollowingCommand text = follow("monitor", "--log-level", "trace");
-        FollowingCommand programs = follow("monitor", "--json")) {
-      AtomicInteger times = new AtomicInteger();
-      eventually( // retry until both monitors are streaming
-          () -> {
-            String tag = "times=" + times.incrementAndGet();
-            succeed(b.cli("tags", "--set", tag));
-            return text.out().contains(" [INFO] MemberLog member-update: b ")
-                && programs.out().contains("\"@message\":\"member-update: b ");
-          });
-      assertThat(programs.out().lines())
-          .allSatisfy(line -> assertThat(JsonParser.parseString(line).isJsonObject()).isTrue());
-    }
+    InProcessCommand text = a.startCli("monitor", "--log-level", "trace");
+    InProcessCommand programs = a.startCli("monitor", "--json");
+    AtomicInteger times = new AtomicInteger();
+    await().until( // retry until both monitors are streaming
+        () -> {
+          String tag = "times=" + times.incrementAndGet();
+          succeed(b.cli("tags", "--set", tag));
+          return text.out().contains(" [INFO] MemberLog member-update: b ")
+              && programs.out().contains("\"@message\":\"member-update: b ");
+        });
+    assertThat(programs.out().lines())
+        .allSatisfy(line -> assertThat(JsonParser.parseString(line).isJsonObject()).isTrue());
     assertThat(a.cli("monitor", "--log-level", "zork").err()).contains("Unknown log level: zork");
-  }
-
-  private static FollowingCommand follow(String... words) throws IOException {
-    return FollowingCommand.start(directory, a, words);
   }
 
   @Test
@@ -157,18 +151,18 @@ class OperatorIT {
 
   @Test
   void query_is_acknowledged_by_the_targeted_members() {
-    String all = succeed(a.cli("query", "uptime", "--timeout", "3s"));
-    assertThat(all).contains("acknowledged by 2 members");
+    InProcessCommand all = a.startCli("query", "uptime", "--timeout", "3s");
     String one = succeed(a.cli("query", "uptime", "--node", "b", "--timeout", "2s"));
     assertThat(one).contains("acknowledged by 1 member;");
+    assertThat(succeed(all.finish())).contains("acknowledged by 2 members");
   }
 
   @Test
   void tags_change_while_the_agent_runs() throws Exception {
     succeed(b.cli("tags", "--set", "role=db", "--set", "gone=1"));
-    eventually(() -> members(a).contains("\"role\":\"db\""));
+    await().until(() -> members(a).contains("\"role\":\"db\""));
     succeed(b.cli("tags", "--delete", "gone"));
-    eventually(() -> !members(a).contains("\"gone\""));
+    await().until(() -> !members(a).contains("\"gone\""));
     assertThat(members(a)).contains("\"role\":\"db\"");
     assertThat(b.cli("tags", "--set", "dc=other").exitCode()).isEqualTo(6);
     assertThat(b.cli("tags").exitCode()).isEqualTo(2);
@@ -210,7 +204,7 @@ class OperatorIT {
   }
 
   @Test
-  void why_explains_a_failure_and_force_leave_marks_the_member_left() {
+  void a_killed_member_is_dropped_from_dns_explained_by_why_and_removed_by_force_leave() {
     try (RunningAgent c =
         RunningAgent.start(
             directory,
@@ -220,18 +214,28 @@ class OperatorIT {
             "--join",
             a.gossip())) {
       // Wait for b too, because it only lists c once c has acked its ping.
-      eventually(() -> status(a, "c") == 1 && status(b, "c") == 1);
+      for (RunningAgent peer : List.of(a, b)) {
+        await().until(() -> peer.cli("members", "--status", "alive").out().contains("\nc "));
+      }
+      succeed(b.cli("register", "--name", "web", "--port", "8001"));
+      succeed(c.cli("register", "--name", "web", "--port", "8002"));
+      await().until(() -> webPorts(UDP).equals(List.of("8001", "8002")));
       c.kill();
     }
-    eventually(() -> a.cli("members").out().matches("(?s).*\nc +\\S+ +failed.*"));
+    for (DnsClient client : DnsClient.values()) {
+      await().until(() -> !webPorts(client).contains("8002"));
+      assertThat(webPorts(client)).containsExactly("8001");
+    }
+
+    await().until(() -> a.cli("members").out().matches("(?s).*\nc +\\S+ +failed.*"));
     assertThat(succeed(a.cli("why", "c")))
         .containsPattern("TIME +WHAT +INCARNATION +BY +DETAIL\n")
         .contains("suspected", "declared dead", "\nc failed: ");
     a.awaitLog("\\[WARN] MemberLog member-failed: c \\S+ \\(\\w+ ");
     assertThat(succeed(a.cli("force-leave", "c"))).isEqualTo("marked c as left\n");
-    eventually(() -> b.cli("members").out().matches("(?s).*\nc +\\S+ +left.*"));
+    await().until(() -> b.cli("members").out().matches("(?s).*\nc +\\S+ +left.*"));
     succeed(a.cli("force-leave", "--prune", "c"));
-    eventually(() -> !b.cli("members").out().contains("\nc "));
+    await().until(() -> !b.cli("members").out().contains("\nc "));
     assertThat(a.cli("force-leave", "c").exitCode()).isEqualTo(6);
   }
 
@@ -275,16 +279,6 @@ class OperatorIT {
   }
 
   @Test
-  @Promise("T10")
-  void diagnostics_are_given_only_where_they_are_switched_on() throws Exception {
-    assertThat(get(a, "/debug/threads").body()).contains("\"paceline-http");
-    assertThat(get(a, "/debug/heap").body()).contains("java.lang.String");
-    assertThat(get(a, "/debug/jfr?seconds=1").body()).startsWith("FLR"); // the JFR magic number
-    assertThat(get(a, "/debug/jfr?seconds=x").statusCode()).isEqualTo(400);
-    assertThat(get(b, "/debug/threads").statusCode()).isEqualTo(404);
-  }
-
-  @Test
   @Interop
   @Promise("T6")
   void consuls_own_tool_works() throws Exception {
@@ -296,6 +290,13 @@ class OperatorIT {
     assertThat(tool(consul, "keyring", "-list", "-token=" + token))
         .contains("dc1 (LAN):")
         .contains("[2/2]");
+  }
+
+  private static List<String> webPorts(DnsClient client) {
+    return client.answer(a, "web.service.consul", Type.SRV).stream()
+        .map(srv -> srv.split(" ")[2])
+        .sorted()
+        .toList();
   }
 
   private static String field(String json, String name) {
@@ -319,19 +320,5 @@ class OperatorIT {
 
   private static String members(RunningAgent agent) throws Exception {
     return get(agent, "/v1/agent/members").body();
-  }
-
-  /** Returns the member's Serf status code, or 0 if the member is unknown. */
-  private static int status(RunningAgent agent, String member) throws Exception {
-    for (JsonElement element : JsonParser.parseString(members(agent)).getAsJsonArray()) {
-      if (element.getAsJsonObject().get("Name").getAsString().equals(member)) {
-        return element.getAsJsonObject().get("Status").getAsInt();
-      }
-    }
-    return 0;
-  }
-
-  private static void eventually(Callable<Boolean> condition) {
-    await().pollInterval(Duration.ofMillis(200)).until(condition);
   }
 }

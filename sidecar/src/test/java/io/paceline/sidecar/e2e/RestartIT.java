@@ -103,17 +103,6 @@ class RestartIT {
     assertThat(PacelineJar.finish(kill).exitCode()).isZero();
   }
 
-  @Test
-  void without_a_data_directory_nothing_survives() {
-    try (RunningAgent agent = RunningAgent.start(directory, "a")) {
-      agent.cli("register", "--name", "web", "--port", "80");
-      agent.kill();
-    }
-    try (RunningAgent again = RunningAgent.start(directory, "a")) {
-      assertThat(again.cli("services").out()).doesNotContain("web");
-    }
-  }
-
   private static void eventually(java.util.concurrent.Callable<Boolean> condition) {
     await().atMost(Duration.ofSeconds(90)).pollInterval(Duration.ofMillis(100)).until(condition);
   }

@@ -4,40 +4,93 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.paceline.testing.agent.PacelineJar.Result;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.io.PrintStream;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /**
- * Runs CLI commands in-process, because starting a JVM per command would dominate the test time.
- * Commands run one at a time because they redirect standard output.
+ * A CLI command that runs in this JVM, because starting a JVM per command would dominate the test
+ * time. Output is captured per thread, so commands can run beside each other and beside in-process
+ * agents.
  */
-final class InProcessCommand {
+public final class InProcessCommand {
   /**
    * The CLI's main class. It is loaded reflectively to avoid a dependency cycle, since the
    * sidecar's tests depend on this module.
    */
   private static final String COMMAND = "io.paceline.sidecar.cli.PacelineCommand";
 
-  private InProcessCommand() {}
+  private static final ThreadLocal<OutputStream> THREAD_OUT = new ThreadLocal<>();
+  private static final ThreadLocal<OutputStream> THREAD_ERR = new ThreadLocal<>();
 
-  static synchronized Result run(List<String> words) {
-    PrintStream out = System.out;
-    PrintStream err = System.err;
-    ByteArrayOutputStream outBytes = new ByteArrayOutputStream();
-    ByteArrayOutputStream errBytes = new ByteArrayOutputStream();
-    System.setOut(new PrintStream(outBytes, true, UTF_8));
-    System.setErr(new PrintStream(errBytes, true, UTF_8));
+  private final ByteArrayOutputStream out = new ByteArrayOutputStream();
+  private final ByteArrayOutputStream err = new ByteArrayOutputStream();
+  private final CompletableFuture<Integer> exitCode;
+
+  private InProcessCommand(List<String> words) {
+    exitCode =
+        CompletableFuture.supplyAsync(
+            () -> execute(words), task -> new Thread(task, "command").start());
+  }
+
+  /** Runs a command to completion. */
+  public static Result run(String... words) {
+    return start(List.of(words)).finish();
+  }
+
+  /** Starts a command. A streaming command, such as {@code watch}, runs until its agent stops. */
+  public static synchronized InProcessCommand start(List<String> words) {
+    if (!(System.out instanceof PerThreadStream)) {
+      System.setOut(new PerThreadStream(THREAD_OUT, System.out));
+    }
+    if (!(System.err instanceof PerThreadStream)) {
+      System.setErr(new PerThreadStream(THREAD_ERR, System.err));
+    }
+    return new InProcessCommand(words);
+  }
+
+  /** Returns the standard output so far. */
+  public String out() {
+    return PacelineJar.text(out.toByteArray());
+  }
+
+  /** Waits for the command to exit. */
+  public Result finish() {
+    int code = exitCode.orTimeout(3, TimeUnit.MINUTES).join();
+    return new Result(code, out(), PacelineJar.text(err.toByteArray()));
+  }
+
+  private int execute(List<String> words) {
+    THREAD_OUT.set(out);
+    THREAD_ERR.set(err);
     try {
-      int exitCode = (int) Class.forName(COMMAND).getMethod("run", List.class).invoke(null, words);
-      return new Result(
-          exitCode,
-          PacelineJar.text(outBytes.toByteArray()),
-          PacelineJar.text(errBytes.toByteArray()));
+      return (int) Class.forName(COMMAND).getMethod("run", List.class).invoke(null, words);
     } catch (ReflectiveOperationException e) {
       throw new IllegalStateException("could not run " + COMMAND, e);
-    } finally {
-      System.setOut(out);
-      System.setErr(err);
+    }
+  }
+
+  /** Writes to the current thread's own stream if it has one, and otherwise to the shared one. */
+  private static final class PerThreadStream extends PrintStream {
+    PerThreadStream(ThreadLocal<OutputStream> own, OutputStream shared) {
+      super(
+          new OutputStream() {
+            @Override
+            public void write(int b) throws IOException {
+              write(new byte[] {(byte) b});
+            }
+
+            @Override
+            public void write(byte[] bytes, int offset, int length) throws IOException {
+              Objects.requireNonNullElse(own.get(), shared).write(bytes, offset, length);
+            }
+          },
+          true,
+          UTF_8);
     }
   }
 }

@@ -69,7 +69,7 @@ public final class PacelineJar {
 
   /**
    * Returns the command that starts the packaged agent. It is tuned for fast startup because tests
-   * run it hundreds of times.
+   * run it many times.
    */
   public static List<String> program() {
     return byJava(path(), COVERAGE_OPTION.orElseGet(() -> ClassArchive.OPTION));

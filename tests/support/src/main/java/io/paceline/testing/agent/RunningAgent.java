@@ -134,7 +134,12 @@ public final class RunningAgent implements AutoCloseable {
    * starting a new one.
    */
   public Result cli(String... words) {
-    return InProcessCommand.run(withAddress(words));
+    return startCli(words).finish();
+  }
+
+  /** Like {@link #cli}, but does not wait for the command to exit. */
+  public InProcessCommand startCli(String... words) {
+    return InProcessCommand.start(withAddress(words));
   }
 
   /** Runs a CLI command against this agent in a separate process, using the packaged jar. */

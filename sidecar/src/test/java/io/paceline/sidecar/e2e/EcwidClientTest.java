@@ -10,28 +10,25 @@ import com.ecwid.consul.v1.agent.model.NewService;
 import com.ecwid.consul.v1.catalog.CatalogServicesRequest;
 import com.ecwid.consul.v1.health.HealthServicesRequest;
 import com.ecwid.consul.v1.health.model.HealthService;
-import io.paceline.testing.agent.RunningAgent;
-import java.nio.file.Path;
+import io.paceline.common.internal.concurrent.SharedThreads;
+import io.paceline.sidecar.agent.Agent;
+import io.paceline.sidecar.cli.Agents;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests the agent with the Ecwid Consul client, which Spring Cloud Consul 4 and many other projects
  * use. It makes the same calls as Spring Cloud: register with a TTL check, heartbeat, watch the
  * catalog, look up and deregister.
  */
-class EcwidClientIT {
-  @TempDir Path directory;
-
+class EcwidClientTest {
   @Test
   void serves_the_requests_of_spring_cloud_consul() throws Exception {
-    try (RunningAgent agent = RunningAgent.start(directory, "a")) {
-      String[] address = agent.http().split(":");
-      ConsulClient client = new ConsulClient(address[0], Integer.parseInt(address[1]));
+    try (Agent agent = Agents.start("a", "")) {
+      ConsulClient client = new ConsulClient("127.0.0.1", agent.httpAddress().getPort());
       Response<?> before = client.getCatalogServices(CatalogServicesRequest.newBuilder().build());
       CompletableFuture<Response<?>> watch =
           CompletableFuture.supplyAsync(
@@ -39,7 +36,8 @@ class EcwidClientIT {
                   client.getCatalogServices(
                       CatalogServicesRequest.newBuilder()
                           .setQueryParams(new QueryParams(30, before.getConsulIndex()))
-                          .build()));
+                          .build()),
+              SharedThreads.EXECUTOR);
 
       client.agentServiceRegister(orders());
       assertThat(watch.get(20, TimeUnit.SECONDS).getValue().toString()).contains("orders");

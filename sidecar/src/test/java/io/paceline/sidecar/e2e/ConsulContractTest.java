@@ -4,24 +4,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonObject;
+import io.paceline.sidecar.agent.Agent;
+import io.paceline.sidecar.cli.Agents;
 import io.paceline.sidecar.e2e.ConsulDifferences.Difference;
 import io.paceline.testing.ConsulProcess;
 import io.paceline.testing.Interop;
-import io.paceline.testing.agent.RunningAgent;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Replays requests recorded from a real Consul agent against the packaged agent. It compares
+ * Replays requests recorded from a real Consul agent against a Paceline agent. It compares
  * status, content type, the presence of Consul's headers and every JSON field. {@link
  * ConsulDifferences} lists the intended differences with their reasons.
  */
-class ConsulContractIT {
+class ConsulContractTest {
   private static final Duration PATIENCE = Duration.ofSeconds(10);
   private static final int REQUESTS = 145;
 
@@ -51,8 +50,6 @@ class ConsulContractIT {
            "Check": {"CheckID": "d", "Name": "d", "ServiceID": "webD", "Status": "warning"}}
           """);
 
-  @TempDir Path directory;
-
   @Test
   void responses_are_those_recorded_at_a_consul_agent_but_for_the_listed_differences()
       throws IOException {
@@ -66,9 +63,9 @@ class ConsulContractIT {
     List<Difference> listed = new ArrayList<>(ConsulDifferences.ALL);
     listed.addAll(ConsulDifferences.OF_RECORDING);
     AnswerComparison comparison = new AnswerComparison(listed);
-    try (RunningAgent agent = start(self)) {
+    try (Agent agent = start(self)) {
       for (HttpExchange exchange : recorded) {
-        comparison.add(exchange, exchange.at(agent.http()));
+        comparison.add(exchange, exchange.at(Agents.http(agent)));
       }
     }
     assertThat(comparison.unexpected()).as("differences that are not listed").isEmpty();
@@ -80,14 +77,14 @@ class ConsulContractIT {
   void a_consul_that_runs_beside_it_answers_the_same_but_for_the_listed_differences()
       throws IOException {
     try (ConsulProcess consul = ConsulProcess.startDev("-hcl=disable_coordinates=false");
-        RunningAgent agent = start(HttpExchange.ask(consul.http(), "GET /v1/agent/self", ""))) {
+        Agent agent = start(HttpExchange.ask(consul.http(), "GET /v1/agent/self", ""))) {
       CATALOG.forEach(body -> register(consul.http(), body));
       storeCoordinate(consul);
       List<Difference> listed = new ArrayList<>(ConsulDifferences.ALL);
       listed.addAll(ConsulDifferences.OF_1_14);
       AnswerComparison comparison = new AnswerComparison(listed);
       for (HttpExchange exchange : HttpExchange.recorded()) {
-        compare(comparison, exchange, consul.http(), agent.http());
+        compare(comparison, exchange, consul.http(), Agents.http(agent));
       }
       assertThat(comparison.unexpected()).as("differences that are not listed").isEmpty();
       assertThat(comparison.unused())
@@ -128,15 +125,15 @@ class ConsulContractIT {
   }
 
   /** Starts an agent with the same tags and catalog as the Consul agent. */
-  private RunningAgent start(HttpExchange self) {
+  private static Agent start(HttpExchange self) throws IOException {
     List<String> options = new ArrayList<>();
     JsonObject tags =
         self.content().getAsJsonObject().getAsJsonObject("Member").getAsJsonObject("Tags");
     for (String key : tags.keySet()) {
       options.addAll(List.of("--tag", key + "=" + tags.get(key).getAsString()));
     }
-    RunningAgent agent = RunningAgent.start(directory, "srv1", options.toArray(String[]::new));
-    CATALOG.forEach(body -> register(agent.http(), body));
+    Agent agent = Agents.start("srv1", String.join(" ", options));
+    CATALOG.forEach(body -> register(Agents.http(agent), body));
     return agent;
   }
 
