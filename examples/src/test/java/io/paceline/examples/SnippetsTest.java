@@ -1,5 +1,6 @@
 package io.paceline.examples;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.File;
@@ -14,6 +15,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
+import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -70,12 +72,14 @@ class SnippetsTest {
             .filter(entry -> !Path.of(entry).toAbsolutePath().startsWith(ROOT.resolve("examples")))
             .collect(Collectors.joining(File.pathSeparator));
     JavaCompiler javac = ToolProvider.getSystemJavaCompiler();
-    try (Stream<Path> files = Files.list(source("QuickStart").getParent())) {
+    List<String> options = List.of("-proc:none", "-cp", libraries, "-d", classes.toString());
+    // Share the file manager, so that the libraries are opened only once.
+    try (StandardJavaFileManager manager = javac.getStandardFileManager(null, null, UTF_8);
+        Stream<Path> files = Files.list(source("QuickStart").getParent())) {
       for (Path file : files.toList()) {
-        String[] arguments = {
-          "-proc:none", "-cp", libraries, "-d", classes.toString(), file.toString()
-        };
-        assertThat(javac.run(null, null, null, arguments)).as("javac %s", file).isZero();
+        var task =
+            javac.getTask(null, manager, null, options, null, manager.getJavaFileObjects(file));
+        assertThat(task.call()).as("javac %s", file).isTrue();
       }
     }
   }

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -65,12 +66,14 @@ class PageApiTest {
     Matcher unsafe = Pattern.compile("UNSAFE = /(.*)/gu;").matcher(get("/ui/dom.js").body().utf8());
     assertThat(unsafe.find()).isTrue();
     Predicate<String> replaced = Pattern.compile(unsafe.group(1)).asMatchPredicate();
-    for (int c = 0; c <= Character.MAX_CODE_POINT; c++) {
-      boolean space = c == '\t' || c == '\n' || c == '\r';
-      assertThat(replaced.test(Character.toString(c)))
-          .as("U+%04X", c)
-          .isEqualTo(!space && !DisplayText.isSafe(c));
-    }
+    IntStream differences =
+        IntStream.rangeClosed(0, Character.MAX_CODE_POINT)
+            .filter(
+                c -> {
+                  boolean kept = c == '\t' || c == '\n' || c == '\r' || DisplayText.isSafe(c);
+                  return replaced.test(Character.toString(c)) == kept;
+                });
+    assertThat(differences.mapToObj("U+%04X"::formatted)).isEmpty();
   }
 
   @ParameterizedTest

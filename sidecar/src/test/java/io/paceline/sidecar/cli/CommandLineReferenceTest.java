@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.paceline.internal.settings.Setting;
 import io.paceline.internal.settings.Settings;
 import io.paceline.internal.settings.ValueType;
+import io.paceline.sidecar.cli.PacelineCommand;
 import io.paceline.sidecar.options.AgentSettings;
 import io.paceline.testing.GeneratedPage;
 import java.io.IOException;
@@ -32,8 +33,9 @@ class CommandLineReferenceTest {
       Pattern.compile(
           "(?<!\\w)'(.+?)'(?!\\w)" + "|(--[a-z-]+|\\$[A-Z_]+|HOST\\[:PORT]|[a-z]+:[A-Z]+|mdns)");
 
+  private final CommandLine paceline = PacelineCommand.commandLine();
   private final List<CommandSpec> commands =
-      PacelineCommand.commandLine().getSubcommands().values().stream()
+      paceline.getSubcommands().values().stream()
           .map(CommandLine::getCommandSpec)
           .toList();
 
@@ -76,7 +78,7 @@ class CommandLineReferenceTest {
     assertThat(examples)
         .isNotEmpty()
         .allSatisfy(
-            line -> PacelineCommand.commandLine().parseArgs(line.split(" ", 2)[1].split(" ")));
+            line -> paceline.parseArgs(line.split(" ", 2)[1].split(" ")));
   }
 
   private String commandRow(CommandSpec command) {
