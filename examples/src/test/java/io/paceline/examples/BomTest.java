@@ -31,7 +31,7 @@ class BomTest {
   }
 
   @Test
-  void bom_has_the_version_of_the_rest() throws Exception {
+  void bom_has_the_version_of_the_parent_pom() throws Exception {
     assertThat(values(pom(BOM), "/project/version"))
         .isEqualTo(values(pom("."), "/project/version"));
   }

@@ -57,7 +57,7 @@ class StandaloneModulesIT {
   }
 
   @Test
-  void a_module_brings_neither_the_other_two_nor_an_optional_library() throws IOException {
+  void the_core_modules_depend_neither_on_each_other_nor_on_optional_libraries() throws IOException {
     List<String> modules = List.of("gossip-core", "dnssd-bridge", "consul-agentless");
     for (String module : modules) {
       assertThat(jars(module))

@@ -25,7 +25,7 @@ class KilledApplicationTest {
   private static final int KILLS = Integer.getInteger("crash.kills", 1);
 
   @Test
-  void a_killed_application_leaves_java_dns_and_http_on_the_evidence_of_its_crash()
+  void crash_detection_removes_a_killed_application_from_java_dns_and_http()
       throws Exception {
     try (Peer agent = Peer.start("agent", List.of());
         Paceline caller =

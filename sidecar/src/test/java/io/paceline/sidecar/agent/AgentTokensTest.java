@@ -102,7 +102,7 @@ class AgentTokensTest {
 
   @Test
   @Promise({"T5", "T6"})
-  void a_token_ends_with_its_line_and_the_own_user_needs_none() throws Exception {
+  void a_reload_revokes_a_deleted_token_and_the_agents_user_needs_no_token() throws Exception {
     Path tokens = tokens(line("read") + line("operate"));
     try (Agent agent = Agents.start("a", "--allow-unencrypted --http-tokens " + tokens)) {
       assertThat(status(agent, "GET /metrics", "read")).isEqualTo(200);
@@ -117,7 +117,7 @@ class AgentTokensTest {
 
   @Test
   @Promise("T3")
-  void permissions_without_a_token_are_a_setting() throws Exception {
+  void anonymous_permissions_are_configurable() throws Exception {
     try (Agent agent = Agents.start("a", "--allow-unencrypted --http-anonymous read")) {
       assertThat(status(agent, "GET /metrics", "")).isEqualTo(200);
       assertThat(status(agent, "PUT /v1/agent/leave", "")).isEqualTo(403);

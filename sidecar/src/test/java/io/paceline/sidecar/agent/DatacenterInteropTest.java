@@ -46,14 +46,14 @@ class DatacenterInteropTest {
   }
 
   @Test
-  void another_datacenter_stops_the_start() {
+  void a_datacenter_mismatch_fails_the_startup() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Agents.start("b", "--dc dc1 --consul " + consul.http()))
         .withMessageContainingAll("dc1", "prod", "--dc");
   }
 
   @Test
-  void agent_that_has_guessed_wrong_during_an_outage_leaves_without_a_write_or_a_false_answer()
+  void an_agent_that_assumed_the_wrong_datacenter_leaves_without_a_write_or_a_false_answer()
       throws Exception {
     consul.pause();
     try (Agent agent = Agents.start("c", "--consul " + consul.http())) {

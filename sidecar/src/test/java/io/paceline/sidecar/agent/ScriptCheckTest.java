@@ -25,14 +25,14 @@ import org.junit.jupiter.params.provider.CsvSource;
  * isn't available in the default suite.
  */
 @Timeout(120)
-@DisabledOnOs(OS.WINDOWS)
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "the scripts need a POSIX shell")
 class ScriptCheckTest {
   @TempDir private Path files;
   @TempDir private Path data;
 
   @ParameterizedTest
   @CsvSource({"0, PASSING", "1, WARNING", "2, CRITICAL"})
-  void the_exit_status_decides_and_the_output_is_bounded(int exit, HealthStatus status)
+  void the_exit_status_sets_the_health_and_the_output_is_truncated(int exit, HealthStatus status)
       throws Exception {
     CheckResult result =
         new ScriptCheck(List.of("sh", "-c", "cat; echo no >&2; printf %200000s; exit " + exit))

@@ -39,7 +39,7 @@ class MetricsApiTest {
   }
 
   @Test
-  void consuls_path_has_json_unless_prometheus_asks() throws IOException {
+  void agent_metrics_are_json_unless_the_client_accepts_the_prometheus_format() throws IOException {
     try (DefaultGossipNode node = DefaultGossipNode.start(config(0).build())) {
       for (String accept : List.of("*/*", "text/plain", "application/json, text/plain, */*")) {
         assertThat(get(node, "/v1/agent/metrics", accept).body().utf8()).startsWith("{");

@@ -25,7 +25,7 @@ class ServiceHistoryTest {
       new ServiceHistory(catalog::snapshot, left::contains, () -> now);
 
   @Test
-  void service_is_down_for_24_hours_after_the_member_of_its_last_instance() {
+  void a_service_is_listed_as_down_for_24_hours_after_its_last_host_fails() {
     register("web", "a");
     register("web", "b");
     removeWithNode("web", "a");
@@ -55,7 +55,7 @@ class ServiceHistoryTest {
   }
 
   @Test
-  void new_instance_ends_the_state_even_if_it_is_deregistered_again() {
+  void a_new_instance_clears_the_down_state_even_if_it_is_deregistered_again() {
     register("web", "a");
     removeWithNode("web", "a");
     register("WEB", "b");
@@ -97,7 +97,7 @@ class ServiceHistoryTest {
   }
 
   @Test
-  void changes_of_an_instance_are_events_and_an_unhealthy_one_knows_since_when() {
+  void records_instance_changes_and_when_an_instance_became_unhealthy() {
     catalog.putNode(node("a"));
     history.update();
     register("web", "a");

@@ -33,7 +33,7 @@ class CliErrorsTest {
 
   @ParameterizedTest
   @CsvSource({"--bind, gossip", "--dns, DNS", "--http, HTTP"})
-  void port_in_use_is_3_and_no_seed_is_contacted(String option, String protocol)
+  void a_port_in_use_exits_with_3_before_a_seed_is_contacted(String option, String protocol)
       throws IOException {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         ServerSocketChannel seed = ServerSocketChannel.open()) {
@@ -50,13 +50,13 @@ class CliErrorsTest {
   }
 
   @Test
-  void address_that_this_host_does_not_have_is_3() {
+  void a_non_local_bind_address_exits_with_3() {
     assertFailure(agent("--http", "240.0.0.0/4"), 3, "--http: \"240.0.0.0/4\" is not an address");
     assertFailure(agent("--dns", "192.0.2.1:0"), 3, "192.0.2.1:0 (TCP): this host does not have");
   }
 
   @Test
-  void bad_keys_are_4_and_never_shown() throws IOException {
+  void an_invalid_key_file_exits_with_4_without_printing_the_key() throws IOException {
     Path shortKey = Secrets.write(directory.resolve("key"), "[\"c2VjcmV0\"]");
     Result result = agent("--key-file", shortKey.toString());
     assertFailure(result, 4, "has 6 bytes");
@@ -66,14 +66,14 @@ class CliErrorsTest {
 
   @Interop
   @Test
-  void key_file_that_others_may_write_is_4() throws IOException {
+  void a_world_writable_key_file_exits_with_4() throws IOException {
     Path open = Files.writeString(directory.resolve("key"), "[\"cg8StVXbQJ0gPvMd9o7yrg==\"]");
     Files.setPosixFilePermissions(open, PosixFilePermissions.fromString("rw-rw-rw-"));
     assertFailure(agent("--key-file", open.toString()), 4, "chmod 600");
   }
 
   @Test
-  void wrong_command_lines_are_2() {
+  void a_usage_error_exits_with_2() {
     assertFailure(agent("--tag", "big=" + "x".repeat(600)), 2, "512 bytes");
     assertFailure(agent("--zork", "1"), 2, "--zork");
     assertFailure(agent("--bind", "127.0.0.1:x"), 2, "--bind: address \"127.0.0.1:x\" cannot");
@@ -83,20 +83,20 @@ class CliErrorsTest {
 
   @Test
   @Promise("T1")
-  void listening_beyond_loopback_without_protection_is_7() {
+  void an_unprotected_listener_beyond_loopback_exits_with_7() {
     assertFailure(agent("--bind", "0.0.0.0:0"), 7, "--allow-unencrypted");
     assertFailure(agent("--http", "0.0.0.0:0"), 7, "--http-tokens");
     assertFailure(agent("--allow", "10.0.0.0/8"), 2, "own allow-list");
   }
 
   @Test
-  void unknown_host_is_5() {
+  void a_command_exits_with_5_if_the_agents_host_does_not_resolve() {
     assertFailure(InProcessCommand.run("members", "--http-addr", "nowhere.invalid"), 5, "resolve");
   }
 
   @ParameterizedTest
   @CsvSource({"404, no such path", "200, <html>"})
-  void server_that_is_not_an_agent_is_5(int status, String body) throws IOException {
+  void a_command_exits_with_5_if_the_server_is_not_an_agent(int status, String body) throws IOException {
     HttpServer server =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.createContext(
@@ -116,7 +116,7 @@ class CliErrorsTest {
   }
 
   @Test
-  void failed_join_is_6_with_its_cause() throws IOException {
+  void a_failed_join_exits_with_6_and_prints_the_cause() throws IOException {
     Path key = Secrets.write(directory.resolve("key"), "[\"cg8StVXbQJ0gPvMd9o7yrg==\"]");
     try (Agent agent = Agents.start("a", "");
         Agent other = Agents.start("b", "--key-file " + key)) {
@@ -127,13 +127,13 @@ class CliErrorsTest {
   }
 
   @Test
-  void data_directory_that_cannot_be_used_is_8() throws IOException {
+  void an_unusable_data_directory_exits_with_8() throws IOException {
     Path file = Files.writeString(directory.resolve("file"), "not a directory");
     assertFailure(agent("--data-dir", file.toString()), 8, "file");
   }
 
   @Test
-  void refusal_of_the_agent_is_6_with_its_reason() throws IOException {
+  void a_rejected_request_exits_with_6_and_prints_the_reason() throws IOException {
     try (Agent agent = Agents.start("a", "")) {
       assertFailure(run(agent, "deregister none"), 6, "Unknown service ID \"none\"");
       assertFailure(run(agent, "register --name x --port 99999"), 6, "port (99999)");

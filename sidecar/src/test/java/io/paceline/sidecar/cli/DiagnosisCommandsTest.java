@@ -21,7 +21,7 @@ class DiagnosisCommandsTest {
   @TempDir private Path directory;
 
   @Test
-  void why_names_each_instance_that_is_out_and_status_stays_healthy() throws Exception {
+  void why_lists_each_unhealthy_instance_while_the_agent_stays_healthy() throws Exception {
     try (Agent a = Agents.start("a", "")) {
       String seed = "--join 127.0.0.1:" + a.gossipAddress().getPort();
       Agents.put(a, "service/register", "{'Name':'billing','ID':'b-1','Check':{'TTL':'1h'}}");
@@ -150,7 +150,7 @@ class DiagnosisCommandsTest {
   }
 
   @Test
-  void maint_changes_nothing_unless_it_is_told_what() throws Exception {
+  void maint_changes_nothing_without_a_target() throws Exception {
     try (Agent agent = Agents.start("a", "")) {
       Agents.put(agent, "service/register", "{'Name':'web'}");
       assertThat(run(agent, "maint").exitCode()).isZero();

@@ -21,7 +21,7 @@ class DrainCommandTest {
   }
 
   @Test
-  void consuls_clients_at_other_agents_know_the_drain_when_the_command_returns() throws Exception {
+  void a_drain_is_visible_at_other_agents_when_the_command_returns() throws Exception {
     try (Agent owner = Agents.start("a", "");
         Agent peer = Agents.start("b", "--join 127.0.0.1:" + owner.gossipAddress().getPort())) {
       assertThat(run(owner, "register --name web --port 80")).isZero();

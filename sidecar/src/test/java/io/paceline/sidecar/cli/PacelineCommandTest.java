@@ -204,7 +204,7 @@ class PacelineCommandTest {
 
   /** Every new exit code must be classified as restartable or not. */
   @Test
-  void the_unit_restarts_an_agent_only_if_that_can_help() throws IOException {
+  void the_systemd_unit_does_not_restart_after_a_permanent_error() throws IOException {
     EnumSet<ExitCode> restarted =
         EnumSet.of(
             ExitCode.OK, // not a failure
@@ -241,7 +241,7 @@ class PacelineCommandTest {
   }
 
   @Test
-  void completion_is_made_for_the_shell() {
+  void generate_completion_prints_a_bash_script() {
     assertThat(run("generate-completion")).isZero();
     assertThat(out.toString()).contains("complete -F _complete_paceline").contains("--check-allow");
   }

@@ -34,7 +34,7 @@ class TableTest {
   }
 
   @Test
-  void row_of_another_width_is_a_bug() {
+  void a_row_with_the_wrong_number_of_cells_is_rejected() {
     assertThatThrownBy(() -> new Table("A", "B").row("x"))
         .isInstanceOf(IllegalArgumentException.class);
   }

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 /** Verifies that the process reports its command's failure. CliErrorsTest has the other errors. */
 class CliErrorsIT {
   @Test
-  void no_agent_is_5() {
+  void a_command_exits_with_5_if_no_agent_is_listening() {
     assertFailure(
         PacelineJar.run("members", "--http-addr", "127.0.0.1:1"), 5, "could not reach an agent");
   }
@@ -29,7 +29,7 @@ class CliErrorsIT {
    */
   @Test
   @Interop
-  void privileged_port_is_3_and_names_the_capability() {
+  void a_privileged_port_exits_with_3_and_names_the_capability() {
     String unshare = RealProgram.UNSHARE.path().toString();
     String script =
         "%s link set lo up && exec %s --user \"$@\"".formatted(RealProgram.IP.path(), unshare);

@@ -155,7 +155,7 @@ class ClusterIT {
   }
 
   @Test
-  void leaving_ends_the_agent_with_0_and_its_services_are_gone() {
+  void after_leave_the_agent_exits_with_0_and_its_services_are_removed() {
     RunningAgent b = third("leaver");
     b.cli("register", "--name", "short", "--port", "80");
     await().until(() -> !UDP.answer(a, "short.service.consul", Type.A).isEmpty());

@@ -51,7 +51,7 @@ class ConsulContractTest {
           """);
 
   @Test
-  void responses_are_those_recorded_at_a_consul_agent_but_for_the_listed_differences()
+  void responses_match_the_consul_recording_except_for_listed_differences()
       throws IOException {
     List<HttpExchange> recorded = HttpExchange.recorded();
     assertThat(recorded).hasSize(REQUESTS);
@@ -74,7 +74,7 @@ class ConsulContractTest {
 
   @Test
   @Interop
-  void a_consul_that_runs_beside_it_answers_the_same_but_for_the_listed_differences()
+  void responses_match_a_live_consul_except_for_listed_differences()
       throws IOException {
     try (ConsulProcess consul = ConsulProcess.startDev("-hcl=disable_coordinates=false");
         Agent agent = start(HttpExchange.ask(consul.http(), "GET /v1/agent/self", ""))) {

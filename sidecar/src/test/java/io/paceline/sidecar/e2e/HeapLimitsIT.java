@@ -74,7 +74,7 @@ final class HeapLimitsIT {
 
   @Test
   @Promise("L8")
-  void an_agent_whose_inputs_are_all_full_refuses_the_excess_and_answers() throws Exception {
+  void an_agent_at_all_its_memory_limits_rejects_more_input_and_still_responds() throws Exception {
     register("web", List.of());
 
     fillRegistrations();

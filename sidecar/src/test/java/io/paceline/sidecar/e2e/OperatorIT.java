@@ -59,7 +59,7 @@ class OperatorIT {
   }
 
   @Test
-  void event_is_seen_by_all() throws Exception {
+  void an_event_reaches_the_other_agent() throws Exception {
     assertThat(succeed(a.cli("event", "deploy", "v2"))).isEqualTo("sent deploy\n");
     await().until(() -> get(b, "/v1/event/list?name=deploy").body().contains("\"Payload\":\"djI=\""));
     HttpResponse<String> list = get(b, "/v1/event/list");
@@ -281,7 +281,7 @@ class OperatorIT {
   @Test
   @Interop
   @Promise("T6")
-  void consuls_own_tool_works() throws Exception {
+  void the_consul_cli_fires_events_estimates_rtt_and_lists_keys() throws Exception {
     String consul = RealProgram.CONSUL.path().toString();
     assertThat(tool(consul, "event", "-name=by-consul", "x")).contains("Event ID");
     assertThat(tool(consul, "rtt", "a", "b")).contains("Estimated a <-> b rtt:");

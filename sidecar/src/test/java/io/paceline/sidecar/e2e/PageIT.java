@@ -205,7 +205,7 @@ class PageIT {
   }
 
   @Test
-  void is_used_by_keyboard() {
+  void can_be_navigated_with_the_keyboard() {
     open("#/");
     browser.awaitText("h1", "No problems"::equals);
     browser.type("/");

@@ -80,7 +80,7 @@ class AgentLogTest {
   }
 
   @Test
-  void failure_comes_with_its_trace() {
+  void an_exception_is_logged_with_its_stack_trace() {
     logger(Level.INFO).error("broken", new IllegalStateException("why"));
     assertThat(text()).contains("[ERROR] B broken\n").contains("IllegalStateException: why");
   }

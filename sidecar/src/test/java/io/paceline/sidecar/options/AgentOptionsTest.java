@@ -39,7 +39,7 @@ class AgentOptionsTest {
    * two agree.
    */
   @Test
-  void a_described_default_changes_nothing_when_it_is_given() throws IOException {
+  void setting_an_option_to_its_documented_default_changes_nothing() throws IOException {
     List<String> given =
         Settings.all().stream()
             .filter(one -> one.defaultText().matches("(?!off)\\S+"))
@@ -285,7 +285,7 @@ class AgentOptionsTest {
     "--join localhost.example.net, false",
     "'', false"
   })
-  void only_a_default_port_in_a_cluster_on_one_machine_may_move(String flags, boolean moves) {
+  void only_default_ports_in_a_single_host_cluster_fall_back_to_free_ports(String flags, boolean moves) {
     assertThat(Agents.options(flags).httpPortCount() > 1).isEqualTo(moves);
   }
 }

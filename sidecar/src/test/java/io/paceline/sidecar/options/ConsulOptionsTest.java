@@ -42,7 +42,7 @@ class ConsulOptionsTest {
   }
 
   @Test
-  void servers_alone_mean_stale_reads_registration_and_answers_from_both_with_nothing_shared()
+  void naming_only_the_servers_applies_the_consul_defaults()
       throws IOException {
     ConsulRole settings = settings("--consul 10.0.0.1,https://c2:444 --consul c3:8510");
     assertThat(settings.servers().servers())
@@ -79,7 +79,7 @@ class ConsulOptionsTest {
   }
 
   @Test
-  void name_in_the_certificates_means_tls() throws IOException {
+  void setting_a_tls_server_name_enables_tls() throws IOException {
     LoadedConfig servers = settings("--consul c --consul-tls-server-name server.dc1.x").servers();
     assertThat(servers.servers()).containsExactly(ConsulAddress.of(true, "c", 8501));
     assertThat(servers.settings().tlsServerName()).contains("server.dc1.x");

@@ -75,7 +75,7 @@ class HttpOptionsTest {
   @Test
   @Interop
   @Promise("H2")
-  void secret_that_others_may_replace_is_rejected() throws Exception {
+  void a_secret_file_that_other_users_can_write_is_rejected() throws Exception {
     Path key = file("key", "PRIVATE KEY", new byte[100], "rw-rw-r--");
     assertThatThrownBy(() -> tls(key, key))
         .isInstanceOf(KeyFileException.class)

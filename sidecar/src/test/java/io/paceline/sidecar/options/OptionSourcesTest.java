@@ -228,7 +228,7 @@ class OptionSourcesTest {
   }
 
   @Test
-  void variables_that_are_no_option_are_found_for_the_warning() {
+  void unknown_environment_variables_are_detected() {
     Map<String, String> variables =
         Map.of(
             "PACELINE_JOIN_WAN", "far",
