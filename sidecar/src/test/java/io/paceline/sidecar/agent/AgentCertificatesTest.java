@@ -6,14 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
+import ch.qos.logback.classic.Level;
 import io.paceline.Paceline;
 import io.paceline.common.internal.tls.PemTls;
 import io.paceline.http.internal.access.Permissions;
 import io.paceline.http.internal.server.HttpTokens;
+import io.paceline.sidecar.agent.Agent;
 import io.paceline.sidecar.cli.Agents;
+import io.paceline.sidecar.log.CapturedLog;
 import io.paceline.testing.Secrets;
 import io.paceline.testing.TestCa;
 import io.paceline.testing.TestCa.Issued;
@@ -24,7 +24,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.BeforeEach;
@@ -32,7 +31,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.slf4j.LoggerFactory;
 
 class AgentCertificatesTest {
   private static final String TOKEN = "secret";
@@ -64,12 +62,8 @@ class AgentCertificatesTest {
             directory.resolve("tokens"),
             HttpTokens.line("monitor", TOKEN, Permissions.parse("read")));
     String all = String.join(" ", HTTP, CONSUL, "--allow-unencrypted --http-tokens " + tokens);
-    ListAppender<ILoggingEvent> log = new ListAppender<>();
-    log.list = new CopyOnWriteArrayList<>();
-    log.start();
-    Logger logger = (Logger) LoggerFactory.getLogger(PemTls.class);
-    logger.addAppender(log);
-    try (Agent agent = Agents.start("a", options(all, valid("soon", -300, 20)))) {
+    try (CapturedLog log = new CapturedLog(Level.WARN);
+        Agent agent = Agents.start("a", options(all, valid("soon", -300, 20)))) {
       String metrics = metrics(agent);
       for (String use : List.of("http", "consul")) {
         assertThat(metrics)
@@ -78,11 +72,9 @@ class AgentCertificatesTest {
       await()
           .untilAsserted(
               () ->
-                  assertThat(log.list)
-                      .filteredOn(line -> line.getFormattedMessage().contains("soon.pem expires"))
+                  assertThat(log.messages())
+                      .filteredOn(line -> line.contains("soon.pem expires"))
                       .hasSize(2));
-    } finally {
-      logger.detachAppender(log);
     }
   }
 
