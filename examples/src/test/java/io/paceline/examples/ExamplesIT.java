@@ -3,6 +3,7 @@ package io.paceline.examples;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.Paceline;
+import io.paceline.testing.Interop;
 import io.paceline.testing.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,6 +32,7 @@ class ExamplesIT {
 
   /** The default port may be taken, so the members join through a seed that the test starts. */
   @Test
+  @Interop // slow, because it runs the compiler and two members in a new JVM
   void the_orders_example_finds_its_instance(@TempDir Path directory) throws IOException {
     try (Paceline seed = Paceline.builder().bind("127.0.0.1:0").start();
         Shell shell = new Shell(directory, Map.of())) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.sidecar.agent.Agent;
+import io.paceline.testing.Interop;
 import io.paceline.testing.Ports;
 import io.paceline.testing.Secrets;
 import io.paceline.testing.agent.PacelineJar.Result;
@@ -83,6 +84,7 @@ class DiagnosisCommandsTest {
   }
 
   @Test
+  @Interop // waits about 9 s for the diagnosis
   void status_names_the_wrong_address_that_a_seed_advertises() throws Exception {
     String seed = "127.0.0.1:" + Ports.free();
     try (Agent a = Agents.start("a", "--advertise 127.0.0.1:1 --bind " + seed);

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import ch.qos.logback.classic.Level;
 import io.paceline.sidecar.agent.Agent;
 import io.paceline.sidecar.log.CapturedLog;
+import io.paceline.testing.Interop;
 import io.paceline.testing.Ports;
 import io.paceline.testing.agent.InProcessCommand;
 import io.paceline.testing.agent.PacelineJar.Result;
@@ -85,8 +86,7 @@ class FirstStepsTest {
 
   @Test
   void check_and_maintenance_decide_the_health_of_an_instance() {
-    String url = "http://" + Agents.http(agent);
-    run("register", "--name", "web", "--port", "80", "--check", url + "/healthz");
+    registerWeb("/healthz");
     awaitWeb("passing");
     run("maint", "--service", "web");
     awaitWeb("maintenance");
@@ -96,7 +96,14 @@ class FirstStepsTest {
     awaitWeb("maintenance");
     run("maint", "--all", "--off");
     awaitWeb("passing");
-    run("register", "--name", "web", "--port", "80", "--check", url + "/missing");
+  }
+
+  @Test
+  @Interop // waits several seconds for two probes
+  void a_failing_check_makes_a_passing_instance_critical() {
+    registerWeb("/healthz");
+    awaitWeb("passing");
+    registerWeb("/missing");
     awaitWeb("critical");
   }
 
@@ -117,6 +124,11 @@ class FirstStepsTest {
 
   private static void awaitMember(Agent observer, Agent member) {
     await().until(() -> Agents.run(observer, "members").out().contains(member.name()));
+  }
+
+  private void registerWeb(String checkPath) {
+    String url = "http://" + Agents.http(agent) + checkPath;
+    run("register", "--name", "web", "--port", "80", "--check", url);
   }
 
   private void awaitWeb(String status) {

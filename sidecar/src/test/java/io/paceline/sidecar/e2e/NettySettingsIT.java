@@ -3,6 +3,7 @@ package io.paceline.sidecar.e2e;
 import static io.paceline.sidecar.e2e.DnsClient.UDP;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.testing.Interop;
 import io.paceline.testing.agent.PacelineJar;
 import io.paceline.testing.agent.RunningAgent;
 import java.nio.file.Path;
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.xbill.DNS.Type;
 
 /** Verifies that the agent still works if an operator reverts its overrides of Netty's settings. */
+@Interop // starts slowly, because these settings load Flight Recorder
 class NettySettingsIT {
   @TempDir Path directory;
 
