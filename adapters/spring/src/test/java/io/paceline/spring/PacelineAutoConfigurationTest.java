@@ -1,8 +1,8 @@
 package io.paceline.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.paceline.Paceline;
 import io.paceline.catalog.ServiceCatalog;
@@ -157,7 +157,9 @@ class PacelineAutoConfigurationTest {
                   GossipNode other =
                       second.getBean(PacelineLifecycle.class).paceline().gossip().orElseThrow();
                   assertThat(other.address()).isNotEqualTo(one.address());
-                  assumeThat(one.address().getPort()).isEqualTo(GossipConfig.DEFAULT_PORT);
+                  assumeTrue(
+                      one.address().getPort() == GossipConfig.DEFAULT_PORT,
+                      "another process is using the default gossip port");
                   await()
                       .atMost(Duration.ofSeconds(60))
                       .until(() -> one.member(other.name()).isPresent());
