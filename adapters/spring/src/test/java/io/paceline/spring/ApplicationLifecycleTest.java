@@ -164,9 +164,7 @@ class ApplicationLifecycleTest {
       List<ServiceEntry> seen = new CopyOnWriteArrayList<>();
       CompletableFuture<Boolean> acknowledged = new CompletableFuture<>();
       try (var context =
-          orders(
-                  "paceline.join=127.0.0.1:" + caller.gossip().orElseThrow().address().getPort(),
-                  "paceline.drain-delay=0s")
+          orders("paceline.join=127.0.0.1:" + caller.gossip().orElseThrow().address().getPort())
               .initializers(
                   (GenericApplicationContext it) ->
                       it.registerBean(StopsAfterTheGate.class, () -> webServer))

@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.netty.util.Version;
 import io.paceline.catalog.CheckReport;
-import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.gossip.cluster.MemberStatus;
 import java.time.Duration;
@@ -13,7 +12,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.boot.SpringBootVersion;
@@ -29,10 +30,13 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.event.EventListener;
 import org.springframework.web.client.RestClient;
 
-/** Tests two typical applications, each with a web server and a node on loopback. */
+/** Tests typical applications, each with a web server and a node on loopback. */
 @Timeout(180)
 class SpringApplicationTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+  /** Shared by the tests that neither stop it nor count its members and services. */
+  private static ConfigurableApplicationContext shop;
 
   private final List<ConfigurableApplicationContext> contexts = new ArrayList<>();
 
@@ -54,24 +58,38 @@ class SpringApplicationTest {
     }
   }
 
+  @BeforeAll
+  static void startShop() {
+    shop = run("shop", "paceline.zone=eu-1", "paceline.discovery.prefer-zone=true");
+  }
+
+  @AfterAll
+  static void stopShop() {
+    shop.close();
+  }
+
   @AfterEach
   void close() {
     contexts.forEach(ConfigurableApplicationContext::close);
   }
 
+  private static ConfigurableApplicationContext run(String application, String... properties) {
+    return new SpringApplicationBuilder(App.class)
+        .properties(
+            "spring.application.name=" + application,
+            "spring.main.banner-mode=off",
+            "spring.jmx.enabled=false",
+            "server.port=0",
+            "management.endpoint.health.show-details=always",
+            "paceline.profile=local",
+            "paceline.bind=127.0.0.1:0")
+        .properties(properties)
+        .run();
+  }
+
+  /** Starts an application that is closed after the test. */
   private ConfigurableApplicationContext start(String application, String... properties) {
-    var context =
-        new SpringApplicationBuilder(App.class)
-            .properties(
-                "spring.application.name=" + application,
-                "spring.main.banner-mode=off",
-                "spring.jmx.enabled=false",
-                "server.port=0",
-                "management.endpoint.health.show-details=always",
-                "paceline.profile=local",
-                "paceline.bind=127.0.0.1:0")
-            .properties(properties)
-            .run();
+    var context = run(application, properties);
     contexts.add(context);
     return context;
   }
@@ -103,7 +121,6 @@ class SpringApplicationTest {
 
   @Test
   void an_application_is_found_with_its_port_and_metadata_and_leaves_when_it_stops() {
-    ConfigurableApplicationContext shop = start("shop");
     ConfigurableApplicationContext orders =
         joined(
             shop,
@@ -148,25 +165,25 @@ class SpringApplicationTest {
 
   @Test
   void heartbeats_report_new_services_but_not_each_instance_and_health_reports_members() {
-    ConfigurableApplicationContext shop = start("shop");
-    AtomicInteger heard = shop.getBean(Heartbeats.class).heard;
+    ConfigurableApplicationContext billing = start("billing");
+    AtomicInteger heard = billing.getBean(Heartbeats.class).heard;
     await("the first heartbeat").until(() -> heard.get() > 0);
-    assertThat(health(shop)).contains("\"up\":1");
+    assertThat(health(billing)).contains("\"up\":1");
 
-    ConfigurableApplicationContext orders = joined(shop, "orders");
-    awaitInstances(shop, "orders", 1);
+    ConfigurableApplicationContext orders = joined(billing, "orders");
+    awaitInstances(billing, "orders", 1);
     int before = heard.get();
     PacelineServiceRegistry registry = orders.getBean(PacelineServiceRegistry.class);
     for (int port = 1; port <= 10; port++) {
       var admin = io.paceline.catalog.ServiceInstance.builder("admin").id("admin-" + port);
       registry.register(PacelineRegistration.of(admin.port(port).build(), "127.0.0.1"));
-      awaitInstances(shop, "admin", port);
+      awaitInstances(billing, "admin", port);
     }
     await("a heartbeat for admin").until(() -> heard.get() > before);
     assertThat(heard).hasValueLessThan(before + 5);
 
-    assertThat(health(shop)).contains("\"status\":\"UP\"", "\"up\":2", "\"services\":3");
-    shop.close();
+    assertThat(health(billing)).contains("\"status\":\"UP\"", "\"up\":2", "\"services\":3");
+    billing.close();
     await().untilAsserted(() -> assertThat(health(orders)).contains("UNKNOWN"));
   }
 
@@ -213,25 +230,13 @@ class SpringApplicationTest {
 
   @Test
   void instances_of_the_own_zone_are_preferred_if_wanted() {
-    ConfigurableApplicationContext shop =
-        start("shop", "paceline.zone=eu-1", "paceline.discovery.prefer-zone=true");
-    ConfigurableApplicationContext near = joined(shop, "orders", "paceline.zone=eu-1");
-    joined(shop, "orders", "paceline.zone=eu-2");
-    await("both are known").until(() -> entries(shop).size() == 2);
-    assertThat(instances(shop, "orders"))
-        .extracting(ServiceInstance::getPort)
-        .containsExactly(port(near));
-  }
+    var paceline = shop.getBean(PacelineLifecycle.class).paceline();
+    var stock = io.paceline.catalog.ServiceInstance.builder("stock");
+    paceline.register(stock.id("near").zone("eu-1").port(8081).build());
+    paceline.register(stock.id("far").zone("eu-2").port(8082).build());
 
-  private static List<ServiceEntry> entries(ConfigurableApplicationContext context) {
-    return context
-        .getBean(PacelineLifecycle.class)
-        .paceline()
-        .gossip()
-        .orElseThrow()
-        .catalog()
-        .lookupRegistered("orders")
-        .entries();
+    assertThat(paceline.catalog().lookup("stock").entries()).hasSize(2);
+    assertThat(instances(shop, "stock")).extracting(ServiceInstance::getPort).containsExactly(8081);
   }
 
   /**
@@ -240,7 +245,6 @@ class SpringApplicationTest {
    */
   @Test
   void health_checks_run_on_the_netty_of_spring_boot() {
-    ConfigurableApplicationContext shop = start("shop");
     var paceline = shop.getBean(PacelineLifecycle.class).paceline();
     Duration interval = Duration.ofMillis(200);
     String url = "http://127.0.0.1:" + port(shop) + "/actuator/health";
