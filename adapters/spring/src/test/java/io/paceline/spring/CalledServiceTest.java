@@ -8,6 +8,7 @@ import io.netty.pkitesting.X509Bundle;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.balancer.NoInstanceException;
 import io.paceline.catalog.balancer.Routing;
+import io.paceline.testing.Interop;
 import io.paceline.testing.Ports;
 import io.paceline.testing.fakes.ScriptedHttpServer;
 import java.net.http.HttpClient;
@@ -43,6 +44,7 @@ class CalledServiceTest {
   }
 
   @Test
+  @Interop // waits in real time for the catalog to load
   void a_call_says_that_the_catalog_does_not_know_the_service() {
     try (var unjoined = run("paceline.join=127.0.0.1:1")) {
       assertThatThrownBy(

@@ -2,6 +2,7 @@ package io.paceline.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.testing.Interop;
 import java.io.File;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -20,6 +21,7 @@ import org.springframework.util.ClassUtils;
 /**
  * The adapter does not bring Caffeine (ADR 21), but the other tests have it for the sake of DNS.
  */
+@Interop // each case loads all of Spring again
 class ConsulWithoutCaffeineTest {
   @ImportAutoConfiguration({
     PacelineAutoConfiguration.class,

@@ -10,6 +10,7 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceFilter;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.internal.embedded.GossipConfig;
+import io.paceline.testing.Interop;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -143,6 +144,7 @@ class PacelineAutoConfigurationTest {
 
   /** The cluster label keeps both applications from joining a developer's cluster on this host. */
   @Test
+  @Interop // needs a fixed port
   void two_applications_without_a_configured_address_meet_at_the_shared_port() {
     ApplicationContextRunner defaults =
         new ApplicationContextRunner()

@@ -8,6 +8,7 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.paceline.Paceline;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.balancer.Routing;
+import io.paceline.testing.Interop;
 import io.paceline.testing.fakes.AdapterContract;
 import io.paceline.testing.fakes.InstanceServer;
 import java.util.HashMap;
@@ -138,6 +139,13 @@ abstract class SpringContract extends AdapterContract {
   @Override
   protected final void deregister(ServiceInstance instance) {
     paceline().registry().deregister(instance.id()).join();
+  }
+
+  @Test
+  @Interop // makes over 160 calls through each client
+  @Override
+  protected void a_key_sticks_to_its_instance_and_moves_only_if_that_fails() throws Exception {
+    super.a_key_sticks_to_its_instance_and_moves_only_if_that_fails();
   }
 
   @Test
