@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,6 +22,7 @@ import org.springframework.boot.SpringApplicationAotProcessor;
 
 /** Runs the steps of Spring Boot's {@code process-aot} goal, and then the application. */
 @Extended
+@Tag("aot") // selected by tests/spring-boot-4
 @Timeout(900)
 class AheadOfTimeTest {
   private static final String APPLICATION = AheadOfTimeApplication.class.getName();
