@@ -120,7 +120,7 @@ class CatalogNameResolverTest {
    * Without coalescing, the channel's executor would start a thread for every failed connection.
    */
   @Test
-  void a_burst_of_refreshes_is_one_task() {
+  void a_burst_of_refreshes_is_coalesced() {
     NameResolver resolver = start();
     for (int i = 0; i < 50; i++) {
       resolver.refresh();
@@ -173,7 +173,7 @@ class CatalogNameResolverTest {
   }
 
   @Test
-  void an_address_carries_what_the_catalog_knows_of_it() {
+  void an_address_has_the_attributes_of_its_instance() {
     start();
     put("n1", HealthStatus.PASSING);
     assertThat(lastAddresses()).hasSize(1);

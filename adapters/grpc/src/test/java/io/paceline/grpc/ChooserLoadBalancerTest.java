@@ -145,7 +145,7 @@ class ChooserLoadBalancerTest {
   }
 
   @Test
-  void calls_leave_the_zone_of_an_instance_without_a_handshake_and_do_not_wait_for_its_return()
+  void calls_fail_over_to_another_zone_while_a_handshake_hangs()
       throws Exception {
     chooser.zone("a");
     channel = open(builder());
@@ -200,7 +200,7 @@ class ChooserLoadBalancerTest {
   }
 
   @Test
-  void calls_leave_the_zone_of_an_instance_that_another_user_of_the_chooser_has_ejected()
+  void calls_fail_over_to_another_zone_after_an_ejection_by_another_client()
       throws Exception {
     ServiceChooser shared = chooser.zone("a").build();
     channel = open(builder(service -> shared));
@@ -310,7 +310,7 @@ class ChooserLoadBalancerTest {
   }
 
   @Test
-  void a_key_leaves_an_instance_that_completes_no_handshake() throws Exception {
+  void a_routing_key_fails_over_if_the_handshake_hangs() throws Exception {
     instance("b");
     awaitAnswers("b");
     try (ServerSocket frozen = new ServerSocket(0)) {

@@ -158,7 +158,7 @@ class ApplicationLifecycleTest {
   }
 
   @Test
-  void peers_have_the_drain_before_the_web_server_begins_to_stop() throws Exception {
+  void peers_acknowledge_the_drain_before_the_web_server_stops() throws Exception {
     try (Paceline caller = Paceline.builder().bind("127.0.0.1:0").start()) {
       StopsAfterTheGate webServer = new StopsAfterTheGate();
       List<ServiceEntry> seen = new CopyOnWriteArrayList<>();

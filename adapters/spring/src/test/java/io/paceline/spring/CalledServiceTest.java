@@ -62,7 +62,7 @@ class CalledServiceTest {
   }
 
   @Test
-  void code_that_only_asks_for_an_instance_gets_none_and_no_exception() {
+  void choose_returns_null_for_a_service_without_instances() {
     assertThat(caller.getBean(LoadBalancerClient.class).choose("billing")).isNull();
   }
 

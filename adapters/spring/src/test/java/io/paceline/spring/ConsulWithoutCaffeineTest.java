@@ -48,7 +48,7 @@ class ConsulWithoutCaffeineTest {
     "paceline.consul=127.0.0.1:1, paceline-a/orders",
     "paceline.agent=http://127.0.0.1:1, orders@a"
   })
-  void an_application_starts_before_its_servers_with_only_the_adapter(
+  void an_application_starts_without_caffeine_while_its_servers_are_down(
       String setting, String instanceId) throws Exception {
     List<URL> jars = new ArrayList<>();
     for (String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {

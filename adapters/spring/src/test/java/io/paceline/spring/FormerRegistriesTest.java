@@ -100,7 +100,7 @@ class FormerRegistriesTest {
     "spring.cloud.consul.discovery.default-query-tag=v1, default-query-tag, ChooserCustomizer",
     "spring.config.import=optional:consul:, names Consul, spring-cloud-starter-consul-config"
   })
-  void the_log_explains_what_does_not_happen(
+  void a_skipped_registration_or_an_ignored_property_is_logged(
       String property, String first, String second, CapturedOutput output) {
     start(property).close();
     assertThat(output).containsSubsequence(first, second);
@@ -143,7 +143,7 @@ class FormerRegistriesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"SERVICEURL", "SERVICE_URL"})
-  void a_containers_variable_can_name_the_registry(String spelling) {
+  void a_remote_registry_is_detected_in_an_environment_variable(String spelling) {
     var environment = new StandardEnvironment();
     environment
         .getPropertySources()

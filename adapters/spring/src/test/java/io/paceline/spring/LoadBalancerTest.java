@@ -403,7 +403,7 @@ class LoadBalancerTest {
   }
 
   @Test
-  void the_application_s_own_configuration_wins_and_has_no_cache_either() {
+  void a_custom_load_balancer_is_kept_and_sees_changes_immediately() {
     register("own-supplier", 8081);
     assertThat(chosenPorts("own-supplier")).containsExactly(1);
 

@@ -56,7 +56,7 @@ class PacelineAutoConfigurationTest {
   }
 
   @Test
-  void an_application_without_reactor_and_actuator_has_the_rest() {
+  void discovery_and_registration_need_neither_reactor_nor_actuator() {
     runner
         .withClassLoader(
             new FilteredClassLoader(

@@ -183,7 +183,7 @@ class ServletGatewayContractTest extends ForwardingContract {
   }
 
   @Test
-  void a_get_is_retried_if_its_empty_stream_is_unfinished_until_read() throws Exception {
+  void a_get_is_retried_although_its_empty_body_is_unread_as_on_jetty() throws Exception {
     nearRefusing("a");
     far("b");
     HandlerFilterFunction<ServerResponse, ServerResponse> asOnJetty =

@@ -229,7 +229,7 @@ class SpringApplicationTest {
   }
 
   @Test
-  void instances_of_the_own_zone_are_preferred_if_wanted() {
+  void prefer_zone_omits_the_instances_of_other_zones() {
     var paceline = shop.getBean(PacelineLifecycle.class).paceline();
     var stock = io.paceline.catalog.ServiceInstance.builder("stock");
     paceline.register(stock.id("near").zone("eu-1").port(8081).build());

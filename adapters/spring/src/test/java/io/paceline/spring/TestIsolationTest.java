@@ -94,7 +94,7 @@ class TestIsolationTest {
     }
 
     @Test
-    void joins_them_and_is_customized(@Autowired PacelineLifecycle lifecycle) {
+    void joins_the_seeds_and_applies_the_customizers(@Autowired PacelineLifecycle lifecycle) {
       String name = lifecycle.paceline().name();
       await().until(() -> cluster.gossip().orElseThrow().member(name).isPresent());
       assertThat(lifecycle.paceline().datacenter()).isEqualTo("customized");

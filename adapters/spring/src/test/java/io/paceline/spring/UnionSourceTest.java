@@ -56,7 +56,7 @@ class UnionSourceTest {
   }
 
   @Test
-  void a_process_that_has_left_does_not_return_but_its_successor_does() {
+  void a_stale_listing_is_ignored_until_a_new_process_has_its_address() {
     ServiceInstance instance = register(1, MARKED);
     list(listed(LOOPBACK, 1, MARKED));
     own.remove(instance);

@@ -206,7 +206,7 @@ class TestClusterTest {
   }
 
   @Test
-  void an_application_outlives_its_clusters_and_remembers_nothing() throws IOException {
+  void an_application_forgets_the_members_and_services_of_a_closed_cluster() throws IOException {
     Paceline.Builder builder =
         Paceline.builder().dc("paris").join("seeds.example.net", "srv:seeds.example.net");
     TestCluster.isolate(builder);

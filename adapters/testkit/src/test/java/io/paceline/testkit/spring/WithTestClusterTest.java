@@ -55,7 +55,7 @@ class WithTestClusterTest {
 
   @Test
   @Order(2)
-  void the_next_test_has_the_same_application_without_them(TestCluster cluster) {
+  void the_next_test_reuses_the_application_but_not_the_stubs(TestCluster cluster) {
     applications.add(cluster.application().name());
 
     assertThat(applications).hasSize(1);
