@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.paceline.Paceline;
+import io.paceline.testing.Interop;
 import io.paceline.testing.Ports;
 import java.time.Duration;
 import java.util.List;
@@ -39,6 +40,7 @@ class ActuatorConventionsTest {
   }
 
   @Test
+  @Interop // waits in real time for a join retry and for failure detection
   void is_ready_once_it_has_joined_and_stays_ready_without_peers() throws Exception {
     String seedAddress = "127.0.0.1:" + Ports.free();
     // A rejected member stays unready, no matter how long Spring takes to start.

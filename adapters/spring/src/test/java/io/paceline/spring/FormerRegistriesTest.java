@@ -215,7 +215,8 @@ class FormerRegistriesTest {
   private static ConfigurableApplicationContext start(String... properties) {
     return new SpringApplicationBuilder(App.class)
         .web(WebApplicationType.NONE)
-        .properties("spring.application.name=orders", "paceline.bind=127.0.0.1:0")
+        .properties(
+            "spring.application.name=orders", "paceline.profile=local", "paceline.bind=127.0.0.1:0")
         .run(Stream.of(properties).map("--"::concat).toArray(String[]::new));
   }
 }
