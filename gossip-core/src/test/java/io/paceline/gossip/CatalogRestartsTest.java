@@ -9,7 +9,6 @@ import io.paceline.gossip.internal.embedded.DefaultGossipNode;
 import io.paceline.gossip.internal.embedded.GossipConfig;
 import io.paceline.testing.Ports;
 import io.paceline.testing.Randomized;
-import io.paceline.testing.Suite;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,23 +17,14 @@ import java.util.Random;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs three nodes on real sockets, registering and deregistering services while one node
- * repeatedly crashes and restarts without its data directory. Use {@code -Dpaceline.rounds=50} to
- * run 50 rounds. The sidecar's {@code CatalogRestartsIT} runs the same scenario with separate
- * processes.
+ * repeatedly crashes and restarts without its data directory.
  */
-@Randomized
 final class CatalogRestartsTest {
-  private static final Logger log = LoggerFactory.getLogger(CatalogRestartsTest.class);
-  private static final int ROUNDS = Suite.rounds(5, 50);
+  private static final int RESTARTS = 5;
 
-  private final long seed = new Random().nextLong();
-  private final Random random = new Random(seed);
   private final List<GossipNode> running = new ArrayList<>();
 
   /**
@@ -61,21 +51,21 @@ final class CatalogRestartsTest {
     running.get(index).join(List.of("127.0.0.1:" + running.get(0).address().getPort()));
   }
 
-  @Test
-  void restarts_without_a_data_directory_under_load_leave_no_zombie_and_lose_nothing()
+  @Randomized(budgetSeconds = 10)
+  void restarts_without_a_data_directory_under_load_leave_no_zombie_and_lose_nothing(long seed)
       throws IOException {
     for (int i = 0; i < 3; i++) {
       running.add(start(i, Ports.free()));
     }
     join(1);
     join(2);
-    for (int round = 0; round < ROUNDS; round++) {
-      load(0, 1, 2);
+    Random random = new Random(seed);
+    for (int round = 0; round < RESTARTS; round++) {
+      load(random, 0, 1, 2);
       restart(2);
-      load(0, 1, 2);
+      load(random, 0, 1, 2);
       awaitAgreement(round);
     }
-    log.info("seed {}: {} restarts, neither a zombie nor a loss", seed, ROUNDS);
   }
 
   private void restart(int index) throws IOException {
@@ -89,7 +79,7 @@ final class CatalogRestartsTest {
   }
 
   /** Makes several concurrent registration changes on each of the given nodes. */
-  private void load(int... nodes) {
+  private void load(Random random, int... nodes) {
     List<CompletableFuture<?>> changes = new ArrayList<>();
     for (int node : nodes) {
       TreeSet<String> own = wanted.get(node);
@@ -117,7 +107,7 @@ final class CatalogRestartsTest {
       }
     }
     for (GossipNode node : running) {
-      await("seed " + seed + ", round " + round + ", at " + node.name())
+      await("restart " + round + ", at " + node.name())
           .pollInterval(Duration.ofMillis(10))
           .untilAsserted(() -> assertThat(shown(node)).isEqualTo(expected));
     }

@@ -6,8 +6,6 @@ import io.paceline.consul.model.VirtualDriver.Link;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /** Injects random faults. Each lasts for a random time, so several of them overlap. */
@@ -43,7 +41,6 @@ final class ConsulFaults {
   /** The active fault of each component. A component has at most one fault at a time. */
   private final Map<String, Kind> active = new LinkedHashMap<>();
 
-  private final Set<String> pairs = new TreeSet<>();
   private ConsulModel.Backup backup;
   private boolean hostLost;
 
@@ -51,11 +48,6 @@ final class ConsulFaults {
     this.world = world;
     this.workload = workload;
     this.backup = world.consul.backup();
-  }
-
-  /** Returns the pairs of faults that have overlapped. */
-  Set<String> pairs() {
-    return pairs;
   }
 
   boolean isAnyActive() {
@@ -118,9 +110,6 @@ final class ConsulFaults {
 
   private void begin(Kind kind, String part) {
     world.note(kind + ": " + part);
-    for (Kind other : active.values()) {
-      pairs.add(kind.compareTo(other) < 0 ? kind + "+" + other : other + "+" + kind);
-    }
   }
 
   // The servers.

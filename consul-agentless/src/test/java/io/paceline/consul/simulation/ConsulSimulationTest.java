@@ -6,56 +6,34 @@ import io.paceline.consul.simulation.Guarantees.Guarantee;
 import io.paceline.consul.simulation.Guarantees.Violation;
 import io.paceline.testing.Extended;
 import io.paceline.testing.Randomized;
-import io.paceline.testing.Suite;
-import java.util.ArrayList;
-import java.util.EnumSet;
-import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Checks the six guarantees for members that use Consul, with one {@link SimulatedRun} per seed. On
- * failure, prints the histories of the first few failing seeds. {@code -Dpaceline.seed=N} sets the
- * first seed, and {@code -Dpaceline.rounds=N} sets the number of seeds.
- */
+/** Checks the six guarantees for members that use Consul, with one {@link SimulatedRun} per seed. */
 final class ConsulSimulationTest {
-  private static final int HISTORIES_MAX = 3;
+  @Randomized(firstSeed = 2, budgetSeconds = 75)
+  void the_guarantees_hold_under_overlapping_faults(long seed) {
+    assertGuarantees(seed);
+  }
 
   @Test
-  @Randomized
-  @Timeout(value = 1, unit = TimeUnit.HOURS)
-  void the_guarantees_hold_under_overlapping_faults() {
-    long first = Long.getLong("paceline.seed", 1);
-    int rounds = Suite.rounds(2, 1_000);
-    List<String> failures = new ArrayList<>();
-    Set<String> pairs = new TreeSet<>();
-    Set<Guarantee> examined = EnumSet.noneOf(Guarantee.class);
-    for (long seed = first; seed < first + rounds; seed++) {
-      SimulatedRun run = new SimulatedRun(seed, Bug.NONE);
-      Optional<Violation> violation = run.run();
-      if (violation.isPresent()) {
-        if (failures.size() < HISTORIES_MAX) {
-          System.out.println("seed " + seed + ":\n" + run.world.history());
-        }
-        failures.add("-Dpaceline.seed=" + seed + ": " + violation.get().getMessage());
-      }
-      pairs.addAll(run.faults.pairs());
-      examined.addAll(run.guarantees.examined());
-    }
-    System.out.println(
-        rounds + " seeds from " + first + " have overlapped " + pairs.size() + " pairs of faults");
+  void a_run_exercises_the_guarantees_about_lookups() {
+    SimulatedRun run = assertGuarantees(1);
 
-    assertThat(failures).isEmpty();
-    assertThat(examined)
+    assertThat(run.guarantees.examined())
         .contains(
             Guarantee.NO_FALSE_NEGATIVE, Guarantee.NO_DEAD_INSTANCE, Guarantee.ALWAYS_AN_ANSWER);
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {261, 297, 5133})
+  @Extended
+  void the_guarantees_hold_for_seeds_that_once_failed(long seed) {
+    assertGuarantees(seed);
   }
 
   @Test
@@ -67,9 +45,17 @@ final class ConsulSimulationTest {
   }
 
   private static String history(long seed) {
+    return assertGuarantees(seed).world.history();
+  }
+
+  private static SimulatedRun assertGuarantees(long seed) {
     SimulatedRun run = new SimulatedRun(seed, Bug.NONE);
-    assertThat(run.run()).isEmpty();
-    return run.world.history();
+    Optional<Violation> violation = run.run();
+    if (violation.isPresent()) {
+      System.out.println(run.world.history());
+    }
+    assertThat(violation).isEmpty();
+    return run;
   }
 
   @ParameterizedTest

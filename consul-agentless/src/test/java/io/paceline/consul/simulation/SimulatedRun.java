@@ -23,7 +23,7 @@ final class SimulatedRun {
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
   final World world;
-  final ConsulFaults faults;
+  private final ConsulFaults faults;
   final Guarantees guarantees;
   private final ConsulWorkload workload;
   private @Nullable String loggedError;

@@ -11,7 +11,6 @@ import io.paceline.testing.Interop;
 import io.paceline.testing.Promise;
 import io.paceline.testing.Randomized;
 import io.paceline.testing.Secrets;
-import io.paceline.testing.Suite;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpRequest;
@@ -27,7 +26,6 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -38,7 +36,6 @@ import org.junit.jupiter.api.io.TempDir;
  * requests of a pair see the same state.
  */
 @Interop
-@Randomized
 @Timeout(600)
 class ForwardingInteropTest {
   private static final String ROOT = UUID.randomUUID().toString();
@@ -91,8 +88,7 @@ class ForwardingInteropTest {
           "filter=Service.Port%20%3D%3D%208080",
           "filter=Node%20matches%20%22%5En%22");
 
-  private final long seed = Long.getLong("paceline.seed", new Random().nextLong());
-  private final Random random = new Random(seed);
+  private final Random random = new Random();
 
   private record Request(String method, String target, String body) {
     /** Returns this request with the agent's default consistency mode spelled out. */
@@ -111,10 +107,10 @@ class ForwardingInteropTest {
 
   private record Response(int status, Map<String, List<String>> headers, String body) {}
 
-  @Test
+  @Randomized(budgetSeconds = 20)
   @Promise({"C3", "C5"})
-  void agent_responds_exactly_as_a_server_does(@TempDir Path directory) throws Exception {
-    System.out.println("ForwardingInteropTest: -Dpaceline.seed=" + seed);
+  void agent_responds_exactly_as_a_server_does(long seed, @TempDir Path directory) throws Exception {
+    random.setSeed(seed);
     // The streaming backend is off, because its views lag behind a write.
     try (ConsulProcess consul =
         ConsulProcess.startDev(
@@ -137,7 +133,7 @@ class ForwardingInteropTest {
   private void compare(String server, String agent, List<String> tokens) {
     Set<Integer> statuses = new HashSet<>();
     Set<String> headers = new HashSet<>();
-    for (int round = Suite.rounds(150, 3_000); round > 0; round--) {
+    for (int i = 0; i < 150; i++) {
       Request request = request();
       // Every token asks in turn, so that a cache would have another token's response at hand.
       for (int caller = 0; caller < tokens.size(); caller++) {
@@ -154,7 +150,7 @@ class ForwardingInteropTest {
           expected = send(direct);
         }
         assertThat(forwarded)
-            .as("%s with token %d, -Dpaceline.seed=%d", request, caller, seed)
+            .as("%s with token %d", request, caller)
             .isEqualTo(expected);
         statuses.add(expected.status());
         headers.addAll(expected.headers().keySet());

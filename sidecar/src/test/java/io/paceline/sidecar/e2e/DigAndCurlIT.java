@@ -8,6 +8,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.paceline.testing.ConsulProcess;
 import io.paceline.testing.Interop;
+import io.paceline.testing.RandomSeed;
 import io.paceline.testing.RealProgram;
 import io.paceline.testing.agent.Dig;
 import io.paceline.testing.agent.PacelineJar;
@@ -27,12 +28,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Verifies that {@code dig} and {@code curl} see the same instances on an agent as its catalog
- * changes randomly, apart from instances that DNS deliberately omits. {@code -Dpaceline.seed=N}
- * replays a run.
+ * changes randomly, apart from instances that DNS deliberately omits.
  */
 @Interop
 class DigAndCurlIT {
-  private static final long SEED = Long.getLong("paceline.seed", System.nanoTime());
+  private static final long SEED = RandomSeed.next();
   private static final int ROUNDS = 4;
   private static final int CHANGES = 25;
   private static final List<String> TAGS = List.of("blue", "green");
@@ -97,7 +97,6 @@ class DigAndCurlIT {
   }
 
   private void compare(RunningAgent agent, List<Source> sources) throws IOException {
-    System.out.println("-Dpaceline.seed=" + SEED);
     List<String> services =
         sources.stream().flatMap(source -> source.services().stream()).distinct().toList();
     for (int round = 0; round < ROUNDS; round++) {

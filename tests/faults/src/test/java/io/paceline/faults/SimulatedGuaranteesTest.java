@@ -5,27 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.paceline.faults.SimulatedHistory.Distances;
 import io.paceline.faults.check.Verdict;
 import io.paceline.faults.history.Fact;
+import io.paceline.testing.Extended;
 import io.paceline.testing.Randomized;
-import io.paceline.testing.Suite;
 import java.util.List;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Checks all six guarantees in the simulator, using the same checker as the real runs. Each seed
- * determines the cluster size, the round-trip times and the faults. {@code -Dpaceline.seed=N} sets
- * the first seed, and {@code -Dpaceline.rounds=N} sets the number of seeds. A regular build runs
- * one seed per cluster size; the extended suite runs 1,000 seeds. The seeds are fixed, so only a
- * code change can break the build.
+ * determines the cluster size, the round-trip times and the faults.
  */
-@Randomized
 class SimulatedGuaranteesTest {
-  private static final long FIRST_SEED = 100_000;
-
   /**
    * The cluster sizes that consecutive seeds cycle through. Large clusters appear less often
    * because they are much slower to simulate.
@@ -34,17 +26,9 @@ class SimulatedGuaranteesTest {
       List.of(
           2, 3, 12, 30, 100, 2, 3, 12, 3, 12, 2, 3, 12, 30, 3, 2, 3, 12, 3, 12, 2, 3, 12, 30, 3);
 
-  @Test
-  void the_guarantees_hold_for_2_to_100_members() {
-    long first = Long.getLong("paceline.seed", FIRST_SEED);
-    System.out.println("checking the guarantees from the seed " + first);
-    List<Long> failed =
-        LongStream.range(first, first + Suite.rounds(5, 1_000))
-            .parallel()
-            .filter(seed -> !passes(seed))
-            .boxed()
-            .toList();
-    assertThat(failed).as("the seeds with violations, which are printed above").isEmpty();
+  @Randomized(rounds = 5, firstSeed = 100_000, budgetSeconds = 100)
+  void the_guarantees_hold_for_2_to_100_members(long seed) {
+    assertGuarantees(seed);
   }
 
   @ParameterizedTest(name = "{1}")
@@ -66,11 +50,17 @@ class SimulatedGuaranteesTest {
   @ParameterizedTest
   @ValueSource(longs = {100_067, 100_469})
   void a_member_that_was_cut_off_learns_of_the_failures_that_it_missed(long seed) {
-    assertThat(passes(seed)).isTrue();
+    assertGuarantees(seed);
   }
 
-  /** Runs the simulation for one seed, printing the first violation if there is one. */
-  private static boolean passes(long seed) {
+  @ParameterizedTest
+  @ValueSource(longs = {100_129, 100_284, 100_657})
+  @Extended
+  void answers_recover_in_time_after_partitions(long seed) {
+    assertGuarantees(seed);
+  }
+
+  private static void assertGuarantees(long seed) {
     int members = SIZES.get(Math.floorMod(seed, SIZES.size()));
     Distances distances = Distances.values()[Math.floorMod(seed, Distances.values().length)];
     List<Fact> history = new SimulatedHistory(seed, members, distances).facts();
@@ -78,14 +68,11 @@ class SimulatedGuaranteesTest {
     // Count only actual violations. If a seed restarts every member, the leak check is
     // inconclusive, which shouldn't fail the test.
     List<String> ofProcesses = Verdict.ofProcesses(history).timelines();
-    if (answers.passed() && ofProcesses.isEmpty()) {
-      return true;
-    }
     String timeline =
         Stream.concat(ofProcesses.stream(), answers.timelines().stream()).findFirst().orElse("");
-    System.out.println(
-        "seed %s: %s members, distances %s\n%s%s"
-            .formatted(seed, members, distances, timeline, answers.summary()));
-    return false;
+    assertThat(answers.passed() && ofProcesses.isEmpty())
+        .withFailMessage(
+            "%s members, distances %s%n%s%s", members, distances, timeline, answers.summary())
+        .isTrue();
   }
 }

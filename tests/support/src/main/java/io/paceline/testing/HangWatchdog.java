@@ -26,9 +26,7 @@ public final class HangWatchdog implements TestExecutionListener {
 
   @Override
   public void testPlanExecutionStarted(TestPlan plan) {
-    boolean mayRunForHours =
-        Suite.EXTENDED.isRunning() || System.getProperty("paceline.rounds") != null;
-    if (!mayRunForHours && watcher.getState() == Thread.State.NEW) {
+    if (!Suite.EXTENDED.isRunning() && watcher.getState() == Thread.State.NEW) {
       watcher.setDaemon(true);
       watcher.start();
     }

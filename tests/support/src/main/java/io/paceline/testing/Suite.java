@@ -20,19 +20,17 @@ public enum Suite {
    */
   EXTENDED;
 
-  private static final String RUNNING = System.getProperty("paceline.suite", "all");
-
   /** Returns whether this run includes the suite. */
   public boolean isRunning() {
-    return RUNNING.equals("all") || RUNNING.equalsIgnoreCase(name());
+    return selected().equals("all") || isSelected();
   }
 
-  /**
-   * Returns the number of rounds for a {@link Randomized} test: {@code many} in the extended suite,
-   * and {@code few} otherwise. The system property {@code paceline.rounds} overrides both.
-   */
-  public static int rounds(int few, int many) {
-    boolean extended = RUNNING.equalsIgnoreCase(EXTENDED.name());
-    return Integer.getInteger("paceline.rounds", extended ? many : few);
+  /** Returns whether this run consists of this suite alone. */
+  boolean isSelected() {
+    return selected().equalsIgnoreCase(name());
+  }
+
+  private static String selected() {
+    return System.getProperty("paceline.suite", "all");
   }
 }

@@ -7,7 +7,6 @@ import io.paceline.testing.Extended;
 import io.paceline.testing.Interop;
 import io.paceline.testing.Randomized;
 import io.paceline.testing.RealProgram;
-import io.paceline.testing.Suite;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -23,12 +22,9 @@ class DeterminismTest {
   private static final Path THIS_JAVA = Path.of(System.getProperty("java.home"), "bin", "java");
   private static final long[] SEEDS = {11, 12, 13, 14};
 
-  @Test
-  @Randomized
-  void a_seed_has_the_same_trace_in_two_processes() throws IOException, InterruptedException {
-    for (int seed = 0; seed < Suite.rounds(1, 20); seed++) {
-      assertThat(trace(THIS_JAVA, 11 + seed)).isEqualTo(trace(THIS_JAVA, 11 + seed));
-    }
+  @Randomized(firstSeed = 11, budgetSeconds = 10)
+  void a_seed_has_the_same_trace_in_two_processes(long seed) throws IOException, InterruptedException {
+    assertThat(trace(THIS_JAVA, seed)).isEqualTo(trace(THIS_JAVA, seed));
   }
 
   @Test

@@ -16,7 +16,6 @@ import io.paceline.catalog.internal.probe.Probe;
 import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.testing.Randomized;
-import io.paceline.testing.Suite;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -126,12 +125,10 @@ class GrpcProbeTest {
     }
   }
 
-  @Test
-  @Randomized
-  void random_bytes_are_never_more_than_an_io_exception() {
-    long seed = new Random().nextLong();
+  @Randomized(budgetSeconds = 2)
+  void random_bytes_are_never_more_than_an_io_exception(long seed) {
     Random random = new Random(seed);
-    for (int i = 0; i < Suite.rounds(300, 20_000); i++) {
+    for (int i = 0; i < 300; i++) {
       byte[] bytes = new byte[random.nextInt(64)];
       random.nextBytes(bytes);
       if (bytes.length > 3 && random.nextBoolean()) {
@@ -141,7 +138,6 @@ class GrpcProbeTest {
         bytes[3] = (byte) random.nextInt(8);
       }
       assertThat(exchange(bytes).handle((result, failure) -> failure))
-          .as("seed %s", seed)
           .isCompletedWithValueMatching(
               failure -> failure == null || failure instanceof IOException);
     }

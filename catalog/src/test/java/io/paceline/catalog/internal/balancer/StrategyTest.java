@@ -13,6 +13,7 @@ import io.paceline.catalog.internal.eligibility.Selector;
 import io.paceline.catalog.internal.eligibility.Shares;
 import io.paceline.common.internal.hash.StableHash;
 import io.paceline.testing.Promise;
+import io.paceline.testing.RandomSeed;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.Test;
 class StrategyTest {
   private static final Loads IDLE = (index, now) -> Loads.IDLE;
 
-  private final long seed = Long.getLong("paceline.seed", new Random().nextLong());
+  private final long seed = RandomSeed.next();
   private final Random random = new Random(seed);
   private final AtomicLong turn = new AtomicLong(random.nextInt(1_000_000));
 

@@ -18,6 +18,7 @@ import io.paceline.catalog.Weights;
 import io.paceline.catalog.internal.eligibility.SelectionPolicy.Locality;
 import io.paceline.catalog.internal.source.RoundTrips;
 import io.paceline.testing.Promise;
+import io.paceline.testing.RandomSeed;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -282,7 +283,7 @@ class SelectorTest {
   @Test
   void shuffled_puts_heavier_ones_first_more_often_and_never_one_twice() {
     Shares selection = select(weighing(1, "a"), weighing(3, "b"), weighing(1, "c"));
-    long seed = new Random().nextLong();
+    long seed = RandomSeed.next();
     Random random = new Random(seed);
     int first = 0;
     for (int i = 0; i < 10_000; i++) {

@@ -10,6 +10,7 @@ import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.internal.snapshot.SnapshotBuilder;
 import io.paceline.catalog.internal.source.MemorySource;
+import io.paceline.testing.RandomSeed;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -229,7 +230,7 @@ class CatalogWatchesTest {
   @Test
   void views_arrive_one_at_a_time_and_end_with_the_last_state_under_real_threads()
       throws InterruptedException {
-    long seed = new Random().nextLong();
+    long seed = RandomSeed.next();
     Random random = new Random(seed);
     Map<String, ServiceEntry> played = new TreeMap<>();
     AtomicInteger running = new AtomicInteger();

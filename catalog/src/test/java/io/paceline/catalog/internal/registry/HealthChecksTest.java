@@ -12,6 +12,7 @@ import io.paceline.catalog.internal.snapshot.Origin;
 import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.testing.Promise;
+import io.paceline.testing.RandomSeed;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,7 +53,7 @@ class HealthChecksTest {
         public void onRenewed() {}
       };
 
-  private final long seed = Long.getLong("paceline.seed", new Random().nextLong());
+  private final long seed = RandomSeed.next();
   private final VirtualTimer timer = new VirtualTimer();
   private final HealthChecks checks =
       new HealthChecks(

@@ -3,6 +3,7 @@ package io.paceline.catalog.internal.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.common.internal.collect.SortedTree;
+import io.paceline.testing.RandomSeed;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -25,8 +26,7 @@ class DifferenceTest {
 
   @Test
   void versions_of_a_tree_differ_exactly_where_their_lookups_do() {
-    long seed = Long.getLong("seed", System.nanoTime());
-    System.out.println("DifferenceTest: -Dseed=" + seed);
+    long seed = RandomSeed.next();
     Random random = new Random(seed);
     SortedTree<Integer, Item> after = upTo(random.nextInt(2_000));
     for (int round = 0; round < 300; round++) {

@@ -9,6 +9,7 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.ServiceView;
 import io.paceline.testing.Allocation;
+import io.paceline.testing.RandomSeed;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -109,7 +110,7 @@ public class SnapshotBuilderTest {
 
   @Test
   void it_agrees_with_a_naive_model_after_every_random_batch() {
-    long seed = new Random().nextLong();
+    long seed = RandomSeed.next();
     Random random = new Random(seed);
     Map<String, Map<String, ServiceEntry>> model = new TreeMap<>();
     for (int batch = 0; batch < 500; batch++) {

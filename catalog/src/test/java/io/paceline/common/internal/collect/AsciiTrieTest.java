@@ -2,6 +2,7 @@ package io.paceline.common.internal.collect;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.testing.RandomSeed;
 import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -9,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class AsciiTrieTest {
   @Test
   void it_agrees_with_a_plain_map_after_every_random_change() {
-    long seed = new Random().nextLong();
+    long seed = RandomSeed.next();
     Random random = new Random(seed);
     TreeMap<String, Integer> model = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     AsciiTrie<Integer> trie = AsciiTrie.empty();

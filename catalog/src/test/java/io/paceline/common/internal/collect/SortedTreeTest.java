@@ -3,6 +3,7 @@ package io.paceline.common.internal.collect;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.paceline.testing.RandomSeed;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -20,8 +21,7 @@ class SortedTreeTest {
 
   @Test
   void every_version_equals_a_tree_map_while_it_grows_and_shrinks_to_nothing() {
-    long seed = Long.getLong("seed", System.nanoTime());
-    System.out.println("SortedTreeTest: -Dseed=" + seed);
+    long seed = RandomSeed.next();
     Random random = new Random(seed);
     SortedTree<Integer, Integer> tree = SortedTree.empty();
     TreeMap<Integer, Integer> model = new TreeMap<>();

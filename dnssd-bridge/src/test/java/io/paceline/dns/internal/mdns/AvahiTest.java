@@ -9,6 +9,7 @@ import io.paceline.testing.ChildProcess;
 import io.paceline.testing.Interop;
 import io.paceline.testing.IsolatedHost;
 import io.paceline.testing.Promise;
+import io.paceline.testing.RandomSeed;
 import io.paceline.testing.RealProgram;
 import io.paceline.testing.SystemdResolved;
 import java.io.IOException;
@@ -234,8 +235,7 @@ class AvahiTest {
   @Promise("D2")
   void the_query_that_ends_jmdns_and_floods_leave_publishing_alive_and_memory_bounded()
       throws IOException {
-    long seed = Long.getLong("paceline.seed", System.nanoTime());
-    System.out.println("AvahiTest: -Dpaceline.seed=" + seed);
+    long seed = RandomSeed.next();
     long before = Long.parseLong(link.command("heap"));
     assertThat(link.survives("small-edns", 1, seed)).isTrue();
     assertThat(link.survives("announce", 15_000, seed)).isTrue();

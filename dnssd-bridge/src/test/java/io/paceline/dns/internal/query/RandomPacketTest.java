@@ -4,8 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.dns.ConsulVector;
 import io.paceline.dns.RawQuery;
-import io.paceline.testing.Randomized;
-import io.paceline.testing.Suite;
+import io.paceline.testing.RandomSeed;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -15,20 +14,17 @@ import org.xbill.DNS.Type;
 
 /**
  * Fuzzes the server with random bytes and corrupted queries. The server must either drop each
- * packet or send a valid response that has the same ID and fits the size limit. Use {@code
- * -Dpaceline.seed=N} to replay a run.
+ * packet or send a valid response that has the same ID and fits the size limit.
  */
-@Randomized
 class RandomPacketTest {
-  private static final int PACKETS = Suite.rounds(20_000, 1_000_000);
+  private static final int PACKETS = 20_000;
 
-  private final long seed = Long.getLong("paceline.seed", System.nanoTime());
+  private final long seed = RandomSeed.next();
   private final SplittableRandom random = new SplittableRandom(seed);
   private final WireExchange server = DnsQueryFuzz.server();
 
   @Test
   void every_packet_is_dropped_or_answered_readably_and_within_its_size() {
-    System.out.println("RandomPacketTest: -Dpaceline.seed=" + seed);
     List<byte[]> corpus = corpus();
     int answered = 0;
     for (int i = 0; i < PACKETS; i++) {

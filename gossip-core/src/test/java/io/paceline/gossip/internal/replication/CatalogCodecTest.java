@@ -15,6 +15,7 @@ import io.paceline.gossip.internal.replication.CatalogMessage.Request;
 import io.paceline.gossip.internal.replication.CatalogMessage.Summary;
 import io.paceline.gossip.internal.wire.MsgpackWriter;
 import io.paceline.gossip.internal.wire.WireFormatException;
+import io.paceline.testing.RandomSeed;
 import io.paceline.testing.WireDocument;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -29,7 +30,7 @@ class CatalogCodecTest {
 
   @Test
   void a_random_instance_round_trips() throws WireFormatException {
-    long seed = new Random().nextLong();
+    long seed = RandomSeed.next();
     RandomServices services = new RandomServices(new Random(seed));
     for (int i = 0; i < 2_000; i++) {
       ServiceInstance instance = services.instance("n1", "id" + i);
@@ -163,7 +164,7 @@ class CatalogCodecTest {
 
   @Test
   void hostile_bytes_raise_nothing_but_the_wire_exception() {
-    long seed = new Random().nextLong();
+    long seed = RandomSeed.next();
     Random random = new Random(seed);
     Bytes valid =
         CatalogCodec.encode(new Blocks(List.of(log().block(0, 2), log().wholeBlock()), true));

@@ -7,7 +7,6 @@ import io.paceline.catalog.internal.snapshot.InstanceBuilder;
 import io.paceline.gossip.internal.replication.VirtualCatalogs.Node;
 import io.paceline.testing.Promise;
 import io.paceline.testing.Randomized;
-import io.paceline.testing.Suite;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -15,28 +14,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeSet;
-import java.util.stream.LongStream;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
-/**
- * Tests convergence after random operations on a lossy network. To reproduce a run, pass {@code
- * -Dpaceline.seed=SEED}. The seed appears in each test name and failure message.
- */
-@Randomized
+/** Tests convergence after random operations on a lossy network. */
 class CatalogConvergenceTest {
   private static final Duration BOUND = Duration.ofMinutes(2);
 
   /** The expected final state on every node: the owners' latest registrations. */
   private final Map<String, Map<String, Integer>> wanted = new LinkedHashMap<>();
 
-  static LongStream seeds() {
-    Long fixed = Long.getLong("paceline.seed");
-    return fixed != null ? LongStream.of(fixed) : new Random().longs(Suite.rounds(2, 50));
-  }
-
-  @ParameterizedTest
-  @MethodSource("seeds")
+  @Randomized(rounds = 2, budgetSeconds = 4)
   @Promise("R4")
   void replicas_converge_on_a_lossy_network(long seed) {
     VirtualCatalogs cluster = new VirtualCatalogs(seed);
@@ -50,8 +36,7 @@ class CatalogConvergenceTest {
     settle(cluster);
   }
 
-  @ParameterizedTest
-  @MethodSource("seeds")
+  @Randomized(rounds = 2, budgetSeconds = 4)
   void restarts_with_and_without_a_data_directory_leave_neither_zombies_nor_losses(long seed) {
     VirtualCatalogs cluster = new VirtualCatalogs(seed);
     cluster.loss = 0.2;
@@ -66,8 +51,7 @@ class CatalogConvergenceTest {
     settle(cluster);
   }
 
-  @ParameterizedTest
-  @MethodSource("seeds")
+  @Randomized(rounds = 2, budgetSeconds = 4)
   void replicas_converge_after_false_failures_and_partitions(long seed) {
     VirtualCatalogs cluster = new VirtualCatalogs(seed);
     cluster.loss = 0.1;
@@ -89,8 +73,7 @@ class CatalogConvergenceTest {
     settle(cluster);
   }
 
-  @ParameterizedTest
-  @MethodSource("seeds")
+  @Randomized(rounds = 2, budgetSeconds = 4)
   @Promise("R2")
   void purging_tombstones_resurrects_no_record(long seed) {
     VirtualCatalogs cluster = new VirtualCatalogs(seed);

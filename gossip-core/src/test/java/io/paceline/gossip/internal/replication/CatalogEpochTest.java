@@ -8,15 +8,15 @@ import io.paceline.gossip.internal.replication.CatalogMessage.LogState;
 import io.paceline.gossip.internal.replication.CatalogMessage.Request;
 import io.paceline.gossip.internal.replication.VirtualCatalogs.Node;
 import io.paceline.testing.Promise;
+import io.paceline.testing.RandomSeed;
 import java.time.Duration;
 import java.util.List;
-import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class CatalogEpochTest {
   private static final Duration SETTLED = Duration.ofSeconds(20);
 
-  private final long seed = new Random().nextLong();
+  private final long seed = RandomSeed.next();
   private final VirtualCatalogs cluster = new VirtualCatalogs(seed);
 
   @Test

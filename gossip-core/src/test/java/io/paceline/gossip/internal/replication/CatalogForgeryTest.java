@@ -7,9 +7,9 @@ import io.paceline.catalog.internal.snapshot.InstanceBuilder;
 import io.paceline.gossip.internal.replication.CatalogMessage.Blocks;
 import io.paceline.gossip.internal.replication.VirtualCatalogs.Node;
 import io.paceline.testing.Promise;
+import io.paceline.testing.RandomSeed;
 import java.time.Duration;
 import java.util.List;
-import java.util.Random;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -24,7 +24,7 @@ class CatalogForgeryTest {
   private static final Duration HEALING = Duration.ofMinutes(1);
   private static final long FAR_VERSION = 1L << 40;
 
-  private final long seed = new Random().nextLong();
+  private final long seed = RandomSeed.next();
   private final VirtualCatalogs cluster = new VirtualCatalogs(seed);
   private LogId logId;
 

@@ -9,6 +9,7 @@ import io.paceline.catalog.internal.snapshot.InstanceBuilder;
 import io.paceline.gossip.internal.replication.CatalogMessage.Blocks;
 import io.paceline.gossip.internal.replication.VirtualCatalogs.Node;
 import io.paceline.testing.Promise;
+import io.paceline.testing.RandomSeed;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
@@ -339,7 +340,7 @@ class CatalogProtocolTest {
 
   @Test
   void hostile_messages_throw_nothing_and_are_counted() {
-    long seed = new Random().nextLong();
+    long seed = RandomSeed.next();
     Random random = new Random(seed);
     cluster.startMany(4);
     node("n1").register("web", "w1");

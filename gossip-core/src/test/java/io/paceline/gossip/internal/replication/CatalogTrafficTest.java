@@ -7,6 +7,7 @@ import io.paceline.catalog.internal.snapshot.InstanceBuilder;
 import io.paceline.gossip.internal.replication.VirtualCatalogs.Node;
 import io.paceline.testing.Extended;
 import io.paceline.testing.Promise;
+import io.paceline.testing.RandomSeed;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +24,7 @@ import org.slf4j.LoggerFactory;
 class CatalogTrafficTest {
   private static final Logger log = LoggerFactory.getLogger(CatalogTrafficTest.class);
 
-  private final long seed = Long.getLong("paceline.seed", 20);
+  private final long seed = RandomSeed.replayed().orElse(20L);
   private final VirtualCatalogs cluster = new VirtualCatalogs(seed);
 
   @Test

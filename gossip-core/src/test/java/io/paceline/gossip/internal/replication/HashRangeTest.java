@@ -2,13 +2,14 @@ package io.paceline.gossip.internal.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.testing.RandomSeed;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class HashRangeTest {
   @Test
   void the_parts_of_a_range_cover_it_without_gap_or_overlap_at_every_depth() {
-    long seed = new Random().nextLong();
+    long seed = RandomSeed.next();
     Random random = new Random(seed);
     for (int i = 0; i < 200; i++) {
       HashRange range = HashRange.ALL;
@@ -27,7 +28,7 @@ class HashRangeTest {
 
   @Test
   void a_hash_lies_in_the_part_that_is_computed_for_it() {
-    long seed = new Random().nextLong();
+    long seed = RandomSeed.next();
     Random random = new Random(seed);
     for (int i = 0; i < 10_000; i++) {
       long hash = random.nextLong();

@@ -13,16 +13,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeSet;
-import java.util.stream.LongStream;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Tests a cluster that mixes this version with a simulated future one. The future version uses
  * every extension that docs/reference/wire.md allows: a new version tag, unknown fields in messages
  * and records, and new message kinds for peers that support them.
  */
-@Randomized
 class MixedVersionsTest {
   private static final int LATER = CatalogProtocol.VERSION + 1;
   private static final int MEMBERS = 5;
@@ -40,12 +36,7 @@ class MixedVersionsTest {
           .uint64(7)
           .toBytes();
 
-  static LongStream seeds() {
-    return CatalogConvergenceTest.seeds();
-  }
-
-  @ParameterizedTest
-  @MethodSource("seeds")
+  @Randomized(rounds = 2, budgetSeconds = 2)
   void members_are_upgraded_and_rolled_back_one_by_one_and_no_record_is_lost(long seed) {
     VirtualCatalogs cluster = new VirtualCatalogs(seed);
     cluster.loss = 0.1;
@@ -60,8 +51,7 @@ class MixedVersionsTest {
     cluster.running().forEach(node -> assertThat(count(node, CatalogCounter.MALFORMED)).isZero());
   }
 
-  @ParameterizedTest
-  @MethodSource("seeds")
+  @Randomized(rounds = 2, budgetSeconds = 2)
   void members_of_two_versions_stay_in_sync(long seed) {
     VirtualCatalogs cluster = new VirtualCatalogs(seed);
     cluster.loss = 0.2;

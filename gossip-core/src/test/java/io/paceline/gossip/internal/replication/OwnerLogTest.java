@@ -6,6 +6,7 @@ import io.paceline.catalog.Bytes;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.internal.snapshot.InstanceBuilder;
 import io.paceline.testing.Promise;
+import io.paceline.testing.RandomSeed;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -165,7 +166,7 @@ class OwnerLogTest {
   }
 
   private static void eachTriple(Property property) {
-    long seed = new Random().nextLong();
+    long seed = RandomSeed.next();
     Random random = new Random(seed);
     for (int round = 0; round < 300; round++) {
       List<LogBlock> history = randomHistory(random);
@@ -179,7 +180,7 @@ class OwnerLogTest {
 
   @Test
   void changes_in_any_order_and_any_number_of_times_give_the_owners_state() {
-    long seed = new Random().nextLong();
+    long seed = RandomSeed.next();
     Random random = new Random(seed);
     for (int round = 0; round < 200; round++) {
       OwnerLog source = new OwnerLog("n1", LOG_ID);
@@ -204,7 +205,7 @@ class OwnerLogTest {
   @Test
   @Promise("R2")
   void no_delivery_order_resurrects_a_removed_record() {
-    long seed = new Random().nextLong();
+    long seed = RandomSeed.next();
     Random random = new Random(seed);
     for (int round = 0; round < 300; round++) {
       OwnerLog source = new OwnerLog("n1", LOG_ID);

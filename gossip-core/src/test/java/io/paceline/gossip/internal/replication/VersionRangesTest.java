@@ -2,6 +2,7 @@ package io.paceline.gossip.internal.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.testing.RandomSeed;
 import java.util.BitSet;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -46,7 +47,7 @@ class VersionRangesTest {
 
   @Test
   void it_agrees_with_a_set_of_single_versions_after_every_random_range() {
-    long seed = new Random().nextLong();
+    long seed = RandomSeed.next();
     Random random = new Random(seed);
     BitSet model = new BitSet();
     for (int i = 0; i < 2_000; i++) {

@@ -6,6 +6,7 @@ import io.paceline.catalog.Bytes;
 import io.paceline.gossip.internal.message.SerfMessage.JoinIntent;
 import io.paceline.gossip.internal.message.SerfMessage.QueryMessage;
 import io.paceline.gossip.internal.message.SerfMessage.UserEventMessage;
+import io.paceline.testing.RandomSeed;
 import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -42,7 +43,7 @@ class SerfProtocolTest {
 
   @Test
   void the_layer_survives_arbitrary_bytes() {
-    long seed = System.nanoTime();
+    long seed = RandomSeed.next();
     RandomGenerator random = new SplittableRandom(seed);
     for (int i = 0; i < 20_000; i++) {
       byte[] body = new byte[random.nextInt(60)];

@@ -9,6 +9,7 @@ import io.paceline.gossip.internal.message.Message.Alive;
 import io.paceline.gossip.internal.message.Message.Dead;
 import io.paceline.gossip.internal.message.Message.Suspect;
 import io.paceline.gossip.internal.message.Versions;
+import io.paceline.testing.RandomSeed;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -85,7 +86,7 @@ class BroadcastQueueTest {
 
   @Test
   void a_packet_is_filled_as_by_a_walk_through_the_whole_queue() {
-    long seed = new Random().nextLong();
+    long seed = RandomSeed.next();
     Random random = new Random(seed);
     for (int round = 0; round < 300; round++) {
       BroadcastQueue mixed = new BroadcastQueue(sizer, 100);

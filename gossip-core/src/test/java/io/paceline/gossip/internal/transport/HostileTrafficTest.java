@@ -19,7 +19,6 @@ import io.paceline.gossip.internal.wire.StreamCodec;
 import io.paceline.gossip.internal.wire.WireOptions;
 import io.paceline.testing.Promise;
 import io.paceline.testing.Randomized;
-import io.paceline.testing.Suite;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.SocketException;
@@ -28,7 +27,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,7 +42,6 @@ final class HostileTrafficTest {
   private static final int MEBIBYTE = 1 << 20;
 
   private final List<AutoCloseable> opened = new ArrayList<>();
-  private final long seed = Long.getLong("survival.seed", new Random().nextLong());
 
   private RunningEngine node(WireOptions wire, Duration streamTimeout) throws IOException {
     return remember(new RunningEngine(wire, streamTimeout));
@@ -64,12 +61,10 @@ final class HostileTrafficTest {
 
   // ---- arbitrary input ----
 
-  @Test
+  @Randomized(budgetSeconds = 10)
   @Promise("L1")
-  @Randomized
-  void a_node_survives_every_corrupt_packet_and_stream_and_leaks_no_buffer() throws IOException {
-    System.out.println("repeat with -Dsurvival.seed=" + seed);
-    HostileCorpus corpus = new HostileCorpus(seed, Suite.rounds(2, 20));
+  void a_node_survives_every_corrupt_packet_and_stream_and_leaks_no_buffer(long seed) throws IOException {
+    HostileCorpus corpus = new HostileCorpus(seed, 2);
     try (BufferLeaks leaks = new BufferLeaks()) {
       RunningEngine node = node(WireOptions.plain(), SHORT);
       for (byte[] packet : corpus.packets()) {

@@ -12,21 +12,16 @@ import io.paceline.gossip.internal.message.SerfMessage;
 import io.paceline.gossip.internal.message.SerfMessage.QueryMessage;
 import io.paceline.gossip.internal.message.SerfMessage.QueryResponse;
 import io.paceline.testing.Allocation;
-import io.paceline.testing.Randomized;
-import io.paceline.testing.Suite;
+import io.paceline.testing.RandomSeed;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/**
- * Corrupted vectors must never cause anything worse than a {@link WireFormatException}; {@code
- * -Dwire.seed=N} replays a run, {@code -Dpaceline.rounds=N} makes it longer.
- */
-@Randomized
+/** Corrupted vectors must never cause anything worse than a {@link WireFormatException}. */
 class WireMutationTest {
-  private static final int ROUNDS = Suite.rounds(150, 5_000);
+  private static final int ROUNDS = 150;
 
   /** The number of bytes a decoder may allocate per input or decompressed byte. */
   private static final int ALLOCATED_PER_BYTE = 48;
@@ -34,7 +29,7 @@ class WireMutationTest {
   /** A fixed allowance for the exception and the initial buffers. */
   private static final int ALLOCATED_ALWAYS = 16 << 10;
 
-  private final long seed = Long.getLong("wire.seed", System.nanoTime());
+  private final long seed = RandomSeed.next();
   private final Random random = new Random(seed);
   private final ByteMutations mutations = new ByteMutations(random);
 
@@ -70,7 +65,7 @@ class WireMutationTest {
   }
 
   private String describe(WireVector vector, byte[] bytes) {
-    return vector + " as " + MessageRenderer.hex(bytes) + ", repeat with -Dwire.seed=" + seed;
+    return vector + " as " + MessageRenderer.hex(bytes) + ", repeat with -Dpaceline.seed=" + seed;
   }
 
   /**

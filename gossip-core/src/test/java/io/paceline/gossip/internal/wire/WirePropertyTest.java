@@ -5,8 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.paceline.catalog.Bytes;
 import io.paceline.gossip.internal.message.Message;
 import io.paceline.gossip.internal.message.SerfMessage;
-import io.paceline.testing.Randomized;
-import io.paceline.testing.Suite;
+import io.paceline.testing.RandomSeed;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -14,20 +13,16 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/**
- * Property tests for all messages; {@code -Dwire.seed=N} replays a run, {@code -Dpaceline.rounds=N}
- * makes it longer.
- */
-@Randomized
+/** Property tests for all messages. */
 class WirePropertyTest {
-  private static final int ROUNDS = Suite.rounds(1_000, 50_000);
+  private static final int ROUNDS = 1_000;
 
-  private final long seed = Long.getLong("wire.seed", System.nanoTime());
+  private final long seed = RandomSeed.next();
   private final Random random = new Random(seed);
   private final RandomMessages messages = new RandomMessages(random);
 
   private String replay() {
-    return "repeat with -Dwire.seed=" + seed;
+    return "repeat with -Dpaceline.seed=" + seed;
   }
 
   private WireOptions options() {

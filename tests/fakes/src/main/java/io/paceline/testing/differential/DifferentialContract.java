@@ -6,16 +6,12 @@ import io.paceline.testing.ChildProcess;
 import io.paceline.testing.Extended;
 import io.paceline.testing.Interop;
 import io.paceline.testing.IsolatedHost;
-import io.paceline.testing.Suite;
+import io.paceline.testing.Randomized;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.SplittableRandom;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -23,7 +19,6 @@ import org.junit.jupiter.api.io.TempDir;
  * Paceline. It runs in a dedicated JVM and network namespace, so that it can count all threads and
  * connections.
  */
-@Timeout(value = 12, unit = TimeUnit.HOURS) // workloads have their own timeouts
 public abstract class DifferentialContract {
   private final List<Class<? extends Host>> hosts;
 
@@ -41,14 +36,10 @@ public abstract class DifferentialContract {
     compare(List.of("near", "far"), directory);
   }
 
-  @Test
+  @Randomized(budgetSeconds = 40)
   @Extended
-  void does_no_harm_in_random_workloads(@TempDir Path directory) throws IOException {
-    long first = Long.getLong("paceline.seed", new SplittableRandom().nextInt(1_000_000));
-    System.out.println("replay a workload with -Dpaceline.seed=SEED -Dpaceline.rounds=1");
-    compare(
-        LongStream.range(first, first + Suite.rounds(1, 14)).mapToObj(Long::toString).toList(),
-        directory);
+  void does_no_harm_in_random_workloads(long seed, @TempDir Path directory) throws IOException {
+    compare(List.of(Long.toString(seed)), directory);
   }
 
   private void compare(List<String> workloads, Path directory) throws IOException {

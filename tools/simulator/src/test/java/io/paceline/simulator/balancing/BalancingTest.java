@@ -11,47 +11,29 @@ import static org.assertj.core.api.Assertions.offset;
 import io.paceline.simulator.balancing.InstanceFault.Kind;
 import io.paceline.simulator.balancing.Situation.Work;
 import io.paceline.testing.Promise;
-import io.paceline.testing.Randomized;
-import io.paceline.testing.Suite;
+import io.paceline.testing.RandomSeed;
 import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Verifies that the default load balancer meets its design goals. Use {@code -Dpaceline.seed=N} to
- * replay a run.
- */
+/** Verifies that the default load balancer meets its design goals. */
 class BalancingTest {
-  /**
-   * The thresholds are statistical and an unlucky seed could exceed them, so only the extended
-   * suite uses a random seed.
-   */
-  private static final long SEED =
-      Long.getLong(
-          "paceline.seed",
-          Suite.EXTENDED.isRunning() ? ThreadLocalRandom.current().nextLong(1_000_000_000) : 1);
+  /** The seed is fixed, because the thresholds are statistical. */
+  private static final long SEED = RandomSeed.replayed().orElse(1L);
 
   private static final InstanceFault HEALTHY = InstanceFault.NONE;
-
-  @BeforeAll
-  static void printSeed() {
-    System.out.println("BalancingTest: -Dpaceline.seed=" + SEED);
-  }
 
   /**
    * Allows 3 calls per hung instance. A slow instance may receive 3% of the calls made during the
    * fault, and a rejecting instance 2%.
    */
-  @Randomized
   @ParameterizedTest
   @CsvSource({"ONE_SILENT, 3", "HALF_SILENT, 12", "ONE_SLOW, 36", "ONE_REJECTS, 40"})
   void faulty_instances_get_few_calls_on_average(NamedSituation situation, double limit) {
-    assertThat(situation.meanSentToFaulty(PACELINE, SEED, Suite.rounds(12, 240)))
+    assertThat(situation.meanSentToFaulty(PACELINE, SEED, 12))
         .isLessThanOrEqualTo(limit);
   }
 

@@ -3,14 +3,14 @@ package io.paceline.simulator.balancing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.testing.Extended;
+import io.paceline.testing.RandomSeed;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Compares the load balancers in randomly generated scenarios. Use {@code -Dpaceline.seed=N} to
- * replay a run.
+ * Compares the load balancers in randomly generated scenarios. The seeds are fixed, because the
+ * comparison is statistical.
  */
 @Extended
 class RandomSituationsTest {
@@ -20,8 +20,7 @@ class RandomSituationsTest {
    */
   @Test
   void paceline_fails_least_over_random_situations_and_is_seldom_worse_than_round_robin() {
-    long seed = Long.getLong("paceline.seed", ThreadLocalRandom.current().nextLong(1_000_000_000));
-    System.out.println("RandomSituationsTest: -Dpaceline.seed=" + seed);
+    long seed = RandomSeed.replayed().orElse(200_001L);
     List<Standing> standings =
         Standing.ofAll(LongStream.range(seed, seed + 300).mapToObj(Situation::random).toList());
     Standing paceline = standings.get(Contender.PACELINE.ordinal());

@@ -14,33 +14,20 @@ import io.paceline.simulator.VirtualNode;
 import io.paceline.simulator.check.ForgeriesHeal;
 import io.paceline.simulator.check.ReachableIsNotHidden;
 import io.paceline.testing.Promise;
+import io.paceline.testing.RandomSeed;
 import io.paceline.testing.Randomized;
-import io.paceline.testing.Suite;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.LongStream;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * One member forges every field of every message while the others update their services and
- * restart. Use {@code -Dpaceline.rounds=N} to run more seeds, or {@code -Dforgery.seed=N} to run a
- * single seed with tracing.
+ * restart. A replayed seed prints its trace.
  */
-@Randomized
 final class ForgeryTest {
-  private static final Long ONLY_SEED = Long.getLong("forgery.seed");
   private static final int ATTACK_SECONDS = 20;
 
-  static LongStream seeds() {
-    return ONLY_SEED == null
-        ? LongStream.rangeClosed(1, Suite.rounds(2, 200))
-        : LongStream.of(ONLY_SEED);
-  }
-
-  @ParameterizedTest(name = "seed {0}")
-  @MethodSource("seeds")
+  @Randomized(rounds = 2, firstSeed = 1, budgetSeconds = 20)
   @Promise({"G10", "M16"})
   void the_truth_is_back_within_a_minute_of_the_last_forgery(long seed) {
     new Run(seed).run();
@@ -57,7 +44,7 @@ final class ForgeryTest {
               seed,
               SimulationOptions.lan()
                   .withDataDirectories(seed % 4 != 0)
-                  .withTrace(ONLY_SEED == null ? null : System.out::println));
+                  .withTrace(RandomSeed.replayed().isEmpty() ? null : System.out::println));
     }
 
     void run() {

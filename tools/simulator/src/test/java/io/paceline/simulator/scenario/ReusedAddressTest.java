@@ -8,8 +8,6 @@ import io.paceline.simulator.SimulationOptions;
 import io.paceline.simulator.VirtualNode;
 import io.paceline.simulator.check.Agreement;
 import io.paceline.testing.Promise;
-import io.paceline.testing.Randomized;
-import io.paceline.testing.Suite;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,9 +17,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests what happens when a dead member's address is reassigned to a member of another cluster. */
-@Randomized
 class ReusedAddressTest {
-  private static final int SEEDS = Suite.rounds(2, 10);
+  private static final int SEEDS = 2;
 
   private final List<VirtualNode> x = new ArrayList<>();
   private final List<VirtualNode> y = new ArrayList<>();

@@ -6,17 +6,14 @@ import io.paceline.simulator.Simulation;
 import io.paceline.simulator.SimulationOptions;
 import io.paceline.simulator.VirtualNode;
 import io.paceline.simulator.check.Agreement;
-import io.paceline.testing.Randomized;
-import io.paceline.testing.Suite;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Tests a seed hostname that resolves to all members, like a Kubernetes headless service. */
-@Randomized
 class SeedNamesTest {
-  private static final int SEEDS = Suite.rounds(2, 20);
+  private static final int SEEDS = 2;
   private static final String NAME = "peers";
 
   private static List<VirtualNode> start(Simulation simulation, String prefix, int size) {

@@ -1,33 +1,31 @@
 package io.paceline.simulator.swarm;
 
-import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.testing.Extended;
 import io.paceline.testing.Promise;
 import io.paceline.testing.Randomized;
-import io.paceline.testing.Suite;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Checks that a cluster recovers from scaling, restarts and replacements by itself. {@code
- * -Dpaceline.seed=N} sets the first seed, and {@code -Dpaceline.rounds=N} sets the number of seeds.
- */
-@Randomized
+/** Checks that a cluster recovers from scaling, restarts and replacements by itself. */
 class OrdinaryLifeTest {
-  @Test
+  @Randomized(rounds = 12, firstSeed = 1, budgetSeconds = 75)
   @Promise("M21")
-  void within_90_seconds_of_the_last_change_the_members_are_one_current_cluster() {
-    long first = Long.getLong("paceline.seed", 1);
-    int seeds = Suite.rounds(12, 1_000);
-    System.out.println("ordinary life: " + seeds + " seeds from " + first);
-    SeedRange range =
-        new SeedRange(first, first + seeds - 1, seed -> new OrdinaryLife(seed, null).run());
+  void within_90_seconds_of_the_last_change_the_members_are_one_current_cluster(long seed) {
+    assertRecovers(seed);
+  }
 
-    SeedRange.Outcome outcome = range.run(Runtime.getRuntime().availableProcessors(), report -> {});
+  @ParameterizedTest
+  @ValueSource(longs = {647, 3025, 3095})
+  @Extended
+  void the_cluster_recovers_with_seeds_that_once_failed(long seed) {
+    assertRecovers(seed);
+  }
 
-    assertThat(range.failures())
-        .as(() -> range.failures().stream().map(SwarmReport::text).collect(joining("\n")))
-        .isEmpty();
-    assertThat(outcome.passed()).isEqualTo(seeds);
+  private static void assertRecovers(long seed) {
+    SwarmReport report = new OrdinaryLife(seed, null).run();
+
+    assertThat(report.passed()).as(report::text).isTrue();
   }
 }

@@ -3,6 +3,7 @@ package io.paceline.http.internal.filter;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.paceline.testing.RandomSeed;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -150,7 +151,7 @@ class FilterSchemaTest {
 
   @Test
   void corrupted_input_is_parsed_or_rejected() {
-    long seed = System.nanoTime();
+    long seed = RandomSeed.next();
     Random random = new Random(seed);
     String good = "not (Service.Meta[\"a\"] == \"2\" or v2 in Service.Tags) and Checks is empty";
     for (int i = 0; i < 20_000; i++) {

@@ -8,7 +8,6 @@ import io.paceline.http.internal.routing.HttpReply;
 import io.paceline.testing.Extended;
 import io.paceline.testing.Promise;
 import io.paceline.testing.Randomized;
-import io.paceline.testing.Suite;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -25,9 +24,8 @@ import org.junit.jupiter.api.Test;
  * until the agent rejects them. Responses about the other services must not change, and their owner
  * must still be able to do everything it could before.
  */
-@Randomized
 class HostileTokenTest {
-  private static final int REQUESTS = Suite.rounds(100, 30_000);
+  private static final int REQUESTS = 100;
 
   private static final List<String> ANSWERS =
       List.of(
@@ -93,8 +91,6 @@ class HostileTokenTest {
           "status", List.of("passing", "critical"),
           "text", List.of("", "x".repeat(2_000)));
 
-  private final long seed = Long.getLong("paceline.seed", System.nanoTime());
-  private final SplittableRandom random = new SplittableRandom(seed);
   private final TestAgent agent = new TestAgent("a");
   private final TestClient operator = new TestClient("operator", "operate");
   private final TestClient db = new TestClient("db", "register:db");
@@ -105,10 +101,10 @@ class HostileTokenTest {
     agent.close();
   }
 
-  @Test
+  @Randomized(budgetSeconds = 10)
   @Promise("T4")
-  void no_request_of_a_token_changes_an_answer_about_another_service_or_uses_up_its_quota() {
-    System.out.println("HostileTokenTest: -Dpaceline.seed=" + seed);
+  void no_request_of_a_token_changes_an_answer_about_another_service_or_uses_up_its_quota(long seed) {
+    SplittableRandom random = new SplittableRandom(seed);
     ok(db, registration("db-1"));
     ok(operator, "catalog/register {" + RDS + ", 'Service': {'Service': 'cache'}}");
     List<String> expected = answers();
@@ -118,7 +114,7 @@ class HostileTokenTest {
       if (i == floodAt) {
         fillUntilRefused();
       }
-      String request = randomRequest();
+      String request = randomRequest(random);
       accepted += put(hostile, request).status() == 200 ? 1 : 0;
       assertThat(answers()).as("after %s", request).isEqualTo(expected);
     }
@@ -169,13 +165,13 @@ class HostileTokenTest {
     }
   }
 
-  private String randomRequest() {
+  private static String randomRequest(SplittableRandom random) {
     return Pattern.compile("@([a-z]+)")
-        .matcher(any(TEMPLATES))
-        .replaceAll(found -> any(Objects.requireNonNull(VALUES.get(found.group(1)))));
+        .matcher(any(random, TEMPLATES))
+        .replaceAll(found -> any(random, Objects.requireNonNull(VALUES.get(found.group(1)))));
   }
 
-  private String any(List<String> values) {
+  private static String any(SplittableRandom random, List<String> values) {
     return values.get(random.nextInt(values.size()));
   }
 

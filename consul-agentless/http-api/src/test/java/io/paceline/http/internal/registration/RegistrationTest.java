@@ -12,6 +12,7 @@ import io.paceline.consul.internal.json.ServiceDefinitionJson;
 import io.paceline.http.internal.checks.CheckTargets;
 import io.paceline.http.internal.routing.HttpProblem;
 import io.paceline.http.internal.routing.HttpReply;
+import io.paceline.testing.RandomSeed;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Random;
@@ -21,7 +22,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class RegistrationTest {
-
   @Test
   void every_field_arrives() {
     ServiceInstance instance =
@@ -141,7 +141,7 @@ class RegistrationTest {
 
   @Test
   void corrupted_input_is_parsed_or_rejected() {
-    long seed = System.nanoTime();
+    long seed = RandomSeed.next();
     Random random = new Random(seed);
     String good = "{'Name':'web','Tags':['a'],'Meta':{'k':'v'},'Port':80,'Weights':{'Passing':1}}";
     for (int i = 0; i < 20_000; i++) {
