@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -22,7 +21,7 @@ class MutationTest {
   /** The maximum number of seeds to try. Rare bugs show up only once in several hundred seeds. */
   private static final int SEEDS = 1_000;
 
-  private static final int SOUND_SEEDS = 60;
+  private static final MutantLoader UNMODIFIED = new MutantLoader(List.of());
   private static final Duration DURATION = Duration.ofSeconds(90);
 
   /**
@@ -69,18 +68,10 @@ class MutationTest {
       String failure = mutant.run(run.apply(seed));
       if (!failure.isEmpty()) {
         System.out.println(mutation + ": found by " + failure.lines().findFirst().orElse(""));
+        assertThat(UNMODIFIED.run(run.apply(seed))).as("the same seed without the bug").isEmpty();
         return;
       }
     }
     throw new AssertionError(mutation + ": not found by " + SEEDS + " seeds from " + FIRST_SEED);
-  }
-
-  @Test
-  void the_engine_without_a_bug_passes_the_same_seeds() {
-    MutantLoader sound = new MutantLoader(List.of());
-    for (long seed = FIRST_SEED; seed < FIRST_SEED + SOUND_SEEDS; seed++) {
-      assertThat(sound.run(new Failure(seed))).isEmpty();
-      assertThat(sound.run(new LifeFailure(seed))).isEmpty();
-    }
   }
 }
