@@ -3,7 +3,7 @@ package io.paceline.simulator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.simulator.cli.SimulatorMain;
-import io.paceline.testing.Extended;
+import io.paceline.simulator.swarm.Swarm;
 import io.paceline.testing.Interop;
 import io.paceline.testing.Randomized;
 import io.paceline.testing.RealProgram;
@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -37,9 +38,12 @@ class DeterminismTest {
   }
 
   @Test
-  @Extended
-  void another_seed_has_another_trace() throws IOException, InterruptedException {
-    assertThat(trace(THIS_JAVA, 1)).isNotEqualTo(trace(THIS_JAVA, 2));
+  void another_seed_has_another_trace() {
+    assertThat(traceHash(1)).isNotEqualTo(traceHash(2));
+  }
+
+  private static long traceHash(long seed) {
+    return new Swarm(seed, 3, Duration.ofSeconds(20), null).run().traceHash();
   }
 
   /** Returns the command's full output: options, trace hash, event count and result. */
