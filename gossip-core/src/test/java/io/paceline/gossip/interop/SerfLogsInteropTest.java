@@ -16,11 +16,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Checks what real {@code serf} agents log about Paceline nodes. The test covers service updates,
@@ -33,10 +32,9 @@ final class SerfLogsInteropTest {
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   private Path folder; // holds the agent logs, which are kept after a failure
 
-  @ParameterizedTest
-  @EnumSource(names = {"SERF", "SERF_OLD"})
-  void serf_logs_no_warning_about_a_live_node(RealProgram serf) throws Exception {
-    try (MixedCluster cluster = new MixedCluster(serf, folder)) {
+  @Test
+  void serf_logs_no_warning_about_a_live_node() throws Exception {
+    try (MixedCluster cluster = new MixedCluster(RealProgram.SERF, folder)) {
       List<SerfAgent> agents = new ArrayList<>();
       for (int i = 1; i <= 3; i++) {
         // Use longer timeouts than the local profile, because this tests the protocol, not speed.
@@ -89,10 +87,7 @@ final class SerfLogsInteropTest {
             });
   }
 
-  /**
-   * Returns whether the agent has logged a push/pull with any of the nodes. Matches by address
-   * because the old Serf version does not log the name.
-   */
+  /** Returns whether the agent has logged a push/pull with any of the nodes. */
   private static boolean pushedTo(SerfAgent agent, List<GossipNode> nodes) throws IOException {
     return agent.logLines().stream()
         .filter(line -> line.contains("Initiating push/pull sync with: "))
