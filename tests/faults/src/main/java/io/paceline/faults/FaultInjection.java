@@ -3,6 +3,7 @@ package io.paceline.faults;
 import static java.util.stream.Collectors.joining;
 
 import io.paceline.faults.check.Bounds;
+import io.paceline.faults.check.CrashIsHidden;
 import io.paceline.faults.check.Findings;
 import io.paceline.faults.check.GroundTruth;
 import io.paceline.faults.check.NoResourceLeaks;
@@ -63,6 +64,7 @@ public final class FaultInjection implements Callable<Integer> {
    */
   private static final long RESOURCES_MILLIS_MAX = 75_000;
 
+  private static final int LONE_CRASHES_MAX = 3;
   private static final int TIMELINES_PRINTED = 5;
 
   @Option(
@@ -175,6 +177,9 @@ public final class FaultInjection implements Callable<Integer> {
         () -> {
           nemesis.play(plan.next());
           if (recorder.nowMillis() >= endMillis && (!needsEachFault || plan.hasUsedEachFault())) {
+            if (plan.faults().contains(Fault.CRASH)) {
+              crashUntilChecked(nemesis, plan);
+            }
             disturbances.cancel();
           }
         });
@@ -184,6 +189,16 @@ public final class FaultInjection implements Callable<Integer> {
       }
     }
     disturbances.stop();
+  }
+
+  /**
+   * Adds crashes until the crash detection bound has applied to one. A short run may have had no
+   * crash, and a moment of CPU starvation exempts any crash in the next 30 s.
+   */
+  private void crashUntilChecked(Nemesis nemesis, Plan plan) {
+    for (int i = 0; i < LONE_CRASHES_MAX && new CrashIsHidden().check(truth()).checked() == 0; i++) {
+      nemesis.play(plan.loneCrash());
+    }
   }
 
   private boolean hasFailedFast() {

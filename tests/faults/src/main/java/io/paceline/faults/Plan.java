@@ -102,6 +102,14 @@ final class Plan {
     return new Round(rounds++ % 2 == 0 || hasCrash ? RECOVERY : SHORT_REST, List.copyOf(strikes));
   }
 
+  /** Returns a round whose only fault is a crash in Berlin, which runs in every mode. */
+  Round loneCrash() {
+    List<Role> victim = List.of(Role.EMBEDDED);
+    Strike crash =
+        new Strike(Fault.CRASH, BERLIN, victim, Duration.ZERO, Duration.ZERO, random.nextLong());
+    return new Round(RECOVERY, List.of(crash));
+  }
+
   /**
    * Adds a pair of faults. To ensure that they overlap, the first fault is extended by the second
    * fault's start delay.

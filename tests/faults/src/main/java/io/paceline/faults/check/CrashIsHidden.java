@@ -15,7 +15,7 @@ import java.util.List;
  * connections, so the check only applies if the datacenter had no outage in the previous 30 s. A
  * member that answers from Consul keeps the instances, but must skip them if there is another.
  */
-final class CrashIsHidden implements Guarantee {
+public final class CrashIsHidden implements Guarantee {
   /** The fault that kills an embedded member in an otherwise healthy cluster. */
   private static final String CRASH = "crash";
 
