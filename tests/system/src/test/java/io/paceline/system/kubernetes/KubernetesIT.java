@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  * previous ones. Timings are printed but not asserted. See README.md for options.
  */
 @Extended
-@Tag("kubernetes")
+@Tag("deploy")
 class KubernetesIT {
   private static final boolean FAULTS = Boolean.getBoolean("kubernetes.faults");
   private static final String AGENTS = "pods -n paceline -l app.kubernetes.io/component=agent";
@@ -41,6 +41,7 @@ class KubernetesIT {
   private final long startMillis = currentTimeMillis();
   private final KubernetesGuide guide = new KubernetesGuide();
   private final LocalKubernetes cluster;
+  private final ChartFeatures features;
   private final List<WebTraffic> callers = new ArrayList<>();
   private final List<String> table = new ArrayList<>();
 
@@ -58,6 +59,7 @@ class KubernetesIT {
 
   KubernetesIT(@TempDir Path folder) throws IOException {
     cluster = new LocalKubernetes(FAMILY, folder);
+    features = new ChartFeatures(cluster, folder);
   }
 
   @Test
@@ -66,6 +68,11 @@ class KubernetesIT {
       step("start the cluster, build the image", cluster::start);
       try {
         followGuide();
+        if (FAMILY.equals("ipv4")) {
+          cluster.shell("kubectl delete namespace blog --wait=false");
+          cluster.shell("kubectl delete namespace paceline");
+          features.verify();
+        }
       } catch (AssertionError | RuntimeException e) {
         printState();
         softly.assertionErrorsCollected().forEach(System.out::println);

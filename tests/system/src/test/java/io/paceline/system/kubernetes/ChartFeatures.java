@@ -4,44 +4,35 @@ import static io.paceline.system.kubernetes.LocalKubernetes.UPGRADE;
 import static io.paceline.system.kubernetes.LocalKubernetes.patiently;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.testing.Extended;
 import io.paceline.testing.RealProgram;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Exercises the chart's optional features in a real IPv4 cluster, using the YAML from the how-to
- * guide. Everything runs in a single test because the cluster takes minutes to start.
+ * Installs the chart in an IPv4 cluster and exercises its optional features, using the YAML from
+ * the how-to guide. One node is down afterwards.
  */
-@Extended
-@Tag("kubernetes")
-class ChartFeaturesIT {
+final class ChartFeatures {
   private static final String IN_POD = "kubectl exec deployment/web -c web -- ";
 
   private final KubernetesGuide guide = new KubernetesGuide();
   private final Path folder;
   private final LocalKubernetes cluster;
 
-  ChartFeaturesIT(@TempDir Path folder) throws IOException {
+  /** Takes a running cluster without Paceline, and the working directory of its commands. */
+  ChartFeatures(LocalKubernetes cluster, Path folder) {
+    this.cluster = cluster;
     this.folder = folder;
-    cluster = new LocalKubernetes("ipv4", folder);
   }
 
-  @Test
-  void the_optional_features_work_as_documented() throws IOException {
-    try (cluster) {
-      cluster.start();
-      guide.tutorial().forEach(cluster::shell);
-      stopRolloutWithWrongKey();
-      runSpringApplications();
-      useTlsAndConsul();
-      upgradeWhileNodeIsDown();
-    }
+  void verify() throws IOException {
+    guide.tutorial().forEach(cluster::shell);
+    stopRolloutWithWrongKey();
+    runSpringApplications();
+    useTlsAndConsul();
+    upgradeWhileNodeIsDown();
   }
 
   /**
