@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * described in prose, such as copying a file to the other hosts.
  */
 @Extended
-@Tag("hosts")
+@Tag("deploy")
 final class ProductionHostsIT {
   private static final String CONFIG = "/etc/paceline/paceline.yaml";
   private static final String KEYRING = "/etc/paceline/keyring.json";
@@ -97,7 +97,11 @@ final class ProductionHostsIT {
     LookupLoad load = finishSetup();
 
     rotateHttpToken(load);
-    maintain(load);
+    rotateGossipKey(load);
+    renewCertificates(load);
+    replaceVersion(load, next, commands("upgrade", "Upgrade each agent"));
+    replaceVersion(load, current, commands("upgrade", "Roll back to the previous version"));
+    rebootEachHost(load, current);
     verifyAlerts();
   }
 
@@ -119,7 +123,9 @@ final class ProductionHostsIT {
     LookupLoad load = finishSetup();
 
     rotateConsulTokens(consul, load);
-    maintain(load);
+    rotateGossipKey(load);
+    replaceVersion(load, next, commands("upgrade", "Upgrade each agent"));
+    rebootEachHost(load, next);
     assertThat(consul.nodesOf("web"))
         .containsExactly("paceline-web-1", "paceline-web-2", "paceline-web-3");
     verifyAlerts();
@@ -268,11 +274,7 @@ final class ProductionHostsIT {
 
   // Maintenance under load.
 
-  private void maintain(LookupLoad load) throws IOException {
-    rotateGossipKey(load);
-    renewCertificates(load);
-    replaceVersion(load, next, commands("upgrade", "Upgrade each agent"));
-    replaceVersion(load, current, commands("upgrade", "Roll back to the previous version"));
+  private void rebootEachHost(LookupLoad load, HostPackages installed) {
     for (InitSystem host : hosts) {
       host.reboot();
       String others = addresses(hosts.stream().filter(other -> !other.equals(host)));
@@ -280,7 +282,7 @@ final class ProductionHostsIT {
           "reboot of " + host.name(),
           line -> line.isExplainedByRestartOf(host) || line.hasExactly(others));
     }
-    verifyCluster(current);
+    verifyCluster(installed);
     load.verify("the time after the reboots");
     for (InitSystem host : hosts) {
       assertThat(host.sh("journalctl -u paceline"))
