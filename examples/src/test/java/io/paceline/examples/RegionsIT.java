@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * ms between eu and us, 160 ms between eu and ap, and 200 ms between us and ap. Needs root.
  */
 @Extended
-@Tag("regions")
+@Tag("faults")
 class RegionsIT {
   private static final String KEY = "MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3ODlhYmNkZWY=";
   private static final int MEMBERS = 9;

@@ -44,7 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
  * write only to its own node, and one trusted agent marks failed peers.
  */
 @Extended
-@Tag("applications")
+@Tag("faults")
 @Timeout(600)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)

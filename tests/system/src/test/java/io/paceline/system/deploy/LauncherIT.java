@@ -20,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnJre;
 import org.junit.jupiter.api.condition.JRE;
@@ -141,6 +142,7 @@ class LauncherIT {
 
   @Test
   @Extended
+  @Tag("deploy")
   void debian_package_is_installed_upgraded_and_removed() throws IOException {
     try (InitSystem host = InitSystem.boot(directory, "debian")) {
       host.copy(debianPackage(), "/opt/paceline.deb");
@@ -177,6 +179,7 @@ class LauncherIT {
 
   @Test
   @Extended
+  @Tag("deploy")
   void tarball_is_installed_upgraded_and_rolled_back_beside_a_running_agent() throws IOException {
     Result built =
         PacelineJar.finish(

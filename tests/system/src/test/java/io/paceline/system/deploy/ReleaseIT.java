@@ -25,7 +25,7 @@ import org.testcontainers.DockerClientFactory;
  * local JDK.
  */
 @Extended
-@Tag("release")
+@Tag("deploy")
 class ReleaseIT {
   private static final String BUILD = "$WORK/clone/deploy/release/build https://example.org/p $OUT";
 

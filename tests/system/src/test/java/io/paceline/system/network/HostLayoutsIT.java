@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * host starts. The first host then looks up each service and calls it.
  */
 @Extended
+@Tag("faults")
 class HostLayoutsIT {
   /** The seed's HTTP port, because Consul has the default one. */
   static final int AGENT_PORT = 8510;
