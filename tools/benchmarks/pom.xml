@@ -16,9 +16,6 @@
   <properties>
     <module.name>io.paceline.benchmarks</module.name>
     <unpublished>true</unpublished>
-    <!-- Only .ci/extended runs the tests of this module, so they are not divided into suites. -->
-    <paceline.suite>all</paceline.suite>
-    <test.tags>any() | none()</test.tags>
   </properties>
 
   <dependencies>
@@ -58,22 +55,4 @@
       <artifactId>paceline-test-support</artifactId>
     </dependency>
   </dependencies>
-
-  <build>
-    <plugins>
-      <plugin>
-        <!-- The *IT tests start the packaged sidecar. -->
-        <artifactId>maven-failsafe-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>packaged-jar</id>
-            <goals>
-              <goal>integration-test</goal>
-              <goal>verify</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
-  </build>
 </project>

@@ -19,15 +19,9 @@ public final class RoutedNetwork implements AutoCloseable {
    * @param subnet the first three octets of the subnet; the router is at .1
    */
   public record Host(IsolatedHost namespace, String link, String subnet) {
-    /** Returns the host's initial address. */
+    /** Returns the host's address. */
     public String address() {
       return subnet + ".2";
-    }
-
-    /** Assigns the host an address in its subnet and sets the default route. */
-    public void configure(String address) throws IOException {
-      namespace.ip("address add " + address + "/24 dev " + link);
-      namespace.ip("route add default via " + subnet + ".1");
     }
   }
 
@@ -64,7 +58,8 @@ public final class RoutedNetwork implements AutoCloseable {
     Host host = new Host(new IsolatedHost(), "link" + hosts.size(), "10.50." + hosts.size());
     hosts.add(host);
     router.connect(host.namespace, host.link);
-    host.configure(host.address());
+    host.namespace.ip("address add " + host.address() + "/24 dev " + host.link);
+    host.namespace.ip("route add default via " + host.subnet + ".1");
     return host;
   }
 
