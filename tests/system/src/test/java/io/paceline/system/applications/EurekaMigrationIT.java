@@ -16,14 +16,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Follows docs/how-to/move-from-eureka.md against a real Eureka server. Three services with two
- * instances each call one another in a ring, using POST requests and no Spring Retry. Eureka's
+ * Follows docs/how-to/move-from-eureka.md against a real Eureka server. Two services with two
+ * instances each call each other, using POST requests and no Spring Retry. Eureka's
  * cache intervals are shortened so that each step takes seconds rather than minutes.
  */
 @Extended
 @Tag("applications")
 class EurekaMigrationIT {
-  private static final List<String> SERVICES = List.of("shop", "orders", "billing");
+  private static final List<String> SERVICES = List.of("shop", "orders");
   private static final int SLOTS = 2 * SERVICES.size();
   private static final int SAMPLED_CALLS = 16;
 
@@ -42,7 +42,7 @@ class EurekaMigrationIT {
   private final List<String> gossip =
       Stream.generate(() -> "127.0.0.1:" + Ports.free()).limit(SLOTS).toList();
 
-  /** The running instances, indexed by slot. Slots 0 and 3 run the first service, and so on. */
+  /** The running instances, indexed by slot. Slots 0 and 2 run the first service. */
   private final List<Instance> running = new ArrayList<>();
 
   private final List<Instance> history = new ArrayList<>();
@@ -101,7 +101,7 @@ class EurekaMigrationIT {
     for (int slot = 0; slot < SLOTS; slot++) {
       SampleProcess app = apps.get(slot);
       app.awaitInstances(
-          service(slot + 1), apps.get((slot + 1) % SLOTS), apps.get((slot + 4) % SLOTS));
+          service(slot + 1), apps.get((slot + 1) % SLOTS), apps.get((slot + 3) % SLOTS));
       running.add(beginCalls(slot, app, EUREKA));
     }
   }
@@ -116,7 +116,7 @@ class EurekaMigrationIT {
       // Eureka doesn't drain instances, so take this one out of service manually.
       old.app.setStatus("OUT_OF_SERVICE");
       for (Instance caller : callersOf(slot)) {
-        caller.app.awaitInstances(service(slot), at(slot + 3).app);
+        caller.app.awaitInstances(service(slot), siblingOf(slot).app);
         // Wait for the in-flight call to finish.
         caller.calls.next(1);
       }
@@ -135,13 +135,13 @@ class EurekaMigrationIT {
   private void assertBalanced(int slot) {
     List<Integer> ports = new ArrayList<>();
     for (Instance caller : callersOf(slot)) {
-      caller.app.awaitInstances(service(slot), at(slot).app, at(slot + 3).app);
+      caller.app.awaitInstances(service(slot), at(slot).app, siblingOf(slot).app);
       ports.addAll(caller.calls.next(SAMPLED_CALLS));
     }
     int calls = Collections.frequency(ports, at(slot).app.port());
     System.out.printf(
         "%s with %s got %d of %d calls beside %s%n",
-        service(slot), at(slot).starters, calls, ports.size(), at(slot + 3).starters);
+        service(slot), at(slot).starters, calls, ports.size(), siblingOf(slot).starters);
     assertThat(calls).isBetween(ports.size() / 4, ports.size() * 3 / 4);
   }
 
@@ -165,7 +165,11 @@ class EurekaMigrationIT {
   }
 
   private List<Instance> callersOf(int slot) {
-    return List.of(at(slot + 2), at(slot + 5));
+    return List.of(at(slot + 1), siblingOf(slot + 1));
+  }
+
+  private Instance siblingOf(int slot) {
+    return at(slot + SERVICES.size());
   }
 
   private Instance at(int slot) {

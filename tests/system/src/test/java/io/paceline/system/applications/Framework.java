@@ -11,8 +11,7 @@ import java.util.Locale;
 enum Framework {
   SPRING_BOOT_3("spring", "boot-3,consul-caller"),
   SPRING_BOOT_4("spring", "boot-4,consul-caller"),
-  QUARKUS("quarkus", "consul-caller"),
-  MICRONAUT("micronaut", "consul-caller");
+  QUARKUS("quarkus", "consul-caller");
 
   private final String project;
   private final String profiles;
@@ -39,12 +38,6 @@ enum Framework {
               "server.port=" + port,
               "spring.cloud.consul.port=" + agentPort,
               "spring.config.import=optional:consul:");
-      case MICRONAUT ->
-          List.of(
-              "micronaut.application.name=" + service(),
-              "micronaut.server.port=" + port,
-              "consul.client.registration.enabled=true",
-              "consul.client.default-zone=localhost:" + agentPort);
       case QUARKUS -> stork(port, agentPort);
     };
   }

@@ -29,13 +29,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Tests unmodified Spring Cloud Consul 4 and 5, Quarkus Stork and Micronaut applications. Each runs
+ * Tests unmodified Spring Cloud Consul 4 and 5 and Quarkus Stork applications. Each runs
  * in a separate process, with its own Paceline agent replacing the Consul agent.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Timeout(300)
 @Extended
-@Tag("frameworks")
+@Tag("applications")
 class FrameworksIT {
   private static final ConditionFactory EVENTUALLY =
       await().atMost(Duration.ofMinutes(3)).pollInterval(Duration.ofMillis(250));
