@@ -15,7 +15,7 @@
 
   <properties>
     <module.name>io.paceline.okhttp</module.name>
-    <!-- The oldest supported release. tests/system/versions/run tests the newest. -->
+    <!-- The oldest supported release. AdapterVersionsIT tests the newest. -->
     <okhttp.version>5.4.0</okhttp.version>
   </properties>
 

@@ -13,8 +13,6 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <maven.test.skip>true</maven.test.skip>
     <maven.compiler.parameters>true</maven.compiler.parameters>
-    <!-- A profile selects the program to compile. Without one, the result is only a class path. -->
-    <sources>none</sources>
     <gateway.starter>spring-cloud-starter-gateway-server-webflux</gateway.starter>
   </properties>
 
@@ -43,6 +41,7 @@
           <version>3.16.0</version>
           <configuration>
             <includes>
+              <!-- Each project or profile selects the programs to compile. -->
               <include>${sources}</include>
             </includes>
           </configuration>

@@ -16,7 +16,7 @@ import org.springframework.web.client.RestTemplate;
  * its discovery starter for the load balancer.
  */
 @EnableAutoConfiguration
-@EnableFeignClients
+@EnableFeignClients(clients = Calls.Orders.class)
 @RestController
 public class Calls {
   @FeignClient("ORDERS")

@@ -5,7 +5,6 @@ import com.netflix.appinfo.InstanceInfo;
 import com.netflix.discovery.EurekaClientConfig;
 import jakarta.servlet.ServletContext;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -139,7 +138,7 @@ public class Registrations {
           }
         };
     Tomcat tomcat = new Tomcat();
-    tomcat.setBaseDir(Files.createTempDirectory(Path.of(""), "tomcat").toString());
+    tomcat.setBaseDir(Files.createTempDirectory("tomcat").toString());
     tomcat.setPort(8082);
     tomcat.getConnector();
     tomcat

@@ -15,7 +15,7 @@ import org.springframework.web.client.RestTemplate;
  */
 @EnableAutoConfiguration
 @EnableCaching
-@EnableFeignClients
+@EnableFeignClients(clients = Servlet.Api.class)
 public class Servlet {
   @FeignClient(name = "observer", url = "${observer}")
   interface Api {

@@ -29,7 +29,7 @@ import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 /**
  * Tests an application that still has the properties of its former starter. {@code
- * tests/system/spring/run} compares the registration with that of Eureka's real client.
+ * SpringStarterIT} compares the registration with that of Eureka's real client.
  */
 @ExtendWith(OutputCaptureExtension.class)
 class FormerRegistriesTest {

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.Logger;
 
 /**
- * Unit tests for the library checks. {@code tests/system/consumers/run} tests them on real class
+ * Unit tests for the library checks. {@code ClassPathsIT} tests them on real class
  * paths.
  */
 class RequiredLibrariesTest {

@@ -24,7 +24,7 @@ record SampleApp(String project, String profiles, String mainClass) {
     return new SampleApp("spring", "boot-4,caller," + starters, "app.Caller");
   }
 
-  /** Builds the application, at most once per JVM, and returns the output directory. */
+  /** Builds the application unless it is up to date, and returns the output directory. */
   Path build() {
     var script = new ProcessBuilder(Repository.ROOT + "/tests/apps/build", project, profiles);
     return built.computeIfAbsent(this, unused -> Path.of(PacelineJar.succeed(script).strip()));
@@ -36,7 +36,20 @@ record SampleApp(String project, String profiles, String mainClass) {
     if (project.equals("quarkus")) {
       return List.of("-jar", folder + "/quarkus-app/quarkus-run.jar");
     }
-    String libraries = Files.readString(folder.resolve("classpath"));
-    return List.of("-cp", folder + "/app.jar:" + libraries, mainClass);
+    return javaArguments(libraries());
+  }
+
+  /** Returns the arguments for running the application with the given libraries. */
+  List<String> javaArguments(List<String> libraries) {
+    return List.of("-cp", classPath(libraries), mainClass);
+  }
+
+  String classPath(List<String> libraries) {
+    return build() + "/app.jar:" + String.join(":", libraries);
+  }
+
+  /** Returns the paths of the jars that Maven has resolved for the application. */
+  List<String> libraries() throws IOException {
+    return List.of(Files.readString(build().resolve("classpath")).split(":"));
   }
 }

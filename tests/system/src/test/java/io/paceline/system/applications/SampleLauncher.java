@@ -6,6 +6,7 @@ import io.paceline.testing.agent.RunningAgent;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -58,10 +59,26 @@ final class SampleLauncher implements AutoCloseable {
     List<String> command = ChildProcess.java("-Xms256m", "-Xmx256m");
     Stream.of(properties).forEach(property -> command.add("-D" + property));
     command.addAll(app.javaArguments());
-    Path log = Files.createTempFile(Files.createDirectories(LOGS), app.project() + "-", ".log");
-    ChildProcess process = ChildProcess.start(new ProcessBuilder(command), log);
+    ChildProcess process = ChildProcess.start(new ProcessBuilder(command), newLog(app.project()));
     kills.add(process::kill);
     return process;
+  }
+
+  /** Starts a Spring Boot application on a loopback port, without waiting for it. */
+  ChildProcess startSpringBoot(SampleApp app, int port, String... properties) throws IOException {
+    return start(app, plus(properties, "server.address=127.0.0.1", "server.port=" + port));
+  }
+
+  /** Waits for a program to exit with the given status, and returns its output. */
+  static String finish(ChildProcess program, int status) {
+    if (!program.endsWithin(Duration.ofMinutes(10)) || program.awaitExit() != status) {
+      throw program.failure("did not exit with status " + status);
+    }
+    return program.output();
+  }
+
+  static Path newLog(String name) throws IOException {
+    return Files.createTempFile(Files.createDirectories(LOGS), name + "-", ".log");
   }
 
   @Override
@@ -71,9 +88,7 @@ final class SampleLauncher implements AutoCloseable {
 
   private SampleProcess springBoot(SampleApp app, int port, String... properties)
       throws IOException {
-    ChildProcess process =
-        start(app, plus(properties, "server.address=127.0.0.1", "server.port=" + port));
-    SampleProcess sample = new SampleProcess(process, port);
+    SampleProcess sample = new SampleProcess(startSpringBoot(app, port, properties), port);
     sample.await("readiness", () -> !sample.get("/actuator/health/readiness").isEmpty());
     return sample;
   }

@@ -1,3 +1,5 @@
+package app;
+
 import com.ecwid.consul.v1.QueryParams;
 import com.ecwid.consul.v1.agent.model.NewService;
 import com.ecwid.consul.v1.health.HealthServicesRequest;
@@ -15,7 +17,7 @@ import retrofit2.http.GET;
 
 /**
  * Registers Consul's own HTTP API as a service with Ecwid's client, and calls it by name with
- * Retrofit. Arguments: a name for the service, and the address of a Consul server.
+ * Retrofit. The argument is the address of a Consul server.
  */
 class Clients {
   interface Status {
@@ -24,10 +26,10 @@ class Clients {
   }
 
   public static void main(String[] args) throws Exception {
-    String name = args[0];
-    try (AgentlessConsul consul = AgentlessConsul.client(args[1]);
-        Paceline paceline = Paceline.builder().advertise("127.0.0.1").consul(args[1]).start()) {
-      register(consul, name, args[1]);
+    String name = "status";
+    try (AgentlessConsul consul = AgentlessConsul.client(args[0]);
+        Paceline paceline = Paceline.builder().advertise("127.0.0.1").consul(args[0]).start()) {
+      register(consul, name, args[0]);
       paceline.service(name).await(Duration.ofMinutes(2));
 
       OkHttpClient client =

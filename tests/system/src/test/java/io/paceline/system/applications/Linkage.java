@@ -1,5 +1,6 @@
+package io.paceline.system.applications;
+
 import java.io.DataInputStream;
-import java.io.File;
 import java.io.IOException;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.Constructor;
@@ -7,7 +8,6 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.net.URL;
 import java.net.URLClassLoader;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -21,11 +21,10 @@ import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 
 /**
- * Prints each class, method and field that Paceline's libraries refer to and that a class path
- * lacks. Running a program would only reveal those on the code paths that it executes. Argument: a
- * file with a class path.
+ * Finds each class, method and field that Paceline's libraries refer to and that a class path
+ * lacks. Running a program would only reveal those on the code paths that it executes.
  */
-public final class Linkage {
+final class Linkage {
   /** The JDK, Paceline, and annotations for the compiler. */
   private static final String UNCHECKED =
       "(\\[|java/|io/paceline/|com/google/auto/value/).*";
@@ -51,23 +50,24 @@ public final class Linkage {
     this.loader = loader;
   }
 
-  public static void main(String[] args) throws IOException {
-    List<String> jars = List.of(Files.readString(Path.of(args[0])).split(File.pathSeparator));
+  /** Returns a line of the form "CLASS FILE needs REFERENCE" for each unresolved reference. */
+  static Set<String> unresolved(List<String> jars) throws IOException {
     List<URL> urls = new ArrayList<>();
     for (String jar : jars) {
       urls.add(Path.of(jar).toUri().toURL());
     }
-    var linkage = new Linkage(new URLClassLoader(urls.toArray(URL[]::new)));
-    for (String jar : jars) {
-      // The Spring adapters refer to optional parts of Spring, and to both of its versions.
-      if (jar.matches(".*/io/paceline/(?!paceline-spring/).*")) {
-        linkage.checkJar(jar);
+    // The default parent would supply the libraries of this test.
+    ClassLoader jdk = ClassLoader.getPlatformClassLoader();
+    try (var loader = new URLClassLoader(urls.toArray(URL[]::new), jdk)) {
+      var linkage = new Linkage(loader);
+      for (String jar : jars) {
+        // The Spring adapter refers to optional parts of Spring, and to both of its versions.
+        if (jar.matches(".*/io/paceline/(?!paceline-spring/).*")) {
+          linkage.checkJar(jar);
+        }
       }
+      return linkage.missing;
     }
-    if (linkage.membersByClass.isEmpty()) {
-      throw new AssertionError("no jar of Paceline was checked");
-    }
-    linkage.missing.forEach(System.out::println);
   }
 
   private void checkJar(String path) throws IOException {
@@ -84,7 +84,7 @@ public final class Linkage {
 
   private void checkClass(String user, Constant[] pool) {
     for (Constant each : pool) {
-      if (each == null || each.tag != CLASS && (each.tag < FIELD || each.tag > INTERFACE_METHOD)) {
+      if (each == null || (each.tag != CLASS && (each.tag < FIELD || each.tag > INTERFACE_METHOD))) {
         continue;
       }
       String owner = pool[each.tag == CLASS ? each.first : pool[each.first].first].text;
@@ -111,13 +111,15 @@ public final class Linkage {
 
   /** The names and descriptors of declared and inherited members. */
   private Set<String> members(Class<?> type) {
-    if (!membersByClass.containsKey(type)) {
-      Set<String> members = new HashSet<>();
+    Set<String> members = membersByClass.get(type);
+    if (members == null) {
+      members = new HashSet<>();
       for (Class<?> parent : type.getInterfaces()) {
         members.addAll(members(parent));
       }
       if (type != Object.class) {
-        members.addAll(members(type.isInterface() ? Object.class : type.getSuperclass()));
+        Class<?> parent = type.getSuperclass();
+        members.addAll(members(parent == null ? Object.class : parent));
       }
       members.removeIf(member -> member.startsWith("<init>"));
       for (Constructor<?> each : type.getDeclaredConstructors()) {
@@ -131,7 +133,7 @@ public final class Linkage {
       }
       membersByClass.put(type, members);
     }
-    return membersByClass.get(type);
+    return members;
   }
 
   private static String descriptor(Class<?> result, Class<?>[] parameters) {
