@@ -298,7 +298,7 @@ class EntryPointTest {
   }
 
   @Test
-  void only_the_default_port_gives_way_to_a_free_one() throws IOException {
+  void only_the_default_port_falls_back_to_a_free_one() throws IOException {
     try (Paceline first = Paceline.builder().prepare();
         Paceline second = Paceline.builder().prepare()) {
       assertThat(second.gossip().orElseThrow().address())

@@ -127,7 +127,7 @@ final class ConsulAclInteropTest {
   }
 
   @Test
-  void rules_for_peers_are_enough_to_keep_house_and_no_others_are() throws Exception {
+  void marking_a_dead_peer_requires_the_documented_acl_rules_for_peers() throws Exception {
     allow("own-dead", String.format(OWN, "dead"));
     allow("peer", MAY_READ + " node_prefix \"paceline-\" {policy=\"write\"}");
     try (ConsulConnection own = servers("own-dead");

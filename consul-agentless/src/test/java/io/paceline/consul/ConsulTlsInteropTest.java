@@ -211,7 +211,7 @@ final class ConsulTlsInteropTest {
   }
 
   @Test
-  void files_that_are_not_what_they_should_be_are_named() throws IOException {
+  void invalid_pem_file_is_named_in_the_error() throws IOException {
     Path nonsense = Files.writeString(directory.resolve("nonsense.pem"), "hello");
     assertThatThrownBy(() -> servers(withCertificate("localhost").caFile(nonsense)))
         .isInstanceOf(IOException.class)

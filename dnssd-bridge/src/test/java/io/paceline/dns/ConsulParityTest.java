@@ -44,7 +44,7 @@ class ConsulParityTest {
   }
 
   @TestFactory
-  Stream<DynamicTest> every_listed_difference_is_one_and_follows_its_rule() {
+  Stream<DynamicTest> every_listed_difference_occurs_and_follows_its_rule() {
     Map<String, ConsulVector> vectors = new java.util.HashMap<>();
     ConsulVector.all().forEach(vector -> vectors.put(vector.query(), vector));
     return ConsulDifference.all().stream()

@@ -99,7 +99,7 @@ final class GossipNodeBuilderTest {
   }
 
   @Test
-  void only_the_default_port_gives_way_to_a_free_one() throws IOException {
+  void only_the_default_port_falls_back_to_a_free_one() throws IOException {
     GossipNode first = start(GossipNode.builder("a").cluster("ports"));
     GossipNode second = start(GossipNode.builder("b").cluster("ports"));
 

@@ -332,7 +332,7 @@ final class NodeCatalogTest {
   }
 
   @Test
-  void a_callback_cannot_be_kept_so_its_service_is_critical_until_it_is_registered_again(
+  void after_a_restart_a_callback_check_is_critical_until_it_is_registered_again(
       @TempDir Path directory) throws Exception {
     CheckReport noted =
         CheckReport.builder("manual", HealthStatus.PASSING).name("").notes("by hand").build();

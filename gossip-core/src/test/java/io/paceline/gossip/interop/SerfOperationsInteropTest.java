@@ -164,7 +164,7 @@ final class SerfOperationsInteropTest {
   }
 
   @Test
-  void a_local_query_reaches_only_agents_that_its_filters_match_and_not_all_need_acknowledge() {
+  void a_local_query_reaches_only_matching_agents_and_acks_are_optional() {
     query(Set.of("agent"), who().filterTag("role", "^d").build());
     QueryResult quiet = query(Set.of("other"), who().filterNodes("other").ack(false).build());
     assertThat(quiet.acknowledged()).isEmpty();
@@ -179,7 +179,7 @@ final class SerfOperationsInteropTest {
   // ---- events ----
 
   @Test
-  void only_events_that_an_agent_marks_for_it_are_coalesced() throws Exception {
+  void only_events_with_the_coalesce_flag_are_coalesced() throws Exception {
     BlockingQueue<UserEvent> received = new LinkedBlockingQueue<>();
     Subscription listening = node.onEvent(received::add);
     for (int i = 1; i <= 4; i++) {

@@ -14,7 +14,7 @@ class VirtualClockTest {
   }
 
   @Test
-  void the_virtual_time_of_a_deadline_is_the_first_at_which_it_has_come() {
+  void a_local_deadline_maps_to_the_earliest_virtual_time_at_which_it_is_due() {
     var random = new SeededRandom(11);
     for (int i = 0; i < 100_000; i++) {
       var clock = VirtualClock.drawn(random, 20_000);

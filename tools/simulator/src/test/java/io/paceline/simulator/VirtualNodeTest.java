@@ -47,7 +47,7 @@ class VirtualNodeTest {
   }
 
   @Test
-  void a_late_node_does_everything_later() {
+  void a_lagging_node_receives_its_packets_late() {
     b.lag(Duration.ofMillis(500).toNanos());
     world.act("a", out -> out.packet(b.address(), List.of(new Nack(1)), false));
     world.simulation.run(Duration.ofMillis(499));

@@ -132,7 +132,7 @@ class ConnectionWatchTest {
   }
 
   @Test
-  void an_http_server_without_keep_alive_is_not_held() throws IOException {
+  void an_http_server_without_keep_alive_is_not_watched() throws IOException {
     CompletableFuture<WatchEnd> watch = prober.watch(http(server.getLocalPort()), LONG);
     try (Socket only = respond(OK.replace("HTTP/1.1", "HTTP/1.0"))) {
       assertThat(only.getInputStream().read()).isEqualTo(-1);

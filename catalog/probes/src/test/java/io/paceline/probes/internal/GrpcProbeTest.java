@@ -126,7 +126,7 @@ class GrpcProbeTest {
   }
 
   @Randomized(budgetSeconds = 2)
-  void random_bytes_are_never_more_than_an_io_exception(long seed) {
+  void random_bytes_cause_at_worst_an_io_exception(long seed) {
     Random random = new Random(seed);
     for (int i = 0; i < 300; i++) {
       byte[] bytes = new byte[random.nextInt(64)];
@@ -144,7 +144,7 @@ class GrpcProbeTest {
   }
 
   @Test
-  void padding_of_a_data_frame_is_no_data() {
+  void the_padding_of_a_data_frame_is_skipped() {
     String padded = "000006" + "0008" + STREAM + "02" + "000000" + "0000";
     String rest = "000004" + "0000" + STREAM + "0002" + "0801";
     assertThat(exchange(HexFormat.of().parseHex(HEADERS + padded + rest)).join().output())

@@ -148,7 +148,7 @@ class ServiceChooserTest {
   }
 
   @Test
-  void a_warm_up_proceeds_though_nothing_changes_in_the_catalog() {
+  void a_warm_up_progresses_without_a_catalog_change() {
     catalog.put(on("a"));
     catalog.put(
         on(
@@ -510,7 +510,7 @@ class ServiceChooserTest {
 
   @Test
   @Promise("B2")
-  void an_overload_gives_the_reachable_instances_their_turns_until_a_call_is_in_time() {
+  void an_overload_spreads_calls_over_all_reachable_instances_until_latency_recovers() {
     ServiceChooser chooser = chooserOf("a", "b", "c");
     succeedAtA(chooser, 20, 10);
     call(chooser, "b", Duration.ofMillis(900), NO_RESPONSE);
@@ -532,7 +532,7 @@ class ServiceChooserTest {
     "a broken connection, 10, 5",
     "a distant timeout, 10, 2000"
   })
-  void slow_calls_are_no_overload_after(String cause, int usualMillis, int failedMillis) {
+  void slow_calls_do_not_count_as_an_overload_if_the_failure_had_another_cause(String cause, int usualMillis, int failedMillis) {
     ServiceChooser chooser = chooserOf("a", "b");
     succeedAtA(chooser, 20, usualMillis);
     call(chooser, "b", Duration.ofMillis(failedMillis), NO_RESPONSE);
@@ -542,7 +542,7 @@ class ServiceChooserTest {
   }
 
   @Test
-  void a_lasting_slowdown_becomes_usual_and_is_no_overload() {
+  void a_lasting_slowdown_becomes_the_baseline_and_not_an_overload() {
     ServiceChooser chooser = chooserOf("a", "b");
     succeedAtA(chooser, 20, 100);
     succeedAtA(chooser, 10_000, 400);
@@ -571,7 +571,7 @@ class ServiceChooserTest {
   }
 
   @Test
-  void the_turns_go_on_in_their_order_when_an_instance_is_ejected() {
+  void round_robin_keeps_its_order_when_an_instance_is_ejected() {
     ServiceChooser chooser = chooserOf("a", "b", "c", "d", "e");
     for (String[] pair : new String[][] {{"b", "c"}, {"d", "e"}, {"e", "a"}}) {
       call(chooser, pair[0], CONNECT_FAILURE);
@@ -842,7 +842,7 @@ class ServiceChooserTest {
   }
 
   @Test
-  void a_filter_leaves_only_what_passes() {
+  void only_instances_that_match_the_filter_are_chosen() {
     catalog.put(on("a"));
     catalog.put(on("b", b -> b.tags("v2")));
     ServiceChooser chooser = chooser().filter(io.paceline.catalog.ServiceFilter.tag("v2")).build();
@@ -851,7 +851,7 @@ class ServiceChooserTest {
   }
 
   @Test
-  void a_key_keeps_its_instance_while_another_one_goes() {
+  void a_key_keeps_its_instance_when_another_instance_is_removed() {
     ServiceChooser chooser = chooserOf("a", "b", "c", "d", "e", "f");
     Routing key = Routing.key("order-42");
     Set<String> owner = chosenNodes(chooser, key);

@@ -29,7 +29,7 @@ class StrategyTest {
   private final AtomicLong turn = new AtomicLong(random.nextInt(1_000_000));
 
   @Test
-  void round_robin_takes_turns_wherever_it_begins() {
+  void round_robin_picks_each_instance_once_from_any_starting_position() {
     Shares three = select(many(3));
     for (int first : new int[] {0, 1, 2, Integer.MAX_VALUE - 1}) {
       turn.set(first);
@@ -73,7 +73,7 @@ class StrategyTest {
   }
 
   @Test
-  void the_turns_of_loaded_instances_are_shared_evenly_by_the_others() {
+  void calls_that_skip_loaded_instances_are_spread_evenly_over_the_others() {
     Loads loads = (index, now) -> index < 4 ? 3 : 2;
     assertThat(choices(Picker.leastLoaded(), select(many(8)), loads))
         .containsExactly(0, 0, 0, 0, 5_000, 5_000, 5_000, 5_000);
@@ -88,7 +88,7 @@ class StrategyTest {
   }
 
   @Test
-  void an_instance_with_a_small_weight_takes_a_turn_only_if_the_other_is_that_much_more_loaded() {
+  void loads_are_compared_relative_to_the_weights() {
     Shares selection = select(List.of(weighing(1, "a"), weighing(4, "b")));
     assertThat(choices(Picker.leastLoaded(), selection, (i, now) -> i == 0 ? 1 : 3)[0])
         .as("seed %s", seed)
@@ -97,7 +97,7 @@ class StrategyTest {
   }
 
   @Test
-  void one_instance_is_always_the_least_loaded() {
+  void a_single_instance_is_picked_whatever_its_load() {
     assertThat(choose(Picker.leastLoaded(), select(many(1)), (i, now) -> 9)).isZero();
   }
 
@@ -115,7 +115,7 @@ class StrategyTest {
   }
 
   @Test
-  void an_instance_that_goes_moves_only_its_own_keys() {
+  void removing_an_instance_remaps_only_its_own_keys() {
     List<ServiceEntry> ten = many(10);
     Shares before = select(ten);
     Shares after = select(ten.subList(0, 8));

@@ -53,7 +53,7 @@ class SelectorTest {
   }
 
   @Test
-  void a_policy_that_wants_passing_ones_only_gets_no_other() {
+  void a_passing_only_policy_excludes_warning_instances() {
     List<ServiceEntry> entries = List.of(on("a"), in(HealthStatus.WARNING, "b"));
     SelectionPolicy strict = SelectionPolicy.builder().worstHealth(HealthStatus.PASSING).build();
     assertThat(
@@ -70,7 +70,7 @@ class SelectorTest {
   // Suspicion.
 
   @Test
-  void an_instance_that_two_members_suspect_is_ejected_and_one_that_one_suspects_is_not() {
+  void a_confirmed_suspect_is_skipped_and_an_unconfirmed_one_is_not() {
     Shares selection =
         select(
             on("a"), on("b"), suspect(Suspicion.SUSPECTED, "c"), suspect(Suspicion.CONFIRMED, "d"));
@@ -116,7 +116,7 @@ class SelectorTest {
   }
 
   @Test
-  void if_all_drain_those_whose_time_is_not_over_go_on_and_the_selection_ends_with_it() {
+  void if_all_instances_are_draining_each_is_selected_until_its_drain_ends() {
     Shares selection = select(draining("a", NOW + 1_000), draining("b", NOW));
     assertThat(nodes(selection)).containsExactly("a");
     assertThat(selection.validUntilEpochMillis()).isEqualTo(NOW + 1_000);
@@ -184,7 +184,7 @@ class SelectorTest {
   }
 
   @Test
-  void when_too_little_of_the_own_zone_is_fit_the_rest_spills_over_in_proportion() {
+  void traffic_spills_over_in_proportion_when_too_few_local_instances_are_healthy() {
     List<ServiceEntry> entries =
         List.of(inZone("far", "a"), inZone("near", "b"), criticalNear("c"), criticalNear("d"));
     Shares selection = inZoneNear(entries);
@@ -194,7 +194,7 @@ class SelectorTest {
   }
 
   @Test
-  void when_nothing_of_the_own_zone_is_fit_everything_goes_elsewhere() {
+  void all_traffic_leaves_a_zone_without_a_healthy_instance() {
     Shares selection = inZoneNear(List.of(inZone("far", "a"), criticalNear("b")));
     assertThat(nodes(selection)).containsExactly("a");
     assertThat(selection.near()).isZero();
@@ -211,7 +211,7 @@ class SelectorTest {
   }
 
   @Test
-  void by_round_trip_the_nearest_and_those_hardly_further_get_everything() {
+  void selection_by_rtt_keeps_only_the_instances_close_to_the_lowest_rtt() {
     Map<String, Double> seconds = Map.of("a", 0.050, "b", 0.010, "c", 0.014);
     RoundTrips roundTrips = node -> seconds.getOrDefault(node, Double.NaN);
     SelectionContext context =

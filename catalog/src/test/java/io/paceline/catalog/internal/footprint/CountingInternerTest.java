@@ -30,7 +30,7 @@ class CountingInternerTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 20, 1_000})
-  void the_savings_and_the_parts_match_the_objects_in_use_however_hashes_collide(int hashes) {
+  void saved_bytes_and_shared_parts_are_counted_correctly_despite_hash_collisions(int hashes) {
     AtomicInteger parts = new AtomicInteger();
     CountingInterner<Colliding> interner =
         new CountingInterner<>(

@@ -200,7 +200,7 @@ class HealthChecksTest {
   }
 
   @Test
-  void an_exception_without_a_message_says_its_kind_and_null_is_critical_too() {
+  void an_exception_without_a_message_or_a_null_result_is_critical_with_a_reason() {
     run("a", throwing(new java.util.NoSuchElementException()));
     run("b", passingFirst(HealthCheck.callback(() -> null).build()));
     timer.pass(INTERVAL);
@@ -355,7 +355,7 @@ class HealthChecksTest {
   // TTL.
 
   @Test
-  void a_ttl_check_passes_from_a_report_on_for_as_long_as_reports_come() {
+  void a_ttl_check_keeps_its_reported_status_until_the_ttl_expires() {
     run("web", HealthCheck.ttl(INTERVAL).build());
     for (int i = 0; i < 5; i++) {
       report(CheckResult.passing("fine"));
@@ -384,7 +384,7 @@ class HealthChecksTest {
   }
 
   @Test
-  void the_same_check_registered_again_runs_on_as_it_was() {
+  void reregistering_an_equal_check_does_not_restart_it() {
     HealthCheck tcp = HealthCheck.tcp("127.0.0.1", 1).interval(INTERVAL).build();
     run("web", tcp);
     long waiting = timer.waiting();

@@ -48,7 +48,7 @@ class AsciiTrieTest {
   }
 
   @Test
-  void names_of_the_same_hash_live_side_by_side() {
+  void keys_with_colliding_hashes_are_kept_apart() {
     // 31 * '2' + '!' = 31 * '1' + '@' = 31 * '0' + '_'
     String[] twins = {"2!", "1@", "0_"};
     AsciiTrie<String> trie = AsciiTrie.empty();

@@ -27,7 +27,7 @@ class OrderedMapTest {
   }
 
   @Test
-  void it_does_not_change_with_its_source_nor_by_its_owner() {
+  void a_copy_is_immutable_and_independent_of_its_source() {
     OrderedMap<String, Integer> copy = OrderedMap.copyOf(source);
     source.put("later", 1);
     assertThat(copy).hasSize(9);
@@ -38,7 +38,7 @@ class OrderedMapTest {
   }
 
   @Test
-  void a_copy_of_it_is_itself_and_all_empty_ones_are_the_same() {
+  void copying_an_ordered_or_empty_map_reuses_the_instance() {
     OrderedMap<String, Integer> copy = OrderedMap.copyOf(source);
     assertThat(OrderedMap.copyOf(copy)).isSameAs(copy);
     assertThat(OrderedMap.copyOf(Map.of())).isSameAs(OrderedMap.copyOf(new LinkedHashMap<>()));

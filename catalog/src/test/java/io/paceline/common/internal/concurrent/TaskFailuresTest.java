@@ -76,7 +76,7 @@ class TaskFailuresTest {
   }
 
   @Test
-  void what_ends_a_thread_is_logged() throws InterruptedException {
+  void an_uncaught_exception_is_logged() throws InterruptedException {
     Thread thread = OwnedThreads.daemon("failing", TaskFailuresTest::fail);
     thread.start();
     thread.join();
@@ -84,7 +84,7 @@ class TaskFailuresTest {
   }
 
   @Test
-  void a_chain_without_a_reader_is_logged() {
+  void the_failure_of_an_unobserved_future_is_logged() {
     Futures.logFailure(CompletableFuture.completedFuture(1).thenRun(TaskFailuresTest::fail));
     assertLogged();
   }

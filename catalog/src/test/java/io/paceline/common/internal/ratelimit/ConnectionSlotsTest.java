@@ -59,7 +59,7 @@ class ConnectionSlotsTest {
 
   @Test
   @Promise({"L7", "L8"})
-  void address_gets_as_many_slots_as_it_leaves_free() throws UnknownHostException {
+  void an_address_gets_at_most_half_of_the_remaining_slots() throws UnknownHostException {
     assertThat(takeAll("10.0.0.1")).isEqualTo(500);
     assertThat(takeAll("10.0.0.2")).isEqualTo(250);
     assertThat(takeAll("10.0.0.3")).isEqualTo(125);

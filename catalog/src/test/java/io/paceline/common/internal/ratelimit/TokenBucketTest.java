@@ -22,7 +22,7 @@ class TokenBucketTest {
   }
 
   @Test
-  void a_quiet_second_allows_the_whole_number_at_once_and_none_beyond() {
+  void an_idle_bucket_holds_at_most_one_second_of_tokens() {
     assertThat(taken(0, 1_000)).isEqualTo(200);
     assertThat(taken(SECOND, 1_000)).isEqualTo(200);
     assertThat(taken(100 * SECOND, 1_000)).isEqualTo(200);

@@ -35,21 +35,21 @@ final class PemKeyTest {
   }
 
   @Test
-  void modern_form_is_read_whatever_the_algorithm() throws Exception {
+  void pkcs8_key_is_read_whatever_the_algorithm() throws Exception {
     for (PrivateKey key : new PrivateKey[] {generate("RSA", RSA_BITS), generate("EC", 256)}) {
       assertThat(read("PRIVATE KEY", key.getEncoded())).isEqualTo(key);
     }
   }
 
   @Test
-  void old_form_of_rsa_is_read() throws Exception {
+  void pkcs1_rsa_key_is_read() throws Exception {
     PrivateKey key = generate("RSA", RSA_BITS);
     byte[] inner = Arrays.copyOfRange(key.getEncoded(), RSA_HEAD, key.getEncoded().length);
     assertThat(read("RSA PRIVATE KEY", inner)).isEqualTo(key);
   }
 
   @Test
-  void old_form_of_an_elliptic_curve_is_read() throws Exception {
+  void sec1_elliptic_curve_key_is_read() throws Exception {
     // RFC 5915: SEQUENCE { 1, OCTET STRING 32 bytes, [0] { prime256v1 } }
     String scalar = "11".repeat(32);
     byte[] der =

@@ -43,7 +43,7 @@ final class BlockingWaitTest {
   }
 
   @Test
-  void query_that_outlasts_a_disconnect_shows_that_it_was_no_timeout() {
+  void long_successful_query_resets_the_count_of_disconnects() {
     cut(0, 30);
     wait.onResponse(30 * SECOND, 90 * SECOND);
     cut(90, 120);

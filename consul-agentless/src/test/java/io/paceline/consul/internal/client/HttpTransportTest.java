@@ -126,7 +126,7 @@ final class HttpTransportTest {
   }
 
   @Test
-  void token_is_in_no_text_of_ours() {
+  void token_appears_in_no_exception_or_to_string() {
     server.script(ScriptedServer.always(200, "x".repeat(100_000)));
     ConsulException tooLarge = failure(READ);
     assertThat(tooLarge.toString()).doesNotContain(SECRET);
@@ -288,7 +288,7 @@ final class HttpTransportTest {
   }
 
   @Test
-  void small_answer_that_unfolds_to_a_large_one_is_refused() throws IOException {
+  void decompression_bomb_is_rejected() throws IOException {
     assertThat(answerCompressed(new byte[10_000_000])).isLessThan(64 * 1024);
     assertThat(catchThrowableOfType(ConsulException.class, () -> execute(READ).json()).kind())
         .isEqualTo(Kind.BAD_RESPONSE);
@@ -318,7 +318,7 @@ final class HttpTransportTest {
   }
 
   @Test
-  void answer_without_a_body_is_an_empty_one() throws ConsulException {
+  void status_204_has_an_empty_body() throws ConsulException {
     server.script(
         (request, out) -> {
           out.write("HTTP/1.1 204 No Content\r\n\r\n".getBytes(ascii()));
@@ -331,7 +331,7 @@ final class HttpTransportTest {
   }
 
   @Test
-  void headers_of_consul_are_kept_and_nonsense_is_absent() throws ConsulException {
+  void consul_headers_are_parsed_and_invalid_values_are_ignored() throws ConsulException {
     server.script(
         ScriptedServer.always(
             200,
@@ -426,7 +426,7 @@ final class HttpTransportTest {
    */
   @Test
   @Interop
-  void host_that_vanishes_during_a_blocking_query_is_missed_after_seconds() throws Exception {
+  void blocking_query_uses_tcp_keepalive_to_detect_a_vanished_host() throws Exception {
     server.script((request, out) -> true);
     var unused = CompletableFuture.supplyAsync(() -> failure(READ));
     await().until(() -> server.received().size() == 1);

@@ -113,7 +113,7 @@ final class ServerGroupTest {
   }
 
   @Test
-  void next_server_is_asked_while_that_may_help() throws ConsulException {
+  void request_fails_over_after_a_server_failure_and_tries_each_server_once() throws ConsulException {
     statuses.put("a", 0);
     statuses.put("b", 500);
     assertThat(call(servers).body()).isEqualTo("c");
@@ -127,7 +127,7 @@ final class ServerGroupTest {
   }
 
   @Test
-  void what_no_other_server_would_answer_better_is_asked_once() {
+  void client_error_is_not_retried_on_another_server() {
     for (int status : new int[] {400, 403, 404, 409}) {
       List.of("a", "b", "c").forEach(host -> statuses.put(host, status));
       asked.clear();
@@ -160,7 +160,7 @@ final class ServerGroupTest {
   }
 
   @Test
-  void server_without_a_leader_is_not_at_fault_itself() {
+  void server_without_a_leader_is_not_skipped_by_later_requests() {
     List.of("a", "b", "c").forEach(host -> statuses.put(host, 500));
     assertThat(failure()).isEqualTo(Kind.SERVER_ERROR);
     asked.clear();

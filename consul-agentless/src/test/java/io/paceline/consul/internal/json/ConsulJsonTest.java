@@ -97,7 +97,7 @@ class ConsulJsonTest {
   }
 
   @Test
-  void in_a_stream_only_what_is_nullable_stays_null() throws IOException {
+  void in_a_streamed_response_null_and_mistyped_fields_get_their_defaults() throws IOException {
     String json =
         "{'Node':{'Meta':{'k':null},'ModifyIndex':1.5,'CreateIndex':null},'Checks':[7],"
             + "'Service':{'Tags':['a',[]],'Zone':7,"
@@ -115,7 +115,7 @@ class ConsulJsonTest {
   }
 
   @Test
-  void a_stream_that_is_truncated_fails_as_a_stream() {
+  void a_truncated_stream_throws_an_eof_exception() {
     assertThatThrownBy(() -> ConsulJson.readResponse(reader("{'Definition':{"), CheckJson.class))
         .isInstanceOf(EOFException.class);
   }

@@ -122,7 +122,7 @@ final class HealthResponseTest {
   }
 
   @Test
-  void what_is_not_a_list_is_an_error_and_not_an_empty_service() {
+  void response_that_is_not_a_json_array_is_an_error_and_not_an_empty_service() {
     for (String json :
         List.of("{}", "null", "", "[{", "[][]", "<html>", "\"x\"", "[".repeat(100_000))) {
       assertThatThrownBy(() -> parse(json))
@@ -132,7 +132,7 @@ final class HealthResponseTest {
   }
 
   @Test
-  void instance_without_any_of_it_has_just_its_own_meta() {
+  void plain_instance_gets_no_paceline_meta() {
     ServiceInstance plain = ServiceInstance.builder("web").port(0).meta(Map.of("a", "b")).build();
     assertThat(ServiceMeta.write(plain)).isEqualTo(Map.of("a", "b"));
   }

@@ -25,7 +25,7 @@ final class NamesTest {
   }
 
   @Test
-  void what_is_no_server_is_refused() {
+  void invalid_server_address_is_rejected() {
     for (String text :
         List.of("", "a b", "ftp://x", "http://", "x/path", "x?token=1", "x:0", "x:70000")) {
       assertThatIllegalArgumentException().as(text).isThrownBy(() -> ConsulAddress.parse(text));

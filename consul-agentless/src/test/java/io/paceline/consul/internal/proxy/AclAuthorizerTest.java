@@ -149,7 +149,7 @@ final class AclAuthorizerTest {
   }
 
   @Test
-  void servers_without_acls_stay_so_in_an_outage_and_until_they_are_enabled() {
+  void acls_count_as_disabled_during_an_outage_until_a_server_reports_otherwise() {
     catalog = always(200, "[]");
     self = authorize = always(401, "ACL support disabled");
     assertThat(authorizer.enabled().join()).isFalse();

@@ -144,7 +144,7 @@ class BrowserTest implements MdnsOutbox {
   }
 
   @Test
-  void a_link_that_stays_down_is_no_source_until_it_returns() throws IOException {
+  void a_scan_stops_waiting_for_a_link_that_stays_down_until_it_returns() throws IOException {
     scanAt(5_000);
     List<LinkAddress> up = link;
     link = List.of();

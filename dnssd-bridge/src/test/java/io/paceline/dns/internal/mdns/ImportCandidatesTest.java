@@ -67,7 +67,7 @@ class ImportCandidatesTest {
   }
 
   @Test
-  void of_several_nodes_that_see_the_same_one_imports_it() {
+  void an_instance_that_several_nodes_see_is_imported_by_exactly_one() {
     List<String> chosen = new ArrayList<>();
     for (int i = 0; i < 40; i++) {
       DiscoveredInstance instance = seen("printer " + i, "printer");

@@ -43,7 +43,7 @@ class EdnsEdgeCasesTest {
   }
 
   @Test
-  void no_question_but_a_cookie_gets_a_cookie() {
+  void cookie_only_query_gets_a_server_cookie() {
     byte[] option = RawQuery.option(10, CLIENT_COOKIE);
     Message response = udp(new RawQuery().noQuestion().opt(1232, option));
     assertThat(response.getRcode()).isEqualTo(Rcode.NOERROR);

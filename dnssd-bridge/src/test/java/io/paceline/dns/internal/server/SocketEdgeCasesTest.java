@@ -130,7 +130,7 @@ class SocketEdgeCasesTest {
   }
 
   @TestFactory
-  Stream<DynamicTest> every_odd_message_is_answered_alike_by_all_ways() {
+  Stream<DynamicTest> edge_cases_get_the_same_response_over_every_transport() {
     return rows().stream().flatMap(row -> tests(row, server));
   }
 

@@ -205,7 +205,7 @@ class SelectionTest {
   }
 
   @Test
-  void each_comes_first_as_often_as_its_weight_says() {
+  void instances_come_first_in_proportion_to_their_weights() {
     catalog.instance(web(1).weights(Weights.of(3, 1)).address("10.9.0.1"));
     catalog.instance(web(2).weights(Weights.of(1, 1)).address("10.9.0.2"));
     for (int type : new int[] {Type.SRV, Type.A, Type.PTR}) {

@@ -26,7 +26,7 @@ class AnnouncedTagsTest {
           });
 
   @Test
-  void incomplete_services_get_the_room_that_is_left_and_give_way_to_a_restart() {
+  void the_incomplete_services_tag_is_truncated_to_fit_beside_the_restart_tag() {
     tags.setIncomplete(IntStream.range(100, 400).mapToObj(i -> "s" + i).collect(Collectors.toSet()))
         .join();
     tags.setRestarting(Duration.ofSeconds(30)).join();

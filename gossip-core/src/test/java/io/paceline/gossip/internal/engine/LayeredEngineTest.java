@@ -31,7 +31,7 @@ class LayeredEngineTest {
 
   @Test
   @Promise("F4")
-  void a_sole_survivor_stays_current_and_denies_the_services_of_its_peers_after_a_minute() {
+  void a_sole_survivor_stays_current_and_reports_its_peers_services_absent_after_a_minute() {
     awaitCluster();
     b.command(new Command.Register(web()));
     net.until(() -> allNodesSee(List.of("b/web")), 5);

@@ -166,7 +166,7 @@ class NameConflictTest {
   @ParameterizedTest
   @CsvSource({"n, N", "N, n", "Nn, nN"})
   @Promise("M11")
-  void a_member_keeps_its_name_against_another_case_and_no_peer_admits_that(
+  void a_joiner_whose_name_differs_from_a_members_only_in_case_is_rejected(
       String name, String spelling) {
     Node a = net.start("a");
     Node member = net.startAt("one", name, "a");

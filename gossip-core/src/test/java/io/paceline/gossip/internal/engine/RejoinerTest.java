@@ -38,7 +38,7 @@ class RejoinerTest {
   }
 
   @Test
-  void the_most_promising_are_pinged_first() {
+  void former_peers_are_first_pinged_in_their_stored_order() {
     DialingEngine a = remembering(1, 20);
     assertThat(a.pings.stream().map(Dial::to))
         .containsExactlyElementsOf(

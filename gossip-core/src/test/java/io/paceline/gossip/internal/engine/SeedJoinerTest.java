@@ -220,7 +220,7 @@ class SeedJoinerTest {
   }
 
   @Test
-  void a_node_that_never_reached_its_seed_has_a_problem_until_it_does() {
+  void a_node_reports_a_join_problem_until_it_reaches_its_seed() {
     DialingEngine a = joining(1, SEED);
     a.pass(Duration.ofMinutes(1));
     assertThat(a.joinProblem())
@@ -231,7 +231,7 @@ class SeedJoinerTest {
   }
 
   @Test
-  void neither_the_only_seed_nor_the_last_survivor_has_a_problem() {
+  void neither_the_only_seed_nor_the_last_survivor_reports_a_join_problem() {
     DialingEngine first = joining(1, address(1));
     first.pass(Duration.ofMinutes(1));
     assertThat(first.joinProblem()).isEmpty();
@@ -279,7 +279,7 @@ class SeedJoinerTest {
   }
 
   @Test
-  void among_other_clusters_a_node_is_ready_after_it_has_tried_all_and_then_dials_rarely() {
+  void a_node_whose_seeds_are_all_in_other_clusters_becomes_ready_and_backs_off() {
     DialingEngine a = new DialingEngine(1);
     List<PeerAddress> foreign = IntStream.range(2, 42).mapToObj(DialingEngine::address).toList();
     foreign.forEach(a::refuses);
@@ -328,7 +328,7 @@ class SeedJoinerTest {
   @ParameterizedTest
   @ValueSource(strings = {"seed", "10.0.0.2:7946"})
   @Promise("M12")
-  void whoever_accepts_this_node_at_the_address_of_a_failed_seed_is_joined(String seed) {
+  void a_new_member_at_the_address_of_a_failed_seed_is_joined(String seed) {
     DialingEngine a = lost(seed);
     a.appears("successor", SEED, "other");
     a.pass(Duration.ofSeconds(5).plusMillis(10));

@@ -56,7 +56,7 @@ final class LocalAddressTest {
 
   /** The socket accepts both IPv4 and IPv6 connections if the kernel supports them. */
   @Test
-  void a_port_alone_is_every_address_of_this_host() throws Exception {
+  void a_bare_port_binds_all_addresses_of_this_host() throws Exception {
     try (ServerSocket server = new ServerSocket()) {
       server.bind(LocalAddress.parse(":0", 1));
       for (InetAddress own : HostAddress.all()) {

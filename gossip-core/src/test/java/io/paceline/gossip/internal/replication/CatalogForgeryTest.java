@@ -102,7 +102,7 @@ class CatalogForgeryTest {
 
   @Test
   @Promise("G10")
-  void a_copy_that_is_led_to_a_far_epoch_in_steps_is_reset_by_the_owner() {
+  void an_epoch_that_forged_blocks_raise_step_by_step_is_reset_by_the_owner() {
     for (int step = 1; step <= 5; step++) {
       forge(
           new LogBlock(

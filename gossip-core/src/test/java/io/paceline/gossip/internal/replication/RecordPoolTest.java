@@ -48,7 +48,7 @@ class RecordPoolTest {
   }
 
   @Test
-  void the_last_holder_of_a_part_pays_for_all_of_it() {
+  void a_part_that_is_no_longer_shared_is_charged_in_full() {
     ServiceInstance instance = pod(1).toBuilder().zone("a").meta(Map.of("path", "/")).build();
     CatalogRecord first = pool.acquire(record(instance));
     long savedAlone = pool.savedBytes();

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class RunningFoldsTest {
   @Test
-  void both_levels_are_kept_and_equal_the_sums_of_the_current_logs() {
+  void incremental_digests_of_both_levels_equal_the_recomputed_ones() {
     RunningFolds folds = new RunningFolds();
     List<OwnerLog> logs = new ArrayList<>();
     for (int i = 0; i < 3_000; i++) {

@@ -17,7 +17,7 @@ class EventBufferTest {
   }
 
   @Test
-  void a_slot_is_used_again_after_512_times() {
+  void a_slot_is_reused_after_512_lamport_times() {
     assertThat(offer(3, 1, 0)).isEqualTo(Verdict.NEW);
     assertThat(offer(3 + 512, 1, 0)).isEqualTo(Verdict.NEW);
     assertThat(buffer.events(0)).hasSize(1);
@@ -25,7 +25,7 @@ class EventBufferTest {
   }
 
   @Test
-  void one_time_holds_a_limited_number_of_events() {
+  void the_events_per_lamport_time_are_limited() {
     for (int i = 0; i < EventBuffer.EVENTS_PER_SLOT_MAX; i++) {
       assertThat(offer(3, i, 0)).isEqualTo(Verdict.NEW);
     }

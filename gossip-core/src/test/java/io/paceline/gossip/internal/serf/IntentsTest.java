@@ -101,7 +101,7 @@ class IntentsTest {
   }
 
   @Test
-  void the_first_member_of_a_cluster_never_joined() {
+  void the_first_member_of_a_cluster_has_status_time_zero() {
     assertThat(a.localState().statusLTimes()).containsEntry("a", 0L);
   }
 
@@ -174,7 +174,7 @@ class IntentsTest {
   }
 
   @Test
-  void a_member_that_left_at_a_peer_and_failed_here_has_left_even_at_the_time_of_its_join() {
+  void a_peers_left_status_overrides_failed_even_at_the_lamport_time_of_the_join() {
     a.knows("b").receive(new JoinIntent(7, "b"));
     a.swim.down(a.nowNanos, "b", SwimState.DEAD);
     a.merge(state(9, Map.of("b", 7L), "b"), false);

@@ -27,7 +27,7 @@ class ListedMembersTest {
 
   @Test
   @Promise("M17")
-  void former_members_are_all_listed_at_first_and_later_in_turn() {
+  void recent_former_members_are_always_listed_and_older_ones_in_rotation() {
     add("alive", MemberStatus.ALIVE);
     for (int i = 0; i < FORMER; i++) {
       add("pod-" + i, i % 2 == 0 ? MemberStatus.LEFT : MemberStatus.FAILED);

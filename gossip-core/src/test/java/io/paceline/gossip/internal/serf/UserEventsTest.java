@@ -49,7 +49,7 @@ class UserEventsTest {
   }
 
   @Test
-  void events_of_one_time_differ_by_name_and_payload() {
+  void events_with_the_same_lamport_time_are_distinguished_by_name_and_payload() {
     a.receive(event(9, "deploy"));
     a.receive(event(9, "drain"));
     a.receive(new UserEventMessage(9, "deploy", Bytes.utf8("v3"), false));
@@ -243,7 +243,7 @@ class UserEventsTest {
   }
 
   @Test
-  void events_of_one_name_and_time_are_all_kept() {
+  void events_with_the_same_name_and_lamport_time_are_not_coalesced() {
     burst(5, "deploy");
     a.receive(new UserEventMessage(5, "deploy", Bytes.utf8("v3"), true));
     a.pass(Duration.ofSeconds(1));

@@ -135,7 +135,7 @@ class VivaldiTest {
 
   @Test
   @Promise("G10")
-  void a_coordinate_that_no_round_trip_explains_is_ignored() {
+  void an_implausible_coordinate_is_ignored() {
     for (int i = 0; i < 3; i++) {
       vivaldi.update("b", PEER, millis(100));
     }

@@ -82,7 +82,7 @@ class IncarnationTest {
 
   @Test
   @Promise("G9")
-  void only_the_member_itself_takes_its_incarnation_back_to_the_lower_half() {
+  void only_the_member_itself_can_wrap_its_incarnation_around() {
     a.knows("b", "c");
     a.receive(B, withMeta(0xffff_fffeL, "forged"));
 
@@ -155,7 +155,7 @@ class IncarnationTest {
    * member.
    */
   @Test
-  void messages_about_a_dead_member_still_count_against_a_stale_alive() {
+  void messages_about_a_dead_member_raise_the_incarnation_that_an_alive_must_exceed() {
     a.knows("b", "d");
     a.learnsOfDeath(1, "b");
     a.receive(C, new Dead(3, "b", "c"));

@@ -201,7 +201,7 @@ class SuspicionTimerTest {
 
   @Test
   @Promise("M6")
-  void a_death_without_warning_counts_after_a_second_in_which_the_member_is_notified_of_it() {
+  void a_dead_message_without_a_prior_suspicion_leaves_the_member_a_second_to_refute() {
     a.knows("b", "c", "d", "e");
     a.receive(C, new Dead(1, "b", "c"));
     a.passAcking(900);
@@ -213,7 +213,7 @@ class SuspicionTimerTest {
   }
 
   @Test
-  void a_member_that_refutes_such_a_death_is_never_down() {
+  void a_member_that_refutes_a_dead_message_in_time_is_never_reported_down() {
     a.knows("b", "c");
     a.receive(C, new Dead(1, "b", "c"));
     a.receive(B, alive(2, "b"));
@@ -222,7 +222,7 @@ class SuspicionTimerTest {
   }
 
   @Test
-  void confirmations_do_not_delay_such_a_death() {
+  void confirmations_do_not_delay_a_pending_dead_message() {
     a.knows("b", "c", "d", "e");
     a.receive(C, new Dead(1, "b", "c"));
     a.receive(D, new Suspect(1, "b", "d"));

@@ -89,7 +89,7 @@ class CompoundPacketTest {
   }
 
   @Test
-  void an_empty_compound_is_nothing() throws Exception {
+  void an_empty_compound_decodes_to_no_messages() throws Exception {
     assertThat(packets.decode("0700")).isEmpty();
     assertThat(packets.problems).isEmpty();
   }
@@ -134,7 +134,7 @@ class CompoundPacketTest {
   }
 
   @Test
-  void only_compounds_of_the_outermost_layer_are_kept_when_an_inner_one_is_too_deep()
+  void a_part_that_is_nested_too_deeply_does_not_affect_the_others()
       throws Exception {
     byte[] deep = compress(compress(compress(compress(nack(1)))));
     assertThat(packets.decode(PLAIN, compound(nack(1), deep, nack(2))))

@@ -81,12 +81,12 @@ class LzwTest {
   }
 
   @Test
-  void an_empty_stream_is_a_clear_and_an_end() throws Exception {
+  void empty_input_encodes_to_a_clear_code_and_an_end_code() throws Exception {
     assertThat(HexFormat.of().formatHex(encoder.encode(new byte[0], 0, 0))).isEqualTo("000302");
   }
 
   @Test
-  void a_full_table_takes_no_more_strings_until_it_is_cleared() throws Exception {
+  void decoding_continues_when_the_code_table_is_full() throws Exception {
     // Simulate an encoder that emits only literals and never clears the table, even long after the
     // 12-bit codes run out.
     byte[] plain = random(new Random(7), 10_000, 256);
@@ -130,7 +130,7 @@ class LzwTest {
   }
 
   @Test
-  void a_string_may_be_used_while_it_is_made() throws Exception {
+  void a_code_may_refer_to_the_table_entry_that_it_defines() throws Exception {
     BitWriter out = new BitWriter();
     out.put('a', 9);
     // Code 258 ("aa") is used in the same step that adds it to the table.
@@ -143,7 +143,7 @@ class LzwTest {
   }
 
   @Test
-  void a_code_without_a_string_is_rejected() {
+  void an_undefined_code_is_rejected() {
     BitWriter out = new BitWriter();
     out.put('a', 9);
     out.put(259, 9);
@@ -154,7 +154,7 @@ class LzwTest {
   }
 
   @Test
-  void the_end_must_come_before_the_bytes_end() {
+  void input_without_an_end_code_is_rejected() {
     byte[] compressed = encoder.encode(new byte[100], 0, 100);
     assertRefused(Reason.TRUNCATED, Arrays.copyOf(compressed, compressed.length - 2), 100);
   }

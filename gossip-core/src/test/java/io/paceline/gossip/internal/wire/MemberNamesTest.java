@@ -22,7 +22,7 @@ class MemberNamesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"a", "web-1.example.com", "bad name/!", "größe", "节点", "😀"})
-  void printable_text_is_a_name(String name) throws Exception {
+  void a_printable_name_is_valid(String name) throws Exception {
     assertThat(Names.isValidMember(name)).isTrue();
     assertThat(MemberNames.read(text(name))).isEqualTo(name);
   }
@@ -31,7 +31,7 @@ class MemberNamesTest {
   @ValueSource(
       strings = {"", "a\nb", "a\u0000", "\u007f", "\u0085", "\u200e", "\u2028", "\ud83d", "\u202e"})
   @Promise({"G8", "L4"})
-  void control_and_format_characters_make_no_name(String name) {
+  void a_name_with_control_or_format_characters_is_invalid(String name) {
     assertThat(Names.isValidMember(name)).isFalse();
     if (!name.equals("\ud83d")) { // a lone surrogate cannot be encoded
       assertInvalid(text(name));
@@ -40,7 +40,7 @@ class MemberNamesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"ff", "c3", "c080", "eda080", "f4908080"})
-  void malformed_utf8_makes_no_name(String hex) {
+  void a_name_with_malformed_utf8_is_invalid(String hex) {
     assertInvalid(raw(HexFormat.of().parseHex(hex)));
   }
 

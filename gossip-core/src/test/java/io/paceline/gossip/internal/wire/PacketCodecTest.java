@@ -37,7 +37,7 @@ class PacketCodecTest {
   }
 
   @Test
-  void messages_of_streams_do_not_go_by_packet() {
+  void stream_only_messages_cannot_be_encoded_in_a_packet() {
     PacketCodec codec = new PacketCodec(PLAIN);
     for (Message message :
         List.of(new ErrorMessage("x"), new PushPull(false, List.of(), Bytes.EMPTY))) {

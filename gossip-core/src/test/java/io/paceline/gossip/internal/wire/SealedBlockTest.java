@@ -47,7 +47,7 @@ class SealedBlockTest {
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 15, 16, 17, 1_400})
   @Promise("G1")
-  void both_versions_open_under_keys_of_all_sizes(int length) throws Exception {
+  void both_encryption_versions_round_trip_with_every_key_size(int length) throws Exception {
     byte[] plain = new byte[length];
     Arrays.fill(plain, (byte) 7);
     for (int keySize : new int[] {16, 24, 32}) {

@@ -117,7 +117,7 @@ class SerfCodecTest {
   }
 
   @Test
-  void no_keys_are_a_nil() throws Exception {
+  void an_empty_key_list_is_encoded_as_nil() throws Exception {
     KeyResponse refusal = new KeyResponse(false, "no", List.of(), "");
     Bytes payload = SerfCodec.encodeKeyResponse(refusal);
     assertThat(HexFormat.of().formatHex(payload.toByteArray())).startsWith("0884a44b657973c0");
@@ -149,7 +149,7 @@ class SerfCodecTest {
 
   @ParameterizedTest
   @ValueSource(ints = {6, 7, 8, 10, 0xc0, 0xff})
-  void other_types_are_not_messages(int type) {
+  void an_unknown_message_type_is_rejected(int type) {
     Bytes body = new MsgpackWriter().rawByte(type).mapHeader(0).toBytes();
     assertRefused(Reason.UNKNOWN_TYPE, () -> SerfCodec.decode(body));
   }
@@ -171,7 +171,7 @@ class SerfCodecTest {
   }
 
   @Test
-  void a_coordinate_is_carried_as_it_is() throws Exception {
+  void a_coordinate_round_trips_without_validation() throws Exception {
     for (Coordinate coordinate :
         List.of(
             new Coordinate(Vector.of(), 0, 0, 0),

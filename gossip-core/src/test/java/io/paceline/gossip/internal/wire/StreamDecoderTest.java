@@ -120,7 +120,7 @@ class StreamDecoderTest {
   }
 
   @Test
-  void messages_of_packets_do_not_go_by_stream() {
+  void packet_only_messages_are_rejected_in_a_stream() {
     assertThatThrownBy(() -> new StreamCodec(PLAIN).encode(new Nack(1), true))
         .isInstanceOf(IllegalArgumentException.class);
     assertRefused(Reason.UNKNOWN_TYPE, "0b");

@@ -96,7 +96,7 @@ class WireMutationTest {
   }
 
   @Test
-  void packets_may_end_anywhere() {
+  void truncated_packets_are_rejected_or_read() {
     for (WireVector vector : WireVector.packets()) {
       PacketCodec open = new PacketCodec(WireOptions.plain());
       byte[] inner = vector.inner();

@@ -32,13 +32,13 @@ public abstract class DifferentialContract {
 
   @Test
   @Interop
-  void does_no_harm_near_and_far(@TempDir Path directory) throws IOException {
+  void is_no_worse_than_the_plain_client_at_low_and_high_latency(@TempDir Path directory) throws IOException {
     compare(List.of("near", "far"), directory);
   }
 
   @Randomized(budgetSeconds = 40)
   @Extended
-  void does_no_harm_in_random_workloads(long seed, @TempDir Path directory) throws IOException {
+  void is_no_worse_than_the_plain_client_in_random_workloads(long seed, @TempDir Path directory) throws IOException {
     compare(List.of(Long.toString(seed)), directory);
   }
 

@@ -41,7 +41,7 @@ class AlwaysAnAnswerTest {
   }
 
   @Test
-  void it_resumes_30_seconds_after_an_outage_of_the_member_or_of_an_owner() {
+  void the_guarantee_resumes_30_seconds_after_an_outage_of_the_member_or_of_an_owner() {
     history
         .outage(10, 20, "peer", Outage.Kind.DOWN)
         .outage(60, 70, "owner", Outage.Kind.PARTITIONED);
@@ -69,7 +69,7 @@ class AlwaysAnAnswerTest {
   }
 
   @Test
-  void what_is_broken_elsewhere_is_no_excuse() {
+  void an_unrelated_outage_does_not_suspend_the_guarantee() {
     history.outage(10, 90, "third", Outage.Kind.PARTITIONED);
     history.outage(10, 90, Outage.CONSUL, Outage.Kind.UNREACHABLE);
 
@@ -104,7 +104,7 @@ class AlwaysAnAnswerTest {
   }
 
   @Test
-  void the_loss_of_all_peers_is_no_excuse() {
+  void the_loss_of_all_peers_does_not_suspend_the_guarantee() {
     history
         .outage(10, 200, "peer", Outage.Kind.DOWN)
         .outage(20, 200, "third", Outage.Kind.PARTITIONED);
@@ -132,7 +132,7 @@ class AlwaysAnAnswerTest {
   }
 
   @Test
-  void a_run_in_which_it_never_applied_fails() {
+  void a_run_in_which_the_guarantee_never_applied_fails() {
     history.outage(0, 90, Outage.ALL_HOSTS, Outage.Kind.PAUSED).answers(PEER, SHOWN, 20);
 
     assertThat(history.check(guarantee).gaps())

@@ -133,7 +133,7 @@ class NoDeadInstanceTest {
   }
 
   @Test
-  void the_session_also_decides_about_an_end_that_the_owner_had_no_time_to_report() {
+  void a_death_that_the_owner_could_not_report_may_stay_in_consul_until_the_session_expires() {
     Observer consul = new Observer(Outage.CONSUL, "paris", Observer.Api.CONSUL);
     for (String member : List.of("owner", "third")) {
       history.add(new Watching(0, new Observer(member, "paris", Observer.Api.DNS), List.of()));

@@ -80,7 +80,7 @@ class NoFalseNegativesTest {
   }
 
   @Test
-  void the_minute_ends_when_the_owner_ends_or_the_member_restarts() {
+  void the_minute_without_negative_answers_ends_when_the_owner_stops_or_the_member_restarts() {
     history
         .outage(10, 100, "owner", Outage.Kind.PARTITIONED)
         .outage(20, 25, "peer", Outage.Kind.DOWN);
@@ -93,7 +93,7 @@ class NoFalseNegativesTest {
   }
 
   @Test
-  void the_minute_does_not_apply_to_an_instance_that_the_member_may_never_have_seen() {
+  void a_partitioned_member_may_answer_negatively_for_an_instance_that_it_may_never_have_seen() {
     history.change(5, WEB, Changed.State.DEAD).change(10, WEB, Changed.State.HEALTHY);
     history.outage(20, 100, "peer", Outage.Kind.PARTITIONED).answers(PEER, NEGATIVE, 50, 130);
 

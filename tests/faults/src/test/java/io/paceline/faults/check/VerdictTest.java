@@ -56,14 +56,14 @@ class VerdictTest {
   }
 
   @Test
-  void a_member_that_never_knows_fails() {
+  void a_member_that_always_answers_unknown_fails_the_run() {
     history.answers(PEER, UNKNOWN, LongStream.range(30, 50).toArray());
 
     assertThat(Verdict.of(history.facts()).passed()).isFalse();
   }
 
   @Test
-  void a_member_that_is_useless_between_the_start_and_the_heal_fails() {
+  void an_unknown_stale_or_missing_answer_before_the_heal_fails_the_run() {
     for (Reply useless : List.of(UNKNOWN, STALE, Reply.none("connection refused"))) {
       List<Fact> facts = new ArrayList<>(withAnswers().facts());
       facts.add(new Answered(60_000, 60_001, PEER, "web", useless));
@@ -92,7 +92,7 @@ class VerdictTest {
   }
 
   @Test
-  void growth_of_the_heap_the_threads_or_the_descriptors_violates_the_level() {
+  void growth_of_the_heap_the_threads_or_the_descriptors_counts_as_a_leak() {
     Guarantee level = new NoResourceLeaks();
 
     history.add(new Measured(103_000, "peer", 15_000, 30, 50));

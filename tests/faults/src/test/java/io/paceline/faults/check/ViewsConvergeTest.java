@@ -18,7 +18,7 @@ class ViewsConvergeTest {
   private final HandMadeHistory history = new HandMadeHistory().healed(100);
 
   @Test
-  void the_last_answer_counts() {
+  void convergence_is_judged_by_the_last_answer() {
     history.answers(PEER, NEGATIVE, 101).answers(PEER, SHOWN, 102);
 
     assertThat(history.check(guarantee).hold()).isTrue();

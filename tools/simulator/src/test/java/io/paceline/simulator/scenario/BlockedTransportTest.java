@@ -116,7 +116,7 @@ class BlockedTransportTest {
   }
 
   @Test
-  void it_is_enough_that_udp_is_blocked_in_one_direction() {
+  void large_services_replicate_when_udp_is_blocked_in_only_one_direction() {
     Scenario scenario = cluster(2, 1).drop(Transport.UDP, "a", "b");
     registerLarge(scenario, "a");
     registerLarge(scenario, "b");
@@ -186,7 +186,7 @@ class BlockedTransportTest {
 
   @Test
   @Promise({"L3", "M13"})
-  void a_healthy_cluster_checks_nothing() {
+  void a_healthy_cluster_reports_no_blocked_transport() {
     cluster(5, 1).hold(Duration.ofMinutes(10));
     assertThat(reports.warnings).isEmpty();
   }

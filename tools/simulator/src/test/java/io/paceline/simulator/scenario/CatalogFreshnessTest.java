@@ -121,7 +121,7 @@ class CatalogFreshnessTest {
 
   @Test
   @Promise("F3")
-  void the_only_seed_denies_nothing_after_a_restart() {
+  void the_only_seed_has_no_false_negatives_after_a_restart() {
     List<VirtualNode> all = cluster(3);
     all.get(0).crash(true);
     simulation.run(ofSeconds(40));
@@ -144,7 +144,7 @@ class CatalogFreshnessTest {
 
   @Test
   @Promise("F2")
-  void members_that_start_together_complete_each_other() {
+  void members_that_start_together_become_current_without_false_negatives() {
     List<VirtualNode> all = List.of(add("a"), add("b"), add("c"));
     all.forEach(node -> start(node, "a", "b", "c"));
     forbidFalseNegatives(all, all);
@@ -211,7 +211,7 @@ class CatalogFreshnessTest {
     "30, 14, 1"
   })
   @Promise("F4")
-  void each_side_of_a_partition_denies_the_services_of_the_other_only_after_a_minute(
+  void each_side_of_a_partition_reports_the_services_of_the_other_absent_only_after_a_minute(
       int size, int isolated, long seed) {
     simulation = new Simulation(seed, SimulationOptions.lan());
     List<VirtualNode> all = cluster(size);
@@ -297,7 +297,7 @@ class CatalogFreshnessTest {
 
   @Test
   @Promise("F4")
-  void the_services_of_members_that_crash_or_leave_are_absent_without_the_minute() {
+  void the_services_of_members_that_crash_or_leave_are_absent_within_seconds() {
     List<VirtualNode> all = cluster(6);
     simulation.run(ofSeconds(10));
     always(all.subList(0, 4), Freshness::isCurrent);

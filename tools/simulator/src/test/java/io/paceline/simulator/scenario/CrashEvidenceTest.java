@@ -73,7 +73,7 @@ final class CrashEvidenceTest {
   }
 
   @Test
-  void silence_is_evidence_if_the_address_vanishes_with_the_process() {
+  void a_crash_is_detected_even_if_the_address_vanishes_with_the_process() {
     Scenario scenario = cluster(8);
     node(scenario, "b").crashWithAddress();
     expectAtAll(scenario.hold(ofMillis(120)), "a");
@@ -119,7 +119,7 @@ final class CrashEvidenceTest {
   }
 
   @Test
-  void a_hung_member_is_left_to_the_timer() {
+  void a_hung_member_is_not_hidden_before_its_suspicion_times_out() {
     expectAtAll(cluster(4).pause("b").hold(ofSeconds(4)), "a", "b");
   }
 

@@ -29,7 +29,7 @@ final class ForgeryTest {
 
   @Randomized(rounds = 2, firstSeed = 1, budgetSeconds = 20)
   @Promise({"G10", "M16"})
-  void the_truth_is_back_within_a_minute_of_the_last_forgery(long seed) {
+  void the_cluster_converges_within_a_minute_of_the_last_forged_message(long seed) {
     new Run(seed).run();
   }
 

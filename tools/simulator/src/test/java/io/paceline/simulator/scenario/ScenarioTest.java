@@ -46,7 +46,7 @@ class ScenarioTest {
   }
 
   @Test
-  void two_halves_that_one_member_reaches_declare_no_member_dead() {
+  void a_partition_that_one_member_bridges_causes_no_false_failure() {
     cluster(5)
         .converge()
         .bridge("c")

@@ -23,7 +23,7 @@ class PermissionsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "read,", "register", "register:", "register:*a", "none,read", "all"})
-  void anything_else_is_rejected(String text) {
+  void an_invalid_permission_is_rejected(String text) {
     assertThatIllegalArgumentException().isThrownBy(() -> Permissions.parse(text));
   }
 

@@ -72,7 +72,7 @@ final class WatchersTest {
   }
 
   @Test
-  void a_watcher_that_does_not_return_is_given_up() {
+  void the_wait_for_a_watcher_that_sends_no_further_query_times_out() {
     Watchers watchers = new Watchers(Duration.ofMillis(1));
 
     query(watchers, "watcher=a", atOnce());

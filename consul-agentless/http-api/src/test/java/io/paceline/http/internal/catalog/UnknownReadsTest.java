@@ -119,7 +119,7 @@ class UnknownReadsTest {
   }
 
   @Test
-  void list_of_everything_names_a_service_that_is_unknown() {
+  void health_listing_includes_a_service_whose_state_is_unknown() {
     SnapshotBuilder builder = new SnapshotBuilder();
     builder.freshness("db", UNKNOWN);
     MemorySource source = new MemorySource();

@@ -120,7 +120,7 @@ class RegistrationTest {
   }
 
   @Test
-  void no_body_is_eof() {
+  void an_empty_body_is_rejected_with_400_eof() {
     assertProblem("", 400, "EOF");
   }
 

@@ -40,7 +40,7 @@ class RouterTest {
   }
 
   @Test
-  void prefix_takes_all_that_follows_slashes_included() {
+  void prefix_route_matches_the_rest_of_the_path_including_slashes() {
     assertThat(body("GET", "/v1/thing/a/b c")).isEqualTo("thing:a/b c");
     assertThat(body("GET", "/v1/thing/")).isEqualTo("thing:");
   }

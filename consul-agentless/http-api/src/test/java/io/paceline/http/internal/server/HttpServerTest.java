@@ -240,7 +240,7 @@ class HttpServerTest {
   }
 
   @Test
-  void permissions_without_a_token_need_the_host_of_the_agent_and_allow_no_body_to_a_reader()
+  void anonymous_reader_needs_an_allowed_host_header_and_may_not_send_a_body()
       throws IOException {
     server.close();
     server =
@@ -254,7 +254,7 @@ class HttpServerTest {
 
   @Test
   @Promise("C3")
-  void only_a_token_of_consul_is_forwarded_and_it_may_have_permissions_too() throws IOException {
+  void only_consul_tokens_are_forwarded_including_those_with_local_permissions() throws IOException {
     server.close();
     server =
         HttpServer.start(LOOPBACK, routes(), withToken(Permissions.NONE), faults, new HeapBudget());

@@ -106,7 +106,7 @@ class HttpStreamTest {
   }
 
   @Test
-  void server_that_closes_ends_it_properly() throws IOException {
+  void closing_the_server_ends_the_stream_with_the_last_chunk() throws IOException {
     try (Socket client = connect()) {
       BufferedReader in = reader(client);
       readUntil(in, "");

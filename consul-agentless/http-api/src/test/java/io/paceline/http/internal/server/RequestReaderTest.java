@@ -60,7 +60,7 @@ class RequestReaderTest {
   }
 
   @Test
-  void request_is_whole_with_its_last_part() {
+  void request_is_complete_only_after_its_last_chunk() {
     assertThat(first.read(head("localhost"))).isNull();
     assertThat(first.read(body(3))).isNull();
     assertThat(first.read(body(4))).isNull();
