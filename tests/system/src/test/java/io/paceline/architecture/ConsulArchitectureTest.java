@@ -1,14 +1,12 @@
-package io.paceline.consul;
+package io.paceline.architecture;
 
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
-import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
 import org.junit.jupiter.api.Test;
 
-/** Enforces this module's dependency rules from docs/ARCHITECTURE.md. */
+/** Enforces the dependency rules of {@code consul-agentless} from docs/ARCHITECTURE.md. */
 final class ConsulArchitectureTest {
   @Test
   void only_the_gossip_package_depends_on_gossip() {
@@ -31,9 +29,6 @@ final class ConsulArchitectureTest {
                         "io.paceline.common.internal.ratelimit",
                         "io.paceline.common.internal.tls",
                         "io.paceline.common.internal.validation")))
-        .check(
-            new ClassFileImporter()
-                .withImportOption(new ImportOption.DoNotIncludeTests())
-                .importPackages("io.paceline.consul"));
+        .check(CompiledProject.classesOf("consul-agentless"));
   }
 }
