@@ -78,7 +78,8 @@ class InMemoryCatalogTest {
 
   @Test
   void a_network_check_is_critical_and_says_why() {
-    catalog.register(WEB, HealthCheck.tcp("127.0.0.1", 80).build());
+    catalog.register(
+        WEB, HealthCheck.tcp("127.0.0.1", 80).interval(Duration.ofMillis(100)).build());
 
     await().until(() -> web().checks().get(0).output().contains("runs no network checks"));
     assertThat(web().health()).isEqualTo(HealthStatus.CRITICAL);

@@ -105,6 +105,8 @@ public final class ScriptedServer implements AutoCloseable {
 
   private void serve(Socket socket) {
     try (socket) {
+      // With Nagle's algorithm, each body would wait 40 ms for the delayed ACK of its headers.
+      socket.setTcpNoDelay(true);
       InputStream in = new BufferedInputStream(socket.getInputStream());
       boolean goOn = true;
       while (goOn) {

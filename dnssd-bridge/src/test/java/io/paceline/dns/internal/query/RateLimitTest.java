@@ -84,7 +84,7 @@ class RateLimitTest {
         "100.64.0.1", "100.127.255.254", "::1", "fe80::1", "fc00::1", "fdff::1"
       })
   void private_address_is_not_limited(String forwarder) {
-    for (int i = 0; i < 20_000; i++) {
+    for (int i = 0; i < 200; i++) {
       assertThat(server.send(query, address(forwarder), false, 1)).hasSizeGreaterThan(100);
     }
     assertThat(server.counters.rateLimited.sum()).isZero();

@@ -9,6 +9,7 @@ import static io.paceline.dns.LoopbackDns.receiveBytes;
 import static io.paceline.dns.LoopbackDns.send;
 import static io.paceline.dns.LoopbackDns.start;
 import static io.paceline.dns.LoopbackDns.udp;
+import static java.util.Collections.nCopies;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -216,9 +217,7 @@ class DnsTcpServerTest {
 
   private static void sendMany(Socket socket, byte[] query, int times) {
     try {
-      for (int i = 0; i < times; i++) {
-        socket.getOutputStream().write(framed(query));
-      }
+      socket.getOutputStream().write(framed(nCopies(times, query).toArray(byte[][]::new)));
     } catch (IOException e) {
       // Ignored, because the test thread will fail on the missing responses.
     }

@@ -36,14 +36,21 @@ class CatalogTrafficTest {
     assertThat(few).isEqualTo(many).isLessThan(350);
   }
 
-  private static long bytesPerExchange(int servicesPerNode) {
-    VirtualCatalogs quiet = new VirtualCatalogs(1);
-    quiet.startMany(10);
-    for (Node node : quiet.running()) {
+  /** The owners publish before they meet, which avoids a broadcast for each service. */
+  private static void startTenOwners(VirtualCatalogs cluster, int servicesPerNode) {
+    for (int n = 1; n <= 10; n++) {
+      Node owner = cluster.start("n" + n, 0);
       for (int i = 0; i < servicesPerNode; i++) {
-        node.register("web" + i % 100, "w" + i);
+        owner.register("web" + i % 100, "w" + i);
       }
     }
+    cluster.runFor(Duration.ofSeconds(10));
+    cluster.running().forEach(cluster::announce);
+  }
+
+  private static long bytesPerExchange(int servicesPerNode) {
+    VirtualCatalogs quiet = new VirtualCatalogs(1);
+    startTenOwners(quiet, servicesPerNode);
     quiet.runUntil(
         c -> c.running().stream().allMatch(n -> n.showing() == 10 * servicesPerNode),
         Duration.ofMinutes(1));
@@ -77,12 +84,7 @@ class CatalogTrafficTest {
 
   @Test
   void a_joiner_gets_10_000_services_at_once_and_by_few_streams() {
-    cluster.startMany(10);
-    for (Node node : cluster.running()) {
-      for (int i = 0; i < 1_000; i++) {
-        node.register("web" + i % 100, "w" + i);
-      }
-    }
+    startTenOwners(cluster, 1_000);
     cluster.runFor(Duration.ofSeconds(30));
     Node joiner = cluster.start("joiner", 0);
     cluster.announce(joiner);

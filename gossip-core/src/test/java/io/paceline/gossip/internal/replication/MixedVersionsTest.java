@@ -10,8 +10,10 @@ import io.paceline.gossip.internal.wire.WireFormatException;
 import io.paceline.testing.Randomized;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeSet;
 
 /**
@@ -92,11 +94,18 @@ class MixedVersionsTest {
     others.forEach(other -> theirs.addAll(servicesOf(other)));
     cluster.runUntil(
         c -> {
-          others.forEach(n -> assertThat(n.shown()).as("seed %s", c.seed).containsAll(theirs));
+          others.forEach(n -> assertThat(missingAt(n, theirs)).as("seed %s", c.seed).isEmpty());
           return c.running().stream().allMatch(MixedVersionsTest::showsEverything);
         },
         BOUND);
     assertThat(cluster.allShowTheSame()).isTrue();
+  }
+
+  /** Replaces AssertJ's {@code containsAll}, which is quadratic and too slow for every step. */
+  private static Set<String> missingAt(Node node, Set<String> expected) {
+    Set<String> missing = new HashSet<>(expected);
+    node.shown().forEach(missing::remove);
+    return missing;
   }
 
   private static void awaitAll(VirtualCatalogs cluster) {

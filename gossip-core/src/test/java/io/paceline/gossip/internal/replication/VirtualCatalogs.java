@@ -1,6 +1,6 @@
 package io.paceline.gossip.internal.replication;
 
-import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.CatalogSnapshot;
@@ -170,9 +170,9 @@ final class VirtualCatalogs {
 
     @Override
     public void send(PeerAddress to, Bytes written) {
-      assertThat(written.size())
-          .as("seed %s", seed)
-          .isLessThanOrEqualTo(CatalogLimits.PACKET_BYTES);
+      if (written.size() > CatalogLimits.PACKET_BYTES) {
+        fail("seed %s: a packet of %s bytes exceeds the limit", seed, written.size());
+      }
       Bytes body = from.dialect.apply(written);
       from.packetsSent++;
       from.bytesSent += body.size();
@@ -375,7 +375,9 @@ final class VirtualCatalogs {
   Duration runUntil(Predicate<VirtualCatalogs> condition, Duration bound) {
     long start = now();
     while (!condition.test(this)) {
-      assertThat(now() - start).as("seed %s: waited too long", seed).isLessThan(bound.toNanos());
+      if (now() - start >= bound.toNanos()) {
+        fail("seed %s: the condition did not hold within %s", seed, bound);
+      }
       runFor(Duration.ofMillis(5));
     }
     return Duration.ofNanos(now() - start);
@@ -410,7 +412,9 @@ final class VirtualCatalogs {
         () -> {
           Node receiver = byAddress.get(to);
           if (receiver != null) {
-            assertThat(receiver.capable).as("%s sent to %s", from.name, receiver.name).isTrue();
+            if (!receiver.capable) {
+              fail("%s sent to %s, which has no catalog", from.name, receiver.name);
+            }
             receiver.received.add(body);
             receiver.catalog.onMessage(now(), source, body);
             // Take a snapshot after each input, as the engine does, so that readers see every

@@ -110,8 +110,9 @@ final class HostileTrafficTest {
   void slow_clients_are_closed_at_the_timeout() throws IOException {
     RunningEngine node = node(WireOptions.plain(), SHORT);
     List<Socket> slow = connect(node, 40);
+    byte[] header = promiseOfUserMessage(MEBIBYTE);
     for (Socket socket : slow) {
-      socket.getOutputStream().write(promiseOfUserMessage(MEBIBYTE));
+      socket.getOutputStream().write(header);
     }
     await().until(() -> slow.stream().noneMatch(this::takesAByte));
     node.awaitFault("stream closed: its message took too long");

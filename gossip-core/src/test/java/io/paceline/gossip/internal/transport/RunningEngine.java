@@ -78,7 +78,11 @@ final class RunningEngine implements AutoCloseable {
   void assertAnswers() {
     seqNo++;
     byte[] ping = codec.encode(List.of(new Ping(seqNo, "node", "", null)), false);
-    await("an ack").atMost(PATIENCE).pollDelay(Duration.ZERO).until(() -> answers(ping));
+    await("an ack")
+        .atMost(PATIENCE)
+        .pollDelay(Duration.ZERO)
+        .pollInSameThread()
+        .until(() -> answers(ping));
   }
 
   /** Sends a packet and returns true if the node does not respond. */
