@@ -116,6 +116,7 @@ class PacelineTest {
   }
 
   @Test
+  @Interop // waits 3 s for the failure detector
   void peers_see_a_shutdown_as_a_failure() throws Exception {
     try (Paceline a = member(gossip("a")).start();
         Paceline b = member(gossip("b").join(address(a))).start()) {

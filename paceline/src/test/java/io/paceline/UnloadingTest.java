@@ -6,6 +6,7 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.gossip.cluster.GossipProfile;
 import io.paceline.internal.wiring.PacelineInternals;
+import io.paceline.testing.Interop;
 import java.io.File;
 import java.lang.ref.WeakReference;
 import java.net.URL;
@@ -31,6 +32,7 @@ class UnloadingTest {
   @TempDir Path directory;
 
   @Test
+  @Interop // takes seconds in a JVM of its own
   void close_leaves_no_thread_and_the_class_loader_is_collected() throws Exception {
     Path output = directory.resolve("output");
     Process container =

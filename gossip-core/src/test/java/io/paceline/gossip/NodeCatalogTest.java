@@ -16,6 +16,7 @@ import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.gossip.internal.embedded.DefaultGossipNode;
 import io.paceline.gossip.internal.embedded.GossipConfig;
 import io.paceline.testing.Allocation;
+import io.paceline.testing.Interop;
 import io.paceline.testing.Ports;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -236,6 +237,7 @@ final class NodeCatalogTest {
   }
 
   @Test
+  @Interop // waits 10 s for the node to give up on its seed
   void load_waits_for_the_cluster_only_until_the_node_is_ready() throws IOException {
     ServiceCatalog catalog;
     try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {

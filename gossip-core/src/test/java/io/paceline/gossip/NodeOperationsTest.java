@@ -14,6 +14,7 @@ import io.paceline.gossip.cluster.QueryResult;
 import io.paceline.gossip.internal.embedded.DefaultGossipNode;
 import io.paceline.gossip.internal.embedded.GossipConfig;
 import io.paceline.gossip.internal.swim.SuspicionEvent;
+import io.paceline.testing.Interop;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -232,6 +233,7 @@ final class NodeOperationsTest {
   }
 
   @Test
+  @Interop // waits 3 s for the query timeout
   void a_report_names_the_members_that_did_not_answer() throws IOException {
     DefaultGossipNode a = start(GossipConfig.lan("a").key(KEY));
     DefaultGossipNode b = start(GossipConfig.lan("b").key(KEY), a);

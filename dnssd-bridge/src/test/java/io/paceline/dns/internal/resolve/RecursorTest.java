@@ -13,6 +13,7 @@ import io.paceline.dns.RemoteServer;
 import io.paceline.dns.internal.query.WireExchange;
 import io.paceline.dns.internal.server.DnsLimits;
 import io.paceline.dns.internal.server.UnicastServer;
+import io.paceline.testing.Interop;
 import io.paceline.testing.fakes.FakeSource;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -186,6 +187,7 @@ class RecursorTest {
   }
 
   @Test
+  @Interop // waits 4 s for the recursor timeout
   void connection_is_not_idle_while_a_recursor_is_queried() throws IOException {
     try (ServerSocket silent = new ServerSocket(0, 1, ANY_PORT.getAddress())) {
       // The idle timeout must be long enough for the server to read the query, even on a busy host.

@@ -159,6 +159,7 @@ class DnsTcpServerTest {
 
   @EachTransport
   @Promise("L8")
+  @Interop // takes seconds to fill and drain the socket buffers
   void client_that_does_not_read_stops_being_answered_and_gets_the_rest_later(
       NettyTransport transport) throws IOException {
     int queries = 20_000;

@@ -17,6 +17,7 @@ import io.paceline.gossip.internal.wire.Keyring;
 import io.paceline.gossip.internal.wire.PacketCodec;
 import io.paceline.gossip.internal.wire.StreamCodec;
 import io.paceline.gossip.internal.wire.WireOptions;
+import io.paceline.testing.Interop;
 import io.paceline.testing.Promise;
 import io.paceline.testing.Randomized;
 import java.io.IOException;
@@ -107,6 +108,7 @@ final class HostileTrafficTest {
 
   @Test
   @Promise("L5")
+  @Interop // waits 4 s for the stream timeout
   void slow_clients_are_closed_at_the_timeout() throws IOException {
     RunningEngine node = node(WireOptions.plain(), SHORT);
     List<Socket> slow = connect(node, 40);
@@ -187,6 +189,7 @@ final class HostileTrafficTest {
         "0683a44a6f696ec3a54e6f646573ce7fffffffac55736572537461746554656e00",
         "0881aa557365724d73674c656ece7fffffff"
       })
+  @Interop // waits for several stream timeouts
   void a_large_announced_length_allocates_no_memory(String hex) throws IOException {
     for (WireOptions wire : List.of(WireOptions.plain(), keyed())) {
       RunningEngine node = node(wire, SHORT);
@@ -210,6 +213,7 @@ final class HostileTrafficTest {
   // ---- decompression bombs ----
 
   @Test
+  @Interop // decompresses 120 MiB
   void a_stream_that_decompresses_beyond_the_limit_is_rejected() throws IOException {
     RunningEngine node = node(WireOptions.plain(), LONG);
     byte[] bomb = HostileCorpus.bomb(41 * MEBIBYTE);

@@ -29,6 +29,7 @@ import io.paceline.gossip.internal.wire.StreamCodec;
 import io.paceline.gossip.internal.wire.StreamDecoder;
 import io.paceline.gossip.internal.wire.WireFormatException;
 import io.paceline.gossip.internal.wire.WireOptions;
+import io.paceline.testing.Interop;
 import io.paceline.testing.Promise;
 import java.io.IOException;
 import java.io.InputStream;
@@ -226,6 +227,7 @@ final class PeerStreamTest {
 
   @Test
   @Promise("L5")
+  @Interop // waits 2 s for the idle timeout
   void an_idle_stream_is_closed_soon() throws Exception {
     RunningDriver driver = driver();
     Socket socket = connect(driver);
@@ -287,6 +289,7 @@ final class PeerStreamTest {
   }
 
   @Test
+  @Interop // waits 3 s for the stream timeout
   void an_engine_that_does_not_reply_is_notified_of_the_timeout() throws Exception {
     RunningDriver driver = driver(WireOptions.plain(), Duration.ofSeconds(3));
     byte[] ping = new StreamCodec(WireOptions.plain()).encode(ping(1), true);

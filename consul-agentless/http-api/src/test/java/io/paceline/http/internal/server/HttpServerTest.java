@@ -346,6 +346,7 @@ class HttpServerTest {
 
   @Test
   @Promise("L7")
+  @Interop // waits 3 s for the request timeout
   void slow_request_is_aborted() throws IOException {
     server.close();
     // The deadline must be long enough for the server to read the first bytes, even on a busy host.
