@@ -112,7 +112,7 @@ class BuiltInSeedsTest {
   }
 
   @Test
-  @DisabledOnOs(OS.WINDOWS)
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "runs POSIX commands")
   void a_member_joins_the_addresses_that_a_command_prints() throws IOException {
     int port = start(Paceline.builder()).gossip().orElseThrow().address().getPort();
     String command = script("echo no/address $1") + " 127.0.0.1:" + port;
@@ -120,7 +120,7 @@ class BuiltInSeedsTest {
   }
 
   @Test
-  @DisabledOnOs(OS.WINDOWS)
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "runs POSIX commands")
   void the_error_of_a_command_has_neither_its_arguments_nor_its_output() throws IOException {
     var failing = new CommandSeeds(script("echo $1; echo $1 >&2; exit 3") + " secret");
     assertThatIOException()
@@ -135,7 +135,7 @@ class BuiltInSeedsTest {
   }
 
   @Test
-  @DisabledOnOs(OS.WINDOWS)
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "runs POSIX commands")
   void an_interrupt_kills_the_command() throws Exception {
     Path file = Files.createFile(directory.resolve("pid"));
     var hanging = new CommandSeeds(script("echo $$ >" + file + "; while :; do :; done"));

@@ -283,7 +283,7 @@ final class DataDirectoryTest {
   }
 
   @Test
-  @EnabledOnOs(OS.LINUX)
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "needs /proc to identify the current user")
   void reading_the_keyring_creates_no_file_because_the_disk_may_be_full() throws IOException {
     try (DataDirectory directory = DataDirectory.open(path())) {
       directory.writeKeyring(Keyring.of(List.of(Bytes.wrap(new byte[16]))), "");

@@ -112,7 +112,7 @@ final class StoredKeysTest {
   }
 
   @Test
-  @DisabledOnOs(OS.WINDOWS)
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs POSIX permissions")
   @Promise("G4")
   void a_keyring_or_directory_that_is_open_to_all_users_is_rejected() throws IOException {
     run(List.of(OLD), NEW);
