@@ -68,7 +68,8 @@ final class FleetInteropTest {
 
   @Test
   @Timeout(600)
-  void fleet_stays_registered_and_sees_changes_within_the_connection_limit(@TempDir Path folder) throws Exception {
+  void fleet_stays_registered_and_sees_changes_within_the_connection_limit(@TempDir Path folder)
+      throws Exception {
     List<ConsulProcess> cluster =
         ConsulProcess.startCluster(3, "-hcl=limits{http_max_conns_per_client=200}");
     cluster.forEach(running::push);

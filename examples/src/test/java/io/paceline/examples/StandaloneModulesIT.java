@@ -57,7 +57,8 @@ class StandaloneModulesIT {
   }
 
   @Test
-  void the_core_modules_depend_neither_on_each_other_nor_on_optional_libraries() throws IOException {
+  void the_core_modules_depend_neither_on_each_other_nor_on_optional_libraries()
+      throws IOException {
     List<String> modules = List.of("gossip-core", "dnssd-bridge", "consul-agentless");
     for (String module : modules) {
       assertThat(jars(module))

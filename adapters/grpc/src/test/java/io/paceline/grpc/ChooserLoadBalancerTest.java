@@ -145,8 +145,7 @@ class ChooserLoadBalancerTest {
   }
 
   @Test
-  void calls_fail_over_to_another_zone_while_a_handshake_hangs()
-      throws Exception {
+  void calls_fail_over_to_another_zone_while_a_handshake_hangs() throws Exception {
     chooser.zone("a");
     channel = open(builder());
     try (ServerSocket frozen = new ServerSocket(0)) {
@@ -200,8 +199,7 @@ class ChooserLoadBalancerTest {
   }
 
   @Test
-  void calls_fail_over_to_another_zone_after_an_ejection_by_another_client()
-      throws Exception {
+  void calls_fail_over_to_another_zone_after_an_ejection_by_another_client() throws Exception {
     ServiceChooser shared = chooser.zone("a").build();
     channel = open(builder(service -> shared));
     instance("a");

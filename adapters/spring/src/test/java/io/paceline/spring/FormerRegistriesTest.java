@@ -28,8 +28,8 @@ import org.springframework.core.env.StandardEnvironment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 /**
- * Tests an application that still has the properties of its former starter. {@code
- * SpringStarterIT} compares the registration with that of Eureka's real client.
+ * Tests an application that still has the properties of its former starter. {@code SpringStarterIT}
+ * compares the registration with that of Eureka's real client.
  */
 @ExtendWith(OutputCaptureExtension.class)
 class FormerRegistriesTest {

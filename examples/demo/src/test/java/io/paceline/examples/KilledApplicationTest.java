@@ -25,8 +25,7 @@ class KilledApplicationTest {
   private static final int KILLS = Integer.getInteger("crash.kills", 1);
 
   @Test
-  void crash_detection_removes_a_killed_application_from_java_dns_and_http()
-      throws Exception {
+  void crash_detection_removes_a_killed_application_from_java_dns_and_http() throws Exception {
     try (Peer agent = Peer.start("agent", List.of());
         Paceline caller =
             Paceline.builder().node("caller").bind("127.0.0.1:0").join(agent.gossip()).start()) {

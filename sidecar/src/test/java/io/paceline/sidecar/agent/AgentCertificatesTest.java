@@ -11,7 +11,6 @@ import io.paceline.Paceline;
 import io.paceline.common.internal.tls.PemTls;
 import io.paceline.http.internal.access.Permissions;
 import io.paceline.http.internal.server.HttpTokens;
-import io.paceline.sidecar.agent.Agent;
 import io.paceline.sidecar.cli.Agents;
 import io.paceline.sidecar.log.CapturedLog;
 import io.paceline.testing.Secrets;

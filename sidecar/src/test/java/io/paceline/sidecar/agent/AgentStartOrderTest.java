@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import ch.qos.logback.classic.Level;
-import io.paceline.sidecar.agent.Agent;
 import io.paceline.sidecar.cli.Agents;
 import io.paceline.sidecar.log.CapturedLog;
 import java.net.BindException;

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.awaitility.Awaitility.await;
 
 import ch.qos.logback.classic.Level;
-import io.paceline.sidecar.agent.Agent;
 import io.paceline.sidecar.cli.Agents;
 import io.paceline.sidecar.log.CapturedLog;
 import io.paceline.sidecar.options.AgentOptions;

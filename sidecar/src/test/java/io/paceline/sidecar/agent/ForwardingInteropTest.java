@@ -109,7 +109,8 @@ class ForwardingInteropTest {
 
   @Randomized(budgetSeconds = 20)
   @Promise({"C3", "C5"})
-  void agent_responds_exactly_as_a_server_does(long seed, @TempDir Path directory) throws Exception {
+  void agent_responds_exactly_as_a_server_does(long seed, @TempDir Path directory)
+      throws Exception {
     random.setSeed(seed);
     // The streaming backend is off, because its views lag behind a write.
     try (ConsulProcess consul =
@@ -149,9 +150,7 @@ class ForwardingInteropTest {
           // forwarded read must show the state either before or after such an update.
           expected = send(direct);
         }
-        assertThat(forwarded)
-            .as("%s with token %d", request, caller)
-            .isEqualTo(expected);
+        assertThat(forwarded).as("%s with token %d", request, caller).isEqualTo(expected);
         statuses.add(expected.status());
         headers.addAll(expected.headers().keySet());
       }

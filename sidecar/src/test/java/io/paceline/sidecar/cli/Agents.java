@@ -8,7 +8,6 @@ import io.paceline.internal.settings.MemberConfig;
 import io.paceline.internal.settings.Setting;
 import io.paceline.sidecar.agent.Agent;
 import io.paceline.sidecar.api.OwnerTokenApi;
-import io.paceline.sidecar.cli.PacelineCommand;
 import io.paceline.sidecar.options.AgentOptions;
 import io.paceline.sidecar.options.AgentSettings;
 import io.paceline.testing.Http;

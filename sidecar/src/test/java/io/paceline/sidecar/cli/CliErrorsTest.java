@@ -96,7 +96,8 @@ class CliErrorsTest {
 
   @ParameterizedTest
   @CsvSource({"404, no such path", "200, <html>"})
-  void a_command_exits_with_5_if_the_server_is_not_an_agent(int status, String body) throws IOException {
+  void a_command_exits_with_5_if_the_server_is_not_an_agent(int status, String body)
+      throws IOException {
     HttpServer server =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.createContext(
@@ -109,7 +110,8 @@ class CliErrorsTest {
     server.start();
     try {
       String address = "127.0.0.1:" + server.getAddress().getPort();
-      assertFailure(InProcessCommand.run("members", "--http-addr", address), 5, "not a Paceline agent");
+      assertFailure(
+          InProcessCommand.run("members", "--http-addr", address), 5, "not a Paceline agent");
     } finally {
       server.stop(0);
     }
@@ -138,9 +140,7 @@ class CliErrorsTest {
       assertFailure(run(agent, "deregister none"), 6, "Unknown service ID \"none\"");
       assertFailure(run(agent, "register --name x --port 99999"), 6, "port (99999)");
       assertFailure(
-          run(agent, "register --name x --port 1 --meta paceline-origin=mdns"),
-          6,
-          "is reserved");
+          run(agent, "register --name x --port 1 --meta paceline-origin=mdns"), 6, "is reserved");
     }
   }
 

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.paceline.internal.settings.Setting;
 import io.paceline.internal.settings.Settings;
 import io.paceline.internal.settings.ValueType;
-import io.paceline.sidecar.cli.PacelineCommand;
 import io.paceline.sidecar.options.AgentSettings;
 import io.paceline.testing.GeneratedPage;
 import java.io.IOException;
@@ -35,9 +34,7 @@ class CommandLineReferenceTest {
 
   private final CommandLine paceline = PacelineCommand.commandLine();
   private final List<CommandSpec> commands =
-      paceline.getSubcommands().values().stream()
-          .map(CommandLine::getCommandSpec)
-          .toList();
+      paceline.getSubcommands().values().stream().map(CommandLine::getCommandSpec).toList();
 
   @Test
   void the_page_of_commands_is_current() throws IOException {
@@ -77,8 +74,7 @@ class CommandLineReferenceTest {
         commands.stream().flatMap(command -> examples(command).stream()).toList();
     assertThat(examples)
         .isNotEmpty()
-        .allSatisfy(
-            line -> paceline.parseArgs(line.split(" ", 2)[1].split(" ")));
+        .allSatisfy(line -> paceline.parseArgs(line.split(" ", 2)[1].split(" ")));
   }
 
   private String commandRow(CommandSpec command) {

@@ -16,9 +16,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Replays requests recorded from a real Consul agent against a Paceline agent. It compares
- * status, content type, the presence of Consul's headers and every JSON field. {@link
- * ConsulDifferences} lists the intended differences with their reasons.
+ * Replays requests recorded from a real Consul agent against a Paceline agent. It compares status,
+ * content type, the presence of Consul's headers and every JSON field. {@link ConsulDifferences}
+ * lists the intended differences with their reasons.
  */
 class ConsulContractTest {
   private static final Duration PATIENCE = Duration.ofSeconds(10);
@@ -51,8 +51,7 @@ class ConsulContractTest {
           """);
 
   @Test
-  void responses_match_the_consul_recording_except_for_listed_differences()
-      throws IOException {
+  void responses_match_the_consul_recording_except_for_listed_differences() throws IOException {
     List<HttpExchange> recorded = HttpExchange.recorded();
     assertThat(recorded).hasSize(REQUESTS);
     HttpExchange self =
@@ -74,8 +73,7 @@ class ConsulContractTest {
 
   @Test
   @Interop
-  void responses_match_a_live_consul_except_for_listed_differences()
-      throws IOException {
+  void responses_match_a_live_consul_except_for_listed_differences() throws IOException {
     try (ConsulProcess consul = ConsulProcess.startDev("-hcl=disable_coordinates=false");
         Agent agent = start(HttpExchange.ask(consul.http(), "GET /v1/agent/self", ""))) {
       CATALOG.forEach(body -> register(consul.http(), body));

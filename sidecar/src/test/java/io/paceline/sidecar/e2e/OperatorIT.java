@@ -61,7 +61,8 @@ class OperatorIT {
   @Test
   void an_event_reaches_the_other_agent() throws Exception {
     assertThat(succeed(a.cli("event", "deploy", "v2"))).isEqualTo("sent deploy\n");
-    await().until(() -> get(b, "/v1/event/list?name=deploy").body().contains("\"Payload\":\"djI=\""));
+    await()
+        .until(() -> get(b, "/v1/event/list?name=deploy").body().contains("\"Payload\":\"djI=\""));
     HttpResponse<String> list = get(b, "/v1/event/list");
     String index = list.headers().firstValue("X-Consul-Index").orElseThrow();
 
@@ -127,13 +128,14 @@ class OperatorIT {
     InProcessCommand text = a.startCli("monitor", "--log-level", "trace");
     InProcessCommand programs = a.startCli("monitor", "--json");
     AtomicInteger times = new AtomicInteger();
-    await().until( // retry until both monitors are streaming
-        () -> {
-          String tag = "times=" + times.incrementAndGet();
-          succeed(b.cli("tags", "--set", tag));
-          return text.out().contains(" [INFO] MemberLog member-update: b ")
-              && programs.out().contains("\"@message\":\"member-update: b ");
-        });
+    await()
+        .until( // retry until both monitors are streaming
+            () -> {
+              String tag = "times=" + times.incrementAndGet();
+              succeed(b.cli("tags", "--set", tag));
+              return text.out().contains(" [INFO] MemberLog member-update: b ")
+                  && programs.out().contains("\"@message\":\"member-update: b ");
+            });
     assertThat(programs.out().lines())
         .allSatisfy(line -> assertThat(JsonParser.parseString(line).isJsonObject()).isTrue());
     assertThat(a.cli("monitor", "--log-level", "zork").err()).contains("Unknown log level: zork");

@@ -3,7 +3,6 @@ package io.paceline.sidecar.log;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
-import io.paceline.sidecar.log.AgentLog;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 

@@ -285,7 +285,8 @@ class AgentOptionsTest {
     "--join localhost.example.net, false",
     "'', false"
   })
-  void only_default_ports_in_a_single_host_cluster_fall_back_to_free_ports(String flags, boolean moves) {
+  void only_default_ports_in_a_single_host_cluster_fall_back_to_free_ports(
+      String flags, boolean moves) {
     assertThat(Agents.options(flags).httpPortCount() > 1).isEqualTo(moves);
   }
 }

@@ -42,8 +42,7 @@ class ConsulOptionsTest {
   }
 
   @Test
-  void naming_only_the_servers_applies_the_consul_defaults()
-      throws IOException {
+  void naming_only_the_servers_applies_the_consul_defaults() throws IOException {
     ConsulRole settings = settings("--consul 10.0.0.1,https://c2:444 --consul c3:8510");
     assertThat(settings.servers().servers())
         .extracting(ConsulAddress::toString)

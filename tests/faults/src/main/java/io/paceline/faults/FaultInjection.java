@@ -196,7 +196,9 @@ public final class FaultInjection implements Callable<Integer> {
    * crash, and a moment of CPU starvation exempts any crash in the next 30 s.
    */
   private void crashUntilChecked(Nemesis nemesis, Plan plan) {
-    for (int i = 0; i < LONE_CRASHES_MAX && new CrashIsHidden().check(truth()).checked() == 0; i++) {
+    for (int i = 0;
+        i < LONE_CRASHES_MAX && new CrashIsHidden().check(truth()).checked() == 0;
+        i++) {
       nemesis.play(plan.loneCrash());
     }
   }

@@ -16,10 +16,10 @@ import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestIdentifier;
 
 /**
- * Prints the reason for each skipped test, which Maven only counts. Each class's
- * standard output and error are redirected to {@code target/test-output/CLASS.txt}, and the tail of
- * that file is printed if a test fails. JUnit discovers this listener through the service loader.
- * It does nothing outside Maven.
+ * Prints the reason for each skipped test, which Maven only counts. Each class's standard output
+ * and error are redirected to {@code target/test-output/CLASS.txt}, and the tail of that file is
+ * printed if a test fails. JUnit discovers this listener through the service loader. It does
+ * nothing outside Maven.
  */
 public final class TestOutput implements TestExecutionListener {
   private static final int LINES_OF_A_FAILURE = 200;

@@ -33,8 +33,7 @@ class GeneratedPageTest {
   @Test
   void an_outdated_page_fails_with_the_update_command_and_is_not_changed() {
     assertThatThrownBy(() -> GeneratedPage.assertCurrent(page, "table", "new"))
-        .hasMessageContainingAll(
-            "line 4", "tools/regenerate");
+        .hasMessageContainingAll("line 4", "tools/regenerate");
     assertThat(page).hasContent(PAGE);
   }
 

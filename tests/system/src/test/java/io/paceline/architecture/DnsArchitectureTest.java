@@ -9,7 +9,6 @@ import org.junit.jupiter.api.Test;
 final class DnsArchitectureTest {
   private static final JavaClasses CLASSES = CompiledProject.classesOf("dnssd-bridge");
 
-
   @Test
   void only_browsing_uses_jmdns() {
     noClasses()
@@ -29,8 +28,7 @@ final class DnsArchitectureTest {
             ".*\\.mdns\\.(MdnsResponder|Claims?|MdnsQueries|Responses|LinkZone|RateWindow)")
         .should()
         .dependOnClassesThat()
-        .haveNameMatching(
-            "java\\.(lang\\.(System|Thread)|(nio|net|time|util\\.concurrent)\\..*)")
+        .haveNameMatching("java\\.(lang\\.(System|Thread)|(nio|net|time|util\\.concurrent)\\..*)")
         .check(CLASSES);
   }
 }

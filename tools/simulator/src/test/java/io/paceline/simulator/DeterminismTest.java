@@ -24,7 +24,8 @@ class DeterminismTest {
   private static final long[] SEEDS = {11, 12, 13, 14};
 
   @Randomized(firstSeed = 11, budgetSeconds = 10)
-  void a_seed_has_the_same_trace_in_two_processes(long seed) throws IOException, InterruptedException {
+  void a_seed_has_the_same_trace_in_two_processes(long seed)
+      throws IOException, InterruptedException {
     assertThat(trace(THIS_JAVA, seed)).isEqualTo(trace(THIS_JAVA, seed));
   }
 

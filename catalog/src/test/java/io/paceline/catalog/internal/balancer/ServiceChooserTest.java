@@ -532,7 +532,8 @@ class ServiceChooserTest {
     "a broken connection, 10, 5",
     "a distant timeout, 10, 2000"
   })
-  void slow_calls_do_not_count_as_an_overload_if_the_failure_had_another_cause(String cause, int usualMillis, int failedMillis) {
+  void slow_calls_do_not_count_as_an_overload_if_the_failure_had_another_cause(
+      String cause, int usualMillis, int failedMillis) {
     ServiceChooser chooser = chooserOf("a", "b");
     succeedAtA(chooser, 20, usualMillis);
     call(chooser, "b", Duration.ofMillis(failedMillis), NO_RESPONSE);

@@ -6,10 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import org.junit.jupiter.api.Test;
 import org.slf4j.Logger;
 
-/**
- * Unit tests for the library checks. {@code ClassPathsIT} tests them on real class
- * paths.
- */
+/** Unit tests for the library checks. {@code ClassPathsIT} tests them on real class paths. */
 class RequiredLibrariesTest {
   private final RequiredLibraries libraries = RequiredLibraries.of("gossip");
 

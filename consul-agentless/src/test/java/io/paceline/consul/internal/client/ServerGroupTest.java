@@ -113,7 +113,8 @@ final class ServerGroupTest {
   }
 
   @Test
-  void request_fails_over_after_a_server_failure_and_tries_each_server_once() throws ConsulException {
+  void request_fails_over_after_a_server_failure_and_tries_each_server_once()
+      throws ConsulException {
     statuses.put("a", 0);
     statuses.put("b", 500);
     assertThat(call(servers).body()).isEqualTo("c");

@@ -64,7 +64,8 @@ final class HostileTrafficTest {
 
   @Randomized(budgetSeconds = 10)
   @Promise("L1")
-  void a_node_survives_every_corrupt_packet_and_stream_and_leaks_no_buffer(long seed) throws IOException {
+  void a_node_survives_every_corrupt_packet_and_stream_and_leaks_no_buffer(long seed)
+      throws IOException {
     HostileCorpus corpus = new HostileCorpus(seed, 2);
     try (BufferLeaks leaks = new BufferLeaks()) {
       RunningEngine node = node(WireOptions.plain(), SHORT);

@@ -134,8 +134,7 @@ class CompoundPacketTest {
   }
 
   @Test
-  void a_part_that_is_nested_too_deeply_does_not_affect_the_others()
-      throws Exception {
+  void a_part_that_is_nested_too_deeply_does_not_affect_the_others() throws Exception {
     byte[] deep = compress(compress(compress(compress(nack(1)))));
     assertThat(packets.decode(PLAIN, compound(nack(1), deep, nack(2))))
         .containsExactly(new Nack(1), new Nack(2));

@@ -32,13 +32,15 @@ public abstract class DifferentialContract {
 
   @Test
   @Interop
-  void is_no_worse_than_the_plain_client_at_low_and_high_latency(@TempDir Path directory) throws IOException {
+  void is_no_worse_than_the_plain_client_at_low_and_high_latency(@TempDir Path directory)
+      throws IOException {
     compare(List.of("near", "far"), directory);
   }
 
   @Randomized(budgetSeconds = 40)
   @Extended
-  void is_no_worse_than_the_plain_client_in_random_workloads(long seed, @TempDir Path directory) throws IOException {
+  void is_no_worse_than_the_plain_client_in_random_workloads(long seed, @TempDir Path directory)
+      throws IOException {
     compare(List.of(Long.toString(seed)), directory);
   }
 

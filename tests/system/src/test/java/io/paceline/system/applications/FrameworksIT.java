@@ -29,8 +29,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Tests unmodified Spring Cloud Consul 4 and 5 and Quarkus Stork applications. Each runs
- * in a separate process, with its own Paceline agent replacing the Consul agent.
+ * Tests unmodified Spring Cloud Consul 4 and 5 and Quarkus Stork applications. Each runs in a
+ * separate process, with its own Paceline agent replacing the Consul agent.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Timeout(300)

@@ -26,8 +26,7 @@ import java.util.jar.JarFile;
  */
 final class Linkage {
   /** The JDK, Paceline, and annotations for the compiler. */
-  private static final String UNCHECKED =
-      "(\\[|java/|io/paceline/|com/google/auto/value/).*";
+  private static final String UNCHECKED = "(\\[|java/|io/paceline/|com/google/auto/value/).*";
 
   /** The packages of optional dependencies, which are checked if the class path has them. */
   private static final List<String> OPTIONAL = List.of("io/micrometer/core/");
@@ -84,7 +83,8 @@ final class Linkage {
 
   private void checkClass(String user, Constant[] pool) {
     for (Constant each : pool) {
-      if (each == null || (each.tag != CLASS && (each.tag < FIELD || each.tag > INTERFACE_METHOD))) {
+      if (each == null
+          || (each.tag != CLASS && (each.tag < FIELD || each.tag > INTERFACE_METHOD))) {
         continue;
       }
       String owner = pool[each.tag == CLASS ? each.first : pool[each.first].first].text;

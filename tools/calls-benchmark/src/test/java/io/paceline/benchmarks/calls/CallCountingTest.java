@@ -3,12 +3,11 @@ package io.paceline.benchmarks.calls;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.testing.Extended;
-import org.junit.jupiter.api.Tag;
 import io.paceline.benchmarks.calls.CallLog.Call;
 import io.paceline.benchmarks.calls.FaultTrial.Fault;
 import io.paceline.benchmarks.calls.FaultTrial.Kind;
 import io.paceline.benchmarks.calls.apps.CallLoad;
+import io.paceline.testing.Extended;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PipedInputStream;
@@ -18,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Verifies that the benchmark actually detects and counts failed calls. */

@@ -3,10 +3,10 @@ package io.paceline.benchmarks.calls;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.testing.Extended;
-import org.junit.jupiter.api.Tag;
 import io.paceline.testing.RealProgram;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Restarts one process of each kind while four clients send requests. */

@@ -33,8 +33,7 @@ class BalancingTest {
   @ParameterizedTest
   @CsvSource({"ONE_SILENT, 3", "HALF_SILENT, 12", "ONE_SLOW, 36", "ONE_REJECTS, 40"})
   void faulty_instances_get_few_calls_on_average(NamedSituation situation, double limit) {
-    assertThat(situation.meanSentToFaulty(PACELINE, SEED, 12))
-        .isLessThanOrEqualTo(limit);
+    assertThat(situation.meanSentToFaulty(PACELINE, SEED, 12)).isLessThanOrEqualTo(limit);
   }
 
   @ParameterizedTest

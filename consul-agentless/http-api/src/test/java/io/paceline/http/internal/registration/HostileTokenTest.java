@@ -103,7 +103,8 @@ class HostileTokenTest {
 
   @Randomized(budgetSeconds = 10)
   @Promise("T4")
-  void no_request_of_a_token_changes_an_answer_about_another_service_or_uses_up_its_quota(long seed) {
+  void no_request_of_a_token_changes_an_answer_about_another_service_or_uses_up_its_quota(
+      long seed) {
     SplittableRandom random = new SplittableRandom(seed);
     ok(db, registration("db-1"));
     ok(operator, "catalog/register {" + RDS + ", 'Service': {'Service': 'cache'}}");

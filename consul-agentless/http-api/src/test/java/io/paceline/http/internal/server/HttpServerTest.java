@@ -240,8 +240,7 @@ class HttpServerTest {
   }
 
   @Test
-  void anonymous_reader_needs_an_allowed_host_header_and_may_not_send_a_body()
-      throws IOException {
+  void anonymous_reader_needs_an_allowed_host_header_and_may_not_send_a_body() throws IOException {
     server.close();
     server =
         HttpServer.start(
@@ -254,7 +253,8 @@ class HttpServerTest {
 
   @Test
   @Promise("C3")
-  void only_consul_tokens_are_forwarded_including_those_with_local_permissions() throws IOException {
+  void only_consul_tokens_are_forwarded_including_those_with_local_permissions()
+      throws IOException {
     server.close();
     server =
         HttpServer.start(LOOPBACK, routes(), withToken(Permissions.NONE), faults, new HeapBudget());
