@@ -15,7 +15,7 @@
 
   <properties>
     <module.name>io.paceline.http</module.name>
-    <test.processes>2</test.processes>
+    <test.processes>3</test.processes>
   </properties>
 
   <dependencies>
