@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.logging.LogManager;
 import org.jspecify.annotations.Nullable;
 import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.engine.support.descriptor.ClassSource;
@@ -89,11 +90,13 @@ public final class TestOutput implements TestExecutionListener {
       try {
         Files.createDirectories(file.getParent());
         output = new PrintStream(Files.newOutputStream(file), true, UTF_8);
+        System.setOut(output);
+        System.setErr(output);
+        // The console handler of java.util.logging would keep writing to the previous stream.
+        LogManager.getLogManager().readConfiguration();
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }
-      System.setOut(output);
-      System.setErr(output);
     }
 
     synchronized void record(TestIdentifier test, TestExecutionResult result) {
