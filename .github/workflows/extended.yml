@@ -27,6 +27,15 @@ jobs:
         with:
           suite: ${{ matrix.part }}
       - run: .ci/extended ${{ matrix.part }}
+      # Each night has new seeds, so a rerun would not produce these files again.
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: ${{ matrix.part }}
+          path: |
+            **/target/test-output
+            **/target/fuzz/crash-*
+            tests/faults/target/runs
 
   # Not a part of .ci/extended, because its result depends on an online database.
   vulnerabilities:

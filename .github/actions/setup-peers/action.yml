@@ -9,6 +9,9 @@ inputs:
 runs:
   using: composite
   steps:
+    # In a job's container, HOME is not the home directory that Java uses.
+    - shell: bash
+      run: printf '%s\n' "XDG_CACHE_HOME=$HOME/.cache" "MAVEN_REPOSITORY=$(echo ~root)/.m2/repository" >>"$GITHUB_ENV"
     - uses: actions/setup-go@v6
       with:
         go-version: stable
