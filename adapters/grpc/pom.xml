@@ -15,7 +15,6 @@
 
   <properties>
     <module.name>io.paceline.grpc</module.name>
-    <test.processes>2</test.processes>
   </properties>
 
   <dependencies>
