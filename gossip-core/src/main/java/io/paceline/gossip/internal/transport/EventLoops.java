@@ -108,7 +108,11 @@ final class EventLoops implements AutoCloseable {
    */
   @SuppressWarnings("deprecation") // the Netty 4.2 replacement doesn't exist in 4.1
   private EventLoopGroup group(ThreadFactory threads) {
-    return io == Io.EPOLL ? new EpollEventLoopGroup(1, threads) : new NioEventLoopGroup(1, threads);
+    // With ?:, javac 25 would refer to the common superclass, which 4.1 lacks.
+    if (io == Io.EPOLL) {
+      return new EpollEventLoopGroup(1, threads);
+    }
+    return new NioEventLoopGroup(1, threads);
   }
 
   Io io() {

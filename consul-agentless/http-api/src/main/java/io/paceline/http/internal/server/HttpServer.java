@@ -175,8 +175,13 @@ public final class HttpServer implements AutoCloseable {
   @SuppressWarnings("deprecation")
   private static EventLoopGroup newLoop(boolean epoll) {
     ThreadFactory threads = new DefaultThreadFactory("paceline-http", true);
-    EventLoopGroup loop =
-        epoll ? new EpollEventLoopGroup(1, threads) : new NioEventLoopGroup(1, threads);
+    // With ?:, javac 25 would refer to the common superclass, which 4.1 lacks.
+    EventLoopGroup loop;
+    if (epoll) {
+      loop = new EpollEventLoopGroup(1, threads);
+    } else {
+      loop = new NioEventLoopGroup(1, threads);
+    }
     IdleLoops.letSleep(loop);
     return loop;
   }
