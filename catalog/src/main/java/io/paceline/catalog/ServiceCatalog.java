@@ -82,7 +82,8 @@ public interface ServiceCatalog {
    *
    * <p>Views are delivered one at a time on the executor, and a slow listener may miss intermediate
    * ones. A change to a critical or draining instance also counts, so two successive views may be
-   * equal. Listener exceptions are logged and do not stop the watch.
+   * equal. Listener exceptions are logged and do not stop the watch. If the executor rejects a
+   * delivery by throwing, it is retried.
    */
   Subscription watch(String service, Consumer<? super ServiceView> listener, Executor executor);
 

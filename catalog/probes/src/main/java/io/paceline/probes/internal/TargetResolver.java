@@ -2,6 +2,7 @@ package io.paceline.probes.internal;
 
 import io.paceline.catalog.HostAndPort;
 import io.paceline.common.internal.concurrent.OwnedThreads;
+import io.paceline.common.internal.concurrent.SharedThreads;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -74,9 +75,8 @@ final class TargetResolver {
       return earlier;
     }
     try {
-      workers.execute(() -> lookUp(host, addresses));
-      // An OutOfMemoryError here means that the OS could not create another thread.
-    } catch (RejectedExecutionException | OutOfMemoryError e) {
+      SharedThreads.handOver(workers, () -> lookUp(host, addresses));
+    } catch (RejectedExecutionException e) {
       pending.remove(host);
       addresses.completeExceptionally(
           new IOException("could not resolve " + host + ": too many lookups are hanging", e));

@@ -2,8 +2,8 @@ package io.paceline.catalog.internal.registry;
 
 import io.paceline.common.internal.concurrent.LoggingScheduler;
 import io.paceline.common.internal.concurrent.OwnedThreads;
+import io.paceline.common.internal.concurrent.SharedThreads;
 import java.time.Duration;
-import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.SynchronousQueue;
@@ -13,7 +13,8 @@ import java.util.concurrent.TimeUnit;
 /**
  * A timer backed by one scheduler thread plus one worker thread per running callback. Each check
  * runs one callback at a time, so the number of workers is bounded by the number of checks. All
- * threads are daemons and exit after an idle timeout. Thread-safe.
+ * threads are daemons. Workers exit after an idle timeout. The scheduler thread stays, because the
+ * process may be unable to start another one. Thread-safe.
  */
 final class ThreadedTimer implements CheckTimer {
   private static final long IDLE_SECONDS = 30;
@@ -27,8 +28,7 @@ final class ThreadedTimer implements CheckTimer {
     threads = new OwnedThreads(threadName);
     timer = new LoggingScheduler(threads);
     timer.setRemoveOnCancelPolicy(true);
-    timer.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
-    timer.allowCoreThreadTimeOut(true);
+    timer.prestartCoreThread();
     timer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     // Use an unbounded pool with no queue, so that healthy callbacks never time out waiting behind
     // hung ones.
@@ -39,7 +39,8 @@ final class ThreadedTimer implements CheckTimer {
             IDLE_SECONDS,
             TimeUnit.SECONDS,
             new SynchronousQueue<>(),
-            threads);
+            threads,
+            new ThreadPoolExecutor.DiscardPolicy());
   }
 
   @Override
@@ -49,12 +50,8 @@ final class ThreadedTimer implements CheckTimer {
 
   @Override
   public boolean execute(Runnable task) {
-    return offer(timer, task);
-  }
-
-  private static boolean offer(Executor executor, Runnable task) {
     try {
-      executor.execute(task);
+      timer.execute(task);
       return true;
     } catch (RejectedExecutionException e) {
       return false;
@@ -74,7 +71,7 @@ final class ThreadedTimer implements CheckTimer {
 
   @Override
   public void block(Runnable task) {
-    offer(workers, task);
+    SharedThreads.handOver(workers, task);
   }
 
   /**

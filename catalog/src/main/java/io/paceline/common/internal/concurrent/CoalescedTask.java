@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +16,8 @@ import org.slf4j.LoggerFactory;
  * wake-up, and runs never overlap. Wake-ups that arrive while it is queued or running are coalesced
  * into one more run, so a slow executor never has more than one task queued.
  *
- * <p>If the executor rejects the task or throws, the next wake-up resubmits it. Thread-safe.
+ * <p>If the executor rejects the task or throws, it is resubmitted until it runs or is closed.
+ * Thread-safe.
  */
 public final class CoalescedTask {
   private static final Logger LOG = LoggerFactory.getLogger(CoalescedTask.class);
@@ -36,6 +38,12 @@ public final class CoalescedTask {
    */
   private final AtomicReference<@Nullable CompletableFuture<Void>> flushed =
       new AtomicReference<>();
+
+  /**
+   * Whether a run is submitted and has not begun. A pool that cannot start a thread may throw and
+   * keep the task all the same, so only the first of two copies may run.
+   */
+  private final AtomicBoolean submitted = new AtomicBoolean();
 
   private volatile boolean rejected;
   private volatile boolean closed;
@@ -98,22 +106,39 @@ public final class CoalescedTask {
   }
 
   private void submit() {
+    submitted.set(true);
+    handOver();
+  }
+
+  private void handOver() {
     try {
       executor.execute(this::run);
       // Some executors throw something other than RejectedExecutionException.
-    } catch (RuntimeException e) {
-      if (!rejected && !closed) {
-        LOG.warn(
-            "executor of {} rejected a task; retrying at the next event: {}",
-            listener,
-            e.toString());
+    } catch (RuntimeException | OutOfMemoryError e) {
+      if (!closed) {
+        retryLater(e);
       }
-      rejected = true;
-      wakeUps.set(0);
+    }
+  }
+
+  private void retryLater(Throwable rejection) {
+    try {
+      if (!rejected) {
+        rejected = true;
+        LOG.warn("executor of {} rejected a task; retrying: {}", listener, rejection.toString());
+      }
+      SharedThreads.later(this::handOver);
+    } catch (OutOfMemoryError heapIsFull) {
+      if (submitted.getAndSet(false)) {
+        wakeUps.set(0); // the next wake-up submits the task
+      }
     }
   }
 
   private void run() {
+    if (!submitted.getAndSet(false)) {
+      return;
+    }
     rejected = false;
     int answered = wakeUps.get();
     CompletableFuture<Void> awaited = flushed.getAndSet(null);

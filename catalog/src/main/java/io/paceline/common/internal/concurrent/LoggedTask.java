@@ -37,6 +37,10 @@ public final class LoggedTask implements Runnable {
 
   /** Logs a task failure. Also used as the uncaught exception handler for Paceline's threads. */
   static void log(Thread thread, Throwable thrown) {
-    LOG.error("internal error in a task on thread {}", thread.getName(), thrown);
+    try {
+      LOG.error("internal error in a task on thread {}", thread.getName(), thrown);
+    } catch (OutOfMemoryError heapIsFull) {
+      // Losing the message is better than ending the event loop or the periodic task.
+    }
   }
 }

@@ -2,7 +2,7 @@ package io.paceline.catalog.internal.front;
 
 import static io.paceline.catalog.internal.snapshot.SnapshotBuilderTest.entry;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.ServiceEntry;
@@ -11,7 +11,6 @@ import io.paceline.catalog.Subscription;
 import io.paceline.catalog.internal.snapshot.SnapshotBuilder;
 import io.paceline.catalog.internal.source.MemorySource;
 import io.paceline.testing.RandomSeed;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +18,7 @@ import java.util.Queue;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -32,7 +32,7 @@ class CatalogWatchesTest {
   private final SnapshotBuilder builder = new SnapshotBuilder();
   private final MemorySource source = new MemorySource();
   private final CatalogFront catalog = CatalogFront.open(source);
-  private final Queue<Runnable> tasks = new ArrayDeque<>();
+  private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
   private final List<ServiceView> views = new ArrayList<>();
 
   @Test
@@ -183,8 +183,9 @@ class CatalogWatchesTest {
   }
 
   @Test
-  void an_executor_that_refuses_harms_neither_publisher_nor_later_events() {
-    AtomicInteger refusals = new AtomicInteger(1);
+  void a_view_that_the_executor_rejected_is_delivered_without_another_change() {
+    put(entry("web", "n1", "w1", 80));
+    AtomicInteger refusals = new AtomicInteger(2);
     catalog.watch(
         "web",
         views::add,
@@ -194,7 +195,7 @@ class CatalogWatchesTest {
           }
           tasks.add(task);
         });
-    assertThatCode(() -> put(entry("web", "n1", "w1", 80))).doesNotThrowAnyException();
+    await().until(() -> !tasks.isEmpty());
     runTasks();
     assertThat(views).hasSize(1);
     assertThat(views.get(0).entries()).hasSize(1);

@@ -4,6 +4,7 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.util.concurrent.FastThreadLocalThread;
+import io.paceline.common.internal.concurrent.IdleLoops;
 import io.paceline.common.internal.concurrent.LoggedTask;
 import io.paceline.common.internal.concurrent.OwnedThreads;
 import io.paceline.consul.ConsulException;
@@ -65,7 +66,7 @@ public final class HttpTransport implements AutoCloseable {
   private final Set<Exchange> exchanges = new LinkedHashSet<>();
   private boolean warnedOfPlainText;
 
-  /** Creates the client. Its thread starts with the first request. */
+  /** Creates the client and starts its thread. */
   public HttpTransport(LoadedConfig config) {
     this(config, IDLE_MAX);
   }
@@ -78,6 +79,7 @@ public final class HttpTransport implements AutoCloseable {
     this.group = new NioEventLoopGroup(1, thread);
     this.loop = group.next();
     this.dialer = new Dialer(config, loop);
+    IdleLoops.letSleep(loop);
   }
 
   /**

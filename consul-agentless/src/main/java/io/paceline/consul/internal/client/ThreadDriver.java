@@ -33,6 +33,7 @@ final class ThreadDriver implements ConsulDriver {
     thread.setRemoveOnCancelPolicy(true);
     thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     thread.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
+    thread.prestartCoreThread(); // later, the process may be unable to start it
   }
 
   @Override

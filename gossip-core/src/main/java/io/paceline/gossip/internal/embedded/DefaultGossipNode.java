@@ -679,12 +679,12 @@ public final class DefaultGossipNode implements GossipNode {
   }
 
   /**
-   * Runs a blocking task, moving it to a new thread if called from the event loop. The event loop
-   * cannot wait for its own broadcasts or termination.
+   * Runs a blocking task, moving it to a shared thread if called from the event loop. The event
+   * loop cannot wait for its own broadcasts or termination.
    */
   private void offLoop(Runnable task) {
     if (driver.isLoopThread()) {
-      OwnedThreads.daemon("paceline-" + config.node() + "-closer", task).start();
+      SharedThreads.EXECUTOR.execute(task);
     } else {
       Interrupts.setAside(task);
     }

@@ -145,7 +145,7 @@ final class SeedResolver implements AutoCloseable {
     if (lookup == null) {
       lookup = new Lookup(seed);
       try {
-        threads.execute(lookup);
+        SharedThreads.handOver(threads, lookup);
       } catch (RejectedExecutionException e) {
         if (!threads.isShutdown()) {
           faults.count("too many pending seed lookups", DisplayText.excerpt(seed), "");

@@ -1,6 +1,7 @@
 package io.paceline.gossip.internal.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
@@ -13,6 +14,7 @@ import io.paceline.gossip.internal.serf.SerfMemberEvent.Updated;
 import java.net.InetAddress;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +25,7 @@ import org.junit.jupiter.api.Test;
 
 final class ListenerFeedTest {
   private final Deque<Runnable> tasks = new ArrayDeque<>();
-  private final List<Object> received = new ArrayList<>();
+  private final List<Object> received = Collections.synchronizedList(new ArrayList<>());
   private final ListenerFeed feed = new ListenerFeed(received::add, tasks::add, closed -> {});
 
   private static Member member(String name, long incarnation) {
@@ -92,7 +94,7 @@ final class ListenerFeedTest {
   }
 
   @Test
-  void events_that_the_executor_rejected_are_delivered_with_the_next_one() {
+  void events_that_the_executor_rejected_are_delivered_later() {
     AtomicBoolean full = new AtomicBoolean(true);
     Executor executor =
         task -> {
@@ -106,6 +108,7 @@ final class ListenerFeedTest {
     retried.offer(Joined.of(member("b", 1)));
     retried.offer(Failed.of(member("b", 1)));
 
+    await().until(() -> received.size() == 2);
     assertThat(received).containsExactly(Joined.of(member("b", 1)), Failed.of(member("b", 1)));
   }
 }
