@@ -195,8 +195,9 @@ public interface GossipNode extends AutoCloseable {
    *
    * <p>The future fails with an {@link IOException} if the recipient is not among the {@link
    * #members}, has no listener with room for the message, or does not confirm it. In the last case,
-   * the message may still have arrived. It fails with {@link IllegalStateException} if 8 MiB of
-   * messages are already waiting to be sent, or if the node is closed first.
+   * the message may still have arrived. It fails with {@link IllegalStateException} if the node is
+   * closed first, or if the recipient's share of the send queue is full. The queue holds 16 MiB, of
+   * which each recipient may use half of what the others leave free.
    *
    * <p>Members that do not run Paceline send no confirmation, so the future completes when they
    * close the connection. A Serf agent logs the message as unknown and discards it.

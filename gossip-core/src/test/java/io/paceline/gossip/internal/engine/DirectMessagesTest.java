@@ -12,6 +12,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -44,7 +45,7 @@ final class DirectMessagesTest {
     }
     assertThatIllegalStateException()
         .isThrownBy(() -> a.command(send))
-        .withMessageContaining("8 MiB");
+        .withMessageContaining("7169 KiB are waiting for b");
 
     net.run(1);
 
@@ -57,9 +58,31 @@ final class DirectMessagesTest {
   }
 
   @Test
+  void recipients_with_full_queues_leave_room_for_the_others() {
+    List<String> hung = List.of("c", "d", "e");
+    hung.forEach(name -> net.start(name, "a"));
+    net.until(() -> hung.stream().allMatch(name -> a.sees(name) == MemberStatus.ALIVE), 5);
+    hung.forEach(this::fillQueue);
+
+    send(1, DirectMessages.PAYLOAD_BYTES_MAX / 2);
+
+    assertThat(answerNext(1)).hasSize(1);
+    assertThat(results()).containsExactly(new Sent(List.of(0L), Optional.empty()));
+  }
+
+  @Test
+  void the_queue_is_bounded_for_all_recipients_together() {
+    List<String> hung = IntStream.range(0, 8).mapToObj(i -> "hung" + i).toList();
+    hung.forEach(name -> net.start(name, "a"));
+    net.until(() -> hung.stream().allMatch(name -> a.sees(name) == MemberStatus.ALIVE), 5);
+
+    assertThat(hung.stream().mapToInt(this::fillQueue).sum()).isBetween(15 << 20, 16 << 20);
+  }
+
+  @Test
   void queued_messages_share_a_stream_up_to_the_limits_of_a_batch() {
     send(1 + DirectMessages.BATCH_MESSAGES_MAX + 1, 0);
-    send(3, DirectMessages.PAYLOAD_BYTES_MAX / 2);
+    send(3, DirectMessages.BATCH_BYTES_MAX / 2);
 
     for (int size : List.of(1, DirectMessages.BATCH_MESSAGES_MAX, 3, 1)) {
       assertThat(answerNext(size)).hasSize(size);
@@ -104,6 +127,19 @@ final class DirectMessagesTest {
     for (int token = 0; token < count; token++) {
       a.command(new Command.Send(token, "b", Bytes.wrap(new byte[bytes])));
     }
+  }
+
+  /** Sends to a member until a message is rejected, and returns the number of bytes accepted. */
+  private int fillQueue(String member) {
+    Bytes payload = Bytes.wrap(new byte[64 << 10]);
+    for (int bytes = 0; bytes <= 16 << 20; bytes += payload.size()) {
+      try {
+        a.command(new Command.Send(-1, member, payload));
+      } catch (IllegalStateException full) {
+        return bytes;
+      }
+    }
+    throw new AssertionError("the queue has no limit");
   }
 
   /** Answers the only stream that is in flight, and returns its payloads. */
