@@ -2,6 +2,7 @@ package io.paceline.dns.internal.query;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import com.github.benmanes.caffeine.cache.Ticker;
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.common.internal.memory.HeapAccount;
 import io.paceline.common.internal.memory.HeapBudget;
@@ -10,6 +11,7 @@ import io.paceline.dns.internal.records.CacheDependency;
 import io.paceline.dns.internal.records.DnsResponse;
 import io.paceline.dns.internal.wire.DnsQuery;
 import io.paceline.dns.internal.wire.IndexedResponse;
+import java.time.Duration;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.Name;
@@ -20,21 +22,26 @@ import org.xbill.DNS.Name;
  * that exist in the catalog are cached, so clients cannot fill it with made-up names. Thread-safe.
  */
 public final class ResponseCache {
-  /** Entries expire because the catalog does not see hits, and would consider a service unused. */
-  private static final long AGE_MILLIS_MAX = 60_000;
+  /**
+   * Entries expire because their service may be gone, and because the catalog does not see hits and
+   * would consider a service unused.
+   */
+  public static final Duration AGE_MAX = Duration.ofMinutes(1);
 
   private record Key(Name name, int type) {}
 
-  private record Entry(IndexedResponse found, CacheDependency dependency, long untilEpochMillis) {}
+  private record Entry(IndexedResponse found, CacheDependency dependency) {}
 
   private final HeapAccount heap;
   private final Cache<Key, Entry> entries;
 
-  ResponseCache(HeapAccount heap) {
+  ResponseCache(HeapAccount heap, Ticker ticker) {
     this.heap = heap;
     this.entries =
         Caffeine.newBuilder()
             .executor(Runnable::run) // no other thread may outlive the server (ADR 20)
+            .ticker(ticker)
+            .expireAfterWrite(AGE_MAX)
             .maximumWeight(heap.limit())
             .weigher((Key key, Entry entry) -> entry.found.heapBytes())
             .build();
@@ -43,7 +50,14 @@ public final class ResponseCache {
   /** Creates a cache that is limited to its heap share or 64 MiB, whichever is smaller. */
   public static ResponseCache of(HeapBudget heap) {
     return new ResponseCache(
-        heap.open(HeapShare.DNS_CACHE, HeapShare.DNS_CACHE.bytesUpTo(64L << 20)));
+        heap.open(HeapShare.DNS_CACHE, HeapShare.DNS_CACHE.bytesUpTo(64L << 20)),
+        Ticker.systemTicker());
+  }
+
+  /** Frees the expired entries, which otherwise stay until the cache is used again. */
+  public void removeExpired() {
+    entries.cleanUp();
+    heap.resize(bytes());
   }
 
   /** Returns the cache's memory to the budget. Call this after the last query. */
@@ -55,18 +69,17 @@ public final class ResponseCache {
   @Nullable IndexedResponse find(DnsQuery query, CatalogSnapshot catalog, long nowEpochMillis) {
     Entry entry = entries.getIfPresent(new Key(query.name(), query.type()));
     return entry != null
-            && nowEpochMillis < entry.untilEpochMillis
+            && nowEpochMillis < entry.dependency.validUntilEpochMillis()
             && hasLowerCaseDomain(query, entry.found.response())
             && entry.dependency.isIn(catalog)
         ? entry.found
         : null;
   }
 
-  void store(DnsQuery query, IndexedResponse found, long nowEpochMillis) {
+  void store(DnsQuery query, IndexedResponse found) {
     CacheDependency dependency = found.response().dependency();
     if (dependency != null && hasLowerCaseDomain(query, found.response())) {
-      long until = Math.min(dependency.validUntilEpochMillis(), nowEpochMillis + AGE_MILLIS_MAX);
-      entries.put(new Key(query.name(), query.type()), new Entry(found, dependency, until));
+      entries.put(new Key(query.name(), query.type()), new Entry(found, dependency));
       heap.resize(bytes());
     }
   }

@@ -68,7 +68,7 @@ public final class BlockingQueries {
    */
   public BlockingQueries(CatalogFront catalog, Executor executor) {
     this.catalog = catalog;
-    this.indexes = new QueryIndexes(catalog.heap());
+    this.indexes = new QueryIndexes(catalog.heap(), System::nanoTime);
     this.executor = executor;
   }
 
@@ -131,7 +131,7 @@ public final class BlockingQueries {
 
   private synchronized HttpResponseCache cache() {
     if (cache == null) {
-      cache = new HttpResponseCache(catalog);
+      cache = new HttpResponseCache(catalog, System::nanoTime);
     }
     return cache;
   }

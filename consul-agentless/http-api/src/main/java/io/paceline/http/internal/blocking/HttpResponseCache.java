@@ -2,11 +2,14 @@ package io.paceline.http.internal.blocking;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import com.github.benmanes.caffeine.cache.Scheduler;
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.http.internal.routing.HttpCall;
 import io.paceline.http.internal.routing.HttpReply;
+import java.time.Duration;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +24,9 @@ final class HttpResponseCache {
   static final int BYTES_MAX =
       (int) Math.max(2 << 20, Math.min(Runtime.getRuntime().maxMemory() / 32, 16 << 20));
 
+  /** Responses expire because one that is not read again, as for a deleted service, would stay. */
+  static final Duration AGE_MAX = Duration.ofMinutes(1);
+
   private static final int HEADER_BYTES = 500;
 
   /**
@@ -31,17 +37,21 @@ final class HttpResponseCache {
   record Response(HttpReply reply, @Nullable Object inputs) {}
 
   private final ServiceCatalog catalog;
-  private final Cache<QueryKey, Response> responses =
-      Caffeine.newBuilder()
-          .executor(Runnable::run)
-          .maximumWeight(BYTES_MAX)
-          .weigher(
-              (QueryKey key, Response cached) ->
-                  key.bytes() + HEADER_BYTES + cached.reply().body().size())
-          .build();
+  private final Cache<QueryKey, Response> responses;
 
-  HttpResponseCache(ServiceCatalog catalog) {
+  HttpResponseCache(ServiceCatalog catalog, LongSupplier nanoTime) {
     this.catalog = catalog;
+    this.responses =
+        Caffeine.newBuilder()
+            .executor(Runnable::run)
+            .scheduler(Scheduler.systemScheduler())
+            .ticker(nanoTime::getAsLong)
+            .expireAfterWrite(AGE_MAX)
+            .maximumWeight(BYTES_MAX)
+            .weigher(
+                (QueryKey key, Response cached) ->
+                    key.bytes() + HEADER_BYTES + cached.reply().body().size())
+            .build();
   }
 
   /**

@@ -5,9 +5,10 @@ import io.paceline.common.internal.memory.HeapBudget;
 import io.paceline.common.internal.memory.HeapShare;
 import io.paceline.http.internal.routing.HttpCall;
 import io.paceline.http.internal.routing.HttpReply;
-import java.util.Iterator;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.LongSupplier;
 
 /**
  * Maintains a separate {@code X-Consul-Index} for each query. The index increases when the response
@@ -20,7 +21,12 @@ public final class QueryIndexes {
   /** The cap of 8 MiB is enough for 10,000 queries. */
   private static final long BYTES_MAX = HeapShare.HTTP_INDEXES.bytesUpTo(8 << 20);
 
-  private record Indexed(String contentHash, boolean isStale, long index) {}
+  /**
+   * How long an unused index is kept. It outlasts a blocked query, which does not use its index.
+   */
+  static final Duration UNUSED_MAX = BlockingQueries.WAIT_MAX.multipliedBy(2);
+
+  private record Indexed(String contentHash, boolean isStale, long index, long usedAtNanos) {}
 
   /**
    * The current index of each query, in strict LRU order. We avoid Caffeine because a full cache
@@ -31,13 +37,15 @@ public final class QueryIndexes {
       new LinkedHashMap<>(16, 0.75f, /* accessOrder= */ true);
 
   private final HeapAccount account;
+  private final LongSupplier nanoTime;
   private long bytes; // guarded by this
 
   // Seeded from the clock, so that indexes are not reused for other content after a restart.
   private long last = System.currentTimeMillis(); // guarded by this
 
-  QueryIndexes(HeapBudget heap) {
+  QueryIndexes(HeapBudget heap, LongSupplier nanoTime) {
     this.account = heap.open(HeapShare.HTTP_INDEXES, BYTES_MAX);
+    this.nanoTime = nanoTime;
   }
 
   /** Returns the response with its index header added. */
@@ -49,23 +57,26 @@ public final class QueryIndexes {
 
   private synchronized long index(HttpCall call, String contentHash, boolean isStale) {
     QueryKey key = QueryKey.of(call);
-    Indexed indexed = known.get(key);
-    if (indexed == null
-        || !indexed.contentHash().equals(contentHash)
-        || indexed.isStale() != isStale) {
-      indexed = new Indexed(contentHash, isStale, ++last);
-      remember(key, indexed);
-    }
-    return indexed.index();
+    Indexed before = known.get(key);
+    long index =
+        before != null && before.contentHash().equals(contentHash) && before.isStale() == isStale
+            ? before.index()
+            : ++last;
+    remember(key, new Indexed(contentHash, isStale, index, nanoTime.getAsLong()));
+    return index;
   }
 
   private void remember(QueryKey key, Indexed indexed) {
     if (known.put(key, indexed) == null) {
       bytes += key.bytes();
     }
-    long bytesMax = account.limit();
-    for (Iterator<QueryKey> eldest = known.keySet().iterator(); bytes > bytesMax; eldest.remove()) {
-      bytes -= eldest.next().bytes();
+    for (var entries = known.entrySet().iterator(); entries.hasNext(); entries.remove()) {
+      Map.Entry<QueryKey, Indexed> eldest = entries.next();
+      long unusedNanos = indexed.usedAtNanos() - eldest.getValue().usedAtNanos();
+      if (bytes <= account.limit() && unusedNanos < UNUSED_MAX.toNanos()) {
+        break;
+      }
+      bytes -= eldest.getKey().bytes();
     }
     account.resize(bytes);
   }

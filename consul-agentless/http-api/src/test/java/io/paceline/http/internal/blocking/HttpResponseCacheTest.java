@@ -12,7 +12,8 @@ import org.junit.jupiter.api.Test;
 
 class HttpResponseCacheTest {
   private final FakeSource catalog = new FakeSource();
-  private final HttpResponseCache cache = new HttpResponseCache(catalog.front());
+  private long nanos;
+  private final HttpResponseCache cache = new HttpResponseCache(catalog.front(), () -> nanos);
   private int reads;
 
   @Test
@@ -24,6 +25,18 @@ class HttpResponseCacheTest {
     get("/a", "second", 1);
     get("/a?passing", "second", 1);
     assertThat(reads).isEqualTo(3);
+  }
+
+  @Test
+  void a_response_expires_although_its_inputs_are_unchanged() {
+    get("/a", "", 1);
+    nanos = HttpResponseCache.AGE_MAX.toNanos() - 1;
+    get("/a", "", 1);
+    assertThat(reads).isOne();
+
+    nanos++;
+    get("/a", "", 1);
+    assertThat(reads).isEqualTo(2);
   }
 
   @Test

@@ -16,7 +16,8 @@ class QueryIndexesTest {
   /** More distinct reads than the agent can track. */
   private static final int MANY = 30_000;
 
-  private final QueryIndexes indexes = new QueryIndexes(new HeapBudget());
+  private long nanos;
+  private final QueryIndexes indexes = new QueryIndexes(new HeapBudget(), () -> nanos);
 
   @Test
   @Promise("L8")
@@ -26,6 +27,19 @@ class QueryIndexesTest {
     IntStream.range(0, MANY).forEach(i -> index("other-" + i));
 
     assertThat(index("web")).isGreaterThan(first);
+  }
+
+  @Test
+  void an_unused_index_expires_and_one_in_use_does_not() {
+    long web = index("web");
+    long deleted = index("deleted");
+
+    for (int i = 0; i < 2; i++) {
+      nanos += QueryIndexes.UNUSED_MAX.toNanos() / 2;
+      assertThat(index("web")).isEqualTo(web);
+    }
+
+    assertThat(index("deleted")).isGreaterThan(deleted);
   }
 
   @Test
