@@ -55,7 +55,6 @@ module io.paceline.catalog {
   exports io.paceline.catalog.internal.snapshot to
       io.paceline,
       io.paceline.consul,
-      io.paceline.consul.ecwid,
       io.paceline.dns,
       io.paceline.gossip,
       io.paceline.http,

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.internal.snapshot.InstanceBuilder;
+import io.paceline.catalog.internal.snapshot.Origin;
 import io.paceline.catalog.registry.Acknowledgements;
 import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.HealthCheck;
@@ -125,6 +126,20 @@ public interface ManagedRegistry extends ServiceRegistry {
   default CompletableFuture<Boolean> deregister(String id) {
     requireNonNull(id, "id");
     return change(draft -> draft.deregister(id));
+  }
+
+  /**
+   * Undoes a registration by registering what {@link #service} returned before it, with the same
+   * origin and token. As with any re-registration, checks keep their latest status.
+   */
+  default CompletableFuture<Void> revertTo(RegisteredService previous) {
+    Origin origin = ((LocalService) previous).origin();
+    return change(
+        draft -> {
+          ((Draft) draft).from(origin).register(previous.instance(), previous.checks());
+          previous.token().ifPresent(token -> draft.setToken(previous.key(), token));
+          return null;
+        });
   }
 
   /**
