@@ -8,11 +8,9 @@ import io.paceline.common.internal.concurrent.Futures;
 import io.paceline.common.internal.concurrent.SharedThreads;
 import io.paceline.consul.ConsulException;
 import io.paceline.consul.internal.client.ConsulConnection;
-import io.paceline.consul.internal.client.ConsulRequest;
 import io.paceline.consul.internal.client.ConsulToken;
 import io.paceline.consul.internal.client.ServerGroup;
 import io.paceline.consul.internal.json.AddressFamily;
-import io.paceline.consul.internal.json.SessionJson;
 import io.paceline.consul.internal.mapping.ServiceMeta;
 import io.paceline.consul.internal.reap.DeadPeerReaper;
 import java.time.Duration;
@@ -114,10 +112,7 @@ public final class NodeRegistration implements AutoCloseable {
 
   /** Asks the leader whether the node has sessions besides the one that shows its liveness. */
   public CompletableFuture<Boolean> hasApplicationSessions() {
-    ConsulRequest request = ConsulRequest.get(servers.requestDeadline(), "session", "node", node());
-    return servers
-        .submit(() -> servers.send(request).map(response -> response.asList(SessionJson.class)))
-        .thenApply(all -> all.stream().anyMatch(one -> !one.name().equals(config.sessionName())));
+    return servers.submit(engine::hasApplicationSessions);
   }
 
   /** Registers an instance with the client's token. The future fails if the servers reject it. */

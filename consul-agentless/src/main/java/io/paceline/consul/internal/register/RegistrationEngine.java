@@ -608,6 +608,10 @@ public final class RegistrationEngine implements AutoCloseable {
     return quiet.thenRun(this::close).then(done -> remove());
   }
 
+  Pending<Boolean> hasApplicationSessions() {
+    return session.hasOthers();
+  }
+
   private Pending<Done> remove() {
     NodeWriter last = new NodeWriter(servers, node, LEAVE_REQUEST_MAX);
     return switch (stage) {

@@ -12,6 +12,7 @@ import io.paceline.consul.internal.client.ServerGroup;
 import io.paceline.consul.internal.json.ConsulJson;
 import io.paceline.consul.internal.json.SessionJson;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -97,17 +98,25 @@ final class Session {
 
   /** Asks the leader for the ID of the node's session, which a previous run may have created. */
   Pending<Optional<String>> find() {
+    return list().map(all -> all.stream().filter(this::isOwn).map(SessionJson::id).findFirst());
+  }
+
+  /**
+   * Asks the leader whether the node has other sessions, such as those of an application's locks.
+   */
+  Pending<Boolean> hasOthers() {
+    return list().map(all -> !all.stream().allMatch(this::isOwn));
+  }
+
+  private Pending<List<SessionJson>> list() {
     ConsulRequest request =
         ConsulRequest.get(servers.requestDeadline(), "session", "node", node.name())
             .with(ReadConsistency.CONSISTENT);
-    return servers
-        .send(request)
-        .map(
-            response ->
-                response.asList(SessionJson.class).stream()
-                    .filter(session -> session.name().equals(node.sessionName()))
-                    .map(SessionJson::id)
-                    .findFirst());
+    return servers.send(request).map(response -> response.asList(SessionJson.class));
+  }
+
+  private boolean isOwn(SessionJson session) {
+    return session.name().equals(node.sessionName());
   }
 
   private Pending<String> reuse(String found) {

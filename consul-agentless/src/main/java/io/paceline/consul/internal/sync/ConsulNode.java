@@ -2,8 +2,9 @@ package io.paceline.consul.internal.sync;
 
 import static java.util.Objects.requireNonNull;
 
+import io.paceline.catalog.internal.registry.OriginRegistry;
+import io.paceline.catalog.internal.snapshot.Origin;
 import io.paceline.catalog.registry.Acknowledgements;
-import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.common.internal.concurrent.Futures;
 import io.paceline.common.internal.concurrent.SharedThreads;
 import io.paceline.common.internal.validation.DisplayText;
@@ -212,8 +213,9 @@ public final class ConsulNode implements AutoCloseable {
   }
 
   /**
-   * Like {@link #leave}, but removes only the services if the application has a session. Removing
-   * the node would release locks under which the application may still be working.
+   * Like {@link #leave}, but keeps the node if the application has a session, or if Consul does not
+   * answer within 5 s. Removing the node would release locks under which the application may still
+   * be working. The services that it registered through the HTTP API are removed in any case.
    */
   public synchronized void leaveKeepingSessions() {
     if (running().isEmpty() || !mayHaveSessions()) {
@@ -221,8 +223,7 @@ public final class ConsulNode implements AutoCloseable {
       return;
     }
     drain();
-    ServiceRegistry registry = members.registry();
-    registry.registrations().forEach(instance -> registry.deregister(instance.id()).join());
+    new OriginRegistry(members.registry(), Origin.Kind.HTTP).deregisterAll().join();
     awaitBriefly(Acknowledgements.TIME_LIMIT, this::written).join();
   }
 
