@@ -31,9 +31,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.xbill.DNS.Flags;
 import org.xbill.DNS.Message;
-import org.xbill.DNS.Opcode;
 import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Record;
 import org.xbill.DNS.config.ResolvConfResolverConfigProvider;
@@ -234,11 +232,9 @@ public final class Recursor {
   private static @Nullable Message responseTo(byte[] query, byte[] received) {
     try {
       Record question = new Message(query).getQuestion();
-      Message response = MessageCodec.decode(received);
+      Message response = MessageCodec.decodeResponse(received);
       boolean same =
-          response.getHeader().getFlag(Flags.QR)
-              && response.getHeader().getOpcode() == Opcode.QUERY
-              && response.getHeader().getID() == ((query[0] & 0xff) << 8 | (query[1] & 0xff))
+          response.getHeader().getID() == ((query[0] & 0xff) << 8 | (query[1] & 0xff))
               && question.equals(response.getQuestion());
       return same ? response : null;
     } catch (IOException e) {

@@ -137,9 +137,9 @@ public final class SrvLookup {
   }
 
   private static Message exchange(InetSocketAddress server, Message query) throws IOException {
-    Message response = MessageCodec.decode(overUdp(server, query.toWire()));
+    Message response = MessageCodec.decodeResponse(overUdp(server, query.toWire()));
     if (response.getHeader().getFlag(Flags.TC)) {
-      response = MessageCodec.decode(overTcp(server, query.toWire()));
+      response = MessageCodec.decodeResponse(overTcp(server, query.toWire()));
     }
     if (response.getHeader().getID() != query.getHeader().getID()) {
       throw new IOException("the response belongs to another query");

@@ -3,9 +3,11 @@ package io.paceline.dns.internal.wire;
 import java.io.IOException;
 import java.util.Set;
 import org.xbill.DNS.DNSInput;
+import org.xbill.DNS.Flags;
 import org.xbill.DNS.Header;
 import org.xbill.DNS.Message;
 import org.xbill.DNS.Name;
+import org.xbill.DNS.Opcode;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 import org.xbill.DNS.WireParseException;
@@ -52,6 +54,20 @@ public final class MessageCodec {
     } catch (RuntimeException e) { // dnsjava reports some malformed records in this way
       throw new IOException("malformed DNS message", e);
     }
+  }
+
+  /**
+   * Decodes an untrusted response to a standard query. Other opcodes are rejected, because dnsjava
+   * accepts records without data in an UPDATE.
+   *
+   * @throws IOException if {@link #decode} fails, or the message is not such a response
+   */
+  public static Message decodeResponse(byte[] wire) throws IOException {
+    Message message = decode(wire);
+    if (!message.getHeader().getFlag(Flags.QR) || message.getHeader().getOpcode() != Opcode.QUERY) {
+      throw new WireParseException("not a response to a query");
+    }
+    return message;
   }
 
   /**

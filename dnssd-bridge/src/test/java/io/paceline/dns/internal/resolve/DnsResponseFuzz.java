@@ -12,7 +12,6 @@ import io.paceline.testing.FuzzRules;
 import io.paceline.testing.fakes.FakeSource;
 import java.util.List;
 import org.xbill.DNS.Message;
-import org.xbill.DNS.Opcode;
 import org.xbill.DNS.Record;
 import org.xbill.DNS.Type;
 
@@ -35,9 +34,9 @@ public final class DnsResponseFuzz {
   }
 
   public static void fuzzerTestOneInput(byte[] in) {
-    Message response = FuzzRules.decode(EXPANSION * in.length, () -> MessageCodec.decode(in));
-    // Recursor discards other opcodes. In an UPDATE, dnsjava accepts records without data.
-    if (response != null && response.getHeader().getOpcode() == Opcode.QUERY) {
+    Message response =
+        FuzzRules.decode(EXPANSION * in.length, () -> MessageCodec.decodeResponse(in));
+    if (response != null) {
       assertThat(relay(response, false).length).isLessThanOrEqualTo(512);
       assertThat(relay(response, true).length).isLessThanOrEqualTo(65_535);
       resolve(response, Type.A);
