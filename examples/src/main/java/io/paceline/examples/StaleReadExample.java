@@ -5,9 +5,6 @@ import io.paceline.catalog.balancer.ServiceChooser;
 import io.paceline.consul.AgentlessRegistration;
 import io.paceline.consul.ConsulConfig;
 import io.paceline.consul.ConsulServers;
-import java.io.IOException;
-import java.net.Socket;
-import java.net.URI;
 import java.time.Duration;
 
 /**
@@ -19,7 +16,7 @@ public final class StaleReadExample {
 
   /** Prints 15 lookups, two seconds apart. */
   public static void main(String[] args) throws Exception {
-    requireConsul();
+    ConsulCheck.exitUnlessRunning();
     System.out.println("Stop Consul after the first lookup: the rest go on, and soon turn stale.");
     // region alone
     String server = System.getenv().getOrDefault("CONSUL_HTTP_ADDR", "localhost:8500");
@@ -36,21 +33,5 @@ public final class StaleReadExample {
       }
     }
     // endregion
-  }
-
-  /** Exits with a hint if Consul isn't running. The library itself would keep retrying. */
-  private static void requireConsul() {
-    String address = System.getenv().getOrDefault("CONSUL_HTTP_ADDR", "localhost:8500");
-    URI server = URI.create(address.contains("://") ? address : "http://" + address);
-    try {
-      if (server.getPort() > 0) {
-        new Socket(server.getHost(), server.getPort()).close();
-      }
-    } catch (IOException e) {
-      System.err.printf(
-          "This example needs Consul at %s:%s: run `consul agent -dev`, or set CONSUL_HTTP_ADDR.%n",
-          server.getHost(), server.getPort());
-      System.exit(1);
-    }
   }
 }
