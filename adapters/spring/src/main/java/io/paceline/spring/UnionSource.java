@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.Subscription;
-import io.paceline.catalog.internal.source.CatalogSource;
+import io.paceline.catalog.internal.source.SnapshotSource;
 import io.paceline.catalog.internal.source.ForwardedLookups;
 import io.paceline.catalog.internal.source.MemorySource;
 import io.paceline.catalog.internal.source.SourceListener;
@@ -35,7 +35,7 @@ import org.springframework.cloud.client.discovery.DiscoveryClient;
  * <p>Those clients may block, so a dedicated thread polls them for the services in use. If a poll
  * fails, the last known instances are kept. Thread-safe.
  */
-final class UnionSource implements CatalogSource {
+final class UnionSource implements SnapshotSource {
   private static final Logger LOG = LoggerFactory.getLogger(UnionSource.class);
 
   /** Limits the polling rate, because the Consul client sends a request for each read. */
@@ -50,7 +50,7 @@ final class UnionSource implements CatalogSource {
   private static final Duration IDLE_MAX = Duration.ofHours(1);
   private static final Duration IDLE_MAX_IF_EMPTY = Duration.ofSeconds(30);
 
-  private final CatalogSource own;
+  private final SnapshotSource own;
   private final List<DiscoveryClient> clients;
   private final String datacenter;
   private final Duration interval;
@@ -62,7 +62,7 @@ final class UnionSource implements CatalogSource {
   private final AtomicReference<UnionSnapshot> latest;
 
   UnionSource(
-      CatalogSource own, List<DiscoveryClient> clients, String datacenter, Duration interval) {
+      SnapshotSource own, List<DiscoveryClient> clients, String datacenter, Duration interval) {
     this.own = own;
     this.clients = clients;
     this.datacenter = datacenter;

@@ -1,6 +1,6 @@
 package io.paceline.internal.settings;
 
-import io.paceline.ServiceSource;
+import io.paceline.CatalogSource;
 import io.paceline.consul.internal.client.LoadedConfig;
 import java.util.Map;
 
@@ -13,7 +13,7 @@ import java.util.Map;
  */
 public record ConsulRole(
     LoadedConfig servers,
-    ServiceSource source,
+    CatalogSource source,
     boolean register,
     boolean needsDatacenter,
     Map<String, String> nodeMeta,
@@ -21,6 +21,6 @@ public record ConsulRole(
 
   /** Returns whether the member answers from Consul. */
   public boolean showsConsul() {
-    return source == ServiceSource.CONSUL;
+    return source == CatalogSource.CONSUL;
   }
 }

@@ -2,7 +2,7 @@ package io.paceline.internal.settings;
 
 import static io.paceline.internal.settings.Customizations.apply;
 
-import io.paceline.ServiceSource;
+import io.paceline.CatalogSource;
 import io.paceline.common.internal.files.KeyFileException;
 import io.paceline.common.internal.tls.PemTls;
 import io.paceline.consul.ConsulConfig;
@@ -323,7 +323,7 @@ public final class Resolver {
             .get(Settings.CONSUL_CONSISTENCY)
             .or(() -> consulInCode.map(ConsulConfig::consistency))
             .orElse(ReadConsistency.STALE);
-    return reads != ReadConsistency.STALE && catalogSource() == ServiceSource.CONSUL;
+    return reads != ReadConsistency.STALE && catalogSource() == CatalogSource.CONSUL;
   }
 
   private Optional<MdnsConfig> mdns(Optional<ConsulRole> consul) throws IOException {
@@ -366,8 +366,8 @@ public final class Resolver {
 
   // ---- Consul ----
 
-  private ServiceSource catalogSource() {
-    return values.get(Settings.CATALOG_SOURCE).orElse(ServiceSource.CONSUL);
+  private CatalogSource catalogSource() {
+    return values.get(Settings.CATALOG_SOURCE).orElse(CatalogSource.CONSUL);
   }
 
   private Optional<ConsulRole> consul() throws IOException {

@@ -13,7 +13,7 @@ import io.paceline.catalog.internal.snapshot.Difference;
 import io.paceline.catalog.internal.snapshot.InstanceBuilder;
 import io.paceline.catalog.internal.snapshot.MemberNode;
 import io.paceline.catalog.internal.snapshot.SnapshotBuilder;
-import io.paceline.catalog.internal.source.CatalogSource;
+import io.paceline.catalog.internal.source.SnapshotSource;
 import io.paceline.catalog.internal.source.ForwardedLookups;
 import io.paceline.catalog.internal.source.SourceListener;
 import io.paceline.common.internal.validation.Names;
@@ -38,11 +38,11 @@ import org.jspecify.annotations.Nullable;
  * so only Consul's HTTP endpoints list it. Changes to the gossip catalog are visible immediately.
  * Thread-safe.
  */
-final class MemberServiceSource implements CatalogSource {
+final class MemberServiceSource implements SnapshotSource {
   private static final String SERVICE = MemberNode.SERVICE;
 
   private final DefaultGossipNode node;
-  private final CatalogSource gossip;
+  private final SnapshotSource gossip;
   private final Instances instances = new Instances();
   private final AtomicReference<Snapshot> latest;
 

@@ -2,7 +2,7 @@ package io.paceline.sidecar.options;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.ServiceSource;
+import io.paceline.CatalogSource;
 import io.paceline.consul.ReadConsistency;
 import io.paceline.consul.internal.client.ConsulAddress;
 import io.paceline.consul.internal.client.ConsulToken;
@@ -49,7 +49,7 @@ class ConsulOptionsTest {
         .containsExactly("http://10.0.0.1:8500", "https://c2:444", "http://c3:8510");
     assertThat(settings.servers().settings().consistency()).isEqualTo(ReadConsistency.STALE);
     assertThat(settings.servers().settings().maxStale()).isEqualTo(Duration.ofSeconds(30));
-    assertThat(settings.source()).isEqualTo(ServiceSource.CONSUL);
+    assertThat(settings.source()).isEqualTo(CatalogSource.CONSUL);
     assertThat(settings.register()).isTrue();
     assertThat(settings.servers().token().toString()).contains("none");
   }
@@ -60,7 +60,7 @@ class ConsulOptionsTest {
         settings(
             "--consul c --catalog-source gossip --consul-consistency consistent"
                 + " --consul-max-stale 5m --consul-register true");
-    assertThat(settings.source()).isEqualTo(ServiceSource.GOSSIP);
+    assertThat(settings.source()).isEqualTo(CatalogSource.GOSSIP);
     assertThat(settings.servers().settings().consistency()).isEqualTo(ReadConsistency.CONSISTENT);
     assertThat(settings.servers().settings().maxStale()).isEqualTo(Duration.ofMinutes(5));
   }

@@ -6,7 +6,7 @@ import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.Subscription;
-import io.paceline.catalog.internal.source.CatalogSource;
+import io.paceline.catalog.internal.source.SnapshotSource;
 import io.paceline.catalog.internal.source.RoundTrips;
 import io.paceline.catalog.internal.source.SourceListener;
 import io.paceline.common.internal.concurrent.Futures;
@@ -26,7 +26,7 @@ import java.util.function.Supplier;
 
 /**
  * Paceline's implementation of {@link ServiceCatalog}. It serves the snapshots of a {@link
- * CatalogSource}, implements watches and lets callers wait for a service to load.
+ * SnapshotSource}, implements watches and lets callers wait for a service to load.
  *
  * <p>Services from Consul or from agents are loaded on demand, in one of two ways. {@link
  * #load(String)} and lookups keep a service loaded until it becomes idle. {@link #retain} and
@@ -44,7 +44,7 @@ public class CatalogFront implements ServiceCatalog, AutoCloseable {
    */
   private static final Duration DEFAULT_DEADLINE = Duration.ofSeconds(15);
 
-  private final CatalogSource source;
+  private final SnapshotSource source;
   private final CatalogWatches watches;
   private final HeapBudget heap;
   private final AnswerWaits waits;
@@ -55,12 +55,12 @@ public class CatalogFront implements ServiceCatalog, AutoCloseable {
   private volatile boolean closed;
 
   /** Creates a catalog. The subclass must call {@link #subscribe}. */
-  protected CatalogFront(CatalogSource source) {
+  protected CatalogFront(SnapshotSource source) {
     this(source, new HeapBudget());
   }
 
   @SuppressWarnings("this-escape") // AnswerWaits does not call back until a load is requested
-  private CatalogFront(CatalogSource source, HeapBudget heap) {
+  private CatalogFront(SnapshotSource source, HeapBudget heap) {
     this.heap = heap;
     this.source = source;
     this.waits = new AnswerWaits(this::isPending);
@@ -68,7 +68,7 @@ public class CatalogFront implements ServiceCatalog, AutoCloseable {
   }
 
   /** Returns a catalog that reads from the source. Closing it closes the source. */
-  public static CatalogFront open(CatalogSource source) {
+  public static CatalogFront open(SnapshotSource source) {
     return open(source, new HeapBudget());
   }
 
@@ -76,7 +76,7 @@ public class CatalogFront implements ServiceCatalog, AutoCloseable {
    * Returns a catalog for a cluster member. Servers backed by this catalog share the member's
    * {@link #heap} budget.
    */
-  public static CatalogFront open(CatalogSource source, HeapBudget heap) {
+  public static CatalogFront open(SnapshotSource source, HeapBudget heap) {
     CatalogFront front = new CatalogFront(source, heap);
     front.subscribe();
     return front;
@@ -104,7 +104,7 @@ public class CatalogFront implements ServiceCatalog, AutoCloseable {
    * Returns a second catalog that has the same caller and heap budget, but a different source.
    * Closing this catalog also closes the second one.
    */
-  public CatalogFront withSource(CatalogSource other) {
+  public CatalogFront withSource(SnapshotSource other) {
     CatalogFront derived = open(other, heap);
     derived.caller = caller;
     closedWithThis.add(derived::close);
@@ -127,7 +127,7 @@ public class CatalogFront implements ServiceCatalog, AutoCloseable {
   }
 
   /** Returns the source that this catalog reads from. */
-  public CatalogSource source() {
+  public SnapshotSource source() {
     return source;
   }
 

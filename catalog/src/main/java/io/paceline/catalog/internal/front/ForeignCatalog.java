@@ -6,7 +6,7 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.internal.snapshot.Cause;
-import io.paceline.catalog.internal.source.CatalogSource;
+import io.paceline.catalog.internal.source.SnapshotSource;
 import io.paceline.catalog.internal.source.ForwardedLookups;
 import io.paceline.catalog.internal.source.SourceListener;
 import io.paceline.common.internal.concurrent.Futures;
@@ -93,7 +93,7 @@ final class ForeignCatalog extends CatalogFront {
     return catalog.watchAll(listener, executor);
   }
 
-  private record Source(ServiceCatalog catalog) implements CatalogSource {
+  private record Source(ServiceCatalog catalog) implements SnapshotSource {
     @Override
     public CatalogSnapshot snapshot() {
       return catalog.snapshot();

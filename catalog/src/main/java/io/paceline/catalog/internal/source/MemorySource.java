@@ -17,7 +17,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
  *
  * <p>Only one thread at a time may publish. All other methods are thread-safe.
  */
-public final class MemorySource implements CatalogSource {
+public final class MemorySource implements SnapshotSource {
   private final List<SourceListener> listeners = new CopyOnWriteArrayList<>();
   private volatile CatalogSnapshot current = new SnapshotBuilder().snapshot();
 

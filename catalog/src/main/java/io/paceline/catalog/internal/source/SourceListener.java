@@ -4,7 +4,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * A subscriber to a {@link CatalogSource}. Both callbacks run on the source's threads and must not
+ * A subscriber to a {@link SnapshotSource}. Both callbacks run on the source's threads and must not
  * block.
  *
  * @param onChange called after each change

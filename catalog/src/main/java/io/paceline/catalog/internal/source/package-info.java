@@ -1,5 +1,5 @@
 /**
- * Catalog data sources. {@link io.paceline.catalog.internal.source.CatalogSource} has
+ * Catalog data sources. {@link io.paceline.catalog.internal.source.SnapshotSource} has
  * implementations for gossip and for Consul. Not public API.
  */
 @NullMarked

@@ -6,7 +6,7 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.internal.snapshot.SnapshotBuilder;
-import io.paceline.catalog.internal.source.CatalogSource;
+import io.paceline.catalog.internal.source.SnapshotSource;
 import io.paceline.consul.internal.mapping.NodeIdentity;
 import io.paceline.consul.internal.read.ConsulSource;
 import java.util.List;
@@ -19,10 +19,10 @@ import java.util.List;
  * class what to wait for, and never changes an answer. Thread-safe; no method blocks.
  */
 public final class PeerDrains {
-  private final CatalogSource gossip;
+  private final SnapshotSource gossip;
   private final ConsulSource consul;
 
-  public PeerDrains(CatalogSource gossip, ConsulSource consul) {
+  public PeerDrains(SnapshotSource gossip, ConsulSource consul) {
     this.gossip = gossip;
     this.consul = consul;
   }

@@ -6,7 +6,7 @@ import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.internal.snapshot.Cause;
-import io.paceline.catalog.internal.source.CatalogSource;
+import io.paceline.catalog.internal.source.SnapshotSource;
 import io.paceline.catalog.internal.source.ForwardedLookups;
 import io.paceline.catalog.internal.source.MemorySource;
 import io.paceline.catalog.internal.source.SourceListener;
@@ -23,7 +23,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * A catalog source backed by gossip. Every service in the datacenter is replicated locally, so
  * nothing is loaded on demand. Lookups are pending only until the member is ready.
  */
-final class GossipSource implements CatalogSource {
+final class GossipSource implements SnapshotSource {
   private final MemorySource published;
   private final NettyDriver driver;
 

@@ -9,7 +9,7 @@ import io.paceline.catalog.Subscription;
 import io.paceline.catalog.Suspicion;
 import io.paceline.catalog.internal.front.CatalogFront;
 import io.paceline.catalog.internal.snapshot.SnapshotBuilder;
-import io.paceline.catalog.internal.source.CatalogSource;
+import io.paceline.catalog.internal.source.SnapshotSource;
 import io.paceline.catalog.internal.source.ForwardedLookups;
 import io.paceline.catalog.internal.source.MemorySource;
 import io.paceline.catalog.internal.source.SourceListener;
@@ -23,7 +23,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * A catalog source that the test populates, exposed through the production {@link CatalogFront}. It
  * detects no failures, but records probe requests. Thread-safe.
  */
-public final class FakeSource implements CatalogSource {
+public final class FakeSource implements SnapshotSource {
 
   private final SnapshotBuilder builder = new SnapshotBuilder();
   private final MemorySource published = new MemorySource();

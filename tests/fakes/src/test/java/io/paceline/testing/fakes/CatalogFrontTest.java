@@ -16,7 +16,7 @@ import io.paceline.catalog.balancer.ServiceChooser;
 import io.paceline.catalog.internal.front.CatalogFront;
 import io.paceline.catalog.internal.snapshot.Cause;
 import io.paceline.catalog.internal.snapshot.SnapshotBuilder;
-import io.paceline.catalog.internal.source.CatalogSource;
+import io.paceline.catalog.internal.source.SnapshotSource;
 import io.paceline.catalog.internal.source.MemorySource;
 import io.paceline.catalog.internal.source.SourceListener;
 import java.lang.reflect.Method;
@@ -47,7 +47,7 @@ final class CatalogFrontTest {
 
   /** The exception is {@code lookup}, which only filters the result of {@code lookupRegistered}. */
   @ParameterizedTest
-  @ValueSource(classes = {ServiceCatalog.class, CatalogSource.class})
+  @ValueSource(classes = {ServiceCatalog.class, SnapshotSource.class})
   void an_implementation_cannot_omit_a_method(Class<?> type) {
     assertThat(type.getMethods())
         .filteredOn(method -> !method.getName().equals("lookup"))

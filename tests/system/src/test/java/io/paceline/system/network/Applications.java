@@ -6,7 +6,7 @@ import static java.util.stream.Collectors.joining;
 import com.example.orders.OrdersApplication;
 import com.sun.net.httpserver.HttpServer;
 import io.paceline.Paceline;
-import io.paceline.ServiceSource;
+import io.paceline.CatalogSource;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.consul.AgentlessRegistration;
 import io.paceline.consul.ConsulConfig;
@@ -42,7 +42,7 @@ final class Applications {
     Paceline.builder()
         .join("localhost:7970")
         .consul(seed)
-        .catalogSource(ServiceSource.GOSSIP)
+        .catalogSource(CatalogSource.GOSSIP)
         .start()
         .register("library-answering-from-gossip", PORT);
     Paceline.builder()

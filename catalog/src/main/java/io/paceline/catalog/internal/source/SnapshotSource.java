@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
  * <p>There are deliberately no default methods, so a wrapper cannot forget to delegate one.
  * Implementations must be thread-safe and non-blocking.
  */
-public interface CatalogSource extends AutoCloseable {
+public interface SnapshotSource extends AutoCloseable {
 
   /** Returns the current snapshot without locking. May be called after the source is closed. */
   CatalogSnapshot snapshot();
