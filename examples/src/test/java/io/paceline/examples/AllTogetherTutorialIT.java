@@ -38,10 +38,12 @@ class AllTogetherTutorialIT {
 
       terminal.run(page.next("kill -9 $consul"));
       terminal.run("! wait $consul");
-      terminal.run(page.next("-p 8601"));
+      terminal.run(page.next("-p 8602"));
 
       terminal.run(page.next("kill -9 $app3"));
       terminal.repeat(page.next("-p 8601"));
+      terminal.run(page.next("AllTogether.java 4"));
+      terminal.repeat(page.next("-p 8604"));
 
       terminal.run(page.next("consul agent"));
       terminal.repeat(page.next("-p 8600"));

@@ -4,9 +4,9 @@ import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.Subscription;
-import io.paceline.catalog.internal.source.SnapshotSource;
 import io.paceline.catalog.internal.source.ForwardedLookups;
 import io.paceline.catalog.internal.source.MemorySource;
+import io.paceline.catalog.internal.source.SnapshotSource;
 import io.paceline.catalog.internal.source.SourceListener;
 import io.paceline.common.internal.concurrent.LoggingScheduler;
 import io.paceline.common.internal.concurrent.OwnedThreads;

@@ -21,6 +21,6 @@ public record ConsulRole(
 
   /** Returns whether the member answers from Consul. */
   public boolean showsConsul() {
-    return source == CatalogSource.CONSUL;
+    return source != CatalogSource.GOSSIP;
   }
 }

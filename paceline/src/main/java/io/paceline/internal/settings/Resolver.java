@@ -323,7 +323,8 @@ public final class Resolver {
             .get(Settings.CONSUL_CONSISTENCY)
             .or(() -> consulInCode.map(ConsulConfig::consistency))
             .orElse(ReadConsistency.STALE);
-    return reads != ReadConsistency.STALE && catalogSource() == CatalogSource.CONSUL;
+    return reads != ReadConsistency.STALE
+        && !values.get(Settings.CATALOG_SOURCE).equals(Optional.of(CatalogSource.GOSSIP));
   }
 
   private Optional<MdnsConfig> mdns(Optional<ConsulRole> consul) throws IOException {
@@ -366,8 +367,11 @@ public final class Resolver {
 
   // ---- Consul ----
 
-  private CatalogSource catalogSource() {
-    return values.get(Settings.CATALOG_SOURCE).orElse(CatalogSource.CONSUL);
+  /** Gossip's answers bypass Consul's ACLs (promise C1), and are stale. */
+  private static CatalogSource defaultSource(LoadedConfig servers) {
+    return servers.token().isPresent() || servers.settings().consistency() != ReadConsistency.STALE
+        ? CatalogSource.CONSUL
+        : CatalogSource.CONSUL_THEN_GOSSIP;
   }
 
   private Optional<ConsulRole> consul() throws IOException {
@@ -376,14 +380,16 @@ public final class Resolver {
     }
     values.hasAllOrNone(Settings.CONSUL_CERT_FILE, Settings.CONSUL_KEY_FILE);
     ConsulConfig settings = values.naming(Settings.CONSUL, builders.consul::build);
-    LoadedConfig.Builder servers = load(Settings.CONSUL, Settings.CONSUL_TOKEN_FILE, settings);
+    LoadedConfig servers =
+        apply(custom.consulServers, load(Settings.CONSUL, Settings.CONSUL_TOKEN_FILE, settings))
+            .build();
     Map<String, String> nodeMeta =
         values.naming(
             Settings.CONSUL_NODE_META, () -> NodeDescription.requireValidMeta(settings.nodeMeta()));
     return Optional.of(
         new ConsulRole(
-            apply(custom.consulServers, servers).build(),
-            catalogSource(),
+            servers,
+            values.get(Settings.CATALOG_SOURCE).orElse(defaultSource(servers)),
             settings.register(),
             asksForGossip() || isEnabled(Settings.DNS) || values.has(Settings.DC),
             nodeMeta.isEmpty() ? tags() : nodeMeta,
@@ -420,8 +426,8 @@ public final class Resolver {
     if (isEnabled(Settings.MDNS)) {
       throw needsGossip(values.name(Settings.MDNS));
     }
-    if (!consul.showsConsul()) {
-      throw needsGossip(values.name(Settings.CATALOG_SOURCE) + " gossip");
+    if (values.has(Settings.CATALOG_SOURCE) && consul.source() != CatalogSource.CONSUL) {
+      throw needsGossip(values.name(Settings.CATALOG_SOURCE) + " with any value but consul");
     }
     return client(datacenter, Optional.of(consul), Optional.empty());
   }

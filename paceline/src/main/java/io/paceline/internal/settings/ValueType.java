@@ -60,11 +60,13 @@ public record ValueType<T>(
   /** Returns a type that accepts the lowercase name of one of these constants. */
   public static <E extends Enum<E>> ValueType<E> choice(E[] constants) {
     List<String> names =
-        Arrays.stream(constants).map(one -> one.name().toLowerCase(Locale.ROOT)).toList();
+        Arrays.stream(constants)
+            .map(one -> one.name().toLowerCase(Locale.ROOT).replace('_', '-'))
+            .toList();
     return single(
         String.join("|", names),
         text -> {
-          int index = names.indexOf(text.toLowerCase(Locale.ROOT));
+          int index = names.indexOf(text.toLowerCase(Locale.ROOT).replace('_', '-'));
           if (index < 0) {
             throw mustBe(enumerate(names, "or"), text);
           }

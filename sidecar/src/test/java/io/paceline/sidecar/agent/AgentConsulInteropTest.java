@@ -22,6 +22,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Tests agents that use both gossip and a real Consul server. One service is registered only in
@@ -122,6 +124,32 @@ class AgentConsulInteropTest {
       assertThat(get(reader, "/v1/paceline/services"))
           .contains("\"legacy\"", "\"ours\"")
           .doesNotContain("\"peer\"");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "'', NOERROR",
+    "--consul-token-file %s, SERVFAIL",
+    "--consul-token-file %s --catalog-source consul-then-gossip, NOERROR",
+    "--dns-allow-stale false, SERVFAIL"
+  })
+  @Promise({"C1", "A1"})
+  void gossip_answers_in_an_outage_unless_a_token_or_a_setting_forbids_it(
+      String options, String status, @TempDir Path directory) throws Exception {
+    Path token = Files.writeString(directory.resolve("token"), "secret");
+    String line = "--consul 127.0.0.1:1 " + options.formatted(token);
+    try (Agent owner = Agents.start("owner", "");
+        Agent reader = Agents.start("reader", joining(owner) + " " + line.strip())) {
+      register(owner, "peer", 81);
+      awaitAcknowledgedByAPeer(owner);
+
+      for (String known : List.of("peer.service.consul", "owner.node.dc1.consul")) {
+        assertThat(dig(reader, "+comments", known, "A")).contains("status: " + status);
+      }
+      for (String unknown : List.of("db.service", "v2.peer.service", "other.node")) {
+        assertThat(dig(reader, "+comments", unknown + ".consul", "A")).contains("SERVFAIL");
+      }
     }
   }
 

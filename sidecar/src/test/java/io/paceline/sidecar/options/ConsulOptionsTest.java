@@ -9,6 +9,7 @@ import io.paceline.consul.internal.client.ConsulToken;
 import io.paceline.consul.internal.client.LoadedConfig;
 import io.paceline.internal.settings.ConsulRole;
 import io.paceline.sidecar.cli.Agents;
+import io.paceline.testing.Promise;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,9 +50,26 @@ class ConsulOptionsTest {
         .containsExactly("http://10.0.0.1:8500", "https://c2:444", "http://c3:8510");
     assertThat(settings.servers().settings().consistency()).isEqualTo(ReadConsistency.STALE);
     assertThat(settings.servers().settings().maxStale()).isEqualTo(Duration.ofSeconds(30));
-    assertThat(settings.source()).isEqualTo(CatalogSource.CONSUL);
+    assertThat(settings.source()).isEqualTo(CatalogSource.CONSUL_THEN_GOSSIP);
     assertThat(settings.register()).isTrue();
     assertThat(settings.servers().token().toString()).contains("none");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "--consul-token-file %s",
+        "--consul-default-token-file %s",
+        "--consul-consistency consistent"
+      })
+  @Promise("C1")
+  void token_or_consistent_reads_make_the_gossip_fallback_opt_in(String option) throws IOException {
+    String line =
+        "--consul c " + option.formatted(Files.writeString(directory.resolve("token"), SECRET));
+
+    assertThat(settings(line).source()).isEqualTo(CatalogSource.CONSUL);
+    assertThat(settings(line + " --catalog-source consul-then-gossip").source())
+        .isEqualTo(CatalogSource.CONSUL_THEN_GOSSIP);
   }
 
   @Test
@@ -120,7 +138,7 @@ class ConsulOptionsTest {
       delimiter = ';',
       value = {
         "--catalog-source gossip;--catalog-source needs --consul",
-        "--consul c --catalog-source both; gossip or consul",
+        "--consul c --catalog-source both; gossip, consul or consul-then-gossip",
         "--consul c --mdns 127.0.0.1 --mdns-browse _ipp._tcp; set --catalog-source to gossip",
         "--consul c --consul-consistency x; --consul-consistency must be",
         "--consul c --consul-max-stale soon; 30s or 5m",

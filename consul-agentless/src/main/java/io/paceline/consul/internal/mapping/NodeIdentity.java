@@ -4,6 +4,7 @@ import io.paceline.common.internal.hash.Sha256;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.UUID;
 
 /**
@@ -48,6 +49,20 @@ public record NodeIdentity(String name, String id) {
   /** Returns the name of the session that a member renews while it runs. */
   public static String sessionName(String member) {
     return member + ":session";
+  }
+
+  /** Returns the node metadata that identifies a member and its cluster. */
+  public static Map<String, String> meta(String member, String cluster, long incarnation) {
+    return new TreeMap<>(
+        Map.of(
+            "agentless",
+            "paceline",
+            "member",
+            member,
+            "gossip",
+            cluster,
+            "incarnation",
+            Long.toString(incarnation)));
   }
 
   /** Returns the incarnation in a node's metadata, or 0 if it has none. */

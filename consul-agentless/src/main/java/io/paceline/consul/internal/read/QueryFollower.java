@@ -43,6 +43,7 @@ final class QueryFollower {
   private long failedAt;
   private int failures; // consecutive failures
   private boolean failsEverywhere;
+  private boolean refused;
   private boolean backingOff;
   private boolean warned;
 
@@ -84,9 +85,12 @@ final class QueryFollower {
     return failures > (failsEverywhere ? 0 : retries);
   }
 
-  /** Returns whether the last failure was this query's own, such as a denial by ACLs. */
-  boolean failsEverywhere() {
-    return failsEverywhere;
+  /**
+   * Returns whether a server has ever refused this query, for example because of its ACLs. A later
+   * outage does not lift a refusal.
+   */
+  boolean wasRefused() {
+    return refused;
   }
 
   /** Applies a probe result, which either confirms the query's result or restarts the query. */
@@ -180,6 +184,7 @@ final class QueryFollower {
     failedAt = now();
     failures++;
     failsEverywhere = ownFault || query.isUnknownToAgent(e.kind());
+    refused |= ServerGroup.isRefusal(e) || query.isUnknownToAgent(e.kind());
     backingOff = true;
     // Failover does not help if the leader fails a confirming read. Nor does it help if a healthy
     // agent does not know the answer, because other agents will not know it either.

@@ -123,10 +123,7 @@ public final class OwnNode {
 
   private Map<String, String> meta(long incarnation) {
     Map<String, String> meta = new TreeMap<>(userMeta);
-    meta.put("agentless", "paceline");
-    meta.put("member", config.member());
-    meta.put("gossip", config.cluster());
-    meta.put("incarnation", Long.toString(incarnation));
+    meta.putAll(NodeIdentity.meta(config.member(), config.cluster(), incarnation));
     return meta;
   }
 

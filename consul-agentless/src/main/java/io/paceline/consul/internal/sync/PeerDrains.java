@@ -16,7 +16,7 @@ import java.util.List;
  *
  * <p>The request for an acknowledgment arrives through gossip, but the member's answers change only
  * once the owner has written the drain to Consul and the member has read it back. Gossip tells this
- * class what to wait for, and never changes an answer. Thread-safe; no method blocks.
+ * class what to wait for. Thread-safe; no method blocks.
  */
 public final class PeerDrains {
   private final SnapshotSource gossip;

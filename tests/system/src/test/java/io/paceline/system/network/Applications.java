@@ -5,8 +5,8 @@ import static java.util.stream.Collectors.joining;
 
 import com.example.orders.OrdersApplication;
 import com.sun.net.httpserver.HttpServer;
-import io.paceline.Paceline;
 import io.paceline.CatalogSource;
+import io.paceline.Paceline;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.consul.AgentlessRegistration;
 import io.paceline.consul.ConsulConfig;
