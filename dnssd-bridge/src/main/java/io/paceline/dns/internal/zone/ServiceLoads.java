@@ -39,12 +39,20 @@ public final class ServiceLoads {
    *     from expiring
    */
   void start(String service, boolean needed) {
-    await(service, catalog.load(service, timeout(needed)), needed);
+    CompletableFuture<Void> loaded = catalog.load(service, timeout(needed));
+    // A fast load can finish after the query took its snapshot, which then lacks the service.
+    if (needed
+        && (!loaded.isDone() || !catalog.snapshot().service(service).freshness().isUnknown())) {
+      await(service, loaded);
+    }
   }
 
   /** Loads all services and nodes; see {@link #start}. */
   void startAll(boolean needed) {
-    await("all services", catalog.loadAll(timeout(needed)), needed);
+    CompletableFuture<Void> loaded = catalog.loadAll(timeout(needed));
+    if (needed && !loaded.isDone()) {
+      await("all services", loaded);
+    }
   }
 
   private Duration timeout(boolean needed) {
@@ -66,12 +74,14 @@ public final class ServiceLoads {
         (CompletableFuture<T>)
             forwarded.computeIfAbsent(
                 key, first -> ask.apply(catalog.source().forwardedLookups().orElseThrow()));
-    await(key.toString(), result.handle((value, failure) -> null), true);
+    if (!result.isDone()) {
+      await(key.toString(), result.handle((value, failure) -> null));
+    }
     return result;
   }
 
-  private void await(String what, CompletableFuture<Void> loaded, boolean needed) {
-    if (needed && !loaded.isDone() && awaited.add(what)) {
+  private void await(String what, CompletableFuture<Void> loaded) {
+    if (awaited.add(what)) {
       pending = pending == null ? loaded : CompletableFuture.allOf(pending, loaded);
     }
   }
