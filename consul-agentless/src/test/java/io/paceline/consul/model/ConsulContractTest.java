@@ -5,6 +5,7 @@ import static io.paceline.consul.LenientJson.object;
 import static io.paceline.consul.LenientJson.text;
 import static io.paceline.consul.model.ConsulModel.MANAGEMENT_TOKEN;
 import static java.net.http.HttpRequest.BodyPublishers.ofString;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -20,7 +21,10 @@ import io.paceline.testing.ConsulOverHttp;
 import io.paceline.testing.ConsulProcess;
 import io.paceline.testing.Extended;
 import io.paceline.testing.Http;
+import io.paceline.testing.Interop;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
@@ -86,6 +90,8 @@ final class ConsulContractTest {
   private static final Set<String> IGNORED_FIELDS =
       Set.of("CreateIndex", "ModifyIndex", "LockDelay", "consul");
 
+  private static final int LIMIT = 10;
+
   private static final ModelResponse STILL_HELD = ModelResponse.of(0, "");
 
   private static final String NODE_ONE = "Node:one,Address:'10.0.0.1',NodeMeta:{kind:test}";
@@ -119,7 +125,11 @@ final class ConsulContractTest {
 
     /** Starts a blocking query at the index of the last read. */
     CompletableFuture<ModelResponse> hold(String read) {
-      return server.apply(get(read + "&wait=60s&index=" + indexes.get(read)));
+      return server.apply(blocking(read));
+    }
+
+    ModelRequest blocking(String read) {
+      return get(read + "&wait=5m&index=" + indexes.get(read));
     }
 
     /**
@@ -287,6 +297,71 @@ final class ConsulContractTest {
     processes.get(0).restore(snapshot);
     String read = READS.get(0);
     assertThat(modelled.observe(read)).isEqualTo(real.observe(read)).endsWith("moved -1");
+  }
+
+  @Test
+  @Interop
+  void abandoned_queries_count_against_the_connection_limit_until_they_return() throws Exception {
+    processes.add(ConsulProcess.startDev("-hcl=limits{http_max_conns_per_client=" + LIMIT + "}"));
+    ModelServer server = model.servers().get(0);
+    server.setConnectionLimit(LIMIT);
+    ModelRequest leader = get("status/leader");
+    modelled.observe(READS.get(0));
+    real.observe(READS.get(0));
+
+    for (int i = 0; i < LIMIT; i++) {
+      server.receive(modelled.blocking(READS.get(0)), end -> {}).run();
+      sendFromOtherAddress(real.blocking(READS.get(0))).close();
+    }
+    assertThat(modelled.send(leader).status()).isEqualTo(429);
+    // A server that released the connections would not refuse 20 requests in a row.
+    for (int i = 0; i < 20; i++) {
+      assertThat(statusFromOtherAddress(leader)).isEqualTo(429);
+    }
+
+    String change = "{" + NODE_ONE + ",Service:{Service:web}}";
+    model.put("catalog/register", change);
+    real.send(put("catalog/register", change));
+    assertThat(modelled.send(leader).status()).isEqualTo(200);
+    await().until(() -> statusFromOtherAddress(leader) == 200);
+  }
+
+  @Test
+  @Interop
+  void slow_server_executes_a_write_that_its_client_has_abandoned() throws Exception {
+    processes.add(ConsulProcess.startDev());
+    ModelServer server = model.servers().get(0);
+    ModelRequest write = put("catalog/register", "{" + NODE_ONE + ",Service:{Service:web}}");
+
+    server.setDelay(Duration.ofSeconds(15));
+    server.receive(write, end -> {}).run();
+    model.time().runFor(Duration.ofSeconds(15));
+    server.setDelay(Duration.ZERO);
+    processes.get(0).pause();
+    sendFromOtherAddress(write).close();
+    processes.get(0).resume();
+
+    await().until(() -> real.send(get(READS.get(0))).body().contains("10.0.0.1"));
+    compare(get(READS.get(0)));
+  }
+
+  /** Sends a request from an address whose connections no other client of the test shares. */
+  private Socket sendFromOtherAddress(ModelRequest request) throws IOException {
+    URI server = URI.create("http://" + processes.get(0).http());
+    Socket socket =
+        new Socket(server.getHost(), server.getPort(), InetAddress.getByName("127.0.0.2"), 0);
+    String head = "%s HTTP/1.0\r\nContent-Length: %s\r\n\r\n";
+    socket
+        .getOutputStream()
+        .write((head.formatted(request, request.body().length()) + request.body()).getBytes(UTF_8));
+    return socket;
+  }
+
+  private int statusFromOtherAddress(ModelRequest request) throws IOException {
+    try (Socket socket = sendFromOtherAddress(request)) {
+      String start = new String(socket.getInputStream().readNBytes(12), UTF_8);
+      return Integer.parseInt(start.substring("HTTP/1.1 ".length()));
+    }
   }
 
   @Test

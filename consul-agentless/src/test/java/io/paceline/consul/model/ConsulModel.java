@@ -76,6 +76,7 @@ public final class ConsulModel {
   private boolean electing;
   private boolean hasAcls;
   private boolean hasSessionChecks;
+  private Duration commitTime = Duration.ZERO;
   private int raftEntries;
 
   /** Starts servers at 10.0.1.1, 10.0.1.2 and so on, and elects a leader immediately. */
@@ -161,6 +162,15 @@ public final class ConsulModel {
   }
 
   // Cluster-wide faults.
+
+  /** Sets how long a write takes, as with slow disks. Reads and session renewals need no disk. */
+  public void setCommitTime(Duration value) {
+    commitTime = value;
+  }
+
+  Duration commitTime(ModelRequest write) {
+    return write.endpoint().equals("session/renew") ? Duration.ZERO : commitTime;
+  }
 
   public Backup backup() {
     return new Backup(committed);

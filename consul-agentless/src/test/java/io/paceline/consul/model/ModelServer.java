@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The server answers {@code ?stale} reads from its local replica, which lags behind the leader
  * and is updated only while the two are connected. All other requests are forwarded to the leader.
  * If there is no leader, the server waits up to 7 s for one before responding with 500.
+ *
+ * <p>The server does not notice that a client has disconnected. An abandoned request therefore
+ * occupies its connection until it has a response.
  */
 public final class ModelServer {
   /** Consul's {@code rpc_hold_timeout}. */
@@ -39,6 +42,8 @@ public final class ModelServer {
 
   private StateStore state = new StateStore();
   private Duration lag = Duration.ZERO;
+  private Duration delay = Duration.ZERO;
+  private int connectionLimit = Integer.MAX_VALUE;
   private boolean running = true;
   private boolean frozen;
   private boolean isolated;
@@ -70,17 +75,34 @@ public final class ModelServer {
   public Runnable receive(ModelRequest request, Consumer<Optional<ModelResponse>> onEnd) {
     Exchange exchange = new Exchange(request, onEnd);
     open.add(exchange);
-    if (running) {
+    if (!running) {
+      exchange.end(Optional.empty());
+    } else if (open.size() > connectionLimit) {
+      exchange.respond(ModelResponse.of(429, "Your IP is issuing too many concurrent connections"));
+    } else if (delay.isZero()) {
       unlessFrozen(exchange::start);
     } else {
-      exchange.end(Optional.empty());
+      exchange.after(delay, exchange::start);
     }
-    return exchange::onClientGone;
+    return () -> exchange.abandoned = true;
   }
 
-  /** Returns the number of pending requests, such as blocking queries. */
+  /** Returns the number of requests that a client is waiting for, such as blocking queries. */
   public int openRequests() {
+    return (int) open.stream().filter(exchange -> !exchange.abandoned).count();
+  }
+
+  /** Returns the number of busy connections, including those of abandoned requests. */
+  public int connections() {
     return open.size();
+  }
+
+  /**
+   * Sets Consul's {@code http_max_conns_per_client}. All clients share one address, and idle
+   * connections are not modeled.
+   */
+  public void setConnectionLimit(int value) {
+    connectionLimit = value;
   }
 
   // Faults.
@@ -122,6 +144,11 @@ public final class ModelServer {
    */
   public void setLag(Duration value) {
     lag = value;
+  }
+
+  /** Sets how long each request waits before this server handles it, as under overload. */
+  public void setDelay(Duration value) {
+    delay = value;
   }
 
   // Replication.
@@ -209,6 +236,8 @@ public final class ModelServer {
     // Whether the connection to the server holding the query was lost.
     private boolean severed;
     private boolean abandoned; // the client has disconnected
+    private boolean started;
+    private boolean committing;
 
     private Exchange(ModelRequest request, Consumer<Optional<ModelResponse>> onEnd) {
       this.request = request;
@@ -216,6 +245,7 @@ public final class ModelServer {
     }
 
     private void start() {
+      started = true;
       ifOpen(this::dispatch);
       if (open.contains(this) && holder == null) {
         after(LEADER_WAIT, () -> respondUnlessHeld(ModelResponse.of(500, "No cluster leader")));
@@ -243,15 +273,25 @@ public final class ModelServer {
         hold(ModelServer.this);
       } else if (inContact && request.method().equals("GET")) {
         hold(cluster.leader().orElseThrow());
+      } else if (inContact && cluster.commitTime(request).isZero()) {
+        write();
       } else if (inContact) {
-        // Remove this exchange first so that it isn't dispatched again when the write wakes pending
-        // requests.
-        open.remove(this);
-        if (abandoned) {
-          cluster.onLateWrite.accept(request);
-        }
-        onEnd.accept(Optional.of(cluster.withPolicyHeader(cluster.write(request))));
+        committing = true;
+        after(cluster.commitTime(request), this::write);
       }
+    }
+
+    private void write() {
+      if (!inContact) {
+        throw new Refusal(500, "leadership lost while committing log");
+      }
+      // Remove this exchange first so that it isn't dispatched again when the write wakes pending
+      // requests.
+      open.remove(this);
+      if (abandoned) {
+        cluster.onLateWrite.accept(request);
+      }
+      onEnd.accept(Optional.of(cluster.withPolicyHeader(cluster.write(request))));
     }
 
     private boolean mayReadLocally() {
@@ -308,6 +348,9 @@ public final class ModelServer {
      * closed, which takes a while if the leader is hung.
      */
     void onLeadership() {
+      if (!started || committing) {
+        return;
+      }
       if (holder == null) {
         dispatch();
       } else if (!holder.equals(ModelServer.this) && !(inContact && holder.isLeader())) {
@@ -329,7 +372,7 @@ public final class ModelServer {
     }
 
     private void respondUnlessHeld(ModelResponse response) {
-      if (holder == null) {
+      if (holder == null && !committing) {
         respond(response);
       }
     }
@@ -345,13 +388,6 @@ public final class ModelServer {
         }
       } catch (Refusal refusal) {
         respond(refusal.response());
-      }
-    }
-
-    private void onClientGone() {
-      abandoned = true;
-      if (request.method().equals("GET")) {
-        open.remove(this);
       }
     }
 
