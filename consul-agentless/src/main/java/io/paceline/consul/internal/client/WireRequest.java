@@ -44,9 +44,12 @@ public record WireRequest(
   public enum Pool {
     CONTROL(12),
     WATCHES(72),
-    FORWARDED(24),
+    /** Forwarded requests that can wait for a slow disk or for another datacenter. */
+    FORWARDED_SLOW(20),
+    /** Forwarded reads and session renewals that the local leader answers from memory. */
+    FORWARDED(8),
     /** Forwarded stale reads, which must not queue behind requests that wait for a leader. */
-    FORWARDED_STALE(16),
+    FORWARDED_STALE(14),
     /** DNS queries that the watched copy cannot answer. */
     LOOKUPS(4),
     AUTHORIZATIONS(4),

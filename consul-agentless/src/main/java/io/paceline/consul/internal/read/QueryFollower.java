@@ -186,7 +186,8 @@ final class QueryFollower {
     failsEverywhere = ownFault || query.isUnknownToAgent(e.kind());
     refused |= ServerGroup.isRefusal(e) || query.isUnknownToAgent(e.kind());
     backingOff = true;
-    // Failover does not help if the leader fails a confirming read. Nor does it help if a healthy
+    // Another server does not help if the leader fails a confirming read. Nor does it help if a
+    // healthy
     // agent does not know the answer, because other agents will not know it either.
     if (ServerGroup.mayWorkElsewhere(e)
         && !query.needsConfirmation()
