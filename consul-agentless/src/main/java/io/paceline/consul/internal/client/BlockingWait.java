@@ -8,7 +8,8 @@ import java.time.Duration;
  * <p>The wait starts at the configured value, and shrinks if a proxy times requests out earlier. A
  * proxy's timeout is recognized when two consecutive queries are terminated after a similar time.
  * The wait then becomes 80 % of that time, but at least 10 s. Queries that fail simultaneously do
- * not count, because their server may have gone down.
+ * not count, because their server may have gone down. Two outages can look like a proxy's timeout,
+ * so the configured wait is tried again after 10 minutes, and then ever less often.
  *
  * <p>The caller supplies the time. This class is confined to the driver thread.
  */
@@ -16,7 +17,11 @@ final class BlockingWait {
   private static final long WAIT_MIN_NANOS = Duration.ofSeconds(10).toNanos();
   private static final long PROXY_TIMEOUT_MIN_NANOS = Duration.ofSeconds(5).toNanos();
 
-  private long waitNanos;
+  private final long configuredNanos;
+
+  private final CircuitBreaker longWaits =
+      new CircuitBreaker(Duration.ofMinutes(10), Duration.ofDays(1));
+  private long belowProxyTimeoutNanos;
 
   /** How long the last failed query had been held, or 0 if no proxy timeout is suspected. */
   private long failedAfterNanos;
@@ -24,11 +29,11 @@ final class BlockingWait {
   private long failedAt;
 
   BlockingWait(Duration configured) {
-    this.waitNanos = configured.toNanos();
+    this.configuredNanos = configured.toNanos();
   }
 
-  Duration get() {
-    return Duration.ofNanos(waitNanos);
+  Duration get(long nowNanos) {
+    return Duration.ofNanos(longWaits.allows(nowNanos) ? configuredNanos : belowProxyTimeoutNanos);
   }
 
   /**
@@ -51,7 +56,9 @@ final class BlockingWait {
       failedAfterNanos = tookNanos;
       failedAt = nowNanos;
     } else if (sentAt - failedAt >= 0) {
-      waitNanos = Math.min(waitNanos, Math.max(tookNanos / 5 * 4, WAIT_MIN_NANOS));
+      belowProxyTimeoutNanos =
+          Math.min(get(nowNanos).toNanos(), Math.max(tookNanos / 5 * 4, WAIT_MIN_NANOS));
+      longWaits.onFailure(nowNanos);
     }
   }
 }

@@ -4,16 +4,21 @@ import io.paceline.common.internal.ratelimit.Backoff;
 import java.time.Duration;
 
 /**
- * Excludes a failed server for 5 s. The time doubles with each failed trial request, up to a
- * minute. Not thread-safe.
+ * A penalty that starts short, and doubles while failures recur (rule A3). It starts over after a
+ * success, or when its longest duration has passed without a failure. Not thread-safe.
  */
 final class CircuitBreaker {
-  private final Backoff backoff =
-      Backoff.withoutJitter(Duration.ofSeconds(5), Duration.ofMinutes(1));
+  private final Backoff backoff;
+  private final long longestNanos;
   private boolean failed;
   private long openUntil;
 
-  /** Returns whether requests may be sent to the server. */
+  CircuitBreaker(Duration first, Duration longest) {
+    this.backoff = Backoff.withoutJitter(first, longest);
+    this.longestNanos = longest.toNanos();
+  }
+
+  /** Returns whether the penalty is over. */
   boolean allows(long nowNanos) {
     return !failed || nowNanos - openUntil >= 0;
   }
@@ -32,6 +37,9 @@ final class CircuitBreaker {
     if (!allows(nowNanos)) {
       // Already open. Ignore failures of requests that were in flight when the breaker tripped.
       return;
+    }
+    if (nowNanos - openUntil > longestNanos) {
+      backoff.reset();
     }
     failed = true;
     openUntil = nowNanos + backoff.nextNanos();

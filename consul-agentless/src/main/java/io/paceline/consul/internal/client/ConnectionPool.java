@@ -9,7 +9,6 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Future;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * A pool of connections to one server for one kind of request. Exchanges take the most recently
@@ -30,7 +29,7 @@ final class ConnectionPool {
   private record Waiting(Exchange exchange, Future<?> timeout) {}
 
   /** Whether new connections may use pipelining. Shared by all of the transport's pools. */
-  final AtomicBoolean pipelining;
+  final CircuitBreaker pipelining;
 
   private final LoadedConfig config;
   private final Dialer dialer;
@@ -45,7 +44,7 @@ final class ConnectionPool {
       LoadedConfig config,
       Dialer dialer,
       Duration idleMax,
-      AtomicBoolean pipelining,
+      CircuitBreaker pipelining,
       Runnable onEmpty) {
     this.config = config;
     this.dialer = dialer;

@@ -20,7 +20,6 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,7 +60,8 @@ public final class HttpTransport implements AutoCloseable {
 
   // Confined to the event loop.
   private final Map<Route, ConnectionPool> pools = new HashMap<>();
-  private final AtomicBoolean pipelining = new AtomicBoolean(true);
+  private final CircuitBreaker pipelining =
+      new CircuitBreaker(Duration.ofMinutes(1), Duration.ofDays(1));
   private final AtomicLong relayedBytes = new AtomicLong();
   private final Set<Exchange> exchanges = new LinkedHashSet<>();
   private boolean warnedOfPlainText;

@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * An HTTP/1.1 connection to a server. It carries either a single exchange or several pipelined
  * reads, which are answered in order (RFC 9112, section 9.3.2). Some proxies answer only the first
- * pipelined request, so if a connection fails mid-pipeline, pipelining is disabled for later
- * connections.
+ * pipelined request, so if a connection fails mid-pipeline, new connections do without pipelining
+ * for a while.
  */
 final class ServerConnection extends SimpleChannelInboundHandler<HttpObject> {
   private static final List<String> WITHOUT_BODY = List.of("GET", "TRACE");
@@ -73,7 +73,7 @@ final class ServerConnection extends SimpleChannelInboundHandler<HttpObject> {
     this.pool = pool;
     this.config = config;
     this.dialing = dialing;
-    this.pipelines = pool.pipelining.get();
+    this.pipelines = pool.pipelining.allows(openedAt);
     dialing.whenComplete(
         (connected, failure) -> {
           if (failure == null) {
@@ -243,7 +243,7 @@ final class ServerConnection extends SimpleChannelInboundHandler<HttpObject> {
   /** Closes the connection and fails all of its exchanges. */
   void fail(Throwable cause) {
     if (midPipeline) {
-      pool.pipelining.set(false);
+      pool.pipelining.onFailure(System.nanoTime());
     }
     List.copyOf(exchanges).forEach(exchange -> exchange.failUnreachable(cause));
     close();

@@ -14,14 +14,30 @@ final class BlockingWaitTest {
     wait.onEarlyFailure(fromSecond * SECOND, toSecond * SECOND);
   }
 
+  private Duration waitAt(long second) {
+    return wait.get(second * SECOND);
+  }
+
+  @Test
+  void shortened_wait_lasts_10_minutes_and_twice_as_long_if_the_proxy_cuts_again() {
+    cut(0, 30);
+    cut(30, 60);
+    assertThat(waitAt(659)).hasSeconds(24);
+    assertThat(waitAt(660)).hasMinutes(5);
+
+    cut(660, 690);
+    assertThat(waitAt(1_889)).hasSeconds(24);
+    assertThat(waitAt(1_890)).hasMinutes(5);
+  }
+
   @Test
   void two_disconnects_in_a_row_after_the_same_time_shorten_the_wait() {
     cut(0, 30);
     wait.onResponse(30 * SECOND, 31 * SECOND);
-    assertThat(wait.get()).hasMinutes(5);
+    assertThat(waitAt(120)).hasMinutes(5);
 
     cut(31, 61);
-    assertThat(wait.get()).hasSeconds(24);
+    assertThat(waitAt(120)).hasSeconds(24);
   }
 
   @Test
@@ -29,7 +45,7 @@ final class BlockingWaitTest {
     cut(0, 6);
     cut(6, 12);
 
-    assertThat(wait.get()).hasSeconds(10);
+    assertThat(waitAt(120)).hasSeconds(10);
   }
 
   @Test
@@ -39,7 +55,7 @@ final class BlockingWaitTest {
     cut(30, 31);
     cut(31, 32);
 
-    assertThat(wait.get()).hasMinutes(5);
+    assertThat(waitAt(120)).hasMinutes(5);
   }
 
   @Test
@@ -48,6 +64,6 @@ final class BlockingWaitTest {
     wait.onResponse(30 * SECOND, 90 * SECOND);
     cut(90, 120);
 
-    assertThat(wait.get()).hasMinutes(5);
+    assertThat(waitAt(120)).hasMinutes(5);
   }
 }

@@ -10,9 +10,11 @@ final class CircuitBreakerTest {
   private static final long SECOND = Duration.ofSeconds(1).toNanos();
   private static final long T0 = ManualClock.START;
 
+  private final CircuitBreaker breaker =
+      new CircuitBreaker(Duration.ofSeconds(5), Duration.ofMinutes(1));
+
   @Test
   void breaker_opens_for_5_s_then_twice_as_long_up_to_a_minute_and_closes_on_success() {
-    CircuitBreaker breaker = new CircuitBreaker();
     long now = T0;
     for (long seconds : new long[] {5, 10, 20, 40, 60, 60}) {
       assertThat(breaker.allows(now)).isTrue();
@@ -28,10 +30,16 @@ final class CircuitBreakerTest {
 
   @Test
   void requests_that_fail_together_open_the_breaker_once() {
-    CircuitBreaker breaker = new CircuitBreaker();
     for (int i = 0; i < 50; i++) {
       breaker.onFailure(T0 + i);
     }
     assertThat(breaker.remaining(T0)).isEqualTo(5 * SECOND);
+  }
+
+  @Test
+  void failure_after_a_long_calm_gets_the_first_penalty() {
+    breaker.onFailure(T0);
+    breaker.onFailure(T0 + 66 * SECOND);
+    assertThat(breaker.remaining(T0 + 66 * SECOND)).isEqualTo(5 * SECOND);
   }
 }
