@@ -1,6 +1,8 @@
 package io.paceline.consul.internal.client;
 
+import io.paceline.common.internal.ratelimit.TokenBucket;
 import java.time.Duration;
+import java.util.OptionalLong;
 
 /**
  * How long a server may hold this client's blocking queries (Consul: {@code wait}).
@@ -11,13 +13,21 @@ import java.time.Duration;
  * not count, because their server may have gone down. Two outages can look like a proxy's timeout,
  * so the configured wait is tried again after 10 minutes, and then ever less often.
  *
+ * <p>A server counts an abandoned query against its connection limit until the wait is over. If
+ * more than a few are abandoned, the wait is therefore limited to the time since the last one, but
+ * at least 30 s. However often that recurs, each watch occupies only a few connections.
+ *
  * <p>The caller supplies the time. This class is confined to the driver thread.
  */
 final class BlockingWait {
   private static final long WAIT_MIN_NANOS = Duration.ofSeconds(10).toNanos();
   private static final long PROXY_TIMEOUT_MIN_NANOS = Duration.ofSeconds(5).toNanos();
+  private static final long WAIT_AFTER_ABANDONING_NANOS = Duration.ofSeconds(30).toNanos();
 
   private final long configuredNanos;
+
+  private final TokenBucket harmlessAbandons = new TokenBucket(1 / 60.0, 4);
+  private OptionalLong abandonedAt = OptionalLong.empty();
 
   private final CircuitBreaker longWaits =
       new CircuitBreaker(Duration.ofMinutes(10), Duration.ofDays(1));
@@ -33,7 +43,20 @@ final class BlockingWait {
   }
 
   Duration get(long nowNanos) {
-    return Duration.ofNanos(longWaits.allows(nowNanos) ? configuredNanos : belowProxyTimeoutNanos);
+    long calmNanos = abandonedAt.isPresent() ? nowNanos - abandonedAt.getAsLong() : Long.MAX_VALUE;
+    return Duration.ofNanos(
+        Math.min(longestNanos(nowNanos), Math.max(calmNanos, WAIT_AFTER_ABANDONING_NANOS)));
+  }
+
+  private long longestNanos(long nowNanos) {
+    return longWaits.allows(nowNanos) ? configuredNanos : belowProxyTimeoutNanos;
+  }
+
+  /** Records that a query has ended while a server may still be holding it. */
+  void onAbandoned(long nowNanos) {
+    if (!harmlessAbandons.tryTake(nowNanos)) {
+      abandonedAt = OptionalLong.of(nowNanos);
+    }
   }
 
   /**
@@ -57,7 +80,7 @@ final class BlockingWait {
       failedAt = nowNanos;
     } else if (sentAt - failedAt >= 0) {
       belowProxyTimeoutNanos =
-          Math.min(get(nowNanos).toNanos(), Math.max(tookNanos / 5 * 4, WAIT_MIN_NANOS));
+          Math.min(longestNanos(nowNanos), Math.max(tookNanos / 5 * 4, WAIT_MIN_NANOS));
       longWaits.onFailure(nowNanos);
     }
   }

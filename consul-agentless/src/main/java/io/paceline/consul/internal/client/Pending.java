@@ -129,6 +129,17 @@ public final class Pending<T> {
     abort = action;
   }
 
+  /** Adds an action that runs after the work has been aborted, and returns this result. */
+  Pending<T> whenCanceled(Runnable action) {
+    Runnable abortWork = abort;
+    abort =
+        () -> {
+          abortWork.run();
+          action.run();
+        };
+    return this;
+  }
+
   /** Aborts the work without notifying the consumer. Does nothing if already completed. */
   public void cancel() {
     if (isOpen()) {
