@@ -27,8 +27,8 @@ import java.util.TreeMap;
 
 /**
  * Reads this cluster's nodes from the Consul catalog and performs fenced writes to them. Only the
- * member that owns a node ever marks it passing. Peers can mark the node critical or remove it, but
- * only if it has not changed since they read it.
+ * member that owns a node ever marks it passing. Peers can lower its status or remove it, but only
+ * if it has not changed since they read it.
  */
 final class PeerNodes {
   /**
@@ -53,6 +53,10 @@ final class PeerNodes {
 
     boolean isCritical() {
       return liveness.is(HealthStatus.CRITICAL);
+    }
+
+    boolean isWarning() {
+      return liveness.is(HealthStatus.WARNING);
     }
   }
 
@@ -193,12 +197,11 @@ final class PeerNodes {
   }
 
   /**
-   * Marks the liveness check critical, unless it has been modified since it was read. The write
+   * Sets the liveness check's status, unless it has been modified since it was read. The write
    * drops the check definition, but the member restores it when it comes back.
    */
-  Pending<ConsulResponse> turnCritical(PeerRecord record, String reason) {
-    CheckJson dead = record.liveness().withResult(HealthStatus.CRITICAL, reason);
-    return transact(TxnOpJson.compareAndSet(dead));
+  Pending<ConsulResponse> mark(PeerRecord record, HealthStatus status, String reason) {
+    return transact(TxnOpJson.compareAndSet(record.liveness().withResult(status, reason)));
   }
 
   /**

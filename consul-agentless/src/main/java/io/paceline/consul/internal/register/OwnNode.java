@@ -110,8 +110,8 @@ public final class OwnNode {
   }
 
   /**
-   * Sets the status to write for the liveness check. A passing check must be rewritten as passing,
-   * because a critical status would invalidate application sessions.
+   * Sets the status to write for the liveness check. Unless it is critical, it must be rewritten as
+   * passing, because a critical status would invalidate application sessions.
    */
   void setPassing(boolean livenessPassing) {
     passing = livenessPassing;
@@ -193,6 +193,13 @@ public final class OwnNode {
   boolean isLivenessLost(List<CheckJson> found) {
     return found.stream()
         .noneMatch(check -> check.checkId().equals(livenessId()) && check.is(HealthStatus.PASSING));
+  }
+
+  /** Returns whether the liveness check is passing, or has only a peer's warning. */
+  boolean isAlive(List<CheckJson> found) {
+    return found.stream()
+        .anyMatch(
+            check -> check.checkId().equals(livenessId()) && !check.is(HealthStatus.CRITICAL));
   }
 
   /**

@@ -39,8 +39,8 @@ import org.slf4j.LoggerFactory;
  * nothing is written until something is registered. When the first service is registered, the
  * engine claims the name, writes the node with a critical liveness check, and opens a session. Only
  * then does the check pass. Readers and reapers can therefore assume that a passing node without a
- * session belongs to a stopped process. If the node is lost or a peer marks it critical, the engine
- * claims and writes it again.
+ * session belongs to a stopped process. If the node is lost or a peer marks it, the engine claims
+ * and writes it again.
  *
  * <p>Work is done in sequential rounds so that writes reach Consul in order. Each round picks up
  * the latest desired state and runs the {@linkplain Task tasks} that are due. Tasks fail
@@ -254,8 +254,8 @@ public final class RegistrationEngine implements AutoCloseable {
   }
 
   /**
-   * Detects when a peer marks the node critical. Session renewal would not reveal this, because the
-   * session remains valid.
+   * Detects when a peer marks the node. Session renewal would not reveal this, because the session
+   * remains valid.
    */
   private void onChecks(ConsulResponse response) throws ConsulException {
     if (stage == Stage.ALIVE
@@ -433,7 +433,7 @@ public final class RegistrationEngine implements AutoCloseable {
               boolean exists = !found.node().isEmpty();
               requireOurs(exists, found);
               incarnation = Math.max(incarnation, NodeIdentity.incarnation(found.meta())) + 1;
-              return (exists ? isLivenessPassing(reader) : Pending.of(false))
+              return (exists ? readLiveness(reader).map(node::isAlive) : Pending.of(false))
                   .map(
                       passing -> {
                         node.setPassing(passing);
@@ -482,8 +482,7 @@ public final class RegistrationEngine implements AutoCloseable {
         .open()
         .then(
             isNew ->
-                isLivenessPassing(writer)
-                    .then(passing -> passing ? Pending.done() : turnPassing(isNew)))
+                isLivenessPassing().then(passing -> passing ? Pending.done() : turnPassing(isNew)))
         .thenRun(this::onAlive);
   }
 
@@ -497,7 +496,7 @@ public final class RegistrationEngine implements AutoCloseable {
       return session
           .destroy()
           .then(done -> session.open())
-          .then(isNew -> isLivenessPassing(writer))
+          .then(isNew -> isLivenessPassing())
           .then(passing -> passing ? Pending.done() : turnPassing(true));
     }
     node.onSessionCheckIgnored();
@@ -505,7 +504,11 @@ public final class RegistrationEngine implements AutoCloseable {
     return writer.writeNode(incarnation, null);
   }
 
-  private Pending<Boolean> isLivenessPassing(NodeWriter reader) {
+  private Pending<Boolean> isLivenessPassing() {
+    return readLiveness(writer).map(found -> !node.isLivenessLost(found));
+  }
+
+  private Pending<List<CheckJson>> readLiveness(NodeWriter reader) {
     return reader
         .readChecks(ReadConsistency.CONSISTENT)
         .map(
@@ -515,7 +518,7 @@ public final class RegistrationEngine implements AutoCloseable {
               if (node.isPassingWithoutSession(found)) {
                 node.onSessionCheckIgnored();
               }
-              return !node.isLivenessLost(found);
+              return found;
             });
   }
 

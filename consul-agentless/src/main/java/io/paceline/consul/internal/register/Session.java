@@ -185,6 +185,9 @@ final class Session {
   private void onFailure(ConsulException e) {
     log.debug("could not renew the session of node {}: {}", node.name(), e.getMessage());
     failing = true;
+    if (!ServerGroup.isRefusal(e)) {
+      servers.monitor().renewalGrace().onFailedRenewal(servers.nanoTime());
+    }
     boolean overdue = servers.nanoTime() - renewedAt > 2 * ttlNanos;
     long retry = Math.min(backoff.nextNanos(), ttlNanos / 6);
     nextRenewal.set(overdue ? servers.random().nextLong(ttlNanos + 1) : retry);

@@ -12,6 +12,7 @@ import io.paceline.consul.internal.client.ServerKind;
 import io.paceline.consul.model.ConsulModel;
 import io.paceline.consul.model.ModelServer;
 import io.paceline.consul.model.VirtualDriver;
+import io.paceline.consul.model.VirtualDriver.Link;
 import io.paceline.testing.Promise;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -68,6 +69,32 @@ final class SessionWatchTest {
 
     openSession("a", 25);
     reader.within(4, () -> offers(reader.shown("web")));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"REFUSED, 16", "REFUSED, 45", "SILENT, 16", "SILENT, 45"})
+  @Promise("A6")
+  void after_its_own_outage_a_reader_gives_the_owners_time_to_open_new_sessions(
+      Link outage, int seconds) {
+    putOfMember(consul, "alive", "web");
+    putOfMember(consul, "dead", "db");
+    openSession("alive", 10);
+    openSession("dead", 10);
+    ReadingProcess reader = new ReadingProcess(consul);
+    reader.current("web");
+    reader.current("db");
+    reader.pass(4);
+    reader.driver.setLink(outage);
+    reader.pass(seconds);
+    reader.driver.setLink(Link.UP);
+
+    boolean hidden =
+        consul.time().runUntil(() -> !offers(reader.shown("web")), Duration.ofSeconds(19));
+    openSession("alive", 600);
+
+    assertThat(hidden).isFalse();
+    reader.within(15, () -> !offers(reader.shown("db")));
+    assertThat(offers(reader.shown("web"))).isTrue();
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.paceline.consul.internal.reap;
 
+import io.paceline.catalog.HealthStatus;
 import io.paceline.consul.ConsulException;
 import io.paceline.consul.internal.client.BlockingCalls;
 import io.paceline.consul.internal.client.ServerGroup;
@@ -22,7 +23,7 @@ public final class FencedWrites {
   }
 
   public void turnCritical() throws ConsulException {
-    BlockingCalls.run(servers, () -> peers.turnCritical(record, "declared dead"));
+    BlockingCalls.run(servers, () -> peers.mark(record, HealthStatus.CRITICAL, "declared dead"));
   }
 
   public void remove() throws ConsulException {
