@@ -195,7 +195,10 @@ final class QueryFollower {
       context.monitor().onFailure(server);
     }
     long spread = e.kind() == Kind.UNREACHABLE ? context.jitter().onBroken(now()) : 0;
-    endRequest(Math.max(query.onFailure(e) + spread, query.reserve(now())));
+    // While no server responds, the probes are enough. Their success ends this pause.
+    long forProbes =
+        context.monitor().isUnreachable() ? 2 * context.monitor().interval().toNanos() : 0;
+    endRequest(Math.max(query.onFailure(e) + spread + forProbes, query.reserve(now())));
     onChange.accept(this);
   }
 
