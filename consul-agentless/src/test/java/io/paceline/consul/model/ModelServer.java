@@ -44,6 +44,7 @@ public final class ModelServer {
   private Duration lag = Duration.ZERO;
   private Duration delay = Duration.ZERO;
   private int connectionLimit = Integer.MAX_VALUE;
+  private int received;
   private boolean running = true;
   private boolean frozen;
   private boolean isolated;
@@ -75,6 +76,7 @@ public final class ModelServer {
   public Runnable receive(ModelRequest request, Consumer<Optional<ModelResponse>> onEnd) {
     Exchange exchange = new Exchange(request, onEnd);
     open.add(exchange);
+    received += running ? 1 : 0;
     if (!running) {
       exchange.end(Optional.empty());
     } else if (open.size() > connectionLimit) {
@@ -90,6 +92,11 @@ public final class ModelServer {
   /** Returns the number of requests that a client is waiting for, such as blocking queries. */
   public int openRequests() {
     return (int) open.stream().filter(exchange -> !exchange.abandoned).count();
+  }
+
+  /** Returns how many requests have reached this server while it was running. */
+  public int received() {
+    return received;
   }
 
   /** Returns the number of busy connections, including those of abandoned requests. */
