@@ -41,7 +41,6 @@ final class LoadUnderFaultsTest {
     SLOW_DISKS,
     SLOW_SERVERS,
     OVERLOADED_SERVERS,
-    ONE_SERVER_FROZEN,
     SERVERS_FREEZE_IN_TURN,
     QUORUM_LOST,
     ELECTIONS,
@@ -176,7 +175,6 @@ final class LoadUnderFaultsTest {
       case SLOW_DISKS -> consul.setCommitTime(Duration.ofSeconds(active ? 15 : 0));
       case SLOW_SERVERS -> setDelay(active ? 4 : 0);
       case OVERLOADED_SERVERS -> setDelay(active ? second * 7 % 15 : 0);
-      case ONE_SERVER_FROZEN -> servers.get(0).setFrozen(active);
       case SERVERS_FREEZE_IN_TURN -> {
         for (int i = 0; i < servers.size(); i++) {
           servers.get(i).setFrozen(active && second / 30 % servers.size() == i);

@@ -83,6 +83,10 @@ public record ConsulRequest(
     return new ConsulRequest(method, segments, more, body, deadline, token, pool, reuse);
   }
 
+  ConsulRequest withDeadline(Duration other) {
+    return new ConsulRequest(method, segments, query, body, other, token, pool, reuse);
+  }
+
   public ConsulRequest with(ConsulToken other) {
     return new ConsulRequest(method, segments, query, body, deadline, other, pool, reuse);
   }
@@ -106,6 +110,11 @@ public record ConsulRequest(
   /** Returns whether the server may hold the response back until something changes. */
   public boolean isBlocking() {
     return query.containsKey("index");
+  }
+
+  /** Returns whether the request waits for the servers' disks, as any write but a renewal does. */
+  boolean commits() {
+    return method == Method.PUT && !target().startsWith("/v1/session/renew/");
   }
 
   /** Returns the index that the query blocks on, or 0 for a non-blocking request. */
