@@ -163,7 +163,7 @@ class ConsulDrainInteropTest {
     viewer
         .gossip()
         .ifPresent(
-            node -> await().atMost(PATIENCE).until(() -> node.member(other.name()).isPresent()));
+            node -> await().atMost(PATIENCE).until(() -> node.member(other.node()).isPresent()));
   }
 
   private Instance startInstance(String name, Paceline caller) throws Exception {

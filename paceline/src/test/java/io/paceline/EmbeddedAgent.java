@@ -43,7 +43,7 @@ final class EmbeddedAgent implements AutoCloseable {
       throws IOException {
     member = Paceline.builder().bind("127.0.0.1:0").join(seeds).start();
     PacelineRuntime runtime = PacelineInternals.runtime(member);
-    api = HttpApi.builder(catalog.apply(runtime), runtime.registry(), member.name()).build();
+    api = HttpApi.builder(catalog.apply(runtime), runtime.registry(), member.node()).build();
     HttpSecurity tokens =
         new HttpSecurity(
             secret -> Optional.of(Identity.ofToken("application", Permissions.parse(secret))),

@@ -62,7 +62,7 @@ class EntryPointTest {
               .hasToString("http://127.0.0.1:8080/");
           // Leave, so that later callers don't wait for this caller's catalog.
           caller.gossip().orElseThrow().leave();
-          await().atMost(PATIENCE).until(() -> !isUp(owner, caller.name()));
+          await().atMost(PATIENCE).until(() -> !isUp(owner, caller.node()));
         }
       }
     }
@@ -151,7 +151,7 @@ class EntryPointTest {
             member()
                 .join("127.0.0.1:1, 127.0.0.1:" + owner.gossip().orElseThrow().address().getPort())
                 .start()) {
-      await().atMost(PATIENCE).until(() -> isUp(caller, owner.name()));
+      await().atMost(PATIENCE).until(() -> isUp(caller, owner.node()));
     }
   }
 
@@ -163,9 +163,9 @@ class EntryPointTest {
                   member().join("127.0.0.1:" + peer.gossip().orElseThrow().address().getPort()),
                   gossip -> gossip.leaveTimeout(PATIENCE))
               .start();
-      String name = leaving.name();
+      String name = leaving.node();
       try (leaving) {
-        await().atMost(PATIENCE).until(() -> isUp(peer, name) && isUp(leaving, peer.name()));
+        await().atMost(PATIENCE).until(() -> isUp(peer, name) && isUp(leaving, peer.node()));
         Thread.currentThread().interrupt();
       }
 
@@ -238,7 +238,7 @@ class EntryPointTest {
               () ->
                   PacelineInternals.runtime(billing)
                           .gossipNode()
-                          .serfMember(orders.name())
+                          .serfMember(orders.node())
                           .orElseThrow()
                           .status()
                       == MemberStatus.LEFT);
@@ -303,7 +303,7 @@ class EntryPointTest {
         Paceline second = Paceline.builder().prepare()) {
       assertThat(second.gossip().orElseThrow().address())
           .isNotEqualTo(first.gossip().orElseThrow().address());
-      assertThat(second.name()).isNotEqualTo(first.name());
+      assertThat(second.node()).isNotEqualTo(first.node());
       int taken = first.gossip().orElseThrow().address().getPort();
       assertThatThrownBy(Paceline.builder().bind("127.0.0.1:" + taken)::prepare)
           .isInstanceOf(BindException.class);
@@ -316,10 +316,10 @@ class EntryPointTest {
   void default_name_survives_a_restart_with_a_data_directory() throws IOException {
     String name;
     try (Paceline paceline = member().dataDir(directory).start()) {
-      name = paceline.name();
+      name = paceline.node();
     }
     try (Paceline again = member().dataDir(directory).start()) {
-      assertThat(again.name()).isEqualTo(name);
+      assertThat(again.node()).isEqualTo(name);
     }
   }
 

@@ -122,7 +122,7 @@ class ServiceRegistrationTest {
       assertThat(ports(peer)).containsExactly(9010, 9011);
       await()
           .atMost(TIMEOUT)
-          .until(() -> paceline.catalog().snapshot().node(peer.name()).isPresent());
+          .until(() -> paceline.catalog().snapshot().node(peer.node()).isPresent());
 
       first.close();
 

@@ -293,7 +293,7 @@ final class ThroughAgentTest {
 
     (holdsAny(one) ? one : two).close();
 
-    List<String> itsNode = List.of(survivor.member.name());
+    List<String> itsNode = List.of(survivor.member.node());
     eventually(
         () -> orders(application).stream().map(at -> at.node().name()).toList().equals(itsNode));
   }

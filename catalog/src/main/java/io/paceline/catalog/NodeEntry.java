@@ -22,7 +22,7 @@ public abstract class NodeEntry {
     return new AutoValue_NodeEntry.Builder()
         .name(name)
         .address(address)
-        .datacenter(datacenter)
+        .dc(datacenter)
         .meta(Map.of())
         .taggedAddresses(Map.of())
         .checks(List.of())
@@ -45,7 +45,7 @@ public abstract class NodeEntry {
   public abstract String address();
 
   /** Returns the node's datacenter. For a member, this is its {@code dc} tag. */
-  public abstract String datacenter();
+  public abstract String dc();
 
   /** Returns the node's metadata. For a member, these are its tags. */
   public abstract Map<String, String> meta();
@@ -68,7 +68,7 @@ public abstract class NodeEntry {
   /** Returns a one-line summary for logs, such as {@code a at 10.0.0.1 in dc1}. */
   @Override
   public final String toString() {
-    return name() + " at " + address() + " in " + datacenter() + (crashed() ? " (crashed)" : "");
+    return name() + " at " + address() + " in " + dc() + (crashed() ? " (crashed)" : "");
   }
 
   /** A builder for {@link NodeEntry}. Not thread-safe. */
@@ -116,7 +116,7 @@ public abstract class NodeEntry {
 
     abstract Builder id(Optional<String> value);
 
-    abstract Builder datacenter(String value);
+    abstract Builder dc(String value);
 
     abstract String address();
 

@@ -73,7 +73,7 @@ final class AddressGroups {
             .set(PacelineAttributes.SHARE, share)
             .set(PacelineAttributes.WEIGHT, weight(instance))
             .set(PacelineAttributes.NODE, entry.node().name())
-            .set(PacelineAttributes.DATACENTER, entry.node().datacenter())
+            .set(PacelineAttributes.DC, entry.node().dc())
             .set(PacelineAttributes.ID, instance.id());
     instance.zone().ifPresent(zone -> attributes.set(PacelineAttributes.ZONE, zone));
     return attributes.build();

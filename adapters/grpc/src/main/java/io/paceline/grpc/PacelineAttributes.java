@@ -23,8 +23,7 @@ public final class PacelineAttributes {
   public static final Attributes.Key<String> ID = Attributes.Key.create("io.paceline.id");
 
   /** The datacenter of the instance's node. */
-  public static final Attributes.Key<String> DATACENTER =
-      Attributes.Key.create("io.paceline.datacenter");
+  public static final Attributes.Key<String> DC = Attributes.Key.create("io.paceline.dc");
 
   private PacelineAttributes() {}
 }

@@ -142,7 +142,7 @@ class CatalogNameResolverTest {
 
     assertThat(results)
         .map(result -> result.getAddressesOrError().getValue().get(0).getAttributes())
-        .map(at -> at.get(PacelineAttributes.NODE) + " " + at.get(PacelineAttributes.DATACENTER))
+        .map(at -> at.get(PacelineAttributes.NODE) + " " + at.get(PacelineAttributes.DC))
         .containsOnly("n dc1");
   }
 

@@ -99,7 +99,7 @@ final class NodeFactory {
 
   /** Returns the node's name, or the application's name and address if that name is random. */
   String stableName(Paceline node) {
-    return node.name().equals(randomName) ? application + "@" + node.address() : node.name();
+    return node.node().equals(randomName) ? application + "@" + node.address() : node.node();
   }
 
   private void addDefaultName(SettingValues values) {

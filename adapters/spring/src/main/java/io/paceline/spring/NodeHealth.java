@@ -32,7 +32,7 @@ record NodeHealth<S>(S status, Map<String, Object> details) {
     }
     Paceline paceline = lifecycle.paceline();
     Map<String, Object> details = new LinkedHashMap<>();
-    details.put("name", paceline.name());
+    details.put("name", paceline.node());
     details.put(
         "services",
         paceline.catalog().snapshot().services().stream()

@@ -37,7 +37,7 @@ final class OtherRegistries {
       return own;
     }
     UnionSource source =
-        new UnionSource(own.source(), others, paceline.datacenter(), UnionSource.POLL_INTERVAL);
+        new UnionSource(own.source(), others, paceline.dc(), UnionSource.POLL_INTERVAL);
     union = source;
     return own.withSource(source);
   }

@@ -91,7 +91,7 @@ class PacelineAutoConfigurationTest {
         .run(
             context -> {
               Paceline paceline = context.getBean(PacelineLifecycle.class).paceline();
-              assertThat(paceline.name()).isEqualTo("own");
+              assertThat(paceline.node()).isEqualTo("own");
             });
   }
 
@@ -131,13 +131,13 @@ class PacelineAutoConfigurationTest {
             context -> {
               PacelineLifecycle lifecycle = context.getBean(PacelineLifecycle.class);
               DiscoveryClient discovery = context.getBean(DiscoveryClient.class);
-              String name = lifecycle.paceline().name();
+              String name = lifecycle.paceline().node();
               Object source = context.getSourceApplicationContext();
 
               ReflectionTestUtils.invokeMethod(source, canPause ? "pause" : "stop");
               assertThat(lifecycle.isRunning()).isFalse();
               ReflectionTestUtils.invokeMethod(source, canPause ? "restart" : "start");
-              assertThat(lifecycle.paceline().name()).isEqualTo(name);
+              assertThat(lifecycle.paceline().node()).isEqualTo(name);
               assertThat(discovery.getInstances("application")).hasSize(1);
             });
   }

@@ -67,7 +67,7 @@ class TestIsolationTest {
       assertThat(PacelineInternals.runtime(paceline).consul()).isEmpty();
       assertThat(PacelineInternals.runtime(paceline).gossipNode().localSerfMember().tags())
           .containsEntry("role", "web")
-          .containsEntry("dc", Paceline.DEFAULT_DATACENTER);
+          .containsEntry("dc", Paceline.DEFAULT_DC);
     }
   }
 
@@ -95,9 +95,9 @@ class TestIsolationTest {
 
     @Test
     void joins_the_seeds_and_applies_the_customizers(@Autowired PacelineLifecycle lifecycle) {
-      String name = lifecycle.paceline().name();
+      String name = lifecycle.paceline().node();
       await().until(() -> cluster.gossip().orElseThrow().member(name).isPresent());
-      assertThat(lifecycle.paceline().datacenter()).isEqualTo("customized");
+      assertThat(lifecycle.paceline().dc()).isEqualTo("customized");
     }
   }
 }

@@ -95,12 +95,12 @@ public final class TestCluster implements AutoCloseable {
     String label = TestNode.driverOf(application).settings().wire().label();
     if (!label.startsWith(LABEL_PREFIX)) {
       throw new IllegalArgumentException(
-          application.name() + " was started without TestCluster.isolate(builder)");
+          application.node() + " was started without TestCluster.isolate(builder)");
     }
     if (TestNode.driverOf(application).isClosed()
         || PacelineInternals.runtime(application).gossipNode().serfMembers().size() > 1) {
       throw new IllegalArgumentException(
-          application.name() + " is closed, or is still in another cluster");
+          application.node() + " is closed, or is still in another cluster");
     }
     TestCluster cluster = new TestCluster(label);
     cluster.application = cluster.add(application, null);
@@ -206,10 +206,7 @@ public final class TestCluster implements AutoCloseable {
         PacelineInternals.customizeGossip(
             Paceline.builder()
                 .node(name)
-                .dc(
-                    nodes.isEmpty()
-                        ? Paceline.DEFAULT_DATACENTER
-                        : nodes.get(0).paceline().datacenter())
+                .dc(nodes.isEmpty() ? Paceline.DEFAULT_DC : nodes.get(0).paceline().dc())
                 .shutdownHook(false),
             gossip -> confine(gossip, label).join(seeds()));
     try {

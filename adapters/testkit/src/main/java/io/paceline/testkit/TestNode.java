@@ -39,7 +39,7 @@ public final class TestNode {
 
   /** Returns the member's name. */
   public String name() {
-    return paceline.name();
+    return paceline.node();
   }
 
   /**

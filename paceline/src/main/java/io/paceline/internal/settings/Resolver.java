@@ -71,7 +71,7 @@ public final class Resolver {
    */
   public static MemberConfig resolve(SettingValues values, Customizations custom)
       throws IOException {
-    return of(values, custom).member(Settings.DEFAULT_DATACENTER);
+    return of(values, custom).member(Settings.DEFAULT_DC);
   }
 
   /** Runs the application's configuration functions, and applies the settings. */

@@ -51,7 +51,7 @@ class DnsOptionsTest {
     assertThat(settings.near()).isTrue();
     assertThat(settings.onlyPassing()).isTrue();
     assertThat(settings.rateLimit()).isEqualTo(50);
-    assertThat(settings.recordsMax()).isEqualTo(Integer.MAX_VALUE);
+    assertThat(settings.recordLimit()).isZero();
     assertThat(settings.txtKeys()).containsExactly("path", "app-*");
     assertThat(settings.negativeTtl()).isEqualTo(Duration.ofSeconds(3));
   }

@@ -62,7 +62,7 @@ public final class HeapSize {
 
   /** Estimates the heap size of a node in a catalog. */
   private static long of(NodeEntry node) {
-    long texts = of(node.name()) + of(node.address()) + of(node.datacenter()) + of(node.id());
+    long texts = of(node.name()) + of(node.address()) + of(node.dc()) + of(node.id());
     return NODE + texts + of(node.meta()) + of(node.taggedAddresses()) + of(node.checks());
   }
 

@@ -36,7 +36,7 @@ public final class LocalServices implements Cluster, AutoCloseable {
    */
   public LocalServices(
       NodeEntry node, Supplier<ServiceCatalog> aliased, Consumer<ServiceInstance> validator) {
-    Map<String, String> tags = Map.of(ClusterMember.ACCESS_TAG, node.datacenter());
+    Map<String, String> tags = Map.of(ClusterMember.ACCESS_TAG, node.dc());
     self = new ClusterMember(node.name(), tags, ClusterMember.Status.ALIVE);
     NettyProber prober = new NettyProber(node.name(), address -> true);
     var owner = new MemoryOwner(node, published, aliased, validator);

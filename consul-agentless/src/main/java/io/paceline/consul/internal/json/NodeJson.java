@@ -27,7 +27,7 @@ public record NodeJson(
         node.id().orElse(""),
         node.name(),
         node.address(),
-        node.datacenter(),
+        node.dc(),
         taggedAddresses(node),
         node.meta(),
         0,

@@ -52,7 +52,7 @@ public record ServiceNodeJson(
         node.id().orElse(""),
         node.name(),
         node.address(),
-        node.datacenter(),
+        node.dc(),
         NodeJson.taggedAddresses(node),
         node.meta(),
         "",

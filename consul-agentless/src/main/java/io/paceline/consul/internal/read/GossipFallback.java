@@ -49,7 +49,7 @@ record GossipFallback(SnapshotSource gossip, String cluster) {
     }
     NodeIdentity identity = NodeIdentity.of(member.name());
     NodeEntry node =
-        NodeEntry.builder(identity.name(), member.address(), member.datacenter())
+        NodeEntry.builder(identity.name(), member.address(), member.dc())
             .id(identity.id())
             .meta(NodeIdentity.meta(member.name(), cluster, /* incarnation= */ 0))
             .build();

@@ -202,7 +202,7 @@ public final class RegistrySync implements AutoCloseable {
         .ifPresent(record -> wanted.put(record.id(), record));
     wanted.replaceAll((id, instance) -> withCheckTimes(instance));
     String address = registration.address();
-    String dc = snapshot.node(cluster.localName()).map(NodeEntry::datacenter).orElse("");
+    String dc = snapshot.node(cluster.localName()).map(NodeEntry::dc).orElse("");
     catalog.ifPresent(
         shown -> shown.overlay(new OwnInstances(node, address, dc, node.entries(wanted.values()))));
     for (String id : registered.keySet()) {

@@ -30,7 +30,7 @@ final class CatalogIndex {
   private static final class Indexes {
     final PrefixIndex<NodeEntry, NodeEntry> byDatacenter =
         new PrefixIndex<>(
-            Difference::ofNodes, node -> Names.lowerCase(node.datacenter()) + END + node.name());
+            Difference::ofNodes, node -> Names.lowerCase(node.dc()) + END + node.name());
     final PrefixIndex<NodeEntry, NodeEntry> byReversedName =
         new PrefixIndex<>(Difference::ofNodes, node -> reverse(node.name()));
     final PrefixIndex<NodeEntry, NodeEntry> byAddress =
@@ -66,7 +66,7 @@ final class CatalogIndex {
   /** Returns the nodes at an address, given in {@link IpAddress#hex} form. */
   List<Located> nodesAt(String hex) {
     return nodes(hex, hex.length()).stream()
-        .map(node -> new Located(node.name(), node.datacenter()))
+        .map(node -> new Located(node.name(), node.dc()))
         .toList();
   }
 
@@ -77,7 +77,7 @@ final class CatalogIndex {
 
   private Located service(ServiceEntry entry) {
     ServiceView view = catalog.service(entry.instance().service());
-    return new Located(view.service(), entry.node().datacenter());
+    return new Located(view.service(), entry.node().dc());
   }
 
   /**

@@ -36,6 +36,7 @@ public final class DnsResponder {
 
   private final ZoneAuthority authority;
   private final DnsConfig settings;
+  private final int recordLimit;
   private final LocalCaller local;
   private final String node;
 
@@ -49,6 +50,7 @@ public final class DnsResponder {
     this.zones = zones(config);
     this.authority = new ZoneAuthority(config);
     this.settings = config;
+    this.recordLimit = config.recordLimit() == 0 ? Integer.MAX_VALUE : config.recordLimit();
     this.local = local;
     this.node = config.node().orElse("");
     this.anyAddress = new ReverseZone(Name.root, config);
@@ -185,7 +187,7 @@ public final class DnsResponder {
     var targets = new Targets(question, catalog, dependency, freshness);
     CNAMERecord alias = set.alias();
     if (alias != null && type != Type.CNAME && type != Type.ANY) {
-      return targets.follow(alias, settings.recordsMax(), origin.length());
+      return targets.follow(alias, recordLimit, origin.length());
     }
     List<Record> additional = new ArrayList<>(set.additional());
     additional.addAll(targets.addresses(records, additional));
@@ -203,7 +205,7 @@ public final class DnsResponder {
         records,
         set.weights(),
         // Any() has already applied the limit per type.
-        type == Type.ANY ? Integer.MAX_VALUE : settings.recordsMax(),
+        type == Type.ANY ? Integer.MAX_VALUE : recordLimit,
         beside,
         additional,
         null,
@@ -220,7 +222,7 @@ public final class DnsResponder {
     List<Record> records = new ArrayList<>();
     for (int type : found.types()) {
       List<Record> all = found.of(type).withOneAlias(question.seed()).records();
-      List<Record> more = all.subList(0, Math.min(all.size(), settings.recordsMax()));
+      List<Record> more = all.subList(0, Math.min(all.size(), recordLimit));
       records.addAll(more);
       if (!more.isEmpty() && !question.overTcp()) {
         break;

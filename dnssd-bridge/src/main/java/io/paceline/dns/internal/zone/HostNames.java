@@ -42,7 +42,7 @@ final class HostNames {
 
   /** Returns a node's datacenter, which defaults to the local one. */
   String datacenterOf(NodeEntry node) {
-    return node.datacenter().isEmpty() ? datacenter : node.datacenter();
+    return node.dc().isEmpty() ? datacenter : node.dc();
   }
 
   /** Returns whether a datacenter is local or in the gossip pool. An empty name means local. */

@@ -99,10 +99,7 @@ final class GossipSource implements SnapshotSource {
   public void requestProbe(ServiceEntry entry) {
     String member = entry.node().name();
     boolean isHere =
-        snapshot()
-            .node(member)
-            .filter(node -> node.datacenter().equals(entry.node().datacenter()))
-            .isPresent();
+        snapshot().node(member).filter(node -> node.dc().equals(entry.node().dc())).isPresent();
     if (isHere && probesRequested.add(member)) {
       driver
           .commands(List.of(new Command.Probe(member)))

@@ -83,7 +83,7 @@ public final class RecordCodec {
    */
   private static void writeExternal(MsgpackWriter out, String service, NodeEntry node) {
     out.arrayHeader(node.id().isPresent() ? 7 : 6).string(service);
-    out.string(node.name()).string(node.address()).string(node.datacenter());
+    out.string(node.name()).string(node.address()).string(node.dc());
     out.stringMap(node.meta()).stringMap(node.taggedAddresses());
     node.id().ifPresent(out::string);
   }

@@ -88,7 +88,7 @@ public final class CatalogRead {
   }
 
   public boolean admits(NodeEntry node) {
-    return Names.equal(node.datacenter(), datacenter) && matches(node);
+    return Names.equal(node.dc(), datacenter) && matches(node);
   }
 
   private boolean matches(NodeEntry node) {

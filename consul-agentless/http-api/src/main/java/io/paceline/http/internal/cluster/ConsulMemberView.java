@@ -43,11 +43,7 @@ public final class ConsulMemberView {
       return MemberJson.of(member);
     }
     String datacenter =
-        agent
-            .ownedNodes()
-            .node(member.name())
-            .map(NodeEntry::datacenter)
-            .orElse(agent.datacenter());
+        agent.ownedNodes().node(member.name()).map(NodeEntry::dc).orElse(agent.datacenter());
     Map<String, String> tags = new TreeMap<>(member.tags());
     tags.putIfAbsent("role", server ? "consul" : "node");
     tags.putIfAbsent("dc", datacenter);

@@ -24,7 +24,7 @@ public final class ConsulFilters {
           .text("ID", node -> node.id().orElse(""))
           .text("Node", NodeEntry::name)
           .text("Address", NodeEntry::address)
-          .text("Datacenter", NodeEntry::datacenter)
+          .text("Datacenter", NodeEntry::dc)
           .map("TaggedAddresses", NodeJson::taggedAddresses)
           .map("Meta", NodeEntry::meta)
           .build();

@@ -16,10 +16,10 @@ public final class PoolDatacenters {
   public synchronized List<String> of(CatalogSnapshot catalog) {
     for (Difference<NodeEntry> change : Difference.ofNodes(nodes, catalog.nodes())) {
       if (change.before() != null) {
-        names = names.plus(change.before().datacenter(), -1);
+        names = names.plus(change.before().dc(), -1);
       }
       if (change.after() != null) {
-        names = names.plus(change.after().datacenter(), 1);
+        names = names.plus(change.after().dc(), 1);
       }
     }
     nodes = catalog.nodes();
