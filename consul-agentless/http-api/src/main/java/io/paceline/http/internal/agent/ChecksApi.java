@@ -1,5 +1,6 @@
 package io.paceline.http.internal.agent;
 
+import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.internal.registry.ManagedRegistry;
 import io.paceline.catalog.internal.registry.RegisteredCheck;
@@ -149,16 +150,26 @@ final class ChecksApi {
     return new ScopedRegistry(registry, call)
         .change(
             draft -> {
-              if (draft.service(id).isEmpty()) {
-                throw new HttpProblem(404, RegistryApi.unknownId(id));
-              }
+              RegisteredService service =
+                  draft
+                      .service(id)
+                      .orElseThrow(() -> new HttpProblem(404, RegistryApi.unknownId(id)));
               if (enable) {
-                draft.beginMaintenance(id, call.parameter("reason").orElse(""));
+                draft.beginMaintenance(id, reason(service, call));
               } else {
                 draft.endMaintenance(id);
               }
               return HttpReply.empty();
             });
+  }
+
+  /** As in Consul, enabling maintenance mode again keeps the first reason. */
+  private static String reason(RegisteredService service, HttpCall call) {
+    return service.instance().checks().stream()
+        .filter(CheckReport::isMaintenance)
+        .map(CheckReport::notes)
+        .findFirst()
+        .orElse(call.parameter("reason").orElse(""));
   }
 
   static boolean enable(HttpCall call) {

@@ -126,6 +126,19 @@ class AgentRegistrationTest {
   }
 
   @Test
+  void the_node_and_each_service_keep_their_first_reason_for_maintenance() {
+    put(agent, "service/register", "{'Name':'web'}");
+    put(agent, "maintenance?enable=true&reason=new+kernel", "");
+    put(agent, "service/maintenance/web?enable=true&reason=new+schema", "");
+    put(agent, "maintenance?enable=true&reason=nightly", "");
+    put(agent, "service/maintenance/web?enable=true&reason=nightly", "");
+
+    assertThat(agent.get("/v1/agent/checks").body().utf8())
+        .contains("new kernel", "new schema")
+        .doesNotContain("nightly");
+  }
+
+  @Test
   void maintenance_ends_when_its_check_is_deregistered() {
     put(agent, "service/register", "{'Name':'web'}");
     put(agent, "maintenance?enable=true", "");
