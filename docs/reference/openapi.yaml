@@ -50,7 +50,7 @@ paths:
           description: The instances, grouped by service.
           headers:
             X-Consul-Index:
-              description: Identifies this result on this agent. Pass it as the `index` parameter of a blocking query.
+              description: Increases when the result changes. Pass it as the `index` parameter of a blocking query.
               schema: {type: integer, format: int64}
             X-Paceline-Stale: {$ref: '#/components/headers/Stale'}
             X-Consul-LastContact: {$ref: '#/components/headers/LastContact'}

@@ -187,7 +187,11 @@ public final class AgentServiceApi {
         .thenCompose(
             allowed ->
                 blocking.holdWhile(
-                    ContentHash.HEADER, seen, call, this::service, now -> registered(call.rest())))
+                    ContentHash.HEADER,
+                    seen::equals,
+                    call,
+                    this::service,
+                    now -> registered(call.rest())))
         .thenCompose(reply -> authorize(call, serviceIn(reply)).thenApply(allowed -> reply));
   }
 

@@ -9,6 +9,7 @@ import io.paceline.http.internal.routing.HttpCall;
 import io.paceline.http.internal.routing.HttpProblem;
 import io.paceline.http.internal.routing.HttpReply;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
@@ -19,6 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,9 +28,8 @@ import org.jspecify.annotations.Nullable;
  * current response, the read blocks until the response changes or {@code ?wait=} expires. A blocked
  * query uses no thread and does no work until {@link #onChange} is called. Thread-safe.
  *
- * <p>A read with any other index, except {@link #NEXT_CHANGE}, returns immediately. Unlike Consul,
- * we don't block on a higher index, because it was issued by another agent and says nothing about
- * what the client has seen.
+ * <p>As in Consul, a read with a higher index blocks too. That index comes from another agent,
+ * which has shown the client the catalog at a later time than this response last changed.
  *
  * <p>A blocked query fails as soon as a new read would fail, for example when its service becomes
  * unknown. It also returns when the data becomes stale or fresh, even if the content is the same,
@@ -68,7 +69,7 @@ public final class BlockingQueries {
    */
   public BlockingQueries(CatalogFront catalog, Executor executor) {
     this.catalog = catalog;
-    this.indexes = new QueryIndexes(catalog.heap(), System::nanoTime);
+    this.indexes = new QueryIndexes(catalog.heap(), InstantSource.system());
     this.executor = executor;
   }
 
@@ -81,32 +82,29 @@ public final class BlockingQueries {
       HttpCall call, Function<HttpCall, HttpReply> read, Function<CatalogSnapshot, Object> inputs) {
     Function<HttpCall, HttpReply> indexed = asked -> indexes.indexed(asked, read.apply(asked));
     long index = index(call);
-    String seen =
-        index == NEXT_CHANGE
-            ? cache()
-                .get(call, indexed, inputs)
-                .reply()
-                .headers()
-                .getOrDefault(QueryIndexes.HEADER, "")
-            : Long.toUnsignedString(index);
-    CompletionStage<HttpReply> reply = holdWhile(QueryIndexes.HEADER, seen, call, indexed, inputs);
+    indexes.onSeen(index);
+    Predicate<String> isSeen =
+        own -> index == NEXT_CHANGE || Long.compareUnsigned(index, Long.parseLong(own)) >= 0;
+    CompletionStage<HttpReply> reply =
+        holdWhile(QueryIndexes.HEADER, isSeen, call, indexed, inputs);
     return call.has("cached") ? reply.thenApply(local -> local.withHeaders(CACHE_HIT)) : reply;
   }
 
   /**
    * Blocks a read until the value of the given response header changes.
    *
-   * @param seen the header value in the client's last response
+   * @param isSeen whether the client already has the response with a given header value
    */
   public CompletionStage<HttpReply> holdWhile(
       String header,
-      String seen,
+      Predicate<String> isSeen,
       HttpCall call,
       Function<HttpCall, HttpReply> read,
       Function<CatalogSnapshot, Object> inputs) {
     Duration wait = wait(call);
     Response current = cache().get(call, read, inputs);
-    if (!seen.equals(current.reply().headers().get(header))) {
+    String seen = current.reply().headers().get(header);
+    if (seen == null || !isSeen.test(seen)) {
       return CompletableFuture.completedStage(current.reply());
     }
     var query = new Query();
@@ -137,8 +135,8 @@ public final class BlockingQueries {
   }
 
   /**
-   * Identifies what blocked clients are waiting on: their query, and the header value from the last
-   * response they received.
+   * Identifies what blocked clients are waiting on: their query, and the header value of the
+   * response that they have seen.
    */
   private record Awaited(QueryKey query, boolean consistent, String header, String seen) {}
 

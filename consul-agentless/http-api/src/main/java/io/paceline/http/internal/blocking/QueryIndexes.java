@@ -6,14 +6,17 @@ import io.paceline.common.internal.memory.HeapShare;
 import io.paceline.http.internal.routing.HttpCall;
 import io.paceline.http.internal.routing.HttpReply;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.function.LongSupplier;
 
 /**
  * Maintains a separate {@code X-Consul-Index} for each query. The index increases when the response
  * content changes, becomes stale or becomes fresh again. An evicted query is assigned a new index,
- * so its client receives one redundant response. Thread-safe.
+ * so its client receives one redundant response.
+ *
+ * <p>Indexes come from a hybrid logical clock (Kulkarni et al., 2014) in milliseconds. They can
+ * therefore be compared across restarts and between agents. Thread-safe.
  */
 public final class QueryIndexes {
   public static final String HEADER = "X-Consul-Index";
@@ -26,7 +29,10 @@ public final class QueryIndexes {
    */
   static final Duration UNUSED_MAX = BlockingQueries.WAIT_MAX.multipliedBy(2);
 
-  private record Indexed(String contentHash, boolean isStale, long index, long usedAtNanos) {}
+  /** How far a client can move the indexes ahead of this host's clock. */
+  private static final Duration SKEW_MAX = Duration.ofDays(1);
+
+  private record Indexed(String contentHash, boolean isStale, long index, long usedAtMillis) {}
 
   /**
    * The current index of each query, in strict LRU order. We avoid Caffeine because a full cache
@@ -37,15 +43,20 @@ public final class QueryIndexes {
       new LinkedHashMap<>(16, 0.75f, /* accessOrder= */ true);
 
   private final HeapAccount account;
-  private final LongSupplier nanoTime;
+  private final InstantSource clock;
   private long bytes; // guarded by this
+  private long last; // guarded by this
 
-  // Seeded from the clock, so that indexes are not reused for other content after a restart.
-  private long last = System.currentTimeMillis(); // guarded by this
-
-  QueryIndexes(HeapBudget heap, LongSupplier nanoTime) {
+  QueryIndexes(HeapBudget heap, InstantSource clock) {
     this.account = heap.open(HeapShare.HTTP_INDEXES, BYTES_MAX);
-    this.nanoTime = nanoTime;
+    this.clock = clock;
+  }
+
+  /** Makes every new index higher than one that a client has sent. */
+  synchronized void onSeen(long index) {
+    if (index > last && index - clock.millis() < SKEW_MAX.toMillis()) {
+      last = index;
+    }
   }
 
   /** Returns the response with its index header added. */
@@ -61,9 +72,14 @@ public final class QueryIndexes {
     long index =
         before != null && before.contentHash().equals(contentHash) && before.isStale() == isStale
             ? before.index()
-            : ++last;
-    remember(key, new Indexed(contentHash, isStale, index, nanoTime.getAsLong()));
+            : next();
+    remember(key, new Indexed(contentHash, isStale, index, clock.millis()));
     return index;
+  }
+
+  private long next() {
+    last = Math.max(last + 1, clock.millis());
+    return last;
   }
 
   private void remember(QueryKey key, Indexed indexed) {
@@ -72,8 +88,8 @@ public final class QueryIndexes {
     }
     for (var entries = known.entrySet().iterator(); entries.hasNext(); entries.remove()) {
       Map.Entry<QueryKey, Indexed> eldest = entries.next();
-      long unusedNanos = indexed.usedAtNanos() - eldest.getValue().usedAtNanos();
-      if (bytes <= account.limit() && unusedNanos < UNUSED_MAX.toNanos()) {
+      long unusedMillis = indexed.usedAtMillis() - eldest.getValue().usedAtMillis();
+      if (bytes <= account.limit() && unusedMillis < UNUSED_MAX.toMillis()) {
         break;
       }
       bytes -= eldest.getKey().bytes();

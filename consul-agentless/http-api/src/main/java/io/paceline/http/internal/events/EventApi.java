@@ -84,7 +84,11 @@ public final class EventApi {
     String name = call.parameter("name").orElse("");
     String seen = Long.toUnsignedString(BlockingQueries.index(call));
     return blocking.holdWhile(
-        QueryIndexes.HEADER, seen, call, asked -> reply(asked, log.list(name)), now -> log.added());
+        QueryIndexes.HEADER,
+        seen::equals,
+        call,
+        asked -> reply(asked, log.list(name)),
+        now -> log.added());
   }
 
   /**

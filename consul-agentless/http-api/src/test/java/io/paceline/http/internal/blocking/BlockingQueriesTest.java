@@ -49,9 +49,30 @@ class BlockingQueriesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"", "0", "1", "18446744073709551615"})
-  void answers_any_other_index_than_the_current_one_at_once(String index) {
+  @ValueSource(strings = {"", "0", "1"})
+  void answers_a_lower_index_at_once(String index) {
     assertThat(get(WEB + "&index=" + index)).isCompleted();
+  }
+
+  @Test
+  void a_watch_from_an_agent_with_a_higher_index_blocks_and_sees_the_next_change() {
+    long ofOtherAgent = index(get(WEB)) + Duration.ofHours(1).toMillis();
+    CompletableFuture<HttpReply> held = get(WEB + "&index=" + ofOtherAgent);
+    assertThat(held).isNotDone();
+
+    changeWeb();
+    assertThat(index(held)).isGreaterThan(ofOtherAgent);
+    assertThat(get(WEB + "&index=" + index(held))).isNotDone();
+  }
+
+  @Test
+  void a_watch_from_another_agent_gets_a_change_that_came_while_it_moved() {
+    long ofOtherAgent = index(get(WEB)) + Duration.ofHours(1).toMillis();
+    changeWeb();
+
+    CompletableFuture<HttpReply> first = get(WEB + "&index=" + ofOtherAgent);
+    assertThat(first).isCompleted();
+    assertThat(index(first)).isGreaterThan(ofOtherAgent);
   }
 
   @ParameterizedTest
@@ -80,9 +101,10 @@ class BlockingQueriesTest {
     assertThat(index(held)).isGreaterThan(seen);
   }
 
-  @Test
-  void the_largest_int_as_index_waits_for_the_next_change() {
-    CompletableFuture<HttpReply> held = get(WEB + "&index=2147483647");
+  @ParameterizedTest
+  @ValueSource(strings = {"2147483647", "9223372036854775807", "18446744073709551615"})
+  void the_largest_value_of_an_integer_type_waits_for_the_next_change(String index) {
+    CompletableFuture<HttpReply> held = get(WEB + "&index=" + index);
     assertThat(held).isNotDone();
     changeWeb();
     assertThat(held).isCompleted();

@@ -7,6 +7,7 @@ import io.paceline.common.internal.memory.HeapBudget;
 import io.paceline.http.internal.routing.HttpCall;
 import io.paceline.http.internal.routing.HttpReply;
 import io.paceline.testing.Promise;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -16,8 +17,28 @@ class QueryIndexesTest {
   /** More distinct reads than the agent can track. */
   private static final int MANY = 30_000;
 
-  private long nanos;
-  private final QueryIndexes indexes = new QueryIndexes(new HeapBudget(), () -> nanos);
+  private Instant now = Instant.parse("2025-01-01T00:00:00Z");
+  private final QueryIndexes indexes = new QueryIndexes(new HeapBudget(), () -> now);
+
+  @Test
+  void an_agent_that_started_earlier_issues_the_higher_index_later() {
+    index("web");
+    now = now.plusSeconds(60);
+    long ofNewerAgent = index(new QueryIndexes(new HeapBudget(), () -> now), "db");
+    now = now.plusMillis(1);
+
+    assertThat(index("db")).isGreaterThan(ofNewerAgent);
+  }
+
+  @Test
+  void a_client_moves_the_indexes_past_a_clock_that_is_ahead_but_cannot_use_them_up() {
+    long ahead = now.plusSeconds(3_600).toEpochMilli();
+    indexes.onSeen(ahead);
+    indexes.onSeen(Long.MAX_VALUE);
+    indexes.onSeen(-1);
+
+    assertThat(index("web")).isEqualTo(ahead + 1);
+  }
 
   @Test
   @Promise("L8")
@@ -35,7 +56,7 @@ class QueryIndexesTest {
     long deleted = index("deleted");
 
     for (int i = 0; i < 2; i++) {
-      nanos += QueryIndexes.UNUSED_MAX.toNanos() / 2;
+      now = now.plus(QueryIndexes.UNUSED_MAX.dividedBy(2));
       assertThat(index("web")).isEqualTo(web);
     }
 
@@ -56,6 +77,10 @@ class QueryIndexesTest {
   }
 
   private long index(String service) {
+    return index(indexes, service);
+  }
+
+  private static long index(QueryIndexes indexes, String service) {
     HttpCall call =
         HttpCall.of("GET", "/v1/health/service/" + service, service, Map.of(), Bytes.EMPTY);
     HttpReply reply = indexes.indexed(call, HttpReply.text(200, "unchanged"));
