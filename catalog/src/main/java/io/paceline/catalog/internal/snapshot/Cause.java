@@ -13,6 +13,11 @@ public enum Cause {
   LOADING,
   /** The source or the data's owner is not responding or has denied read access. */
   UNAVAILABLE,
+  /**
+   * A peer that has instances of the service has failed, or has just returned. The local member
+   * still reaches its cluster, so the trouble is that peer's.
+   */
+  PEER,
   /** The data exceeds a limit. */
   LIMIT,
   /** The local member has left or stopped. */

@@ -230,12 +230,16 @@ public final class CatalogProtocol {
    * still be running, so the services that only it had become unknown for a while (rule F4).
    *
    * @param suspectedNanos when the member became suspect
+   * @param isolated whether the local member seems to reach none of its peers
    */
-  public void onMemberFailed(long nowNanos, String name, long suspectedNanos) {
+  public void onMemberFailed(long nowNanos, String name, long suspectedNanos, boolean isolated) {
     CatalogPeer peer = peers.up(name);
     OwnerLog log = replicas.log(name);
     onMemberDown(nowNanos, name);
     if (peer != null && peer.crashedNanos() == null && log != null) {
+      if (isolated) {
+        view.onIsolated(nowNanos);
+      }
       view.showSilent(suspectedNanos, name, log.instances());
     }
   }

@@ -102,6 +102,10 @@ final class CatalogView {
     incomplete.endUnconfirmed(member);
   }
 
+  void onIsolated(long nowNanos) {
+    incomplete.onIsolated(nowNanos);
+  }
+
   /** Marks the services whose last instances were in {@code hidden} as unknown for a while. */
   void showSilent(long sinceNanos, String member, List<ServiceInstance> hidden) {
     incomplete.onSilent(sinceNanos, member, hidden);

@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks services that may be missing instances from a particular member. A service's freshness is
@@ -56,6 +57,9 @@ final class IncompleteServices {
 
   private Freshness catalog = Freshness.CURRENT;
 
+  /** When this member last declared a peer dead while it could reach no other peer. */
+  private @Nullable Long isolatedAtNanos;
+
   IncompleteServices(SnapshotBuilder builder, DeadlineQueue timers) {
     this.builder = builder;
     this.timers = timers;
@@ -81,8 +85,8 @@ final class IncompleteServices {
     add(
         new Key(Kind.UNCONFIRMED, member),
         servicesOf(hidden),
-        Cause.LOADING.partial(
-            nowNanos, "loading the services of " + member + ", which has returned"));
+        causeAt(nowNanos)
+            .partial(nowNanos, "loading the services of " + member + ", which has returned"));
   }
 
   void endUnconfirmed(String member) {
@@ -97,11 +101,21 @@ final class IncompleteServices {
     add(
         new Key(Kind.CRASHED, member),
         Stream.of(service),
-        Cause.UNAVAILABLE.partial(sinceNanos, member.concat(" seems to have crashed")));
+        Cause.PEER.partial(sinceNanos, member.concat(" seems to have crashed")));
   }
 
   void endCrash(String member) {
     remove(new Key(Kind.CRASHED, member));
+  }
+
+  void onIsolated(long nowNanos) {
+    isolatedAtNanos = nowNanos;
+  }
+
+  /** A member that was cut off itself cannot blame its peers for their silence, or their return. */
+  private Cause causeAt(long nanos) {
+    boolean isolated = isolatedAtNanos != null && nanos - isolatedAtNanos < SILENT_FOR.toNanos();
+    return isolated ? Cause.UNAVAILABLE : Cause.PEER;
   }
 
   /** Marks the services that have no instance left, now that a silent member's are hidden. */
@@ -112,7 +126,7 @@ final class IncompleteServices {
       add(
           new Key(Kind.SILENT, member),
           lost.stream(),
-          Cause.UNAVAILABLE.partial(sinceNanos, member + " has stopped responding"));
+          causeAt(sinceNanos).partial(sinceNanos, member + " has stopped responding"));
       silentUntil.put(
           member, timers.at(sinceNanos + SILENT_FOR.toNanos(), now -> endSilent(member)));
     }

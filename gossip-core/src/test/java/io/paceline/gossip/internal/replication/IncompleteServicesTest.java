@@ -85,7 +85,7 @@ class IncompleteServicesTest {
 
   private void fail(String name) {
     cluster.kill(cluster.node(name));
-    reader.catalog.onMemberFailed(cluster.now(), name, cluster.now());
+    reader.catalog.onMemberFailed(cluster.now(), name, cluster.now(), false);
   }
 
   private void announce(String name, int protocol, String incomplete) {

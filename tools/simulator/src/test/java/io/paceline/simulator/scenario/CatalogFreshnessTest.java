@@ -8,6 +8,7 @@ import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Transport;
+import io.paceline.catalog.internal.snapshot.Cause;
 import io.paceline.catalog.internal.snapshot.InstanceBuilder;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.internal.engine.Command;
@@ -23,6 +24,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -265,6 +267,32 @@ class CatalogFreshnessTest {
     simulation.run(ofSeconds(59));
     assertThat(deniesNone(all.get(0).catalog(), lost)).isTrue();
     await(() -> deniesAll(all.get(0).catalog(), lost), ofSeconds(31));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"3, 1", "3, 2", "3, 3", "4, 4", "6, 5", "12, 6", "30, 7"})
+  @Promise("F4")
+  void a_cluster_blames_a_member_that_is_cut_off_and_that_member_blames_no_peer(
+      int size, long seed) {
+    simulation = new Simulation(seed, SimulationOptions.lan());
+    List<VirtualNode> all = cluster(size);
+    List<VirtualNode> alone = all.subList(size - 1, size);
+    List<VirtualNode> rest = all.subList(0, size - 1);
+    eachCatalog(rest, catalog -> doubts(catalog, alone).allMatch(Cause.PEER::explains));
+    eachCatalog(alone, catalog -> doubts(catalog, rest).noneMatch(Cause.PEER::explains));
+
+    simulation.split(List.of(alone, rest));
+    simulation.run(ofSeconds(55));
+    assertThat(all).allMatch(node -> doubts(node.catalog(), all).findAny().isPresent());
+
+    simulation.heal();
+    await(new Agreement(simulation)::holds, ofMinutes(3));
+  }
+
+  private static Stream<Freshness> doubts(CatalogSnapshot catalog, List<VirtualNode> owners) {
+    return owners.stream()
+        .map(owner -> catalog.service(owner.name()).freshness())
+        .filter(freshness -> !freshness.isCurrent());
   }
 
   @Test

@@ -207,11 +207,21 @@ public final class CatalogRead {
    * Builds the response for one service. A non-empty result is served even if it may be incomplete.
    */
   public HttpReply replyOfService(String service, List<?> body) {
-    Freshness freshness = catalog.service(service).freshness();
+    Freshness freshness = freshnessOf(service);
     if (body.isEmpty()) {
       requireCurrent(freshness);
     }
     return reply(body, freshness);
+  }
+
+  /**
+   * Consul takes a host's failure as final, and its clients expect no error then: Dubbo ends its
+   * watch, and Seata retries without a pause. Only Paceline's own endpoints report that doubt.
+   */
+  private Freshness freshnessOf(String service) {
+    Freshness freshness = catalog.service(service).freshness();
+    boolean isFinal = Cause.PEER.explains(freshness) && !call.path().startsWith("/v1/paceline/");
+    return isFinal ? catalog.freshness() : freshness;
   }
 
   /**

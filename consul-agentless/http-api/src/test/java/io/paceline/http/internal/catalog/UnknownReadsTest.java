@@ -120,27 +120,58 @@ class UnknownReadsTest {
 
   @Test
   void health_listing_includes_a_service_whose_state_is_unknown() {
-    SnapshotBuilder builder = new SnapshotBuilder();
-    builder.freshness("db", UNKNOWN);
-    MemorySource source = new MemorySource();
-    source.publish(builder.snapshot());
-    try (CatalogFront front = CatalogFront.open(source);
-        TestAgent partlyStale = new TestAgent("self", node -> front)) {
-      assertThat(partlyStale.get("/v1/paceline/health").body().utf8())
-          .contains("{\"Service\":{\"Service\":\"db\"}}");
-    }
+    assertThat(get("paceline/health", Freshness.CURRENT, UNKNOWN).body().utf8())
+        .contains("{\"Service\":{\"Service\":\"db\"}}");
   }
 
-  @Test
-  void lists_of_all_services_are_not_current_while_one_exceeds_a_limit() {
+  @ParameterizedTest
+  @ValueSource(strings = {"catalog/services?consistent", "health/state/any?consistent"})
+  void lists_of_all_services_are_not_current_while_one_exceeds_a_limit(String path) {
+    Freshness limited = Cause.LIMIT.partial(0, "no room");
+    assertFails(get(path, Freshness.CURRENT, limited), limited);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "health/service/db?passing",
+        "health/service/db?consistent",
+        "health/checks/db",
+        "catalog/service/db"
+      })
+  @Promise("F4")
+  void consuls_endpoints_list_a_failed_peers_service_as_empty_unless_this_member_is_at_fault(
+      String path) {
+    Freshness failed = Cause.PEER.partial(0, "n2 has stopped responding");
+    Freshness cutOff = Cause.UNAVAILABLE.partial(0, "n2 has stopped responding");
+    Freshness loading = Cause.LOADING.partial(1, "loading the catalog from peers");
+
+    HttpReply reply = get(path, Freshness.CURRENT, failed);
+    assertThat(reply.body().utf8().strip()).isEqualTo("[]");
+    assertThat(reply.headers()).containsEntry("X-Consul-Knownleader", "true");
+
+    assertFails(get(path, Freshness.CURRENT, cutOff), cutOff);
+    assertFails(get(path, loading, failed), loading);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"paceline/health/db", "paceline/choose/db", "paceline/services?service=db"})
+  void pacelines_own_endpoints_report_a_failed_peers_service_as_unknown(String path) {
+    Freshness failed = Cause.PEER.partial(0, "n2 has stopped responding");
+    assertFails(get(path, Freshness.CURRENT, failed), failed);
+  }
+
+  /** Reads from an agent whose catalog and whose empty {@code db} service have this freshness. */
+  private static HttpReply get(String path, Freshness ofCatalog, Freshness ofDb) {
     SnapshotBuilder builder = new SnapshotBuilder();
-    builder.freshness("db", Cause.LIMIT.partial(0, "no room"));
+    builder.freshness(ofCatalog);
+    builder.freshness("db", ofDb);
     MemorySource source = new MemorySource();
     source.publish(builder.snapshot());
     try (CatalogFront front = CatalogFront.open(source);
-        TestAgent full = new TestAgent("self", node -> front)) {
-      assertThat(full.get("/v1/catalog/services?consistent").body().utf8()).contains("no room");
-      assertThat(full.get("/v1/health/state/any?consistent").body().utf8()).contains("no room");
+        TestAgent agent = new TestAgent("self", node -> front)) {
+      return agent.get("/v1/" + path);
     }
   }
 
