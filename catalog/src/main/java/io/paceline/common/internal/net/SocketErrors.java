@@ -33,6 +33,12 @@ public final class SocketErrors {
 
   private SocketErrors() {}
 
+  /**
+   * Initializes this class. Call it at startup, because the first error may be a lack of file
+   * descriptors, and then neither this class nor the JDK's socket classes would ever initialize.
+   */
+  public static void preload() {}
+
   /** Returns whether a connection failed because no process listens on the port (ECONNREFUSED). */
   public static boolean isRefused(Throwable failure) {
     String message = message(failure);

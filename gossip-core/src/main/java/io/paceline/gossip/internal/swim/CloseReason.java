@@ -6,6 +6,8 @@ public enum CloseReason {
   REFUSED("connection refused"),
   /** The connection failed for another reason, such as a missing route or no response. */
   CONNECT_FAILED("connection failed"),
+  /** No connection was attempted, so the failure says nothing about the peer or the network. */
+  NO_SOCKET("this process could not open a socket; it may be out of file descriptors"),
   CLOSED_BY_PEER("closed by the peer"),
   /** The stream stalled for longer than the profile's stream timeout. */
   TIMED_OUT("timed out"),

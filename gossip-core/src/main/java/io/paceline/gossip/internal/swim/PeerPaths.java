@@ -176,7 +176,7 @@ final class PeerPaths {
     if (check.moves != moves) {
       return;
     }
-    if (check.udpAcked != check.tcpAcked) {
+    if (check.udpAcked != check.tcpAcked && (check.tcpAcked || !check.ping.lackedSocket())) {
       onBlocked(nowNanos, check.peer, check.udpAcked ? Transport.TCP : Transport.UDP);
     } else if (!check.udpAcked
         // Neither protocol got through, so the check is inconclusive. Try again later.

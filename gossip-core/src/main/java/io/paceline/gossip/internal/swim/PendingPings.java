@@ -117,6 +117,7 @@ final class PendingPings {
     private DeadlineQueue.@Nullable Timer timer;
     private @Nullable StreamId stream;
     private int nacks;
+    private boolean lackedSocket;
     private boolean ended;
 
     private PendingPing(Ping message, PeerAddress to) {
@@ -175,7 +176,13 @@ final class PendingPings {
 
     private void onStreamEnded(StreamFailure failure, long nowNanos) {
       stream = null;
+      lackedSocket |= failure.reason() == CloseReason.NO_SOCKET;
       streamEnded.run(nowNanos);
+    }
+
+    /** Returns whether a TCP ping was not sent because this process could not open a socket. */
+    boolean lackedSocket() {
+      return lackedSocket;
     }
 
     /** Keeps the stream open until {@link #end}. */

@@ -2,6 +2,7 @@ package io.paceline.gossip.internal.transport;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelException;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
@@ -168,10 +169,17 @@ final class PeerStream extends ChannelInboundHandlerAdapter {
 
   void onConnectFailed(Throwable cause) {
     LOG.debug("could not open a stream to {}", peer, cause);
-    listener.onClosed(this, connectFailure(cause));
+    CloseReason failure = connectFailure(cause);
+    if (failure == CloseReason.NO_SOCKET) {
+      shared.faults().count("stream not opened: no socket", peer, failure.text());
+    }
+    listener.onClosed(this, failure);
   }
 
   static CloseReason connectFailure(Throwable cause) {
+    if (cause instanceof ChannelException) {
+      return CloseReason.NO_SOCKET;
+    }
     return SocketErrors.isRefused(cause) ? CloseReason.REFUSED : CloseReason.CONNECT_FAILED;
   }
 

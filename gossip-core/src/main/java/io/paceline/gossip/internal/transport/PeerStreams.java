@@ -39,16 +39,19 @@ final class PeerStreams implements PeerStream.Listener {
     shared.traffic().sent().message(first.type());
     PeerStream stream = PeerStream.outgoing(id, to, first, shared, this);
     open.put(id, stream);
-    loops
-        .client(shared.timeoutMillis())
-        .handler(stream)
-        .connect(to.toSocketAddress())
-        .addListener(
-            (ChannelFuture connected) -> {
-              if (!connected.isSuccess()) {
-                stream.onConnectFailed(connected.cause());
-              }
-            });
+    ChannelFuture connecting =
+        loops.client(shared.timeoutMillis()).handler(stream).connect(to.toSocketAddress());
+    if (connecting.cause() != null) {
+      // Without a socket, Netty would start a global thread to call the listener.
+      stream.onConnectFailed(connecting.cause());
+      return;
+    }
+    connecting.addListener(
+        connected -> {
+          if (!connected.isSuccess()) {
+            stream.onConnectFailed(connected.cause());
+          }
+        });
   }
 
   void keep(StreamId id) {

@@ -105,6 +105,19 @@ class PeerPathsTest {
   }
 
   @Test
+  void a_lack_of_sockets_is_not_taken_for_a_firewall() {
+    a.swim.onStream(0, new StreamId(false, 1), new Ping(7, "a", "b", B));
+    a.passAcking(1, true, false);
+    for (int second = 0, failed = 0; second < 30; second++) {
+      for (; failed < a.out.opened.size(); failed++) {
+        a.swim.onStreamClosed(a.nowNanos, a.out.opened.get(failed).stream(), CloseReason.NO_SOCKET);
+      }
+      a.passAcking(1_000, true, false);
+      assertThat(a.swim.blockedPeers(Transport.TCP)).isEmpty();
+    }
+  }
+
+  @Test
   void an_unreachable_peer_is_not_reported_as_a_blocked_transport() {
     a.passAcking(3_000, false, false);
     a.swim.sendUser(B, BODY);
