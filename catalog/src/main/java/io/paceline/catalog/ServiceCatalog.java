@@ -16,6 +16,9 @@ import java.util.function.Predicate;
  * <p>All methods are thread-safe and non-blocking. In unit tests, use an {@link
  * io.paceline.catalog.inmemory.InMemoryCatalog}.
  *
+ * <p>A member closes its catalog if it loses its name or one of its threads. The message of the
+ * {@link IllegalStateException} that lookups then throw names the cause.
+ *
  * <p>You may also implement or decorate this interface. Note that choosers and the DNS server
  * bypass the lookup methods: they {@link #load} a service and then read it from the {@link
  * #snapshot}.

@@ -15,7 +15,8 @@ import java.net.InetSocketAddress;
  * <p>If a service is registered with a host name, the server resolves that name. Servers for the
  * same catalog share a cache memory budget, but no other state.
  *
- * <p>Thread-safe. The server uses daemon threads.
+ * <p>Thread-safe. The server uses daemon threads. If one of them dies, as it can while the heap is
+ * full, the server logs an error and closes its port, so that clients fail over.
  */
 public final class DnsServer implements AutoCloseable {
   private final UnicastServer server;

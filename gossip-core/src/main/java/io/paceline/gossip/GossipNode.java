@@ -86,8 +86,8 @@ public interface GossipNode extends AutoCloseable {
 
   /**
    * Returns a future that completes if another process wins a conflict over this node's name. The
-   * value is that process's address. Like a Serf agent, the node then shuts down. Restart it under
-   * a different name.
+   * value is that process's address. Like a Serf agent, the node has then shut down, and its
+   * lookups throw. Restart it under a different name.
    */
   CompletableFuture<InetSocketAddress> nameLost();
 

@@ -28,7 +28,8 @@ class NameLossTest {
 
   @Test
   @Promise("G9")
-  void a_node_that_lost_its_name_reports_the_winner_and_rejects_registrations() throws IOException {
+  void a_node_that_lost_its_name_reports_the_winner_and_rejects_registrations_and_lookups()
+      throws IOException {
     int[] ports = IntStream.generate(Ports::free).limit(2).sorted().toArray();
     try (GossipNode first = DefaultGossipNode.start(twin(ports[0]).build())) {
       InetSocketAddress winner = first.address();
@@ -40,6 +41,8 @@ class NameLossTest {
             .hasRootCauseInstanceOf(IllegalStateException.class)
             .hasMessageContaining(
                 "the name \"twin\" belongs to the process at " + PeerAddress.of(winner));
+        assertThatThrownBy(() -> second.catalog().lookup("web"))
+            .hasMessage("the name \"twin\" belongs to the process at " + PeerAddress.of(winner));
       }
       assertThat(first.nameLost()).isNotDone();
     }

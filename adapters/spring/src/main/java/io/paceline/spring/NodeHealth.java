@@ -1,7 +1,6 @@
 package io.paceline.spring;
 
 import io.paceline.Paceline;
-import io.paceline.catalog.HostAndPort;
 import io.paceline.common.internal.concurrent.SharedThreads;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.Member;
@@ -19,8 +18,8 @@ import java.util.concurrent.CompletableFuture;
  * The node's health, independent of the Actuator version. Failed peers are counted in the details
  * and do not change the status.
  *
- * @param status DOWN if the node is stopped or lost its name to another member; UNKNOWN if it has
- *     seeds or a key, but no peer is alive; UP otherwise
+ * @param status DOWN if the node is stopped, or has lost its name or one of its threads; UNKNOWN if
+ *     it has seeds or a key, but no peer is alive; UP otherwise
  */
 record NodeHealth<S>(S status, Map<String, Object> details) {
   private static final Duration WAIT_MAX = Duration.ofMillis(250);
@@ -33,6 +32,11 @@ record NodeHealth<S>(S status, Map<String, Object> details) {
     Paceline paceline = lifecycle.paceline();
     Map<String, Object> details = new LinkedHashMap<>();
     details.put("name", paceline.node());
+    Optional<String> failure = PacelineInternals.runtime(paceline).failStop().reason();
+    if (failure.isPresent()) {
+      details.put("reason", failure.get());
+      return new NodeHealth<>(down, details);
+    }
     details.put(
         "services",
         paceline.catalog().snapshot().services().stream()
@@ -52,14 +56,6 @@ record NodeHealth<S>(S status, Map<String, Object> details) {
     details.put(
         "failed",
         node.formerMembers().stream().filter(m -> m.status() == MemberStatus.FAILED).count());
-    var winner =
-        Optional.ofNullable(node.nameLost().getNow(null))
-            .map(at -> HostAndPort.parse(at.getAddress().getHostAddress(), at.getPort()));
-    if (winner.isPresent()) {
-      details.put(
-          "reason", "the name " + node.name() + " belongs to the process at " + winner.get());
-      return new NodeHealth<>(down, details);
-    }
     DefaultGossipNode member = PacelineInternals.runtime(paceline).gossipNode();
     addMessages(details, "problems", member.problems());
     addMessages(details, "warnings", member.warnings());

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.paceline.Paceline;
+import io.paceline.testing.EventLoopKiller;
 import io.paceline.testing.Interop;
 import io.paceline.testing.Ports;
 import java.time.Duration;
@@ -81,6 +82,15 @@ class ActuatorConventionsTest {
         setStatus(endpoint, inService);
         await().until(() -> discovery.getInstances("orders").size() == 1);
       }
+    }
+  }
+
+  @Test
+  void is_down_once_the_member_has_lost_a_thread() throws Exception {
+    try (var context = start("paceline.node=doomed")) {
+      EventLoopKiller.kill("paceline-doomed-engine");
+
+      assertThat(context.getBean(ApplicationHealth.class).status("paceline")).isEqualTo("DOWN");
     }
   }
 

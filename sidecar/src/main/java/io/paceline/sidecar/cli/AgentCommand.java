@@ -45,6 +45,9 @@ final class AgentCommand implements Callable<Integer> {
       agent.close();
       requireName(agent);
       requireDatacenter(agent);
+      if (agent.failure().isPresent()) {
+        throw new CommandFailure(ExitCode.UNAVAILABLE, agent.failure().get());
+      }
     }
     return ExitCode.OK.status();
   }

@@ -9,7 +9,7 @@ enum ExitCode {
       3,
       "A resource is unavailable, and a retry may succeed. This happens when a port or the data"
           + " directory is in use, a port is privileged, or the configured address does not"
-          + " belong to this host. The agent also exits with this code if it runs out of memory,"
+          + " belong to this host. The agent also exits with this code if it runs out of memory or loses a thread,"
           + " or if it started while the Consul servers were down and later finds that its"
           + " datacenter name is wrong."),
   BAD_KEY(4, "A key, token or TLS file is missing, invalid, or writable by other users."),

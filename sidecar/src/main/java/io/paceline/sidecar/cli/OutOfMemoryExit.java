@@ -54,7 +54,10 @@ final class OutOfMemoryExit extends AppenderBase<ILoggingEvent> {
     for (IThrowableProxy thrown = event.getThrowableProxy();
         thrown != null;
         thrown = thrown.getCause()) {
-      if (thrown.getClassName().equals(OutOfMemoryError.class.getName())) {
+      // The JVM reports a lack of threads with the same class, but that passes and corrupts
+      // nothing.
+      if (thrown.getClassName().equals(OutOfMemoryError.class.getName())
+          && !String.valueOf(thrown.getMessage()).contains("native thread")) {
         exit();
       }
     }

@@ -7,8 +7,10 @@ import io.netty.util.concurrent.FastThreadLocalThread;
 import io.paceline.catalog.internal.probe.Probe;
 import io.paceline.catalog.internal.registry.Prober;
 import io.paceline.catalog.registry.CheckResult;
+import io.paceline.common.internal.concurrent.FailStop;
 import io.paceline.common.internal.concurrent.IdleLoops;
 import io.paceline.common.internal.concurrent.OwnedThreads;
+import io.paceline.common.internal.net.SocketErrors;
 import io.paceline.common.internal.validation.RequiredLibraries;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -38,6 +40,7 @@ public final class NettyProber implements Prober {
 
   private final AtomicInteger watches = new AtomicInteger();
   private final AtomicLong watchesRefused = new AtomicLong();
+  private final FailStop failStop = new FailStop();
   private final OwnedThreads loopThread;
   private final TargetResolver resolver;
 
@@ -63,8 +66,15 @@ public final class NettyProber implements Prober {
         .require("io.netty", "netty-codec-http", "io.netty.handler.codec.http.HttpRequest")
         .require("io.netty", "netty-codec-http2", "io.netty.handler.codec.http2.Http2Frame");
     String name = "paceline-" + nodeName + "-probes";
-    this.loopThread = new OwnedThreads(work -> new FastThreadLocalThread(work, name));
+    this.loopThread =
+        new OwnedThreads(work -> new FastThreadLocalThread(failStop.guard(work), name));
     this.resolver = new TargetResolver(name + "-resolver", reachable, lookup);
+    SocketErrors.preload();
+  }
+
+  /** Returns what fails if the event loop ends. The prober must still be closed. */
+  public FailStop failStop() {
+    return failStop;
   }
 
   @Override
@@ -141,6 +151,7 @@ public final class NettyProber implements Prober {
   @Override
   public synchronized void close() {
     closed = true;
+    failStop.disarm();
     if (group != null) {
       group.shutdownGracefully(0, SHUTDOWN_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }

@@ -20,9 +20,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Paceline's implementation of {@link ServiceCatalog}. It serves the snapshots of a {@link
@@ -52,7 +54,9 @@ public class CatalogFront implements ServiceCatalog, AutoCloseable {
 
   private final List<Supplier<CompletableFuture<Void>>> receivers = new CopyOnWriteArrayList<>();
   private volatile LocalCaller caller = new LocalCaller("", member -> RoundTrips.UNKNOWN);
-  private volatile boolean closed;
+
+  /** Why the catalog is closed, or null while it is open. */
+  private final AtomicReference<@Nullable String> closedBecause = new AtomicReference<>();
 
   /** Creates a catalog. The subclass must call {@link #subscribe}. */
   protected CatalogFront(SnapshotSource source) {
@@ -107,7 +111,7 @@ public class CatalogFront implements ServiceCatalog, AutoCloseable {
   public CatalogFront withSource(SnapshotSource other) {
     CatalogFront derived = open(other, heap);
     derived.caller = caller;
-    closedWithThis.add(derived::close);
+    closedWithThis.add(() -> derived.close(requireNonNull(closedBecause.get())));
     return derived;
   }
 
@@ -192,12 +196,13 @@ public class CatalogFront implements ServiceCatalog, AutoCloseable {
 
   /** Returns whether a load is pending. */
   private boolean isPending(Optional<String> service) {
-    return !closed && (service.isPresent() ? source.request(service.get()) : source.requestAll());
+    return !isClosed()
+        && (service.isPresent() ? source.request(service.get()) : source.requestAll());
   }
 
   /** Returns whether the catalog is closed. */
   public boolean isClosed() {
-    return closed;
+    return closedBecause.get() != null;
   }
 
   /** Keeps a service loaded until the subscription is closed. */
@@ -222,8 +227,9 @@ public class CatalogFront implements ServiceCatalog, AutoCloseable {
    * instances forever.
    */
   private void requireOpen() {
-    if (closed) {
-      throw new IllegalStateException("the catalog is closed");
+    String reason = closedBecause.get();
+    if (reason != null) {
+      throw new IllegalStateException(reason);
     }
   }
 
@@ -262,9 +268,14 @@ public class CatalogFront implements ServiceCatalog, AutoCloseable {
    */
   @Override
   public void close() {
-    closed = true;
+    close("the catalog is closed");
+  }
+
+  /** Like {@link #close()}. Lookups then throw with the message of the first call. */
+  public final void close(String reason) {
+    closedBecause.compareAndSet(null, reason);
     closedWithThis.forEach(Subscription::close);
-    watches.close();
+    watches.close(reason);
     waits.onChange();
     source.close();
   }

@@ -35,7 +35,7 @@ final class CatalogWatches {
   private final Set<Watch> watches = ConcurrentHashMap.newKeySet();
   private final Set<CompletableFuture<Void>> awaitingReady = ConcurrentHashMap.newKeySet();
   private final Queue<CoalescedTask> due = new ConcurrentLinkedQueue<>();
-  private volatile boolean closed;
+  private volatile @Nullable String closedBecause;
 
   /** The snapshot that the watches deliver; written under the lock. */
   private volatile CatalogSnapshot current;
@@ -55,7 +55,7 @@ final class CatalogWatches {
     var unused = ready.whenComplete((done, failure) -> awaitingReady.remove(ready));
     if (isReady(catalog.get())) {
       ready.complete(null);
-    } else if (closed) {
+    } else if (closedBecause != null) {
       endWaitsForReady(catalog.get());
     }
     return ready;
@@ -70,7 +70,7 @@ final class CatalogWatches {
       if (isReady(last)) {
         SharedThreads.complete(ready, null);
       } else {
-        SharedThreads.fail(ready, new IllegalStateException("the catalog is closed"));
+        SharedThreads.fail(ready, new IllegalStateException(closedBecause));
       }
     }
   }
@@ -149,8 +149,8 @@ final class CatalogWatches {
   }
 
   /** Closes all watches and completes any pending {@link #ready} futures. */
-  void close() {
-    closed = true;
+  void close(String reason) {
+    closedBecause = reason;
     endWaitsForReady(catalog.get());
     watches.forEach(Watch::close);
   }

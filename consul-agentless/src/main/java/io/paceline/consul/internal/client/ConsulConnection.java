@@ -23,6 +23,7 @@ public final class ConsulConnection implements AutoCloseable {
 
   public ConsulConnection(ServerGroup group) {
     this.group = group;
+    group.failStop().onFailure(reason -> close());
   }
 
   /** Creates the client without connecting. */
@@ -77,6 +78,7 @@ public final class ConsulConnection implements AutoCloseable {
       // No catalogs can be added after this point, so the list is safe to read without the lock.
       closed = true;
     }
+    group.failStop().reason().ifPresent(why -> catalogs.forEach(catalog -> catalog.close(why)));
     catalogs.forEach(CatalogFront::close);
     group.close();
     sharedThreads.close();

@@ -4,9 +4,11 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.util.concurrent.FastThreadLocalThread;
+import io.paceline.common.internal.concurrent.FailStop;
 import io.paceline.common.internal.concurrent.IdleLoops;
 import io.paceline.common.internal.concurrent.LoggedTask;
 import io.paceline.common.internal.concurrent.OwnedThreads;
+import io.paceline.common.internal.net.SocketErrors;
 import io.paceline.consul.ConsulException;
 import io.paceline.consul.ConsulException.Kind;
 import io.paceline.consul.internal.client.WireRequest.Pool;
@@ -19,6 +21,7 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
@@ -51,8 +54,10 @@ public final class HttpTransport implements AutoCloseable {
 
   private final LoadedConfig config;
   private final Duration idleMax;
+  private final FailStop failStop = new FailStop();
   private final OwnedThreads thread =
-      new OwnedThreads(work -> new FastThreadLocalThread(work, "paceline-consul-io"));
+      new OwnedThreads(
+          work -> new FastThreadLocalThread(failStop.guard(work), "paceline-consul-io"));
   private final EventLoopGroup group;
   private final EventLoop loop;
   private final Dialer dialer;
@@ -80,6 +85,11 @@ public final class HttpTransport implements AutoCloseable {
     this.loop = group.next();
     this.dialer = new Dialer(config, loop);
     IdleLoops.letSleep(loop);
+    SocketErrors.preload();
+  }
+
+  FailStop failStop() {
+    return failStop;
   }
 
   /**
@@ -143,8 +153,12 @@ public final class HttpTransport implements AutoCloseable {
    * Runs the task on the event loop. If the transport is closed, drops the task and returns false.
    */
   synchronized boolean onLoop(Runnable task) {
-    if (!closed) {
-      loop.execute(LoggedTask.of(task));
+    try {
+      if (!closed) {
+        loop.execute(LoggedTask.of(task));
+      }
+    } catch (RejectedExecutionException ended) {
+      closed = true;
     }
     return !closed;
   }
@@ -182,6 +196,7 @@ public final class HttpTransport implements AutoCloseable {
   /** Fails in-flight requests, closes all connections, and waits for the thread to exit. */
   @Override
   public void close() {
+    failStop.disarm();
     synchronized (this) {
       onLoop(() -> List.copyOf(exchanges).forEach(Exchange::cancel));
       closed = true;

@@ -225,7 +225,7 @@ public final class Pending<T> {
       source = step.apply(input);
     } catch (ConsulException e) {
       source = failed(e);
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | OutOfMemoryError e) {
       log.error("internal error while processing a Consul response", e);
       source = failed(new ConsulException(Kind.BAD_RESPONSE, "internal error: " + e, e));
     }

@@ -5,6 +5,7 @@ import io.paceline.common.internal.concurrent.Futures;
 import io.paceline.common.internal.concurrent.LoggingScheduler;
 import io.paceline.common.internal.concurrent.OwnedThreads;
 import io.paceline.consul.ConsulException;
+import io.paceline.consul.ConsulException.Kind;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
@@ -19,6 +20,10 @@ import java.util.random.RandomGenerator;
 final class ThreadDriver implements ConsulDriver {
   private static final Duration RESOLVE_MAX = Duration.ofSeconds(2);
   private static final Duration CLOSE_MAX = Duration.ofSeconds(2);
+  private static final String OUT_OF_MEMORY = "the Consul client has run out of memory";
+
+  /** How long after its deadline a request counts as lost. It may be queued for up to 30 s. */
+  private static final Duration LOST_AFTER = Duration.ofSeconds(35);
 
   private final HttpTransport transport;
   private final LongSupplier nanoTime;
@@ -48,18 +53,36 @@ final class ThreadDriver implements ConsulDriver {
 
   @Override
   public void execute(Runnable task) {
-    thread.execute(task);
+    thread.execute(() -> run(task));
   }
 
   @Override
   public Subscription schedule(long delayNanos, Runnable task) {
-    Future<?> timer = thread.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
+    Future<?> timer = thread.schedule(() -> run(task), delayNanos, TimeUnit.NANOSECONDS);
     return () -> timer.cancel(false);
+  }
+
+  /**
+   * Each task of an engine schedules the next one, so an aborted task would end its work silently.
+   */
+  private void run(Runnable task) {
+    try {
+      task.run();
+    } catch (OutOfMemoryError e) {
+      transport.failStop().fail(OUT_OF_MEMORY);
+      throw e;
+    }
   }
 
   @Override
   public Pending<ConsulResponse> send(ConsulAddress server, ConsulRequest request) {
-    return onDriver(this, transport.fetch(server, request));
+    Pending<ConsulResponse> response = onDriver(this, transport.fetch(server, request));
+    // The event loop enforces the deadline, but may lose the request if it runs out of memory.
+    Subscription lost =
+        schedule(
+            request.deadline().plus(LOST_AFTER).toNanos(),
+            () -> response.fail(new ConsulException(Kind.UNREACHABLE, server + ": request lost")));
+    return response.whenEnded(lost::close);
   }
 
   /** Adapts a response from the transport, so that it arrives on the driver thread. */
@@ -70,9 +93,12 @@ final class ThreadDriver implements ConsulDriver {
         (received, failure) -> {
           if (failure == null) {
             driver.execute(() -> result.complete(received));
-            // Any other exception means that the request was canceled.
           } else if (Futures.unwrap(failure) instanceof ConsulException e) {
             driver.execute(() -> result.fail(e));
+          } else if (!response.isCancelled()) {
+            var broken =
+                new ConsulException(Kind.BAD_RESPONSE, "internal error: " + failure, failure);
+            driver.execute(() -> result.fail(broken));
           }
         });
     return result;

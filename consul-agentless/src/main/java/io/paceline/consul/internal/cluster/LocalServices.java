@@ -9,6 +9,7 @@ import io.paceline.catalog.internal.registry.LocalRegistry;
 import io.paceline.catalog.internal.registry.ManagedRegistry;
 import io.paceline.catalog.internal.registry.MemoryOwner;
 import io.paceline.catalog.internal.source.MemorySource;
+import io.paceline.common.internal.concurrent.FailStop;
 import io.paceline.probes.internal.NettyProber;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +27,7 @@ public final class LocalServices implements Cluster, AutoCloseable {
   private final ClusterMember self;
   private final MemorySource published = new MemorySource();
   private final CatalogFront catalog = CatalogFront.open(published);
+  private final NettyProber prober;
   private final LocalRegistry registry;
 
   /**
@@ -38,9 +40,15 @@ public final class LocalServices implements Cluster, AutoCloseable {
       NodeEntry node, Supplier<ServiceCatalog> aliased, Consumer<ServiceInstance> validator) {
     Map<String, String> tags = Map.of(ClusterMember.ACCESS_TAG, node.dc());
     self = new ClusterMember(node.name(), tags, ClusterMember.Status.ALIVE);
-    NettyProber prober = new NettyProber(node.name(), address -> true);
+    prober = new NettyProber(node.name(), address -> true);
     var owner = new MemoryOwner(node, published, aliased, validator);
     registry = LocalRegistry.of(node.name(), owner, prober);
+    prober.failStop().onFailure(reason -> close());
+  }
+
+  /** Returns what closes the registry if the thread of its network checks ends. */
+  public FailStop failStop() {
+    return prober.failStop();
   }
 
   @Override

@@ -72,6 +72,7 @@ public final class ConsulNode implements AutoCloseable {
     this.description = description;
     this.members = members;
     this.catalog = catalog;
+    servers.group().failStop().onFailure(reason -> close());
   }
 
   /** Starts writing to Consul, unless the process has already left. */

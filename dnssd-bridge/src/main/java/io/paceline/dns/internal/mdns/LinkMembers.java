@@ -52,6 +52,7 @@ public final class LinkMembers implements AutoCloseable {
 
   private volatile List<LinkAddress> subnets = List.of();
   private volatile boolean closed;
+  private long nextPoll; // confined to the thread
 
   /** Starts publishing on the interface that has this address. */
   public LinkMembers(InetSocketAddress self) throws IOException {
@@ -106,26 +107,37 @@ public final class LinkMembers implements AutoCloseable {
   private void run() {
     try (selector;
         link) {
-      long nextPoll = 0;
+      long deadline = 0;
       while (!closed) {
-        if (now() >= nextPoll) {
-          nextPoll = now() + POLL_MILLIS;
-          if (link.poll(new HashSet<>())) {
-            link.publish(publications, Set.of());
-          }
-          subnets = link.addresses();
+        try {
+          selector.select(
+              key -> ((Runnable) key.attachment()).run(), Math.max(1, deadline - now()));
+          deadline = runTimers();
+        } catch (OutOfMemoryError e) {
+          deadline = now() + POLL_MILLIS;
         }
-        long deadline = Math.min(nextPoll, link.runTimers());
-        if (link.established().size() == publications.size()) {
-          published.countDown();
-        }
-        selector.select(key -> ((Runnable) key.attachment()).run(), Math.max(1, deadline - now()));
       }
     } catch (IOException e) {
       log.error("could not wait for mDNS packets; this member is no longer published", e);
     } finally {
       subnets = List.of();
     }
+  }
+
+  /** Runs any timers that are due and returns the next deadline. */
+  private long runTimers() {
+    if (now() >= nextPoll) {
+      nextPoll = now() + POLL_MILLIS;
+      if (link.poll(new HashSet<>())) {
+        link.publish(publications, Set.of());
+      }
+      subnets = link.addresses();
+    }
+    long deadline = Math.min(nextPoll, link.runTimers());
+    if (link.established().size() == publications.size()) {
+      published.countDown();
+    }
+    return deadline;
   }
 
   /** Sends goodbye packets and blocks until done. Idempotent. */

@@ -7,6 +7,7 @@ import io.paceline.catalog.internal.front.CatalogFront;
 import io.paceline.catalog.internal.registry.ManagedRegistry;
 import io.paceline.catalog.internal.registry.OriginRegistry;
 import io.paceline.catalog.internal.snapshot.Origin;
+import io.paceline.common.internal.concurrent.FailStop;
 import io.paceline.common.internal.concurrent.OwnedThreads;
 import io.paceline.common.internal.ratelimit.TokenBucket;
 import io.paceline.common.internal.validation.Names;
@@ -67,6 +68,7 @@ public final class MdnsDriver implements AutoCloseable {
   private final Browser browser;
   private final Importer importer;
   private final Subscription watch;
+  private final FailStop failStop = new FailStop();
   private final OwnedThreads thread = new OwnedThreads("paceline-mdns");
 
   private volatile boolean changed;
@@ -131,7 +133,12 @@ public final class MdnsDriver implements AutoCloseable {
     importer = new Importer(config.browsedServices(), node, catalog, registry, incomplete);
     nextScan = config.browse().isEmpty() ? MdnsResponder.NEVER : 0;
     watch = config.publish().stream().map(this::watch).reduce(() -> {}, Subscription::and);
-    thread.newThread(this::run).start();
+    thread.newThread(failStop.guard(this::run)).start();
+  }
+
+  /** Returns what fails if the mDNS thread ends. */
+  public FailStop failStop() {
+    return failStop;
   }
 
   /** Returns this host's mDNS name, taken from the first link where probing has succeeded. */
@@ -198,6 +205,8 @@ public final class MdnsDriver implements AutoCloseable {
           selector.select(
               key -> ((Runnable) key.attachment()).run(), Math.max(1, deadline - now()));
           deadline = runTimers();
+        } catch (OutOfMemoryError e) {
+          deadline = now() + POLL_MILLIS; // logging would fail too, and end this thread
         } catch (RuntimeException | Error e) {
           deadline = now() + POLL_MILLIS;
           if (failureLogs.tryTake(System.nanoTime())) {
@@ -286,6 +295,7 @@ public final class MdnsDriver implements AutoCloseable {
   /** Sends goodbye packets and blocks until done. Idempotent. */
   @Override
   public void close() {
+    failStop.disarm();
     watch.close();
     closed = true;
     selector.wakeup();

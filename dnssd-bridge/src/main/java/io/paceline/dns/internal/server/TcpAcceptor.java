@@ -103,7 +103,7 @@ final class TcpAcceptor extends ChannelInboundHandlerAdapter {
     // Close the channel if registration fails, because an event loop only closes registered
     // channels on shutdown.
     loop.executor()
-        .register(channel)
+        .register(loop.track(channel))
         .addListener(
             done -> {
               if (!done.isSuccess()) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
+import io.paceline.common.internal.concurrent.FailStop;
 import io.paceline.dns.DnsConfig;
 import io.paceline.dns.internal.query.WireExchange;
 import io.paceline.testing.fakes.FakeSource;
@@ -17,7 +18,9 @@ class ServerLoopTest {
     DnsConfig config = DnsConfig.builder().build();
     var server = new WireExchange(config, new FakeSource().front());
     NettyTransport transport = NettyTransport.best();
-    var loop = new ServerLoop(config, DnsLimits.DEFAULT, Thread::new, transport, server.processor);
+    var loop =
+        new ServerLoop(
+            config, DnsLimits.DEFAULT, Thread::new, new FailStop(), transport, server.processor);
     CompletableFuture<Void> busy = new CompletableFuture<>();
     loop.executor().execute(busy::join);
     Channel socket = transport.client().newChannel();

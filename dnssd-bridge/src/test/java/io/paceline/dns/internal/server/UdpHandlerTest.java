@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.channel.socket.DatagramPacket;
+import io.paceline.common.internal.concurrent.FailStop;
 import io.paceline.dns.DnsConfig;
 import io.paceline.dns.internal.query.WireExchange;
 import io.paceline.testing.fakes.FakeSource;
@@ -20,7 +21,12 @@ class UdpHandlerTest {
   private final WireExchange server = new WireExchange(config, new FakeSource().front());
   private final ServerLoop loop =
       new ServerLoop(
-          config, DnsLimits.DEFAULT, Thread::new, NettyTransport.best(), server.processor);
+          config,
+          DnsLimits.DEFAULT,
+          Thread::new,
+          new FailStop(),
+          NettyTransport.best(),
+          server.processor);
   private final EmbeddedChannel channel = new EmbeddedChannel(new UdpHandler(loop));
 
   @AfterEach

@@ -8,6 +8,7 @@ import io.paceline.catalog.internal.front.CatalogFront;
 import io.paceline.catalog.internal.registry.ManagedRegistry;
 import io.paceline.catalog.internal.server.ListenException;
 import io.paceline.catalog.internal.source.RoundTrips;
+import io.paceline.common.internal.concurrent.FailStop;
 import io.paceline.common.internal.concurrent.Interrupts;
 import io.paceline.common.internal.concurrent.ListenerExecutor;
 import io.paceline.common.internal.concurrent.OwnedThreads;
@@ -98,6 +99,8 @@ public final class DefaultGossipNode implements GossipNode {
   /** Whether gossip has started. Until then, a leave would not reach any peer. */
   private volatile boolean gossiping;
 
+  private final CompletableFuture<InetSocketAddress> nameLost = new CompletableFuture<>();
+  private volatile Optional<InetSocketAddress> nameWinner = Optional.empty();
   private volatile boolean leaveRequested;
 
   private volatile MemberLists memberLists = MemberLists.of(List.of());
@@ -131,12 +134,14 @@ public final class DefaultGossipNode implements GossipNode {
       config.security().warnIfOpen(driver.address(), keys.isPresent());
       startEngine(keys, address, previous);
       addresses.start();
-    } catch (IOException | RuntimeException e) {
+      this.sharedThreads = SharedThreads.lease();
+    } catch (IOException | RuntimeException | Error e) {
+      addresses.close();
       catalog.close();
       driver.close();
       throw e;
     }
-    this.sharedThreads = SharedThreads.lease();
+    driver.failStop().onFailure(this::onFailure);
   }
 
   private void startEngine(Optional<StoredKeys> stored, PeerAddress address, PreviousRun previous)
@@ -204,7 +209,7 @@ public final class DefaultGossipNode implements GossipNode {
     NodeStore store = NodeStore.open(config.node(), config.dataDir(), config.agent());
     try {
       return OwnedThreads.startAside(() -> new DefaultGossipNode(config, store));
-    } catch (IOException | RuntimeException e) {
+    } catch (IOException | RuntimeException | Error e) {
       store.close();
       throw e;
     }
@@ -308,7 +313,17 @@ public final class DefaultGossipNode implements GossipNode {
 
   @Override
   public CompletableFuture<InetSocketAddress> nameLost() {
-    return events.nameLost();
+    return nameLost;
+  }
+
+  /** Returns the value of {@link #nameLost}, which is known here before the node has stopped. */
+  public Optional<InetSocketAddress> nameWinner() {
+    return nameWinner;
+  }
+
+  /** Returns what stops this node if it loses its name or one of its threads. */
+  public FailStop failStop() {
+    return driver.failStop();
   }
 
   @Override
@@ -624,17 +639,23 @@ public final class DefaultGossipNode implements GossipNode {
 
   @Override
   public void abort() {
-    offLoop(
-        () -> {
-          addresses.close();
-          catalog.close();
-          driver.command(new Command.Stop(), () -> null);
-          driver.close();
-          events.close();
-          store.close();
-          sharedThreads.close();
-          shutdownHook.remove();
-        });
+    offLoop(this::release);
+  }
+
+  private void onFailure(String reason) {
+    catalog().close(reason);
+    release();
+  }
+
+  private void release() {
+    addresses.close();
+    catalog.close();
+    driver.command(new Command.Stop(), () -> null);
+    driver.close();
+    events.close();
+    store.close();
+    sharedThreads.close();
+    shutdownHook.remove();
   }
 
   @Override
@@ -649,8 +670,13 @@ public final class DefaultGossipNode implements GossipNode {
   private void onNameLost(PeerAddress winner) {
     String reason = "the name \"" + config.node() + "\" belongs to the process at " + winner;
     LOG.error("{}: closing this node", reason);
-    driver.stop(reason + "; this node is closed");
-    abort();
+    driver.stop(reason);
+    nameWinner = Optional.of(winner.toSocketAddress());
+    offLoop(
+        () -> {
+          failStop().fail(reason);
+          nameLost.complete(winner.toSocketAddress());
+        });
   }
 
   private void leaveAndWait() {

@@ -45,6 +45,7 @@ public final class NodeCatalog implements AutoCloseable {
     this.store = store;
     this.validator = validator;
     this.prober = new NettyProber(nodeName, checkTargets);
+    prober.failStop().link(driver.failStop());
     this.registry = LocalRegistry.of(nodeName, new Owner(), prober);
     this.acks = events.trackAcks(driver);
     registry.addAcknowledger(acks::await);

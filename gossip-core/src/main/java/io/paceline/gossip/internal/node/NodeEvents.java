@@ -18,7 +18,6 @@ import io.paceline.gossip.internal.storage.NodeStore;
 import io.paceline.gossip.internal.transport.EngineOwner;
 import io.paceline.gossip.internal.transport.NettyDriver;
 import io.paceline.gossip.internal.transport.NodeState;
-import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,7 +61,6 @@ public final class NodeEvents implements EngineOwner {
           message -> message.from().length() + message.payload().size(),
           SharedThreads.EXECUTOR);
 
-  private final CompletableFuture<InetSocketAddress> nameLost = new CompletableFuture<>();
   private final CompletableFuture<Void> left = new CompletableFuture<>();
 
   private final CountDownLatch leftOrClosed = new CountDownLatch(1);
@@ -160,7 +158,6 @@ public final class NodeEvents implements EngineOwner {
       SharedThreads.complete(left, null);
     } else if (event instanceof EngineEvent.NameLost lost) {
       onNameLost.accept(lost.winner());
-      SharedThreads.complete(nameLost, lost.winner().toSocketAddress());
     } else if (event instanceof EngineEvent.EpochChosen chosen) {
       store.keepEpoch(chosen.epoch());
     } else if (event instanceof EngineEvent.TransportBlocked blocked) {
@@ -256,11 +253,6 @@ public final class NodeEvents implements EngineOwner {
       }
     }
     feeds.add(feed);
-  }
-
-  /** Returns a future for the winner's address, in case this node loses a name conflict. */
-  public CompletableFuture<InetSocketAddress> nameLost() {
-    return nameLost;
   }
 
   public void close() {

@@ -54,6 +54,7 @@ final class EngineTimer {
     }
     if (armed != null) {
       armed.cancel(false);
+      armed = null; // if scheduling runs out of memory, the next batch must try again
     }
     armedAtNanos = deadline;
     long delayNanos = Math.max(0, deadline - System.nanoTime());
@@ -68,8 +69,6 @@ final class EngineTimer {
   private void onFired() {
     armed = null;
     if (System.nanoTime() - armedAtNanos > LATE_NANOS) {
-      draining = true;
-      active = false;
       drain(ROUNDS_MAX);
     } else {
       onDeadline.run();
@@ -77,15 +76,16 @@ final class EngineTimer {
   }
 
   private void drain(int rounds) {
+    active = false;
     loop.schedule(LoggedTask.of(() -> onDrained(rounds - 1)), 1, TimeUnit.NANOSECONDS);
+    draining = true; // only now, because scheduling may run out of memory
   }
 
   private void onDrained(int roundsLeft) {
+    draining = false;
     if (active && roundsLeft > 0) {
-      active = false;
       drain(roundsLeft);
     } else {
-      draining = false;
       onDeadline.run();
     }
   }

@@ -7,24 +7,28 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.SingleThreadEventLoop;
+import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollDatagramChannel;
 import io.netty.channel.epoll.EpollEventLoopGroup;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
+import io.netty.channel.nio.AbstractNioChannel.NioUnsafe;
 import io.netty.channel.nio.NioEventLoopGroup;
-import io.netty.channel.socket.DatagramChannel;
 import io.netty.channel.socket.nio.NioDatagramChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.channel.unix.UnixChannel;
 import io.netty.util.concurrent.FastThreadLocalThread;
 import io.netty.util.internal.PlatformDependent;
+import io.paceline.common.internal.concurrent.FailStop;
 import io.paceline.common.internal.concurrent.IdleLoops;
 import io.paceline.common.internal.concurrent.OwnedThreads;
+import java.io.Closeable;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -69,6 +73,9 @@ final class EventLoops implements AutoCloseable {
   private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(5);
 
   private final Io io;
+  private final FailStop failStop = new FailStop();
+  private final Set<Closeable> engineSockets = ConcurrentHashMap.newKeySet();
+  private final Set<Closeable> streamSockets = ConcurrentHashMap.newKeySet();
   private final OwnedThreads engineThread;
   private final OwnedThreads streamThread;
   private final EventLoopGroup engineGroup;
@@ -76,30 +83,34 @@ final class EventLoops implements AutoCloseable {
 
   EventLoops(Io io, String nodeName) {
     this.io = io;
-    this.engineThread = threads("paceline-" + nodeName + "-engine");
-    this.streamThread = threads("paceline-" + nodeName + "-streams");
+    this.engineThread = threads("paceline-" + nodeName + "-engine", engineSockets);
+    this.streamThread = threads("paceline-" + nodeName + "-streams", streamSockets);
     this.engineGroup = group(engineThread);
     this.streamGroup = group(streamThread);
-    closeChannelsAtShutdown((SingleThreadEventLoop) engine());
-    closeChannelsAtShutdown((SingleThreadEventLoop) streams());
     IdleLoops.letSleep(streams());
   }
 
-  /**
-   * Adds a shutdown hook that closes the loop's channels. Netty 4.2 leaves them open if shutdown
-   * begins while the loop is running a task.
-   */
-  private static void closeChannelsAtShutdown(SingleThreadEventLoop loop) {
-    loop.addShutdownHook(
-        () -> {
-          List<Channel> open = new ArrayList<>();
-          loop.registeredChannelsIterator().forEachRemaining(open::add);
-          open.forEach(Channel::close);
-        });
+  private OwnedThreads threads(String name, Set<Closeable> sockets) {
+    return new OwnedThreads(work -> new FastThreadLocalThread(failStop.guard(work, sockets), name));
   }
 
-  private static OwnedThreads threads(String name) {
-    return new OwnedThreads(work -> new FastThreadLocalThread(work, name));
+  /**
+   * Lists a channel's socket while it is open, so that the loop's thread can close it. Netty leaves
+   * it open if the loop dies, and Netty 4.2 also if shutdown begins during a task.
+   */
+  private static <C extends Channel> C track(C channel, Set<Closeable> sockets) {
+    Closeable socket =
+        channel instanceof UnixChannel unix
+            ? unix.fd()::close
+            : ((NioUnsafe) channel.unsafe()).ch();
+    sockets.add(socket);
+    channel.closeFuture().addListener(closed -> sockets.remove(socket));
+    return channel;
+  }
+
+  /** Returns what fails if a loop ends before {@link #close}. */
+  FailStop failStop() {
+    return failStop;
   }
 
   /**
@@ -127,25 +138,33 @@ final class EventLoops implements AutoCloseable {
     return streamGroup.next();
   }
 
-  Class<? extends DatagramChannel> datagramChannel() {
-    return io == Io.EPOLL ? EpollDatagramChannel.class : NioDatagramChannel.class;
+  /** Opens a UDP socket for the engine loop. */
+  Channel newDatagramChannel() {
+    return track(
+        io == Io.EPOLL ? new EpollDatagramChannel() : new NioDatagramChannel(), engineSockets);
   }
 
-  Class<? extends Channel> streamChannel() {
-    return io == Io.EPOLL ? EpollSocketChannel.class : NioSocketChannel.class;
+  private ServerChannel newServerChannel() {
+    return track(
+        io == Io.EPOLL ? new EpollServerSocketChannel() : new NioServerSocketChannel(),
+        engineSockets);
+  }
+
+  /** Opens a TCP socket for the stream loop. */
+  Channel newStreamChannel() {
+    return track(io == Io.EPOLL ? new EpollSocketChannel() : new NioSocketChannel(), streamSockets);
   }
 
   /**
    * Returns a bootstrap for a TCP server. The server accepts no connections until auto-read is
    * enabled.
    *
-   * @param acceptor the event loop for the listening socket
    * @param onStream configures each accepted stream; runs on the stream loop
    */
-  ServerBootstrap server(EventLoop acceptor, int backlog, Consumer<Channel> onStream) {
+  ServerBootstrap server(int backlog, Consumer<Channel> onStream) {
     return new ServerBootstrap()
-        .group(acceptor, streamGroup)
-        .channel(io == Io.EPOLL ? EpollServerSocketChannel.class : NioServerSocketChannel.class)
+        .group(engineGroup, streamGroup)
+        .channelFactory(this::newServerChannel)
         .option(ChannelOption.AUTO_READ, false)
         .option(ChannelOption.SO_BACKLOG, backlog)
         .childOption(ChannelOption.TCP_NODELAY, true)
@@ -153,7 +172,7 @@ final class EventLoops implements AutoCloseable {
             new ChannelInitializer<Channel>() {
               @Override
               protected void initChannel(Channel channel) {
-                onStream.accept(channel);
+                onStream.accept(track(channel, streamSockets));
               }
             });
   }
@@ -162,25 +181,29 @@ final class EventLoops implements AutoCloseable {
   Bootstrap client(int connectTimeoutMillis) {
     return new Bootstrap()
         .group(streamGroup)
-        .channel(streamChannel())
+        .channelFactory(this::newStreamChannel)
         .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, connectTimeoutMillis)
         .option(ChannelOption.TCP_NODELAY, true);
   }
 
-  /**
-   * Shuts down both threads, closes every channel, and waits for termination. Call it once, after
-   * the listening sockets are closed.
-   */
+  /** Shuts down both threads, closes every channel, and waits for termination. Idempotent. */
   @Override
   public void close() {
-    engineGroup.shutdownGracefully(0, SHUTDOWN_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-    // Queue the shutdown behind any pending channel registrations. Otherwise the loop would reject
-    // each of them with a warning.
-    streams()
-        .execute(
-            () ->
-                streamGroup.shutdownGracefully(0, SHUTDOWN_TIMEOUT.toSeconds(), TimeUnit.SECONDS));
-    engineThread.join(SHUTDOWN_TIMEOUT);
-    streamThread.join(SHUTDOWN_TIMEOUT);
+    failStop.disarm();
+    shutDown(engine(), engineThread);
+    shutDown(streams(), streamThread);
+  }
+
+  private static void shutDown(EventLoop loop, OwnedThreads thread) {
+    try {
+      // Queue the shutdown behind any pending channel registrations. Otherwise the loop would
+      // reject
+      // each of them with a warning.
+      loop.execute(
+          () -> loop.shutdownGracefully(0, SHUTDOWN_TIMEOUT.toSeconds(), TimeUnit.SECONDS));
+    } catch (RejectedExecutionException ended) {
+      // The loop has already ended.
+    }
+    thread.join(SHUTDOWN_TIMEOUT);
   }
 }

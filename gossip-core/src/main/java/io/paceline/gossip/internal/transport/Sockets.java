@@ -58,8 +58,9 @@ record Sockets(Channel packets, Channel server, InetSocketAddress address) {
       int port = ((InetSocketAddress) packets.localAddress()).getPort();
       InetSocketAddress bound = new InetSocketAddress(address.getAddress(), port);
       try {
-        ChannelFuture server = loops.server(loops.engine(), BACKLOG, onStream).bind(bound);
-        return new Sockets(packets, await(server, bound, Transport.TCP), bound);
+        ChannelFuture server = loops.server(BACKLOG, onStream).bind(bound);
+        await(server, bound, Transport.TCP).pipeline().addLast(new AcceptFailures());
+        return new Sockets(packets, server.channel(), bound);
       } catch (BindException e) {
         packets.close().awaitUninterruptibly();
         if (address.getPort() != 0 || attempt == ATTEMPTS) {
@@ -73,7 +74,7 @@ record Sockets(Channel packets, Channel server, InetSocketAddress address) {
   private static ChannelFuture bindPackets(EventLoops loops, InetSocketAddress address) {
     return new Bootstrap()
         .group(loops.engine())
-        .channel(loops.datagramChannel())
+        .channelFactory(loops::newDatagramChannel)
         // Don't read until the engine has started.
         .option(ChannelOption.AUTO_READ, false)
         .option(ChannelOption.SO_RCVBUF, RECEIVE_SOCKET_BYTES) // the kernel may cap this size

@@ -11,13 +11,13 @@ final class EventLoopsTest {
   @EachIo
   void shutdown_during_a_task_closes_the_sockets(EventLoops.Io io) throws Exception {
     EventLoops loops = new EventLoops(io, "loops");
-    Channel socket = loops.streamChannel().getConstructor().newInstance();
+    Channel socket = loops.newStreamChannel();
     loops.streams().register(socket).sync();
 
     loops.streams().execute(loops::close);
     loops.streams().terminationFuture().sync();
 
-    assertThat(socket.isOpen()).isFalse();
+    await().atMost(RunningDriver.PATIENCE).until(() -> !socket.isOpen());
   }
 
   @EachIo
@@ -26,7 +26,7 @@ final class EventLoopsTest {
     EventLoops loops = new EventLoops(io, "loops");
     CompletableFuture<Void> busy = new CompletableFuture<>();
     loops.streams().execute(busy::join);
-    Channel accepted = loops.streamChannel().getConstructor().newInstance();
+    Channel accepted = loops.newStreamChannel();
     ChannelFuture registration = loops.streams().register(accepted);
 
     Thread closer = new Thread(loops::close);
@@ -35,7 +35,7 @@ final class EventLoopsTest {
         .atMost(RunningDriver.PATIENCE)
         .until(() -> closer.getState() == Thread.State.TIMED_WAITING);
     busy.complete(null);
-    loops.streams().terminationFuture().sync();
+    closer.join();
 
     assertThat(registration.cause()).isNull();
     assertThat(accepted.isOpen()).isFalse();

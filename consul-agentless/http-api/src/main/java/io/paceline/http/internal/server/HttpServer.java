@@ -26,12 +26,14 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.paceline.catalog.Transport;
 import io.paceline.catalog.internal.server.ListenException;
 import io.paceline.catalog.internal.server.ListenException.Protocol;
+import io.paceline.common.internal.concurrent.FailStop;
 import io.paceline.common.internal.concurrent.IdleLoops;
 import io.paceline.common.internal.memory.FairBudget;
 import io.paceline.common.internal.memory.HeapBudget;
 import io.paceline.common.internal.memory.HeapShare;
 import io.paceline.common.internal.ratelimit.ConnectionSlots;
 import io.paceline.common.internal.tls.PemTls;
+import io.paceline.gossip.internal.transport.AcceptFailures;
 import io.paceline.gossip.internal.transport.Faults;
 import io.paceline.http.internal.access.Permissions;
 import io.paceline.http.internal.routing.HttpHandler;
@@ -53,6 +55,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 public final class HttpServer implements AutoCloseable {
   private static final Duration CLOSE_MAX = Duration.ofSeconds(2);
 
+  private final FailStop failStop = new FailStop();
   private final Protocol protocol;
   private final EventLoopGroup loop;
   private final ChannelGroup connections;
@@ -173,8 +176,9 @@ public final class HttpServer implements AutoCloseable {
 
   // Netty 4.1 has no replacement for the deprecated event loop groups.
   @SuppressWarnings("deprecation")
-  private static EventLoopGroup newLoop(boolean epoll) {
-    ThreadFactory threads = new DefaultThreadFactory("paceline-http", true);
+  private EventLoopGroup newLoop(boolean epoll) {
+    ThreadFactory named = new DefaultThreadFactory("paceline-http", true);
+    ThreadFactory threads = work -> named.newThread(failStop.guard(work));
     // With ?:, javac 25 would refer to the common superclass, which 4.1 lacks.
     EventLoopGroup loop;
     if (epoll) {
@@ -191,7 +195,16 @@ public final class HttpServer implements AutoCloseable {
     if (!bound.isSuccess()) {
       throw new ListenException(protocol, Transport.TCP, address, bound.cause());
     }
+    bound.channel().pipeline().addLast(new AcceptFailures());
     return bound.channel();
+  }
+
+  /**
+   * Returns what fails if the server's thread ends. The port then stays open, so the process must
+   * exit.
+   */
+  public FailStop failStop() {
+    return failStop;
   }
 
   /**
@@ -222,7 +235,8 @@ public final class HttpServer implements AutoCloseable {
     stop(loop);
   }
 
-  private static void stop(EventLoopGroup loop) {
+  private void stop(EventLoopGroup loop) {
+    failStop.disarm();
     loop.shutdownGracefully(0, CLOSE_MAX.toMillis(), TimeUnit.MILLISECONDS)
         .awaitUninterruptibly(CLOSE_MAX.toMillis());
   }
