@@ -115,8 +115,10 @@ module io.paceline.catalog {
       io.paceline.http,
       io.paceline.simulator;
   exports io.paceline.common.internal.net to
+      io.paceline,
       io.paceline.consul,
       io.paceline.gossip,
+      io.paceline.http,
       io.paceline.probes;
   exports io.paceline.common.internal.ratelimit to
       io.paceline.consul,

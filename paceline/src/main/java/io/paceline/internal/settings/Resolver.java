@@ -4,6 +4,7 @@ import static io.paceline.internal.settings.Customizations.apply;
 
 import io.paceline.CatalogSource;
 import io.paceline.common.internal.files.KeyFileException;
+import io.paceline.common.internal.net.HostAddress;
 import io.paceline.common.internal.tls.PemTls;
 import io.paceline.consul.ConsulConfig;
 import io.paceline.consul.ReadConsistency;
@@ -231,7 +232,7 @@ public final class Resolver {
 
   /** Returns the host name with a suffix, because one host may run several embedded members. */
   private static String defaultName(UUID suffix) {
-    String host = LocalAddress.hostName().orElse("member").replaceFirst("\\..*", "");
+    String host = HostAddress.hostName().orElse("member").replaceFirst("\\..*", "");
     return host.substring(0, Math.min(host.length(), HOST_CHARS_MAX))
         + "-"
         + suffix.toString().substring(0, 8);

@@ -24,7 +24,8 @@ class AgentStartOrderTest {
     }
 
     assertThat(log.messages())
-        .containsOnlyOnce("registering the local services in Consul, on node paceline-a");
+        .filteredOn(message -> message.contains("address of node paceline-a in Consul"))
+        .hasSize(1);
   }
 
   private static Agent start(int httpPort) throws Exception {

@@ -12,6 +12,8 @@ import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.net.UnknownHostException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -166,6 +168,24 @@ public final class HostAddress {
       return InetAddress.getByAddress(ip.getAddress());
     } catch (UnknownHostException e) {
       throw new AssertionError("an IPv6 address has 16 bytes", e);
+    }
+  }
+
+  /**
+   * Returns this host's name, or empty if it cannot be determined. On systems other than Linux,
+   * this method may block on a DNS lookup.
+   */
+  public static Optional<String> hostName() {
+    // Prefer /proc, because InetAddress.getLocalHost() throws if the host name doesn't resolve.
+    Path linux = Path.of("/proc/sys/kernel/hostname");
+    try {
+      return Optional.of(
+          Files.isReadable(linux)
+              ? Files.readAllLines(linux).get(0)
+              : InetAddress.getLocalHost().getHostName());
+    } catch (IOException e) {
+      LOG.debug("the name of this host cannot be found", e);
+      return Optional.empty();
     }
   }
 

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,8 +42,20 @@ public final class NodeAddress {
     return toward(servers(consul));
   }
 
+  /**
+   * Returns whether a chosen address needs an {@link AddressWatch}. Loopback does not, unless it
+   * was chosen because the network is not up yet.
+   */
+  public static boolean isProvisional(String chosen) {
+    try {
+      return !chosen.equals(LOOPBACK) || isOffline();
+    } catch (IOException e) {
+      return true; // the watch logs the error if it persists
+    }
+  }
+
   /** Returns whether this host has no network address, for example early during boot. */
-  public static boolean isOffline() throws IOException {
+  private static boolean isOffline() throws IOException {
     return HostAddress.among(any -> true).candidates().isEmpty();
   }
 
@@ -66,12 +79,30 @@ public final class NodeAddress {
     return isLoopback(configured) && !isOffline() ? resolve(raftPeers(consul)) : configured;
   }
 
+  /** Returns the IP addresses of a client's {@link #servers} or agents. */
+  static List<InetAddress> locate(ServerGroup client) throws IOException {
+    return client.kind() == ServerKind.AGENT ? resolve(client.config()) : servers(client.config());
+  }
+
+  /**
+   * Returns whether a loopback address has led to {@link #servers} on a secondary network of this
+   * host. That may be a container bridge, which a process cannot tell from a private network.
+   */
+  static boolean mayBeInternal(LoadedConfig consul, List<InetAddress> servers) throws IOException {
+    HostAddress host = HostAddress.among(any -> true);
+    List<InetAddress> sources = host.toward(servers);
+    return consul.servers().stream().allMatch(ConsulAddress::isLoopback)
+        && !servers.containsAll(sources)
+        && Collections.disjoint(sources, host.onDefaultRoute())
+        && !sources.contains(host.guess());
+  }
+
   /**
    * Returns the address from which this host reaches the given {@link #servers}.
    *
    * @throws IOException if they are remote, and this host has no usable address
    */
-  public static String toward(List<InetAddress> destinations) throws IOException {
+  static String toward(List<InetAddress> destinations) throws IOException {
     if (isLoopback(destinations)) {
       return LOOPBACK;
     }

@@ -2,6 +2,7 @@ package io.paceline.consul.internal.sync;
 
 import static java.util.Objects.requireNonNull;
 
+import io.paceline.catalog.Subscription;
 import io.paceline.catalog.internal.registry.OriginRegistry;
 import io.paceline.catalog.internal.snapshot.Origin;
 import io.paceline.catalog.registry.Acknowledgements;
@@ -10,8 +11,10 @@ import io.paceline.common.internal.concurrent.SharedThreads;
 import io.paceline.common.internal.validation.DisplayText;
 import io.paceline.consul.ConsulException;
 import io.paceline.consul.ConsulException.Kind;
+import io.paceline.consul.internal.client.AddressWatch;
 import io.paceline.consul.internal.client.ConsulAddress;
 import io.paceline.consul.internal.client.ConsulConnection;
+import io.paceline.consul.internal.client.NodeAddress;
 import io.paceline.consul.internal.cluster.Cluster;
 import io.paceline.consul.internal.cluster.LocalServices;
 import io.paceline.consul.internal.read.ConsulFront;
@@ -56,6 +59,7 @@ public final class ConsulNode implements AutoCloseable {
   private volatile NodeDescription description;
   private volatile Optional<NodeRegistration> registration = Optional.empty();
   private volatile Optional<RegistrySync> sync = Optional.empty();
+  private volatile Subscription route = () -> {};
   private volatile boolean ended;
 
   /**
@@ -78,7 +82,7 @@ public final class ConsulNode implements AutoCloseable {
   /** Starts writing to Consul, unless the process has already left. */
   public synchronized void start() {
     if (!ended) {
-      log.debug("registering the local services in Consul, on node {}", description.node());
+      logAddress(description.address());
       if (ConsulAddress.isLoopbackHost(description.address())
           && servers.group().config().servers().stream().noneMatch(ConsulAddress::isLoopback)) {
         log.warn(
@@ -93,9 +97,28 @@ public final class ConsulNode implements AutoCloseable {
     }
   }
 
-  /** Returns the node's name and initial address. */
+  /**
+   * Keeps the node at the address from which this host reaches the servers. Call it after {@link
+   * #start}, if {@link NodeAddress} chose the initial address.
+   */
+  public synchronized void followRoute() {
+    if (NodeAddress.isProvisional(description.address())) {
+      route = AddressWatch.ofRoute(servers.group(), this::moveTo);
+    }
+  }
+
+  private void logAddress(String address) {
+    log.info(
+        "the address of node {} in Consul is {}; if callers need another one, set 'advertise'",
+        description.node(),
+        address);
+  }
+
+  /** Returns the node's name and current address. */
   public NodeDescription description() {
-    return description;
+    return registration
+        .map(own -> description.toBuilder().address(own.address()).build())
+        .orElse(description);
   }
 
   /** Returns the registration, or empty before {@link #start}. */
@@ -105,7 +128,9 @@ public final class ConsulNode implements AutoCloseable {
 
   /** Changes the address of a running node, both in Consul and in this process's lookups. */
   public void moveTo(String address) {
-    running().ifPresent(started -> started.moveTo(address));
+    if (running().filter(started -> started.moveTo(address)).isPresent()) {
+      logAddress(address);
+    }
   }
 
   /** Replaces the node's metadata in the background. */
@@ -201,6 +226,7 @@ public final class ConsulNode implements AutoCloseable {
    * 5 s. Later calls do nothing.
    */
   public synchronized void leave() {
+    route.close();
     if (running().isPresent()) {
       drain();
       ended = true;
@@ -249,6 +275,7 @@ public final class ConsulNode implements AutoCloseable {
   @Override
   public void close() {
     ended = true;
+    route.close();
     sync.ifPresent(RegistrySync::close);
     registration.ifPresent(NodeRegistration::abort);
   }

@@ -117,11 +117,14 @@ public final class RegistrySync implements AutoCloseable {
     return !Origin.Kind.MDNS.marks(instance) && instance.externalNode().isEmpty();
   }
 
-  void moveTo(String address) {
-    if (!address.equals(registration.address())) {
+  /** Changes the node's address, and returns whether it differs from the previous one. */
+  boolean moveTo(String address) {
+    boolean isNew = !address.equals(registration.address());
+    if (isNew) {
       registration.moveTo(address);
       update.wake();
     }
+    return isNew;
   }
 
   /** Completes when the catalog reflects all local changes published before this call. */

@@ -2,7 +2,7 @@ package io.paceline.http.internal.server;
 
 import io.netty.util.NetUtil;
 import io.paceline.catalog.HostAndPort;
-import io.paceline.gossip.internal.host.LocalAddress;
+import io.paceline.common.internal.net.HostAddress;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Optional;
@@ -32,7 +32,7 @@ final class HostGuard {
 
   HostGuard(InetSocketAddress own) {
     this.own = own.getAddress();
-    this.ownName = this.own.isLoopbackAddress() ? Optional.empty() : LocalAddress.hostName();
+    this.ownName = this.own.isLoopbackAddress() ? Optional.empty() : HostAddress.hostName();
   }
 
   boolean admits(@Nullable String hostHeader) {
