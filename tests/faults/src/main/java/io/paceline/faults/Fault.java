@@ -10,6 +10,7 @@ import static io.paceline.faults.FaultClaim.PRINTER;
 import static io.paceline.faults.FaultClaim.PROCESS;
 import static io.paceline.faults.FaultClaim.WHOLE_POOL;
 import static io.paceline.faults.Target.ALL_BUT_THE_SEED;
+import static io.paceline.faults.Target.ALL_MEMBERS;
 import static io.paceline.faults.Target.ANY_MEMBER;
 import static io.paceline.faults.Target.ANY_MORTAL;
 import static io.paceline.faults.Target.ANY_MORTAL_AGENT;
@@ -72,6 +73,26 @@ enum Fault {
       APPLICATIONS),
 
   PAUSE(ANY_MEMBER, at -> at.machine().paused(at.hold(2, 20)), PROCESS),
+
+  /** A member gets only a sliver of a core. */
+  NO_CPU(ANY_MEMBER, Fault::noCpu, PROCESS),
+
+  /** All members share a sliver of a core, as on an overloaded host. */
+  ALL_WITHOUT_CPU(ALL_MEMBERS, Fault::noCpu, PROCESS),
+
+  /** A member cannot start a thread, while its applications crash and are replaced. */
+  NO_THREADS(
+      ANY_MEMBER,
+      at -> at.machine().withoutNewThreads(crashAnd(at, at.hold(10, 25))),
+      PROCESS,
+      APPLICATIONS),
+
+  /** A member cannot open a file or a socket, while its applications crash and are replaced. */
+  NO_DESCRIPTORS(
+      ANY_MEMBER,
+      at -> at.machine().withoutNewDescriptors(crashAnd(at, at.hold(10, 25))),
+      PROCESS,
+      APPLICATIONS),
 
   /** All members but one leave. */
   SCALE_DOWN(
@@ -219,6 +240,10 @@ enum Fault {
                   || !(modes.contains(Mode.UNENCRYPTED) || modes.contains(Mode.CONTAINER));
           default -> true;
         };
+  }
+
+  private static void noCpu(Scene at) throws IOException {
+    Machine.allThrottled(at.machines(), at.between(1, 2), at.hold(15, 30));
   }
 
   private static void startPartitioned(Scene at) throws IOException {

@@ -10,6 +10,7 @@ import io.paceline.faults.check.NoResourceLeaks;
 import io.paceline.faults.check.Timeline;
 import io.paceline.faults.check.Verdict;
 import io.paceline.faults.check.ViewsConverge;
+import io.paceline.faults.check.WorkSubsides;
 import io.paceline.faults.history.Fact;
 import io.paceline.faults.history.Fact.Failed;
 import io.paceline.faults.history.Fact.Phase;
@@ -63,6 +64,9 @@ public final class FaultInjection implements Callable<Integer> {
    * idle threads for a minute.
    */
   private static final long RESOURCES_MILLIS_MAX = 75_000;
+
+  /** The maximum time to wait for a minute in which the machine starves no process of CPU. */
+  private static final long TRAFFIC_MILLIS_MAX = 180_000;
 
   private static final int LONE_CRASHES_MAX = 3;
   private static final int TIMELINES_PRINTED = 5;
@@ -154,11 +158,13 @@ public final class FaultInjection implements Callable<Integer> {
       settle();
       testbed.recordResources();
       enter(Phase.Kind.SETTLED);
+      testbed.recordTraffic(clients);
       disturb(testbed, plan);
       if (!hasFailedFast()) {
         enter(Phase.Kind.HEALED);
         awaitEqualViews();
         awaitResources(testbed);
+        awaitTraffic();
       }
     } finally {
       clients.stop();
@@ -248,6 +254,15 @@ public final class FaultInjection implements Callable<Integer> {
     while (!new NoResourceLeaks().check(truth()).hold() && recorder.nowMillis() < endMillis) {
       Thread.sleep(POLL.multipliedBy(10).toMillis());
       testbed.recordResources();
+    }
+  }
+
+  /** Waits until every member's traffic has been measured a minute after the last outage. */
+  private void awaitTraffic() throws InterruptedException {
+    long endMillis = recorder.nowMillis() + TRAFFIC_MILLIS_MAX;
+    while (!new WorkSubsides().check(truth()).gaps().isEmpty()
+        && recorder.nowMillis() < endMillis) {
+      Thread.sleep(POLL.multipliedBy(5).toMillis());
     }
   }
 

@@ -26,6 +26,7 @@ enum Target {
   ANY_MOVABLE,
   THE_SEED,
   THE_EMBEDDED,
+  ALL_MEMBERS,
   ALL_BUT_THE_SEED,
   THE_DATACENTER,
   CONSUL,
@@ -46,6 +47,7 @@ enum Target {
       case ANY_MOVABLE -> oneOf(AGENT, EMBEDDED);
       case THE_SEED -> oneOf(SEED);
       case THE_EMBEDDED -> oneOf(EMBEDDED);
+      case ALL_MEMBERS -> allOf(SEED, AGENT, EMBEDDED);
       case ALL_BUT_THE_SEED -> allOf(EMBEDDED, AGENT);
       case THE_DATACENTER -> allOf();
       case CONSUL -> isBerlin ? List.of() : allOf();

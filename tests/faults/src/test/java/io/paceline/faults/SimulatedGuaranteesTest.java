@@ -3,7 +3,9 @@ package io.paceline.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.faults.SimulatedHistory.Distances;
+import io.paceline.faults.check.GroundTruth;
 import io.paceline.faults.check.Verdict;
+import io.paceline.faults.check.WorkSubsides;
 import io.paceline.faults.history.Fact;
 import io.paceline.testing.Extended;
 import io.paceline.testing.Randomized;
@@ -74,5 +76,6 @@ class SimulatedGuaranteesTest {
         .withFailMessage(
             "%s members, distances %s%n%s%s", members, distances, timeline, answers.summary())
         .isTrue();
+    assertThat(new WorkSubsides().check(new GroundTruth(history)).gaps()).isEmpty();
   }
 }

@@ -14,6 +14,7 @@ import io.paceline.faults.history.Fact.Injected;
 import io.paceline.faults.history.Fact.Measured;
 import io.paceline.faults.history.Fact.Outage;
 import io.paceline.faults.history.Fact.Phase;
+import io.paceline.faults.history.Fact.Sent;
 import io.paceline.faults.history.Fact.Watching;
 import io.paceline.faults.history.Instance;
 import io.paceline.faults.history.Notice;
@@ -28,6 +29,7 @@ import io.paceline.simulator.NetworkOptions;
 import io.paceline.simulator.SeededRandom;
 import io.paceline.simulator.Simulation;
 import io.paceline.simulator.SimulationOptions;
+import io.paceline.simulator.Traffic;
 import io.paceline.simulator.VirtualNode;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -117,6 +119,7 @@ final class SimulatedHistory {
 
   private int ports;
   private boolean isHealed;
+  private boolean hasClients = true;
 
   SimulatedHistory(long seed, int members, Distances distances) {
     sampling = new SeededRandom(seed);
@@ -160,7 +163,9 @@ final class SimulatedHistory {
       }
       deploy(node, "db-" + node.name());
     }
-    simulation.run(Duration.ofSeconds(nodes.size() <= SMALL ? 10 : 30));
+    Duration halfOfStartup = Duration.ofSeconds(nodes.size() <= SMALL ? 5 : 15);
+    simulation.run(halfOfStartup);
+    measureTraffic(halfOfStartup);
     nodes.forEach(this::measure);
     recorder.add(new Phase(recorder.nowMillis(), Phase.Kind.SETTLED));
     repeat(QUERY_PAUSE, () -> nodes.stream().filter(node -> !node.isPaused()).forEach(this::query));
@@ -174,6 +179,27 @@ final class SimulatedHistory {
     simulation.run(RECOVERY);
     nodes.forEach(node -> query(node, services));
     nodes.forEach(this::measure);
+    hasClients = false; // the views had to converge by now
+    simulation.run(Duration.ofMillis(Bounds.WORK_MILLIS).minus(RECOVERY));
+    measureTraffic(Duration.ofMillis(Bounds.WORK_PERIOD_MILLIS));
+  }
+
+  /** Runs the simulation for a while, and records what each node sends. */
+  private void measureTraffic(Duration period) {
+    long fromMillis = recorder.nowMillis();
+    Map<String, Traffic> meters = new LinkedHashMap<>();
+    nodes.forEach(node -> meters.put(node.name(), Traffic.of(simulation, node::equals)));
+    simulation.run(period);
+    meters.forEach(
+        (name, meter) ->
+            recorder.add(
+                new Sent(
+                    fromMillis,
+                    recorder.nowMillis(),
+                    name,
+                    meter.packets(),
+                    meter.streamsOpened(),
+                    meter.streamMessages())));
   }
 
   /**
@@ -426,8 +452,10 @@ final class SimulatedHistory {
     simulation.schedule(
         pause,
         () -> {
-          step.run();
-          repeat(pause, step);
+          if (hasClients) {
+            step.run();
+            repeat(pause, step);
+          }
         });
   }
 

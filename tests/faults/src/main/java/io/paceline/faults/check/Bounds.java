@@ -69,5 +69,19 @@ public final class Bounds {
   /** The allowed number of extra file descriptors, which covers idle pooled connections. */
   static final long DESCRIPTORS_GROWTH = 24;
 
+  /** The time for a member's traffic to return to its idle level after a fault. */
+  public static final long WORK_MILLIS = 60_000;
+
+  /** The length of one measurement of a member's traffic. */
+  public static final long WORK_PERIOD_MILLIS = 10_000;
+
+  /** The factor by which traffic may exceed its idle level, before the following are added. */
+  static final int WORK_FACTOR = 2;
+
+  // Per second. They cover what happens too rarely to show in the idle level, such as a push/pull.
+  static final double PACKETS_GROWTH = 5;
+  static final double CONNECTIONS_GROWTH = 0.5;
+  static final double REQUESTS_GROWTH = 2;
+
   private Bounds() {}
 }

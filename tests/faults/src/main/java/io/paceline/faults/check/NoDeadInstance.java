@@ -216,7 +216,7 @@ final class NoDeadInstance implements Guarantee {
 
     private boolean delays(Outage outage, Notice notice, String cause) {
       return switch (outage.kind()) {
-        case PAUSED, LOSSY -> true;
+        case PAUSED, STARVED, LOSSY -> true;
         case DOWN, STARTING -> notice.needsProbe() && outage.host().equals(instance.owner());
         case RESTARTING -> !cause.equals(OWNER_ENDED) && outage.host().equals(instance.owner());
         case UNREACHABLE -> outage.host().equals(Outage.CONSUL);

@@ -202,6 +202,7 @@ final class NoFalseNegatives implements Guarantee {
 
   private static boolean delays(Outage outage) {
     return outage.kind() == Outage.Kind.PAUSED
+        || outage.kind() == Outage.Kind.STARVED
         || outage.kind() == Outage.Kind.LOSSY
         || outage.host().equals(Outage.CONSUL);
   }

@@ -7,8 +7,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Checks guarantee 4: after the faults, each member's heap, threads and file descriptors return to
- * their baseline. A restart hides a leak, so only members that ran throughout count as checked.
+ * Checks the first half of guarantee 4: after the faults, each member's heap, threads and file
+ * descriptors return to their baseline. A restart hides a leak, so only members that ran throughout
+ * count as checked.
  */
 public final class NoResourceLeaks implements Guarantee {
   @Override

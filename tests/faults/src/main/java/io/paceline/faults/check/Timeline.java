@@ -8,6 +8,7 @@ import io.paceline.faults.history.Fact.Injected;
 import io.paceline.faults.history.Fact.Measured;
 import io.paceline.faults.history.Fact.Outage;
 import io.paceline.faults.history.Fact.Phase;
+import io.paceline.faults.history.Fact.Sent;
 import io.paceline.faults.history.Reply;
 import java.util.List;
 import java.util.Locale;
@@ -70,6 +71,8 @@ public final class Timeline {
       return fact.equals(evidence) || violation.instances().contains(change.instance());
     } else if (fact instanceof Measured measured) {
       return evidence instanceof Measured wrong && measured.host().equals(wrong.host());
+    } else if (fact instanceof Sent sent) {
+      return evidence instanceof Sent wrong && sent.host().equals(wrong.host());
     }
     return fact.equals(evidence)
         || fact instanceof Injected

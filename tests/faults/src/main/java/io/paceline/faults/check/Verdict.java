@@ -21,7 +21,7 @@ public final class Verdict {
           new AlwaysAnAnswer());
 
   private static final List<Guarantee> OF_PROCESSES =
-      List.of(new NoResourceLeaks(), new MembersSurvive());
+      List.of(new NoResourceLeaks(), new WorkSubsides(), new MembersSurvive());
 
   /**
    * The maximum gap between wrong answers about the same service for them to be grouped into one
@@ -47,7 +47,7 @@ public final class Verdict {
     return new Verdict(history, OF_ANSWERS.stream());
   }
 
-  /** Checks only that the members survive and leak no resources. */
+  /** Checks only that the members survive, leak no resources and return to idle. */
   public static Verdict ofProcesses(List<Fact> history) {
     return new Verdict(history, OF_PROCESSES.stream());
   }

@@ -41,6 +41,8 @@ public sealed interface Fact {
     public enum Kind {
       /** All views were complete, and no fault had been injected yet. */
       SETTLED,
+      /** A round of faults has ended. */
+      RESTING,
       /** The last fault has ended, and the applications no longer change. */
       HEALED
     }
@@ -71,6 +73,11 @@ public sealed interface Fact {
       RESTARTING,
       /** The process was stopped by a signal, or the kernel reports that it got no CPU time. */
       PAUSED,
+      /**
+       * The process was short of CPU time, threads or file descriptors. Unlike a paused one, it may
+       * have reported its health checks as failed.
+       */
+      STARVED,
       /** All of the host's packets were dropped, in one direction or in both. */
       PARTITIONED,
       /** Some of the host's packets were dropped. */
@@ -149,6 +156,52 @@ public sealed interface Fact {
     public String describe() {
       return "%s uses %d KiB of heap, %d threads and %d descriptors"
           .formatted(host, heapKib, threads, descriptors);
+    }
+  }
+
+  /**
+   * What a member sent to other hosts during a period.
+   *
+   * @param packets the number of datagrams
+   * @param connections the number of attempts to open a TCP connection
+   * @param requests the number of writes to TCP connections, which includes responses
+   */
+  record Sent(
+      long atMillis, long untilMillis, String host, long packets, long connections, long requests)
+      implements Fact {
+    /** The same counts, per second. */
+    public record Rates(double packets, double connections, double requests) {
+      /** Returns the mean rates of the given periods. */
+      public static Rates of(List<Sent> periods) {
+        double seconds =
+            periods.stream().mapToLong(one -> one.untilMillis - one.atMillis).sum() / 1000.0;
+        return new Rates(
+            periods.stream().mapToLong(Sent::packets).sum() / seconds,
+            periods.stream().mapToLong(Sent::connections).sum() / seconds,
+            periods.stream().mapToLong(Sent::requests).sum() / seconds);
+      }
+
+      @Override
+      public String toString() {
+        return "%.1f packets, %.1f connections and %.1f requests per second"
+            .formatted(packets, connections, requests);
+      }
+    }
+
+    /** Returns what was sent since an earlier reading of the same running totals. */
+    public Sent since(Sent earlier) {
+      return new Sent(
+          earlier.untilMillis,
+          untilMillis,
+          host,
+          packets - earlier.packets,
+          connections - earlier.connections,
+          requests - earlier.requests);
+    }
+
+    @Override
+    public String describe() {
+      return host + " sends " + Rates.of(List.of(this));
     }
   }
 

@@ -5,10 +5,12 @@ import static java.util.Objects.requireNonNull;
 import com.sun.jna.LastErrorException;
 import com.sun.jna.Library;
 import com.sun.jna.Native;
+import io.paceline.faults.check.Bounds;
 import io.paceline.faults.history.Fact.Addressed;
 import io.paceline.faults.history.Fact.Failed;
 import io.paceline.faults.history.Fact.Measured;
 import io.paceline.faults.history.Fact.Outage;
+import io.paceline.faults.history.Fact.Sent;
 import io.paceline.faults.history.Recorder;
 import io.paceline.faults.history.Recorder.OpenOutage;
 import io.paceline.testing.ChildProcess;
@@ -18,9 +20,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +41,10 @@ public final class Machine {
   private static final int O_CLOEXEC = 0x80000;
   private static final LibC LIBC = Native.load("c", LibC.class);
   private static final int HOME = LIBC.open("/proc/self/ns/net", O_CLOEXEC);
+
+  /** The firewall rules that count the packets, connections and requests of a {@link Sent}. */
+  private static final List<String> COUNTED =
+      List.of("-p udp", "-p tcp --syn", "-p tcp --tcp-flags PSH PSH");
 
   interface LibC extends Library {
     int open(String path, int flags) throws LastErrorException;
@@ -273,6 +281,51 @@ public final class Machine {
         });
   }
 
+  /** Makes the daemons share the given percentage of one core. */
+  public static void allThrottled(List<Machine> machines, int percent, Step meanwhile)
+      throws IOException {
+    List<OpenOutage> outages =
+        machines.stream().map(one -> one.recorder.begin(one.name, Outage.Kind.STARVED)).toList();
+    try (Cgroup cgroup = Cgroup.withCpuQuota(percent)) {
+      for (Machine machine : machines) {
+        cgroup.add(machine.pid());
+      }
+      meanwhile.run();
+    } finally {
+      outages.forEach(OpenOutage::end);
+    }
+  }
+
+  /** Keeps the daemon from starting threads, as a container's limit on processes does. */
+  public void withoutNewThreads(Step meanwhile) throws IOException {
+    during(
+        Outage.Kind.STARVED,
+        () -> {
+          try (Cgroup cgroup = Cgroup.withoutNewThreads()) {
+            cgroup.add(pid());
+            meanwhile.run();
+            note("could not start " + cgroup.refusedThreads() + " threads");
+          }
+        });
+  }
+
+  /** Keeps the daemon from opening files and sockets. Those that are open keep working. */
+  public void withoutNewDescriptors(Step meanwhile) throws IOException {
+    String prlimit = RealProgram.UNSHARE.path().resolveSibling("prlimit") + " --pid " + pid();
+    String former = host.run("sh", "-c", prlimit + " --nofile --noheadings --output SOFT").strip();
+    during(
+        Outage.Kind.STARVED,
+        () -> {
+          shell(prlimit + " --nofile=3:"); // the three standard streams
+          meanwhile.run();
+          shell(prlimit + " --nofile=" + former + ":");
+        });
+  }
+
+  private long pid() {
+    return requireNonNull(process).pid();
+  }
+
   /** Drops all of the machine's packets at the switch. The network interface stays up. */
   public void partitioned(Step meanwhile) throws IOException {
     during(
@@ -303,11 +356,14 @@ public final class Machine {
   }
 
   private void dropping(String packets, Step meanwhile) throws IOException {
-    Path iptables =
-        RealProgram.IPTABLES.path().resolveSibling(lan.isIpv6() ? "ip6tables" : "iptables");
-    shell(iptables + " -A " + packets + " -j DROP");
+    shell(iptables() + " -A " + packets + " -j DROP");
     meanwhile.run();
-    shell(iptables + " -D " + packets + " -j DROP");
+    shell(iptables() + " -D " + packets + " -j DROP");
+  }
+
+  private String iptables() {
+    Path ipv4 = RealProgram.IPTABLES.path();
+    return ipv4.resolveSibling(lan.isIpv6() ? "ip6tables" : "iptables") + " --wait";
   }
 
   /** Skews the daemon's wall clock while the step runs. This does not count as an outage. */
@@ -346,6 +402,40 @@ public final class Machine {
 
   void recordResources(long heapKib) throws IOException {
     recorder.add(new Measured(recorder.nowMillis(), name, heapKib, count("task"), count("fd")));
+  }
+
+  /**
+   * Starts a thread that records the host's traffic. The kernel counts it, so the counts include
+   * what the daemon's metrics would miss. Clients and health checks use loopback, and do not count.
+   */
+  void recordTraffic(Background threads) throws IOException {
+    shell(iptables() + " -N sent && " + iptables() + " -I OUTPUT -o " + name + " -j sent");
+    for (String packets : COUNTED) {
+      shell(iptables() + " -A sent " + packets);
+    }
+    AtomicReference<Sent> previous = new AtomicReference<>(totalSent());
+    threads.repeat(
+        "the traffic of " + name,
+        Duration.ofMillis(Bounds.WORK_PERIOD_MILLIS),
+        () -> {
+          Sent total = totalSent();
+          recorder.add(total.since(requireNonNull(previous.getAndSet(total))));
+        });
+  }
+
+  private Sent totalSent() throws IOException {
+    String table = host.run("sh", "-c", iptables() + " -nvxL sent");
+    long[] counts =
+        table
+            .lines()
+            .map(line -> line.strip().split(" ")[0])
+            .filter(first -> first.matches("\\d+"))
+            .mapToLong(Long::parseLong)
+            .toArray();
+    if (counts.length != COUNTED.size()) {
+      throw new IOException("could not count the traffic of " + name + ": " + table);
+    }
+    return new Sent(0, recorder.nowMillis(), name, counts[0], counts[1], counts[2]);
   }
 
   Path procFolder() throws IOException {

@@ -238,6 +238,13 @@ public final class Testbed implements AutoCloseable {
     }
   }
 
+  /** Starts threads that periodically record each member's traffic. */
+  public void recordTraffic(Background threads) throws IOException {
+    for (MemberHost member : members()) {
+      member.machine().recordTraffic(threads);
+    }
+  }
+
   /** Returns the members of {@link #PARIS} or {@link #BERLIN}. */
   public GossipPool pool(String datacenter) {
     return datacenter.equals(PARIS) ? paris : berlin;

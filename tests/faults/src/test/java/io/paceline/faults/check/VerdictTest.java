@@ -14,6 +14,7 @@ import io.paceline.faults.history.Fact.Failed;
 import io.paceline.faults.history.Fact.Injected;
 import io.paceline.faults.history.Fact.Measured;
 import io.paceline.faults.history.Fact.Outage;
+import io.paceline.faults.history.Fact.Sent;
 import io.paceline.faults.history.Instance;
 import io.paceline.faults.history.Reply;
 import java.util.ArrayList;
@@ -28,10 +29,12 @@ class VerdictTest {
   private final HandMadeHistory history =
       new HandMadeHistory()
           .add(new Measured(1_000, "peer", 10_000, 30, 50))
+          .add(new Sent(1_000, 9_000, "peer", 20, 1, 2))
           .change(2, OLD, Changed.State.DEAD)
           .add(new Injected(10_000, "restart", "peer"))
           .healed(100)
           .add(new Measured(102_000, "peer", 11_000, 31, 49))
+          .add(new Sent(160_000, 170_000, "peer", 25, 0, 0))
           .answers(PEER, SHOWN, 101);
 
   private HandMadeHistory withAnswers() {
@@ -89,6 +92,13 @@ class VerdictTest {
     Verdict verdict = Verdict.of(withAnswers().add(new Failed(60_000, "peer", "exit")).facts());
 
     assertThat(verdict.passed()).isFalse();
+  }
+
+  @Test
+  void a_member_that_stays_busy_fails_the_run() {
+    withAnswers().add(new Sent(170_000, 180_000, "peer", 900, 0, 0));
+
+    assertThat(Verdict.of(history.facts()).failedGuarantees()).containsExactly("work subsides");
   }
 
   @Test
