@@ -17,17 +17,11 @@ module io.paceline.catalog {
   exports io.paceline.catalog.balancer;
 
   // Internal packages, exported only to other Paceline modules.
-  exports io.paceline.catalog.internal.adapter to
-      io.paceline.httpclient,
-      io.paceline.okhttp,
-      io.paceline.spring;
   exports io.paceline.catalog.internal.eligibility to
       io.paceline.dns,
       io.paceline.http;
   exports io.paceline.catalog.internal.balancer to
       io.paceline.grpc,
-      io.paceline.httpclient,
-      io.paceline.okhttp,
       io.paceline.simulator,
       io.paceline.spring;
   exports io.paceline.catalog.internal.front to
@@ -96,7 +90,6 @@ module io.paceline.catalog {
       io.paceline.gossip,
       io.paceline.grpc,
       io.paceline.http,
-      io.paceline.httpclient,
       io.paceline.probes,
       io.paceline.spring,
       io.paceline.testkit;
@@ -137,7 +130,6 @@ module io.paceline.catalog {
       io.paceline.gossip,
       io.paceline.grpc,
       io.paceline.http,
-      io.paceline.httpclient,
       io.paceline.probes,
       io.paceline.spring;
 }

@@ -13,11 +13,11 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.Status;
 import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.balancer.Attempt;
 import io.paceline.catalog.balancer.CallOutcome;
 import io.paceline.catalog.balancer.NoInstanceException;
 import io.paceline.catalog.balancer.Routing;
 import io.paceline.catalog.internal.balancer.Balancer;
-import io.paceline.catalog.internal.balancer.CallAttempt;
 import io.paceline.catalog.internal.balancer.Chosen;
 import io.paceline.catalog.internal.balancer.Selection;
 import java.util.Collections;
@@ -189,12 +189,12 @@ final class ChooserPicker extends SubchannelPicker {
   }
 
   private final class AttemptTracer extends ClientStreamTracer {
-    private final CallAttempt attempt;
+    private final Attempt attempt;
     private final @Nullable Deadline ownDeadline;
     private final @Nullable Deadline inheritedDeadline = Context.current().getDeadline();
     private volatile boolean hasResponded;
 
-    AttemptTracer(CallAttempt attempt, @Nullable Deadline ownDeadline) {
+    AttemptTracer(Attempt attempt, @Nullable Deadline ownDeadline) {
       this.ownDeadline = ownDeadline;
       this.attempt = attempt;
     }

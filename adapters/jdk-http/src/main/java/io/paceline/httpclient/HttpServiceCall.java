@@ -4,12 +4,10 @@ import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.HostAndPort;
 import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.balancer.Attempt;
+import io.paceline.catalog.balancer.Attempt.Delivery;
 import io.paceline.catalog.balancer.CallOutcome;
-import io.paceline.catalog.internal.adapter.ServiceChoosers;
-import io.paceline.catalog.internal.balancer.CallAttempt;
-import io.paceline.catalog.internal.balancer.CallAttempt.Delivery;
-import io.paceline.common.internal.concurrent.SharedThreads;
-import io.paceline.common.internal.validation.Names;
+import io.paceline.catalog.balancer.ServiceChoosers;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
@@ -22,6 +20,7 @@ import java.net.http.HttpResponse.BodyHandler;
 import java.net.http.HttpResponse.PushPromiseHandler;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -53,12 +52,16 @@ final class HttpServiceCall<T> {
   }
 
   HttpResponse<T> send() throws IOException, InterruptedException {
-    CallAttempt next =
-        choosers.awaitAndBegin(service, RoutedRequest.routingOf(request), request.timeout());
+    Attempt next = choosers.begin(service, RoutedRequest.routingOf(request), timeout());
     while (true) {
-      try (CallAttempt attempt = next) {
+      try (Attempt attempt = next) {
         try {
-          return sender().send(requestTo(attempt.entry()), reportingTo(attempt));
+          ServiceEntry instance = attempt.entry();
+          String host =
+              needsLookup(instance)
+                  ? InetAddress.getByName(instance.address()).getHostAddress()
+                  : instance.address();
+          return sender().send(requestTo(host, instance.port()), reportingTo(attempt));
         } catch (IOException e) {
           IOException failure = described(attempt, e);
           next = retry(attempt, failure).orElseThrow(() -> failure);
@@ -70,40 +73,39 @@ final class HttpServiceCall<T> {
   CompletableFuture<HttpResponse<T>> sendAsync(@Nullable PushPromiseHandler<T> pushes) {
     CompletableFuture<HttpResponse<T>> result = new CallFuture<>(null);
     choosers
-        .loaded(service, request.timeout())
+        .beginAsync(service, RoutedRequest.routingOf(request), timeout())
         .whenComplete(
-            (done, never) -> {
-              try {
-                sendAsync(
-                    choosers.begin(service, RoutedRequest.routingOf(request)), pushes, result);
-              } catch (IOException | RuntimeException e) {
-                result.completeExceptionally(e);
+            (attempt, failure) -> {
+              if (failure == null) {
+                sendAsync(attempt, pushes, result);
+              } else {
+                result.completeExceptionally(failure);
               }
             });
     return result;
   }
 
   private void sendAsync(
-      CallAttempt attempt,
+      Attempt attempt,
       @Nullable PushPromiseHandler<T> pushes,
       CompletableFuture<HttpResponse<T>> result) {
-    // DNS lookups block, so run them on another thread.
-    if (needsLookup(attempt.entry())) {
-      SharedThreads.EXECUTOR.execute(() -> start(attempt, pushes, result));
-    } else {
-      start(attempt, pushes, result);
-    }
+    CompletableFuture<String> host =
+        needsLookup(attempt.entry())
+            ? attempt.resolve().thenApply(InetAddress::getHostAddress)
+            : CompletableFuture.completedFuture(attempt.entry().address());
+    host.whenComplete((name, failure) -> start(attempt, host, pushes, result));
   }
 
   private void start(
-      CallAttempt attempt,
+      Attempt attempt,
+      CompletableFuture<String> host,
       @Nullable PushPromiseHandler<T> pushes,
       CompletableFuture<HttpResponse<T>> result) {
     if (result.isDone()) {
       attempt.close();
       return;
     }
-    CompletableFuture<HttpResponse<T>> exchange = exchange(attempt, pushes);
+    CompletableFuture<HttpResponse<T>> exchange = exchange(attempt, host, pushes);
     result.whenComplete(
         (response, failure) -> {
           // Treat orTimeout() on the returned future like a request timeout.
@@ -137,9 +139,10 @@ final class HttpServiceCall<T> {
   }
 
   private CompletableFuture<HttpResponse<T>> exchange(
-      CallAttempt attempt, @Nullable PushPromiseHandler<T> pushes) {
+      Attempt attempt, CompletableFuture<String> host, @Nullable PushPromiseHandler<T> pushes) {
     try {
-      return sender().sendAsync(requestTo(attempt.entry()), reportingTo(attempt), pushes);
+      return sender()
+          .sendAsync(requestTo(host.join(), attempt.entry().port()), reportingTo(attempt), pushes);
     } catch (IOException | RuntimeException e) {
       return CompletableFuture.failedFuture(e);
     }
@@ -150,7 +153,7 @@ final class HttpServiceCall<T> {
   }
 
   private boolean isHttps() {
-    return Names.equal(request.uri().getScheme(), "https");
+    return request.uri().getScheme().equalsIgnoreCase("https");
   }
 
   /**
@@ -161,8 +164,8 @@ final class HttpServiceCall<T> {
     return isHttps() && !NamedTlsClients.isIpAddress(instance.address());
   }
 
-  private Optional<CallAttempt> retry(CallAttempt failed, IOException failure) {
-    if (isSent && CallAttempt.isConnectFailure(failure)) {
+  private Optional<Attempt> retry(Attempt failed, IOException failure) {
+    if (isSent && CallOutcome.ofFailure(failure) == CallOutcome.CONNECT_FAILURE) {
       // The request was already sent, so this was a second connection, probably for a redirect.
       failed.close();
     }
@@ -178,7 +181,7 @@ final class HttpServiceCall<T> {
   }
 
   /** Adds the chosen instance to a connect failure's message, because the JDK omits the address. */
-  private IOException described(CallAttempt attempt, IOException failure) {
+  private IOException described(Attempt attempt, IOException failure) {
     // Wrap the ConnectException, or callers might assume that it is safe to retry.
     if (isSent && failure instanceof ConnectException) {
       return new IOException("could not connect again after the request was sent", failure);
@@ -191,6 +194,10 @@ final class HttpServiceCall<T> {
     return named;
   }
 
+  private Duration timeout() {
+    return request.timeout().orElse(ChronoUnit.FOREVER.getDuration());
+  }
+
   private Optional<Duration> timeLeft() {
     return request
         .timeout()
@@ -198,20 +205,16 @@ final class HttpServiceCall<T> {
         .map(left -> left.isNegative() ? Duration.ZERO : left);
   }
 
-  private BodyHandler<T> reportingTo(CallAttempt attempt) {
+  private BodyHandler<T> reportingTo(Attempt attempt) {
     return response -> {
       attempt.end(response.statusCode());
       return handler.apply(response);
     };
   }
 
-  private HttpRequest requestTo(ServiceEntry instance) throws IOException {
+  private HttpRequest requestTo(String host, int port) throws IOException {
     URI uri = request.uri();
-    String host =
-        needsLookup(instance)
-            ? InetAddress.getByName(instance.address()).getHostAddress()
-            : instance.address();
-    HostAndPort address = HostAndPort.of(host, instance.port());
+    HostAndPort address = HostAndPort.of(host, port);
     String query = uri.getRawQuery() == null ? "" : "?" + uri.getRawQuery();
     HttpRequest.Builder copy = HttpRequest.newBuilder(request, (name, value) -> true);
     try {

@@ -1,7 +1,7 @@
 package io.paceline.httpclient;
 
 import io.paceline.catalog.HostAndPort;
-import io.paceline.catalog.internal.adapter.ServerNames;
+import io.paceline.catalog.balancer.ServiceHosts;
 import java.net.http.HttpClient;
 import java.security.KeyManagementException;
 import java.security.SecureRandom;
@@ -60,7 +60,7 @@ final class NamedTlsClients {
 
   private static HttpClient copy(HttpClient client, String name) {
     SSLParameters parameters = client.sslParameters(); // returns a copy, so it is safe to modify
-    parameters.setServerNames(ServerNames.of(name));
+    parameters.setServerNames(ServiceHosts.serverNames(name));
     SSLContext tls = client.sslContext();
     HttpClient.Builder copy =
         HttpClient.newBuilder()

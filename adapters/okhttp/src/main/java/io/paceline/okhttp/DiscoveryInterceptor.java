@@ -6,14 +6,14 @@ import static java.util.Objects.requireNonNullElse;
 import io.paceline.catalog.HostAndPort;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.balancer.Attempt;
+import io.paceline.catalog.balancer.Attempt.Delivery;
 import io.paceline.catalog.balancer.CallOutcome;
 import io.paceline.catalog.balancer.NoInstanceException;
 import io.paceline.catalog.balancer.Routing;
 import io.paceline.catalog.balancer.ServiceChooser;
+import io.paceline.catalog.balancer.ServiceChoosers;
 import io.paceline.catalog.balancer.ServiceHosts;
-import io.paceline.catalog.internal.adapter.ServiceChoosers;
-import io.paceline.catalog.internal.balancer.CallAttempt;
-import io.paceline.catalog.internal.balancer.CallAttempt.Delivery;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.ConnectException;
@@ -22,6 +22,7 @@ import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.UnknownHostException;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -122,9 +123,9 @@ public final class DiscoveryInterceptor {
       return chain.proceed(chain.request());
     }
     long begunNanos = System.nanoTime();
-    CallAttempt next = begin(service, chain);
+    Attempt next = begin(service, chain);
     while (true) {
-      try (CallAttempt attempt = next) {
+      try (Attempt attempt = next) {
         Progress progress = new Progress(attempt);
         chain.call().addEventListener(progress);
         try {
@@ -144,14 +145,14 @@ public final class DiscoveryInterceptor {
     }
   }
 
-  private static CallAttempt retry(Interceptor.Chain chain, Progress failed, IOException failure)
+  private static Attempt retry(Interceptor.Chain chain, Progress failed, IOException failure)
       throws IOException {
     failed.attempt.end(failed.isConnecting ? CallOutcome.CONNECT_FAILURE : CallOutcome.NO_RESPONSE);
     // The request may have been sent even if connecting failed, because OkHttp only detects a stale
     // pooled connection by writing to it, and reconnects afterward.
     Delivery delivery =
         failed.isSent ? Delivery.ofMethod(chain.request().method()) : Delivery.UNSENT;
-    Optional<CallAttempt> next =
+    Optional<Attempt> next =
         chain.call().isCanceled() ? Optional.empty() : failed.attempt.retryAfter(failure, delivery);
     if (next.isEmpty() && failed.isSent && failure instanceof ConnectException) {
       // A ConnectException would wrongly suggest that a retry is safe.
@@ -160,12 +161,12 @@ public final class DiscoveryInterceptor {
     return next.orElseThrow(() -> failure);
   }
 
-  private CallAttempt begin(String service, Interceptor.Chain chain) throws IOException {
+  private Attempt begin(String service, Interceptor.Chain chain) throws IOException {
     Routing routing = requireNonNullElse(chain.request().tag(Routing.class), Routing.DEFAULT);
     Duration timeout = Duration.ofNanos(chain.call().timeout().timeoutNanos());
     try {
-      return choosers.awaitAndBegin(
-          service, routing, timeout.isZero() ? Optional.empty() : Optional.of(timeout));
+      return choosers.begin(
+          service, routing, timeout.isZero() ? ChronoUnit.FOREVER.getDuration() : timeout);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("interrupted while loading " + service);
@@ -230,11 +231,11 @@ public final class DiscoveryInterceptor {
 
   /** Tracks an attempt's progress. OkHttp may connect on a different thread from the caller's. */
   private static final class Progress extends EventListener {
-    final CallAttempt attempt;
+    final Attempt attempt;
     volatile boolean isConnecting;
     volatile boolean isSent;
 
-    Progress(CallAttempt attempt) {
+    Progress(Attempt attempt) {
       this.attempt = attempt;
     }
 

@@ -1,6 +1,6 @@
 package io.paceline.okhttp;
 
-import io.paceline.catalog.internal.adapter.ServerNames;
+import io.paceline.catalog.balancer.ServiceHosts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -42,7 +42,7 @@ final class ServerNameSockets extends SSLSocketFactory {
     SSLSocket socket = (SSLSocket) factory.createSocket(connected, host, port, autoClose);
     if (host.equals(name)) { // a redirect may lead to another host
       SSLParameters parameters = socket.getSSLParameters();
-      parameters.setServerNames(ServerNames.of(name));
+      parameters.setServerNames(ServiceHosts.serverNames(name));
       socket.setSSLParameters(parameters);
     }
     return socket;

@@ -1,8 +1,8 @@
 package io.paceline.spring;
 
 import io.paceline.catalog.balancer.ServiceChooser;
-import io.paceline.catalog.internal.adapter.ServiceChoosers;
-import io.paceline.catalog.internal.balancer.Selection;
+import io.paceline.catalog.balancer.ServiceChoosers;
+import io.paceline.catalog.internal.balancer.Balancer;
 import io.paceline.catalog.internal.front.CatalogFront;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -42,11 +42,11 @@ final class CatalogReader {
    * because applications look up services during startup and do not expect a failure.
    */
   CompletableFuture<List<ServiceInstance>> instances(String service) {
-    return catalog.load(service).thenApply(done -> instances(choosers.selection(service)));
+    return catalog.load(service).thenApply(done -> instances(choosers.get(service)));
   }
 
-  private List<ServiceInstance> instances(Selection selection) {
-    return selection.entries().stream()
+  private List<ServiceInstance> instances(ServiceChooser chooser) {
+    return Balancer.of(chooser).selection().entries().stream()
         .map(entry -> PacelineServiceInstance.of(entry, rules))
         .toList();
   }

@@ -1,9 +1,10 @@
 package io.paceline.spring;
 
 import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.balancer.Attempt;
+import io.paceline.catalog.balancer.Attempt.Delivery;
 import io.paceline.catalog.balancer.CallOutcome;
 import io.paceline.catalog.internal.balancer.CallAttempt;
-import io.paceline.catalog.internal.balancer.CallAttempt.Delivery;
 import io.paceline.catalog.internal.balancer.Chosen;
 import io.paceline.common.internal.validation.Names;
 import java.io.IOException;
@@ -22,29 +23,29 @@ final class ChosenInstance implements ServiceInstance {
   /** A blocking request that can be sent to any instance of its service. */
   interface Exchange<T> {
     /** Sends the request and ends the attempt if a response arrives. */
-    T send(ServiceInstance instance, CallAttempt attempt) throws IOException;
+    T send(ServiceInstance instance, Attempt attempt) throws IOException;
   }
 
   private final Chosen chosen;
   private final CalledService service;
   // Created lazily, because few requests need the details.
   private volatile @Nullable ServiceInstance details;
-  private volatile @Nullable CallAttempt lastAttempt;
+  private volatile @Nullable Attempt lastAttempt;
 
   ChosenInstance(Chosen chosen, CalledService service) {
     this.chosen = chosen;
     this.service = service;
   }
 
-  CallAttempt begin() {
+  Attempt begin() {
     return chosen.begin();
   }
 
   /** Sends a request, and retries it on other instances if {@code delivery} makes that safe. */
   <T> T send(Delivery delivery, Exchange<T> exchange) throws IOException {
-    CallAttempt next = begin();
+    Attempt next = begin();
     while (true) {
-      try (CallAttempt attempt = next) {
+      try (Attempt attempt = next) {
         try {
           return exchange.send(target(attempt), attempt);
         } catch (IOException e) {
@@ -64,8 +65,9 @@ final class ChosenInstance implements ServiceInstance {
 
   /** Returns whether the first attempt or any Paceline retry went to the instance. */
   boolean hasTried(ServiceEntry instance) {
-    CallAttempt last = lastAttempt;
-    return last == null ? chosen.entry().equals(instance) : last.hasTried(instance);
+    return lastAttempt instanceof CallAttempt last
+        ? last.hasTried(instance)
+        : chosen.entry().equals(instance);
   }
 
   /** See {@link CalledService#tlsName}. */
@@ -84,7 +86,7 @@ final class ChosenInstance implements ServiceInstance {
   }
 
   /** Records {@code attempt} as the latest attempt and returns its target instance. */
-  ServiceInstance target(CallAttempt attempt) {
+  ServiceInstance target(Attempt attempt) {
     lastAttempt = attempt;
     return attempt.entry().equals(chosen.entry()) ? this : service.describe(attempt.entry());
   }

@@ -3,7 +3,7 @@ package io.paceline.spring;
 import feign.Client;
 import feign.Request;
 import feign.Response;
-import io.paceline.catalog.internal.balancer.CallAttempt.Delivery;
+import io.paceline.catalog.balancer.Attempt.Delivery;
 import java.io.IOException;
 import java.net.URI;
 import java.util.List;

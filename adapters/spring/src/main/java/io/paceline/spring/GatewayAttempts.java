@@ -4,9 +4,9 @@ import static org.springframework.cloud.gateway.support.ServerWebExchangeUtils.G
 import static org.springframework.cloud.gateway.support.ServerWebExchangeUtils.GATEWAY_REQUEST_URL_ATTR;
 import static org.springframework.cloud.gateway.support.ServerWebExchangeUtils.GATEWAY_SCHEME_PREFIX_ATTR;
 
+import io.paceline.catalog.balancer.Attempt;
+import io.paceline.catalog.balancer.Attempt.Delivery;
 import io.paceline.catalog.balancer.NoInstanceException;
-import io.paceline.catalog.internal.balancer.CallAttempt;
-import io.paceline.catalog.internal.balancer.CallAttempt.Delivery;
 import java.net.URI;
 import java.util.List;
 import java.util.Optional;
@@ -64,7 +64,7 @@ final class GatewayAttempts extends NettyRoutingFilter {
     AtomicBoolean isSent = new AtomicBoolean();
     return new ReactiveAttempts<Void>(chosen) {
       @Override
-      Mono<Void> send(ServiceInstance target, CallAttempt attempt) {
+      Mono<Void> send(ServiceInstance target, Attempt attempt) {
         URI routed = urlOf(target, chosen, url, exchange);
         exchange.getAttributes().put(GATEWAY_REQUEST_URL_ATTR, routed);
         ServerWebExchangeUtils.removeAlreadyRouted(exchange);
@@ -106,13 +106,13 @@ final class GatewayAttempts extends NettyRoutingFilter {
 
   /** Carries an attempt through Spring's filter to {@link #getHttpClient}. */
   private static final class AttemptExchange extends ServerWebExchangeDecorator {
-    private final CallAttempt attempt;
+    private final Attempt attempt;
     private final AtomicBoolean isSent;
     private final Optional<TlsName> tlsName;
 
     AttemptExchange(
         ServerWebExchange exchange,
-        CallAttempt attempt,
+        Attempt attempt,
         AtomicBoolean isSent,
         Optional<TlsName> tlsName) {
       super(exchange);

@@ -1,7 +1,7 @@
 package io.paceline.spring;
 
-import io.paceline.catalog.internal.balancer.CallAttempt;
-import io.paceline.catalog.internal.balancer.CallAttempt.Delivery;
+import io.paceline.catalog.balancer.Attempt;
+import io.paceline.catalog.balancer.Attempt.Delivery;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -18,7 +18,7 @@ abstract class ReactiveAttempts<T> {
   }
 
   /** Sends the request and ends the attempt if a response arrives. */
-  abstract Mono<T> send(ServiceInstance target, CallAttempt attempt);
+  abstract Mono<T> send(ServiceInstance target, Attempt attempt);
 
   /** Returns whether the failure is attributable to this instance. */
   abstract boolean isOfInstance(Throwable failure, ServiceInstance target);
@@ -30,7 +30,7 @@ abstract class ReactiveAttempts<T> {
     return Mono.defer(() -> attempt(chosen.begin()));
   }
 
-  private Mono<T> attempt(CallAttempt attempt) {
+  private Mono<T> attempt(Attempt attempt) {
     ServiceInstance target = chosen.target(attempt);
     return Mono.defer(() -> send(target, attempt))
         .onErrorResume(

@@ -1,6 +1,6 @@
 package io.paceline.spring;
 
-import io.paceline.catalog.internal.balancer.CallAttempt.Delivery;
+import io.paceline.catalog.balancer.Attempt.Delivery;
 import java.io.IOException;
 import java.lang.reflect.UndeclaredThrowableException;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.paceline.spring;
 
+import io.paceline.catalog.balancer.Attempt;
+import io.paceline.catalog.balancer.Attempt.Delivery;
 import io.paceline.catalog.balancer.CallOutcome;
 import io.paceline.catalog.balancer.NoInstanceException;
-import io.paceline.catalog.internal.balancer.CallAttempt;
-import io.paceline.catalog.internal.balancer.CallAttempt.Delivery;
 import java.io.IOException;
 import java.net.URI;
 import java.util.concurrent.CancellationException;
@@ -54,9 +54,9 @@ final class ServletGatewayAttempts implements ProxyExchange {
         hasUnreadBody(request) && !isReadWithoutBody(request)
             ? Delivery.MAYBE_SENT
             : Delivery.ofMethod(request.getMethod().name());
-    CallAttempt next = chosen.begin();
+    Attempt next = chosen.begin();
     while (true) {
-      try (CallAttempt attempt = next) {
+      try (Attempt attempt = next) {
         try {
           ServiceInstance target = chosen.target(attempt);
           ServerResponse response =
@@ -65,7 +65,7 @@ final class ServletGatewayAttempts implements ProxyExchange {
           attempt.end(response.statusCode().value());
           return response;
         } catch (ResourceAccessException e) {
-          if (!CallAttempt.isConnectFailure(e) && hasUnreadBody(request)) {
+          if (CallOutcome.ofFailure(e) != CallOutcome.CONNECT_FAILURE && hasUnreadBody(request)) {
             // Don't count this against the instance, or any client could eject instances by
             // aborting uploads.
             throw e;

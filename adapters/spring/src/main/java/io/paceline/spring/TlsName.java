@@ -1,7 +1,7 @@
 package io.paceline.spring;
 
 import io.netty.util.NetUtil;
-import io.paceline.catalog.internal.adapter.ServerNames;
+import io.paceline.catalog.balancer.ServiceHosts;
 import io.paceline.common.internal.validation.Names;
 import javax.net.ssl.SSLParameters;
 
@@ -27,7 +27,7 @@ record TlsName(String name, String address) {
    */
   SSLParameters withServerName(SSLParameters parameters, String host) {
     if (forPeer(host).equals(name)) {
-      parameters.setServerNames(ServerNames.of(name));
+      parameters.setServerNames(ServiceHosts.serverNames(name));
     }
     return parameters;
   }

@@ -1,7 +1,7 @@
 package io.paceline.spring;
 
-import io.paceline.catalog.internal.balancer.CallAttempt;
-import io.paceline.catalog.internal.balancer.CallAttempt.Delivery;
+import io.paceline.catalog.balancer.Attempt;
+import io.paceline.catalog.balancer.Attempt.Delivery;
 import java.net.URI;
 import java.util.List;
 import org.springframework.cloud.client.ServiceInstance;
@@ -77,7 +77,7 @@ final class WebClientAttempts {
     }
     return new ReactiveAttempts<ClientResponse>(chosen) {
       @Override
-      Mono<ClientResponse> send(ServiceInstance target, CallAttempt attempt) {
+      Mono<ClientResponse> send(ServiceInstance target, Attempt attempt) {
         // Only retries need a new URL, because Spring has already pointed the request at the first
         // instance.
         ClientRequest request =

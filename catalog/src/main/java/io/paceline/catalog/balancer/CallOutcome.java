@@ -1,10 +1,11 @@
 package io.paceline.catalog.balancer;
 
-import java.io.IOException;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
+import java.util.Objects;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 
@@ -45,6 +46,9 @@ public enum CallOutcome {
    */
   CANCELLED;
 
+  /** The maximum depth to search in an exception's cause chain, which may contain a cycle. */
+  private static final int CAUSES_MAX = 8;
+
   /**
    * Returns the default outcome of an HTTP response: {@link #SERVER_ERROR} for status codes of 500
    * and above, {@link #CLIENT_ERROR} for 400 to 499, and otherwise {@link #SUCCESS}.
@@ -63,23 +67,29 @@ public enum CallOutcome {
 
   /**
    * Returns the outcome of a call that failed with the given exception. The result is {@link
-   * #CONNECT_FAILURE} if the exception indicates that no connection was made: a {@link
-   * ConnectException}, a {@link NoRouteToHostException}, an {@link UnknownHostException}, a failed
-   * TLS handshake, or a connect timeout from a socket or the JDK HTTP client. Otherwise the request
-   * may have been sent, and the result is {@link #NO_RESPONSE}. The cause chain is not examined.
+   * #CONNECT_FAILURE} if the exception or one of its causes indicates that no connection was made:
+   * a {@link ConnectException}, a {@link NoRouteToHostException}, an {@link UnknownHostException},
+   * a failed TLS handshake, or a connect timeout from a socket or the JDK HTTP client. Otherwise
+   * the request may have been sent, and the result is {@link #NO_RESPONSE}.
    */
-  public static CallOutcome ofFailure(IOException failure) {
+  public static CallOutcome ofFailure(Throwable failure) {
     boolean couldNotConnect =
-        failure instanceof ConnectException
-            || failure instanceof NoRouteToHostException
-            || failure instanceof UnknownHostException
-            || failure instanceof SSLHandshakeException
-            || failure instanceof SSLPeerUnverifiedException
-            || isConnectTimeout(failure);
+        Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+            .limit(CAUSES_MAX)
+            .anyMatch(CallOutcome::isConnectFailure);
     return couldNotConnect ? CONNECT_FAILURE : NO_RESPONSE;
   }
 
-  private static boolean isConnectTimeout(IOException failure) {
+  private static boolean isConnectFailure(Throwable failure) {
+    return failure instanceof ConnectException
+        || failure instanceof NoRouteToHostException
+        || failure instanceof UnknownHostException
+        || failure instanceof SSLHandshakeException
+        || failure instanceof SSLPeerUnverifiedException
+        || isConnectTimeout(failure);
+  }
+
+  private static boolean isConnectTimeout(Throwable failure) {
     // Only the message distinguishes a socket's connect timeout from its read timeout.
     if (failure instanceof SocketTimeoutException) {
       return String.valueOf(failure.getMessage()).startsWith("Connect ");

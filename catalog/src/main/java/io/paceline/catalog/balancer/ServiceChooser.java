@@ -6,8 +6,8 @@ import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceView;
+import io.paceline.catalog.balancer.Attempt.Delivery;
 import io.paceline.catalog.internal.balancer.Balancer;
-import io.paceline.catalog.internal.balancer.CallAttempt.Delivery;
 import io.paceline.catalog.internal.balancer.Chosen;
 import io.paceline.catalog.internal.balancer.Selection;
 import io.paceline.catalog.internal.eligibility.SelectionPolicy;
@@ -40,7 +40,8 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>{@link #call} chooses an instance and reports the outcome. It retries only {@linkplain
- * #idempotent idempotent} requests. An asynchronous client uses {@link #callAsync}.
+ * #idempotent idempotent} requests. An asynchronous client uses {@link #callAsync}, and a client
+ * adapter uses {@link ServiceChoosers}.
  *
  * <p>Reuse one chooser per service, because the chooser holds the per-instance statistics, the
  * ejections and the retry budget.

@@ -5,10 +5,13 @@ import static java.util.Objects.requireNonNull;
 import io.paceline.common.internal.validation.Arguments;
 import io.paceline.common.internal.validation.Names;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import javax.net.ssl.SNIHostName;
+import javax.net.ssl.SNIServerName;
 
 /**
  * Maps URL hosts to service names for the HTTP client adapters. Immutable.
@@ -96,6 +99,19 @@ public final class ServiceHosts {
   public Optional<String> serviceOf(String scheme, String host, int port) {
     boolean isDefaultPort = port == -1 || port == (Names.equal(scheme, "https") ? 443 : 80);
     return isDefaultPort ? serviceOf(host) : Optional.empty();
+  }
+
+  /**
+   * Returns the server names (SNI) to set in the {@link javax.net.ssl.SSLParameters} of a
+   * connection to a service's host. Unless they are set, the JDK sends only a name that contains a
+   * dot. The list is empty if TLS forbids the name, for example because it has an underscore.
+   */
+  public static List<SNIServerName> serverNames(String host) {
+    try {
+      return List.of(new SNIHostName(host));
+    } catch (IllegalArgumentException e) {
+      return List.of();
+    }
   }
 
   private static String checked(String what, String host) {

@@ -1,9 +1,10 @@
 package io.paceline.catalog.internal.balancer;
 
 import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.balancer.Attempt;
+import io.paceline.catalog.balancer.Attempt.Delivery;
 import io.paceline.catalog.balancer.CallOutcome;
 import io.paceline.catalog.balancer.Routing;
-import io.paceline.catalog.internal.balancer.CallAttempt.Delivery;
 import io.paceline.common.internal.concurrent.Futures;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
@@ -40,7 +41,7 @@ final class AsyncCall<T extends @Nullable Object> {
     return result;
   }
 
-  private void send(CallAttempt attempt) {
+  private void send(Attempt attempt) {
     result.whenComplete((response, failure) -> attempt.close());
     if (result.isDone()) {
       return; // the caller has canceled the call
@@ -55,9 +56,10 @@ final class AsyncCall<T extends @Nullable Object> {
         .exceptionally(this::fail);
   }
 
-  private @Nullable Void retry(CallAttempt attempt, Throwable failure) {
+  private @Nullable Void retry(Attempt attempt, Throwable failure) {
     if (failure instanceof IOException e) {
-      attempt.retryAfterFunction(e, delivery).ifPresentOrElse(this::send, () -> fail(e));
+      CallAttempt.retryAfterFunction(attempt, e, delivery)
+          .ifPresentOrElse(this::send, () -> fail(e));
       return null;
     }
     attempt.end(

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.balancer.Attempt;
+import io.paceline.catalog.balancer.Attempt.Delivery;
 import io.paceline.catalog.balancer.CallOutcome;
 import io.paceline.catalog.balancer.NoInstanceException;
 import io.paceline.catalog.balancer.Routing;
 import io.paceline.catalog.balancer.ServiceChooser;
 import io.paceline.catalog.internal.balancer.Balancer;
-import io.paceline.catalog.internal.balancer.CallAttempt;
-import io.paceline.catalog.internal.balancer.CallAttempt.Delivery;
 import io.paceline.catalog.internal.snapshot.InstanceBuilder;
 import io.paceline.testing.Promise;
 import java.io.IOException;
@@ -52,6 +52,23 @@ class UnsentCallTest {
       next = next.get().retryAfter(new ConnectException(), delivery);
     }
     assertThat(attempts).isEqualTo(expected);
+  }
+
+  @Test
+  void a_connect_failure_is_recognized_as_a_cause() {
+    register("a");
+    register("b");
+    var wrapped = new RuntimeException(new IOException(new ConnectException()));
+    assertThat(begin().retryAfter(wrapped, Delivery.UNSENT)).isPresent();
+  }
+
+  @Test
+  void an_adapter_can_report_an_unknown_exception_as_a_connect_failure() {
+    register("a");
+    register("b");
+    Attempt attempt = begin();
+    attempt.end(CallOutcome.CONNECT_FAILURE);
+    assertThat(attempt.retryAfter(new IOException("no route"), Delivery.UNSENT)).isPresent();
   }
 
   @ParameterizedTest
@@ -161,7 +178,7 @@ class UnsentCallTest {
             response -> CallOutcome.SUCCESS);
   }
 
-  private CallAttempt begin() {
+  private Attempt begin() {
     return Balancer.of(chooser).choose().orElseThrow().begin();
   }
 

@@ -1,0 +1,168 @@
+package io.paceline.catalog.balancer;
+
+import static java.util.Objects.requireNonNull;
+
+import io.paceline.catalog.internal.balancer.Balancer;
+import io.paceline.catalog.internal.balancer.Chosen;
+import io.paceline.common.internal.concurrent.Futures;
+import io.paceline.common.internal.concurrent.SharedThreads;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The choosers of one client, and the starting point for a client adapter. It begins the first
+ * {@link Attempt} of each call to a named service. If your own code sends the request, {@link
+ * ServiceChooser#call} is simpler.
+ *
+ * <p>One {@link ServiceChooser} is cached per service, so that the client keeps its ejections, and
+ * the last known instances during a catalog outage. Only services with instances are cached, up to
+ * the 4,096 most recently used, so the names may come from untrusted input. There is nothing to
+ * close. Thread-safe.
+ */
+public final class ServiceChoosers {
+  private static final int NAMES_MAX = 4_096;
+
+  private final Function<String, ServiceChooser> factory;
+
+  // Guarded by this.
+  private final Map<String, ServiceChooser> known =
+      new LinkedHashMap<>(16, 0.75f, /* accessOrder= */ true);
+
+  /**
+   * Creates an empty cache.
+   *
+   * @param factory builds the chooser for a service that is not cached, such as {@code service ->
+   *     ServiceChooser.builder(catalog, service).build()}
+   */
+  public ServiceChoosers(Function<String, ServiceChooser> factory) {
+    this.factory = requireNonNull(factory, "factory");
+  }
+
+  /**
+   * Returns the chooser for a service. Call this for each request instead of keeping the result,
+   * because only the cached chooser has the current ejection state.
+   *
+   * @throws IllegalStateException if the catalog is closed
+   */
+  public ServiceChooser get(String service) {
+    ServiceChooser remembered = cached(service);
+    if (remembered != null && isClosed(remembered)) {
+      // Rebuild the chooser. The factory may have a new catalog, for example after a Spring context
+      // restart.
+      forget(service);
+      remembered = null;
+    }
+    ServiceChooser chooser = remembered == null ? factory.apply(service) : remembered;
+    if (Balancer.of(chooser).selection().isEmpty()) {
+      forget(service);
+      return chooser;
+    }
+    return remembered == null ? remember(service, chooser) : chooser;
+  }
+
+  /**
+   * Chooses an instance and begins the first attempt of a call. This method blocks only if the
+   * service has no instances yet and is still {@linkplain io.paceline.catalog.ServiceCatalog#load
+   * loading}, which takes at most 15 seconds.
+   *
+   * @param routing the hash key or filter for the call and its retries, or {@link Routing#DEFAULT}
+   * @param timeout limits the wait for the catalog; usually the request's own timeout
+   * @throws NoInstanceException if no instance is eligible or known
+   * @throws IOException if the catalog is closed
+   */
+  public Attempt begin(String service, Routing routing, Duration timeout)
+      throws IOException, InterruptedException {
+    try {
+      ServiceChooser remembered = cached(service);
+      if (remembered != null && !isClosed(remembered)) {
+        Optional<Chosen> chosen = Balancer.of(remembered).choose(routing);
+        if (chosen.isPresent()) {
+          return chosen.get().begin(); // fast path: only one catalog read
+        }
+      }
+      loaded(service, timeout).get();
+    } catch (ExecutionException | IllegalStateException e) {
+      throw failure(service, e);
+    }
+    return beginNow(service, routing);
+  }
+
+  /**
+   * The non-blocking version of {@link #begin}. The future fails with the exception that {@code
+   * begin} would throw. If it has to wait, it completes on one of Paceline's threads.
+   */
+  public CompletableFuture<Attempt> beginAsync(String service, Routing routing, Duration timeout) {
+    CompletableFuture<Attempt> result = new CompletableFuture<>();
+    loaded(service, timeout)
+        .whenComplete(
+            (done, never) -> {
+              try {
+                Attempt attempt = beginNow(service, routing);
+                if (!result.complete(attempt)) {
+                  attempt.close(); // the caller has canceled the future
+                }
+              } catch (IOException | RuntimeException e) {
+                result.completeExceptionally(e);
+              }
+            });
+    return result;
+  }
+
+  private Attempt beginNow(String service, Routing routing) throws IOException {
+    try {
+      Balancer balancer = Balancer.of(get(service));
+      return balancer.choose(routing).orElseThrow(() -> balancer.noInstance(routing)).begin();
+    } catch (IllegalStateException closed) {
+      throw failure(service, closed);
+    }
+  }
+
+  /**
+   * Returns a future that completes when a call can begin, or at the timeout. If there is no usable
+   * chooser, it completes normally, and {@link #beginNow} throws.
+   */
+  private CompletableFuture<Void> loaded(String service, Duration timeout) {
+    CompletableFuture<Void> loaded;
+    try {
+      loaded = Balancer.of(get(service)).loaded();
+    } catch (RuntimeException e) {
+      return Futures.DONE;
+    }
+    return loaded.isDone() ? loaded : SharedThreads.completeAfter(timeout, loaded.copy(), null);
+  }
+
+  private static boolean isClosed(ServiceChooser chooser) {
+    return Balancer.of(chooser).catalog().isClosed();
+  }
+
+  private static IOException failure(String service, Exception cause) {
+    return new IOException("could not call " + service + ": " + cause.getMessage(), cause);
+  }
+
+  private synchronized @Nullable ServiceChooser cached(String service) {
+    return known.get(service);
+  }
+
+  private synchronized void forget(String service) {
+    known.remove(service);
+  }
+
+  /**
+   * Caches the chooser unless one is already cached. Returns the cached chooser, so that concurrent
+   * first calls share it.
+   */
+  private synchronized ServiceChooser remember(String service, ServiceChooser chooser) {
+    ServiceChooser first = known.computeIfAbsent(service, unused -> chooser);
+    if (known.size() > NAMES_MAX) {
+      known.remove(known.keySet().iterator().next());
+    }
+    return first;
+  }
+}
