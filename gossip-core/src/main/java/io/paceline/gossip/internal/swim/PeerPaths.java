@@ -13,8 +13,8 @@ import java.util.function.LongConsumer;
  * protocols, so the peer would still appear healthy while messages on the blocked protocol were
  * lost. memberlist only logs this condition.
  *
- * <p>No checks run during normal operation. A peer is checked when a probe gets no direct ack, when
- * a stream fails, or when the peer pings over TCP (a sign that it got no ack over UDP). A check
+ * <p>No checks run during normal operation. A peer is checked when a probe gets no direct ack or a
+ * stream fails. A peer's TCP ping starts no check, because checks would trigger each other. A check
  * consists of one TCP ping and up to {@value #PINGS} UDP pings. At 40% packet loss, one check in a
  * hundred is a false positive. TCP is considered blocked only if the peer still acks over UDP after
  * the TCP timeout, since it may simply have stopped in the meantime. A blocked peer is rechecked

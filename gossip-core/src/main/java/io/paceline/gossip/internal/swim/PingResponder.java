@@ -23,7 +23,6 @@ final class PingResponder {
   private final LocalMember local;
   private final Dissemination gossip;
 
-  private final PeerPaths paths;
   private final EarlyPushPulls earlyPushPulls;
   private final TokenBucket deadMessages = new TokenBucket(DEAD_MESSAGES_PER_SECOND);
 
@@ -37,13 +36,11 @@ final class PingResponder {
       LocalMember local,
       Dissemination gossip,
       PendingPings pings,
-      PeerPaths paths,
       EarlyPushPulls earlyPushPulls) {
     this.core = core;
     this.local = local;
     this.gossip = gossip;
     this.pings = pings;
-    this.paths = paths;
     this.earlyPushPulls = earlyPushPulls;
   }
 
@@ -109,11 +106,6 @@ final class PingResponder {
     if (isForUs(ping)) {
       core.out.reply(
           stream, new Ack(ping.seqNo(), Bytes.EMPTY, null, uptimeMillis(nowNanos, ping)));
-      SwimMember sender = core.table.get(ping.sourceNode());
-      // A TCP ping means that the sender got no ack over UDP, so check for a firewall.
-      if (sender != null && !core.isLocal(sender.name())) {
-        paths.check(nowNanos, sender.address());
-      }
     } else {
       core.out.closeStream(stream);
     }

@@ -14,6 +14,7 @@ import io.paceline.gossip.internal.message.Message.PushPull;
 import io.paceline.gossip.internal.message.Message.Suspect;
 import io.paceline.gossip.internal.message.Message.UserMessage;
 import io.paceline.gossip.internal.message.SwimState;
+import io.paceline.testing.Promise;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -126,9 +127,23 @@ class PeerPathsTest {
   }
 
   @Test
-  void a_peer_that_starts_during_a_check_is_not_taken_for_a_firewall() {
+  @Promise("M13")
+  void a_tcp_ping_from_a_peer_starts_no_check() {
     a.swim.onStream(0, new StreamId(false, 1), new Ping(7, "a", "b", B));
-    RecordingOutbox.Opened check = a.out.opened.get(0);
+    assertThat(a.out.opened).isEmpty();
+    assertThat(a.out.packets).isEmpty();
+  }
+
+  /** Lets a push/pull fail, and returns the TCP ping of the check that follows. */
+  private RecordingOutbox.Opened startCheck() {
+    a.pushPull(B, false);
+    a.swim.onStreamClosed(0, a.out.opened.get(0).stream(), CloseReason.REFUSED);
+    return a.out.opened.get(1);
+  }
+
+  @Test
+  void a_peer_that_starts_during_a_check_is_not_taken_for_a_firewall() {
+    RecordingOutbox.Opened check = startCheck();
     a.pass(2_000);
     a.swim.onStream(
         a.nowNanos, check.stream(), new Ack(((Ping) check.first()).seqNo(), Bytes.EMPTY));
@@ -139,7 +154,7 @@ class PeerPathsTest {
 
   @Test
   void a_peer_that_stops_during_a_check_is_not_taken_for_a_firewall() {
-    a.swim.onStream(0, new StreamId(false, 1), new Ping(7, "a", "b", B));
+    startCheck();
     a.ackLastPingTo("b");
     for (int millis = 0; millis < 10_000; millis += 100) {
       a.pass(100);

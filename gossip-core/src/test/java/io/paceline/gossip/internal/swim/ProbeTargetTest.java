@@ -132,7 +132,8 @@ class ProbeTargetTest {
               TestEngine peer = new TestEngine(next, SwimConfig.lan(), 1).withoutKey();
               peer.receive(A, alive(1, "a"));
               peer.ackLastPingTo("a");
-              peer.swim.onStream(0, new StreamId(false, 1), new Ping(7, next, "a", A));
+              peer.pushPull(A, false);
+              peer.swim.onStreamClosed(0, peer.out.opened.get(0).stream(), CloseReason.REFUSED);
               assertThat(peer.out.messagesTo(A, Ping.class)).hasSize(2);
               peer.out.messagesTo(A, Ping.class).forEach(ping -> a.receive(address(next), ping));
             });
