@@ -192,7 +192,7 @@ final class CrashReports {
             Math.max(localStepNanos, (overTcpNanos + STEPS_IF_SILENT - 1) / STEPS_IF_SILENT);
         waitedNanos += stepNanos;
         ping.sendUdp();
-        ping.timeoutAt(nowNanos + stepNanos, this::step);
+        ping.runAt(nowNanos + stepNanos, this::step);
       } else {
         // Leave the ping pending, so that a late ack can still disprove the crash.
         failed = true;

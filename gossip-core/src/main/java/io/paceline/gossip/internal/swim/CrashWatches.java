@@ -184,7 +184,7 @@ final class CrashWatches {
       ackedNanos = nowNanos;
       opened.keepStream();
       long lifeNanos = RENEWAL_NANOS - core.random.nextLong(RENEWAL_JITTER_NANOS);
-      opened.timeoutAt(nowNanos + lifeNanos, this::onRenewal);
+      opened.runAt(nowNanos + lifeNanos, this::onRenewal);
       core.counters.increment(SwimCounter.WATCHES_OPENED);
     }
 
@@ -202,7 +202,7 @@ final class CrashWatches {
       if (broken && nowNanos - ackedNanos >= STABLE_NANOS) {
         backoff.reset();
       }
-      opened.timeoutAt(nowNanos + backoff.nextNanos(), this::open);
+      opened.runAt(nowNanos + backoff.nextNanos(), this::open);
       if (broken) {
         closeReplaced();
         established = null;

@@ -147,8 +147,22 @@ final class PendingPings {
       streamEnded = handler;
     }
 
-    /** Schedules the timeout action, canceling any previous one. */
+    /** Like {@link #runAt}, but waits longer while this member is late itself (rule M5). */
     void timeoutAt(long atNanos, DeadlineQueue.Action action) {
+      runAt(atNanos, now -> onTimeout(now, atNanos, action));
+    }
+
+    private void onTimeout(long nowNanos, long dueNanos, DeadlineQueue.Action action) {
+      long waitNanos = core.health.postponementNanos(nowNanos, dueNanos);
+      if (waitNanos > 0) {
+        runAt(nowNanos + waitNanos, now -> onTimeout(now, dueNanos, action));
+      } else {
+        action.run(nowNanos);
+      }
+    }
+
+    /** Schedules an action, canceling any previous one. */
+    void runAt(long atNanos, DeadlineQueue.Action action) {
       cancelTimer();
       timer = core.timers.at(atNanos, action);
     }

@@ -193,7 +193,8 @@ final class PingResponder {
     Task task = new Task(request, requester, amongMembers, pings.add(request.node(), target));
     indirectPingsRunning++;
     task.ping.whenAcked((now, sender, ack) -> onAck(now, task));
-    task.ping.timeoutAt(nowNanos + nackNanos, now -> onLate(now, task, timeoutNanos - nackNanos));
+    // A late member does not postpone its nack, because the requester may be punctual.
+    task.ping.runAt(nowNanos + nackNanos, now -> onLate(now, task, timeoutNanos - nackNanos));
     task.ping.sendUdp();
   }
 

@@ -119,9 +119,8 @@ final class ProbeCycle {
     // Indirect pings and TCP pings each take two round trips.
     long indirectNanos = 2 * pings.roundTrips().timeoutNanos(target.name());
     long lengthNanos = Math.max(roundNanos(), timeoutNanos + indirectNanos);
-    Round begun =
-        new Round(
-            pings.add(target.name(), target.address()), target, nowNanos, nowNanos + lengthNanos);
+    PendingPing pending = pings.add(target.name(), target.address());
+    Round begun = new Round(pending, target, nowNanos, timeoutNanos, lengthNanos);
     round = begun;
     begun.ping.whenAcked((now, from, ack) -> onAck(now, begun, from, ack));
     begun.ping.timeoutAt(nowNanos + timeoutNanos, now -> goIndirect(now, begun));
@@ -155,7 +154,7 @@ final class ProbeCycle {
 
   private void goIndirect(long nowNanos, Round of) {
     of.indirect = true;
-    of.ping.timeoutAt(of.deadlineNanos, now -> onRoundOver(now, of));
+    of.ping.timeoutAt(of.endNanos(nowNanos), now -> onRoundOver(now, of));
     for (SwimMember helper : helpers(nowNanos, of.target)) {
       boolean nack = sendsNacks(helper);
       of.nacksExpected += nack ? 1 : 0;
@@ -280,7 +279,8 @@ final class ProbeCycle {
     final PendingPing ping;
     final SwimMember target;
     final long startNanos;
-    final long deadlineNanos;
+    final long directNanos;
+    final long lengthNanos;
 
     boolean indirect;
     final List<String> helpers = new ArrayList<>();
@@ -288,11 +288,18 @@ final class ProbeCycle {
     boolean tcpPinged;
     boolean tcpAcked;
 
-    Round(PendingPing ping, SwimMember target, long startNanos, long deadlineNanos) {
+    Round(
+        PendingPing ping, SwimMember target, long startNanos, long directNanos, long lengthNanos) {
       this.ping = ping;
       this.target = target;
       this.startNanos = startNanos;
-      this.deadlineNanos = deadlineNanos;
+      this.directNanos = directNanos;
+      this.lengthNanos = lengthNanos;
+    }
+
+    /** Returns when the round ends. The indirect pings get their full time, even if sent late. */
+    long endNanos(long indirectStartNanos) {
+      return indirectStartNanos + lengthNanos - directNanos;
     }
 
     /**

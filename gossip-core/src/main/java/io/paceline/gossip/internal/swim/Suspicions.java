@@ -107,7 +107,7 @@ final class Suspicions {
               config.multiplier(), n, core.config.probe().interval().toNanos());
       maxNanos = config.timeoutMaxMultiplier() * minNanos;
       accusers.add(raised.from());
-      expiry = core.timers.at(deadlineNanos(), this::onTimeout);
+      expiry = timeoutAt(deadlineNanos());
       reminder =
           core.timers.at(deadlineNanos() - REMINDERS * reminderIntervalNanos, this::onReminderDue);
       overdue = core.timers.at(nowNanos + minNanos, this::onOverdue);
@@ -192,7 +192,7 @@ final class Suspicions {
     private void expireIn(long nowNanos, long leftNanos) {
       expiry.cancel();
       reminder.cancel();
-      expiry = core.timers.at(nowNanos + leftNanos, this::onTimeout);
+      expiry = timeoutAt(nowNanos + leftNanos);
       // Clamp to zero, because a deadline in the past would be mistaken for a process stall.
       long waitNanos = Math.max(0, leftNanos - REMINDERS * reminderIntervalNanos);
       reminder = core.timers.at(nowNanos + waitNanos, this::onReminderDue);
@@ -211,6 +211,21 @@ final class Suspicions {
     /** Returns a human-readable count of received versus expected confirmations. */
     String progress() {
       return "confirmation " + confirmations() + " of " + confirmationsExpected;
+    }
+
+    private DeadlineQueue.Timer timeoutAt(long dueNanos) {
+      return core.timers.at(dueNanos, now -> onDue(now, dueNanos));
+    }
+
+    /** A late member waits longer for a refutation, as it does for an ack (rule M5). */
+    private void onDue(long nowNanos, long dueNanos) {
+      long waitNanos = core.health.postponementNanos(nowNanos, dueNanos);
+      if (waitNanos > 0) {
+        reminder.cancel();
+        expiry = core.timers.at(nowNanos + waitNanos, now -> onDue(now, dueNanos));
+      } else {
+        onTimeout(nowNanos);
+      }
     }
 
     /**

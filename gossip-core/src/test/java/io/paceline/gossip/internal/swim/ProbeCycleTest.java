@@ -19,6 +19,8 @@ import io.paceline.gossip.internal.message.SwimState;
 import io.paceline.testing.Promise;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the failure detector's probe cycle (wire reference, section 6.3) with LAN timing. */
 class ProbeCycleTest {
@@ -261,6 +263,42 @@ class ProbeCycleTest {
     a.swim.onDeadline(a.nowNanos);
     a.swim.onDeadline(a.nowNanos);
     assertThat(a.out.messagesTo(to, Ping.class)).hasSizeLessThanOrEqualTo(2);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 500", "100, 500", "1100, 2700", "60000, 20000"})
+  @Promise("M5")
+  void the_later_a_member_is_the_longer_it_waits_before_it_suspects_a_peer(
+      long lateMillis, long waitMillis) {
+    a.knows("b").passAcking(3_000);
+    a.passUntilPing();
+    a.pass(499);
+    a.nowNanos += (1 + lateMillis) * 1_000_000;
+    a.pass(waitMillis - 10);
+    assertThat(a.stateOf("b")).isEqualTo(SwimState.ALIVE);
+    a.pass(1_000);
+    assertThat(a.stateOf("b")).isEqualTo(SwimState.SUSPECT);
+  }
+
+  @Test
+  @Promise("M5")
+  void a_member_that_is_punctual_again_suspects_a_peer_as_soon_as_before() {
+    a.knows("b");
+    a.nowNanos += 60_000_000_000L;
+    a.passAcking(41_000);
+    a.passUntilPing();
+    a.pass(1_000);
+    assertThat(a.stateOf("b")).isEqualTo(SwimState.SUSPECT);
+  }
+
+  @Test
+  @Promise("M5")
+  void a_late_member_sends_its_nack_on_time() {
+    a.knows("b", "c");
+    a.nowNanos += 5_000_000_000L;
+    a.receive(B, new IndirectPing(7, C, "c", true, "b", B));
+    a.pass(400);
+    assertThat(a.out.messagesTo(B, Nack.class)).containsExactly(new Nack(7));
   }
 
   @Test

@@ -135,6 +135,22 @@ class SuspicionTimerTest {
   }
 
   @Test
+  @Promise("M5")
+  void a_late_member_waits_longer_for_a_refutation_and_sends_no_more_reminders() {
+    a.knows("b", "c");
+    a.receive(C, new Suspect(1, "b", "c"));
+    a.passAcking(3_900);
+    a.nowNanos += 3_000_000_000L;
+    a.passAcking(1);
+    a.out.clear();
+    a.passAcking(4_000);
+    assertThat(a.stateOf("b")).isEqualTo(SwimState.SUSPECT);
+    assertThat(a.out.messagesTo(C, Suspect.class)).isEmpty();
+    a.passAcking(2_000);
+    assertThat(a.stateOf("b")).isEqualTo(SwimState.DEAD);
+  }
+
+  @Test
   void a_late_confirmation_is_not_counted_as_a_stall() {
     a.knows("b", "c", "d");
     a.receive(C, new Suspect(1, "b", "c"));

@@ -55,7 +55,10 @@ public enum Mechanism {
   ADDRESS_REUSE_GUARD,
   /** Rule M9: a dead member is not marked alive again until it has sent an ack. */
   VERIFIED_RETURN,
-  /** Rule M5: a member that gets no nack at all slows its probes and restarts its suspicions. */
+  /**
+   * Rule M5: a late member waits longer for acks, and one that gets no nack at all slows its probes
+   * and restarts its suspicions.
+   */
   LAG_AWARE_SUSPICION,
   /** Rule S1: members watch each other through idle connections, and report crashes. */
   CRASH_WATCHES,
@@ -114,6 +117,8 @@ public enum Mechanism {
           List.of(in("Membership", "needsVerification", getsZeroFrom("isDown")));
       case LAG_AWARE_SUSPICION ->
           List.of(
+              in("LocalHealth", "onTimer", doesNothing()),
+              in("ProbeCycle$Round", "endNanos", delegatesTo(PlainSwim.class)),
               in("ProbeCycle$Round", "healthDelta", delegatesTo(PlainSwim.class)),
               in("Suspicions$Timer", "onTimeout", getsZeroFrom("getAsBoolean")));
       case CRASH_WATCHES ->

@@ -18,6 +18,12 @@ public final class PlainSwim {
     return intervalNanos(probeCycle);
   }
 
+  /** Returns the end of a probe round, which does not move if the indirect pings are sent late. */
+  public static long endNanos(Object probeRound, long indirectStartNanos) {
+    Internals round = new Internals(probeRound);
+    return (long) round.get("startNanos").value() + (long) round.get("lengthNanos").value();
+  }
+
   /**
    * Returns the local health penalty for a probe round. Every missing nack counts, even if other
    * nacks have arrived.
