@@ -3,6 +3,7 @@ package io.paceline.gossip.internal.replication;
 import io.paceline.catalog.Suspicion;
 import io.paceline.common.internal.collect.SortedTree;
 import io.paceline.gossip.internal.message.PeerAddress;
+import io.paceline.gossip.internal.swim.SwimMath;
 import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
@@ -95,6 +96,11 @@ final class PeerTable {
   @Nullable CatalogPeer capableAt(@Nullable PeerAddress address) {
     CatalogPeer peer = address == null ? null : index.byAddress.get(address);
     return peer != null && peer.isCapable() ? peer : null;
+  }
+
+  /** See {@link SwimMath#drawsRetry}. */
+  boolean drawsRetry() {
+    return SwimMath.drawsRetry(random, capableCount() + 1);
   }
 
   /** Returns a catalog-capable member, chosen at random. */

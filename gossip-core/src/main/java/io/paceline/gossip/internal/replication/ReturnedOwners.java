@@ -190,7 +190,9 @@ final class ReturnedOwners {
     }
     peers.randomOne().ifPresent(peer -> antiEntropy.compareWith(peer, true));
     for (Unconfirmed pending : byOwner.values().stream().limit(OWNERS_PER_ROUND).toList()) {
-      askOwner(pending.log);
+      if (peers.drawsRetry()) {
+        askOwner(pending.log);
+      }
       byOwner.remove(pending.log.owner());
       byOwner.put(pending.log.owner(), pending);
     }

@@ -150,7 +150,7 @@ final class Dissemination {
     // gossip after a mass failure.
     long recentNanos = INTERVALS_TO_THE_DEAD * intervalNanos;
     SwimMember dead = core.table.randomDead(nowNanos - recentNanos);
-    if (dead != null && core.drawsContact()) {
+    if (dead != null && core.drawsRetry()) {
       gossip(nowNanos, dead);
     }
   }

@@ -223,7 +223,8 @@ final class PeerPaths {
    * per member (rule M14).
    */
   private void onCheckDue(long nowNanos, PeerAddress peer) {
-    if (fallback.hasDiverted(peer) || core.drawsContact()) {
+    if (fallback.hasDiverted(peer)
+        || core.random.nextInt(core.clusterSize()) < SwimLimits.SMALL_CLUSTER_MAX) {
       begin(nowNanos, peer);
     } else if (core.table.at(peer) == null) {
       forget(peer);

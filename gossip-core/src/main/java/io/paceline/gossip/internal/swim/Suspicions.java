@@ -20,8 +20,7 @@ import org.jspecify.annotations.Nullable;
  * resent as a reminder to the suspect and a few random members. The suspect refutes it if it is
  * alive, and any peer that has already seen a refutation replies with it. This keeps lost
  * broadcasts from causing false positives, without delaying the detection of real failures. The
- * reminders are spread evenly to avoid flooding the suspect, and cost each member a few packets per
- * failure.
+ * suspect gets reminders from only a few members at a time (rule M14).
  *
  * <p>A suspicion that outlasts the minimum timeout is overdue. Its confirmations may never come,
  * because peers stop probing a member once they have declared it dead. This member therefore asks a
@@ -271,7 +270,8 @@ final class Suspicions {
       for (SwimMember member : alivePeers(core.config.gossip().nodes())) {
         core.out.packet(member.address(), List.of(original), false);
       }
-      if (core.drawsContact()) {
+      // The accuser always reminds the suspect, because no peer may have heard of the suspicion.
+      if (core.isLocal(raised.from()) || core.drawsRetry()) {
         core.out.packet(
             suspect.address(), List.of(suspect.suspectOrDeadMessage(core.localName)), false);
       }

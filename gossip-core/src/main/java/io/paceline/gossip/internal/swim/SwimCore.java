@@ -81,13 +81,9 @@ final class SwimCore {
     return clusterSize() <= SwimLimits.SMALL_CLUSTER_MAX;
   }
 
-  /**
-   * Randomly decides whether this member should contact a peer that every member wants to reach,
-   * such as a suspect. Returns true on only about {@value SwimLimits#SMALL_CLUSTER_MAX} members, so
-   * that a 10,000-member cluster doesn't flood the peer.
-   */
-  boolean drawsContact() {
-    return isSmallCluster() || random.nextInt(clusterSize()) < SwimLimits.SMALL_CLUSTER_MAX;
+  /** See {@link SwimMath#drawsRetry}. */
+  boolean drawsRetry() {
+    return SwimMath.drawsRetry(random, clusterSize());
   }
 
   /** Returns the address that the local member currently advertises. */

@@ -1,13 +1,26 @@
 package io.paceline.gossip.internal.swim;
 
+import java.util.random.RandomGenerator;
+
 /**
- * memberlist's formulas, implemented as pure functions and shared by the engine, the tests and the
- * simulator.
+ * The protocol's formulas, which are mostly memberlist's. They are shared by the engine, the tests
+ * and the simulator.
  */
 public final class SwimMath {
   private static final int PUSH_PULL_SCALE_FROM = 32;
 
+  private static final int RETRYING_MEMBERS = 8;
+
   private SwimMath() {}
+
+  /**
+   * Randomly decides whether to retry a message to a peer that all {@code n} members are waiting
+   * for. Only about {@value #RETRYING_MEMBERS} of them do so each time. Otherwise, the slower the
+   * peer, the more it would have to read (rule M14).
+   */
+  public static boolean drawsRetry(RandomGenerator random, int n) {
+    return n <= RETRYING_MEMBERS || random.nextInt(n) < RETRYING_MEMBERS;
+  }
 
   /**
    * Returns how many times a broadcast is sent in a cluster of {@code n} members: multiplier ×

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * verified the same way when they come back (rule M9).
  *
  * <p>A candidate is pinged several times. As in a probe, each attempt starts with a direct ping and
- * falls back to indirect and TCP pings. The fallback is rate-limited to prevent traffic
+ * may fall back to indirect and TCP pings. The fallback is rate-limited to prevent traffic
  * amplification by outsiders.
  *
  * <p>A member keeps acking briefly after it leaves, so a leave message that arrives before the ack
@@ -152,7 +152,9 @@ final class UnverifiedMembers {
   }
 
   private void onDirectTimeout(long nowNanos, Candidate of) {
-    if (fallbacks.tryTake(nowNanos)) {
+    // All peers are verifying the candidate, which may just be slow. Most of them therefore fall
+    // back only in their last attempt (rule M14).
+    if ((of.attempts == ATTEMPTS_MAX || core.drawsRetry()) && fallbacks.tryTake(nowNanos)) {
       fallback(of);
     }
     SwimConfig.Probe probe = core.config.probe();

@@ -64,6 +64,25 @@ class ReturnedOwnersTest {
   }
 
   @Test
+  @Promise("M14")
+  void in_a_large_cluster_a_slow_owner_is_rarely_asked_again() {
+    VirtualCatalogs large = new VirtualCatalogs(1);
+    large.startMany(64);
+    Node slow = large.node("n1");
+    slow.register("web", "w1");
+    large.runFor(Duration.ofSeconds(5));
+    large.kill(slow);
+    large.notifyDown("n1");
+    large.tracing = true;
+    large.running().forEach(peer -> large.notifyUp(peer, slow, false));
+    large.runFor(OWNER_WAIT);
+    // A request takes two packets, and each peer has six chances to retry.
+    assertThat(large.trace)
+        .filteredOn(line -> line.contains(">" + slow.address + " "))
+        .hasSizeBetween(63 * 2, 63 * 2 * 3);
+  }
+
+  @Test
   void an_owner_that_returns_without_services_ends_the_wait() {
     cluster.kill(owner);
     cluster.notifyDown("n1");

@@ -53,18 +53,54 @@ class LargeClusterTest {
     assertThat(engine.swim.queued()).isEqualTo(101);
   }
 
-  @Test
+  @ParameterizedTest
+  @CsvSource({"100, 6", "10000, 3"})
   @Promise("M14")
-  void few_members_of_a_large_cluster_tell_a_suspect_or_dead_member_its_state() {
-    join(10_000);
+  void few_members_of_a_large_cluster_tell_a_suspect_or_dead_member_its_state(
+      int peers, int limit) {
+    join(peers);
     engine.knows("c");
     for (String accuser : List.of("m1", "m2", "m3")) {
       engine.receive(TestEngine.B, new Suspect(1, "c", accuser));
     }
     engine.passAcking(20_000);
     assertThat(engine.stateOf("c")).isEqualTo(SwimState.DEAD);
-    assertThat(engine.out.messagesTo(TestEngine.C, Suspect.class)).hasSizeLessThan(3);
-    assertThat(engine.out.messagesTo(TestEngine.C, Dead.class)).hasSizeLessThan(3);
+    assertThat(engine.out.messagesTo(TestEngine.C, Suspect.class)).hasSizeLessThan(limit);
+    assertThat(engine.out.messagesTo(TestEngine.C, Dead.class)).hasSizeLessThan(limit);
+  }
+
+  @Test
+  @Promise("M14")
+  void the_accuser_always_reminds_the_suspect() {
+    join(10_000);
+    engine.knows("c");
+    for (String accuser : List.of("a", "m1", "m2")) {
+      engine.receive(TestEngine.B, new Suspect(1, "c", accuser));
+    }
+    engine.passAcking(20_000);
+    assertThat(engine.out.messagesTo(TestEngine.C, Suspect.class))
+        .hasSizeGreaterThanOrEqualTo(Suspicions.REMINDERS);
+  }
+
+  @Test
+  @Promise("M14")
+  void most_verifications_fall_back_to_tcp_only_in_their_last_attempt() {
+    join(100);
+    engine.withoutKey().out.clear();
+    for (int i = 1; i <= 10; i++) {
+      engine.receive(
+          address(1), new Alive(1, "x" + i, address(200 + i), Bytes.EMPTY, Versions.SERF));
+    }
+    engine.pass(2_000);
+    assertThat(candidatesPingedOverTcp()).isLessThan(5);
+    engine.pass(500);
+    assertThat(candidatesPingedOverTcp()).isEqualTo(10);
+  }
+
+  private long candidatesPingedOverTcp() {
+    return engine.out.opened.stream()
+        .filter(opened -> opened.to().port() > 200 && opened.to().port() <= 210)
+        .count();
   }
 
   @Test
