@@ -49,6 +49,7 @@ public final class Simulation {
   private final EventHeap heap = new EventHeap();
   private final Trace trace;
   private final VirtualNetwork network;
+  private final SharedCpu cpu;
 
   private final List<VirtualNode> nodes = new ArrayList<>();
   private final Map<String, VirtualNode> byName = new LinkedHashMap<>();
@@ -73,6 +74,7 @@ public final class Simulation {
     this.trace = new Trace(options.trace());
     Wire wire = Wire.of(options.wire(), random.split());
     this.network = new VirtualNetwork(this, random.split(), wire, options.network());
+    this.cpu = new SharedCpu(this, new SeededRandom(SeededRandom.mix(seed)));
     heap.schedule(new EverySecond(), SECOND_NANOS);
   }
 
@@ -84,6 +86,11 @@ public final class Simulation {
 
   public SimulationOptions options() {
     return options;
+  }
+
+  /** Returns the CPU that the nodes share, which has no limit at first. */
+  public SharedCpu cpu() {
+    return cpu;
   }
 
   /** Returns the virtual time elapsed since the simulation started. */

@@ -263,7 +263,7 @@ public final class VirtualNode {
     simulation.note(name + " resumes");
     runState = RunState.UP;
     while (runState == RunState.UP && !inbox.isEmpty()) {
-      inbox.remove().run();
+      simulation.cpu().runInput(this, inbox.remove());
     }
     onTimer();
   }
@@ -354,7 +354,10 @@ public final class VirtualNode {
 
   /** Returns whether the process is running and handles input without delay. */
   boolean isResponsive() {
-    return runState == RunState.UP && lagNanos == 0 && process().backlog().isEmpty();
+    return runState == RunState.UP
+        && lagNanos == 0
+        && !simulation.cpu().isLimited()
+        && process().backlog().isEmpty();
   }
 
   /**
@@ -385,7 +388,8 @@ public final class VirtualNode {
 
   private void runOrWait(Runnable input) {
     if (runState == RunState.UP) {
-      process().backlog().receive(input);
+      Backlog backlog = process().backlog();
+      simulation.cpu().runInput(this, () -> backlog.receive(input));
     } else if (runState == RunState.PAUSED && inbox.size() < INBOX_MAX) {
       inbox.add(input);
     }
@@ -393,7 +397,7 @@ public final class VirtualNode {
 
   private void onTimer() {
     if (runState == RunState.UP && !process().backlog().isBlocked()) {
-      process().onTimer();
+      simulation.cpu().runTimer(this, process()::onTimer);
     }
   }
 

@@ -65,12 +65,14 @@ final class VirtualProcess implements Outbox {
 
   void onPacket(PeerAddress from, List<Message> parts) {
     simulation.receiving(node);
+    simulation.cpu().chargePacket(parts);
     engine.onPacket(begin(), from, parts);
     settle();
   }
 
   void onStream(StreamId id, Message message) {
     simulation.receiving(node);
+    simulation.cpu().chargeStream(message);
     engine.onStream(begin(), id, message);
     settle();
   }
@@ -218,6 +220,7 @@ final class VirtualProcess implements Outbox {
       throw simulation.broken(node, "it sends an empty packet");
     }
     simulation.sent(node, parts);
+    simulation.cpu().chargePacket(parts);
     List<Message> sent =
         simulation.hasForger()
             ? parts.stream().map(part -> simulation.intercept(node, part)).toList()
@@ -233,6 +236,7 @@ final class VirtualProcess implements Outbox {
     }
     VirtualStream opened = simulation.network().stream(node, stream, to);
     streams.put(stream, opened);
+    simulation.cpu().chargeStream(first);
     backlog.send(first, () -> opened.open(simulation.intercept(node, first)));
   }
 
@@ -254,6 +258,7 @@ final class VirtualProcess implements Outbox {
     VirtualStream open = streams.get(stream);
     // The stream may have failed since the request arrived.
     if (open != null) {
+      simulation.cpu().chargeStream(message);
       open.reply(simulation.intercept(node, message));
     }
   }
@@ -270,6 +275,7 @@ final class VirtualProcess implements Outbox {
   @Override
   public void event(EngineEvent event) {
     requireTransition();
+    simulation.cpu().chargeEvent();
     events.add(event);
   }
 
