@@ -30,11 +30,15 @@ class Cluster:
     def view(self, member):
         return self._views[member][0]
 
-    def await_agreement(self):
-        """Waits until every member lists exactly the running members, and returns when the last view changed."""
+    def agrees(self):
+        """Returns whether every member lists exactly the running members."""
         running = set(self.processes)
-        await_true(f'the {self.system} members to agree', lambda: all(self.view(name) == running for name in running))
-        return max(self._views[name][1] for name in running)
+        return all(self.view(name) == running for name in running)
+
+    def await_agreement(self):
+        """Waits until the members agree, and returns when the last view changed."""
+        await_true(f'the {self.system} members to agree', self.agrees)
+        return max(self._views[name][1] for name in self.processes)
 
     def kill(self, name):
         self.processes.pop(name).stop()

@@ -1,7 +1,8 @@
-"""False failures among 100 members that are starved of CPU, and the time to recover.
+"""False failures among 100 members that are starved of CPU or paused, and the time to recover.
 
 Each member is a process, and the members of a cluster share a CPU quota. Both clusters run at once, and need about 9 GB of memory.
 """
+import signal
 import time
 
 from harness.cluster import new_cluster
@@ -9,7 +10,7 @@ from harness.quota import CpuQuota
 from harness.results import Metric
 from harness.trial import await_true
 
-MINUTES = 15
+MINUTES = 20
 SECTION = 'benchmarks.md#cpu-starvation'
 SYSTEMS = {'Paceline': [], 'memberlist': ['memberlist']}
 METRICS = {
@@ -17,12 +18,15 @@ METRICS = {
     'false-failures': Metric('False failures', 'events'),
     'accused': Metric('Wrongly declared failed', 'members'),
     'recovery': Metric('Time until all member lists are complete', 's'),
+    'pause-false-failures': Metric('Ten members pause: false failures of the others', 'events'),
+    'pause-recovery': Metric('Ten members pause: time until all member lists are complete', 's'),
 }
-CHART = ['false-failures', 'recovery']
+CHART = ['false-failures', 'recovery', 'pause-recovery']
 
 STARVED_CORES = 0.05
 # This is enough for an idle cluster, so it shows whether the work of recovering keeps a cluster overloaded.
 RECOVERY_CORES = 0.6
+RECOVERY_SECONDS = 60
 # The JVM's performance counters would wake every member twenty times a second.
 JVM_OPTIONS = ['-Xmx64m', '-XX:-UsePerfData']
 
@@ -48,14 +52,55 @@ def record_cpu_time(trial, clusters, metric, seconds):
         trial.record(cluster.system, metric, (used(cluster) - before[cluster]) / seconds * 1000)
 
 
-def await_calm(trial, clusters):
-    """Waits until all member lists have been complete for a while, because a pending suspicion can still end in a failure."""
-    began = time.monotonic()
+def is_calm(trial, clusters, since):
+    """Returns whether all member lists have been complete for a while, because a pending suspicion can still end in a failure."""
+    if not all(cluster.agrees() for cluster in clusters):
+        return False
+    return time.monotonic() - max(since, *(cluster.await_agreement() for cluster in clusters)) > trial.size(20, 1)
 
-    def is_calm():
-        last_change = max(began, *(cluster.await_agreement() for cluster in clusters))
-        return time.monotonic() - last_change > trial.size(20, 1)
-    await_true('the clusters to calm down', is_calm, interval=1, seconds=600)
+
+def lift_quotas_and_await_calm(trial, clusters, since):
+    for quota in clusters.values():
+        quota.lift()
+    await_true('the clusters to calm down', lambda: is_calm(trial, clusters, since), interval=1, seconds=600)
+
+
+def starve_all(trial, clusters):
+    for cluster in clusters:
+        cluster.losses.clear()
+    set_quotas(clusters, STARVED_CORES)
+    record_cpu_time(trial, clusters, 'starved-ms-per-s', trial.size(30, 2))
+    set_quotas(clusters, RECOVERY_CORES)
+    restored = time.monotonic()
+    record_cpu_time(trial, clusters, 'recovering-ms-per-s', trial.size(RECOVERY_SECONDS, 1))
+    lift_quotas_and_await_calm(trial, clusters, restored)
+    for cluster in clusters:
+        trial.record(cluster.system, 'false-failures', len(cluster.losses))
+        trial.record(cluster.system, 'accused', len(set(cluster.losses)))
+        trial.record(cluster.system, 'recovery', max(0, cluster.await_agreement() - restored))
+
+
+def pause_some(trial, clusters):
+    # The first member is the seed, through which memberlist's members rejoin.
+    paused = {name: cluster.processes[name]
+              for cluster in clusters for name in trial.random.sample(list(cluster.processes)[1:], trial.size(10, 1))}
+    for cluster in clusters:
+        cluster.losses.clear()
+    set_quotas(clusters, RECOVERY_CORES)
+    for process in paused.values():
+        process.send_signal(signal.SIGSTOP)
+    time.sleep(trial.size(20, 10))
+    for cluster in clusters:
+        trial.record(cluster.system, 'pause-detections', sum(name in paused for name in cluster.losses))
+    for process in paused.values():
+        process.send_signal(signal.SIGCONT)
+    resumed = time.monotonic()
+    await_true('the recovery or its time limit',
+               lambda: is_calm(trial, clusters, resumed) or time.monotonic() - resumed > RECOVERY_SECONDS, interval=1)
+    lift_quotas_and_await_calm(trial, clusters, resumed)
+    for cluster in clusters:
+        trial.record(cluster.system, 'pause-false-failures', sum(name not in paused for name in cluster.losses))
+        trial.record(cluster.system, 'pause-recovery', max(0, cluster.await_agreement() - resumed))
 
 
 def measure(trial):
@@ -63,21 +108,9 @@ def measure(trial):
     # The JVMs start last, so that the other cluster settles in the meantime.
     for number, (cluster, quota) in enumerate(reversed(clusters.items()), 1):
         form(trial, cluster, quota, f'127.0.0.{number}')
-    await_calm(trial, clusters)
+    lift_quotas_and_await_calm(trial, clusters, time.monotonic())
     for number in range(trial.size(5, 1)):
         record_cpu_time(trial, clusters, 'idle', trial.size(5, 1))
-        for cluster in clusters:
-            cluster.losses.clear()
-        set_quotas(clusters, STARVED_CORES)
-        record_cpu_time(trial, clusters, 'starved-ms-per-s', trial.size(30, 2))
-        set_quotas(clusters, RECOVERY_CORES)
-        restored = time.monotonic()
-        record_cpu_time(trial, clusters, 'recovering-ms-per-s', trial.size(60, 1))
-        for quota in clusters.values():
-            quota.lift()
-        await_calm(trial, clusters)
-        for cluster in clusters:
-            trial.record(cluster.system, 'false-failures', len(cluster.losses))
-            trial.record(cluster.system, 'accused', len(set(cluster.losses)))
-            trial.record(cluster.system, 'recovery', max(0, cluster.await_agreement() - restored))
+        starve_all(trial, clusters)
+        pause_some(trial, clusters)
         print(f'finished round {number + 1}', flush=True)
