@@ -22,6 +22,7 @@ import io.paceline.testing.Ports;
 import io.paceline.testing.Promise;
 import java.io.IOException;
 import java.net.DatagramSocket;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
@@ -141,7 +142,10 @@ class LostThreadTest {
 
   @Test
   void a_dns_server_closes_its_port_but_not_its_catalog() throws Exception {
-    DnsConfig config = DnsConfig.builder().bind(new InetSocketAddress("127.0.0.1", 0)).build();
+    DnsConfig config =
+        DnsConfig.builder()
+            .bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+            .build();
     try (InMemoryCatalog catalog = InMemoryCatalog.create();
         DnsServer server = DnsServer.start(config, catalog)) {
       EventLoopKiller.kill("paceline-dns");

@@ -9,6 +9,7 @@ import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.common.internal.concurrent.SharedThreads;
 import io.paceline.gossip.GossipNode;
+import io.paceline.http.internal.blocking.RequestPool;
 import io.paceline.testing.ChildProcess;
 import io.paceline.testing.Interop;
 import io.paceline.testing.Promise;
@@ -91,16 +92,20 @@ class ShortageTest {
           HealthCheck.callback(() -> CheckResult.PASSING).interval(Duration.ofMillis(100)).build();
       CompletableFuture<Void> shortage = new CompletableFuture<>();
       CompletableFuture<Void> registered;
+      CompletableFuture<Void> request;
       try {
         takeAllThreads(shortage);
+        request = CompletableFuture.runAsync(() -> {}, RequestPool.EXECUTOR);
         registered =
             member.registry().registerAsync(ServiceInstance.builder("web").port(80).build(), check);
         awaitWithoutThreads(() -> !member.catalog().lookupRegistered("web").isEmpty());
         assertThat(registered).as("completing it takes a thread").isNotDone();
+        assertThat(request).isNotDone();
       } finally {
         shortage.complete(null);
       }
       registered.get(1, TimeUnit.MINUTES);
+      request.get(1, TimeUnit.MINUTES);
       watched.get(1, TimeUnit.MINUTES);
     }
 

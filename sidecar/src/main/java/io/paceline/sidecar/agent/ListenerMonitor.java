@@ -60,7 +60,11 @@ final class ListenerMonitor implements AutoCloseable {
         log.info("moved {} from {} to {}", what, DisplayText.of(bound), DisplayText.of(next.get()));
       }
     } catch (IOException | RuntimeException e) {
-      log.warn("could not move {} to the new address; retrying in {} s", what, INTERVAL_SECONDS, e);
+      log.warn(
+          "could not move {} to the new address; retrying in {} s: {}",
+          what,
+          INTERVAL_SECONDS,
+          e.toString());
     }
   }
 

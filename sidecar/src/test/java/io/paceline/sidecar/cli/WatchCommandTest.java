@@ -29,7 +29,6 @@ class WatchCommandTest {
           List.of("watch", "members", "--http-addr", "127.0.0.1:" + agent.httpAddress().getPort());
       System.setOut(closed);
 
-      // Don't block the common pool, because the agent needs it and it may have only one thread.
       CompletableFuture<Integer> status =
           CompletableFuture.supplyAsync(() -> PacelineCommand.run(words), SharedThreads.EXECUTOR);
 

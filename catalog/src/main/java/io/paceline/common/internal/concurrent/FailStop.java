@@ -31,6 +31,7 @@ public final class FailStop {
   /** The JVM clears all soft references before it throws an {@link OutOfMemoryError}. */
   private static volatile Reference<Object> canary = new SoftReference<>(new Object());
 
+  @SuppressWarnings("UnnecessaryLambda") // a full heap has no room to create it later
   private static final Runnable RENEW_CANARY = () -> canary = new SoftReference<>(new Object());
 
   private final List<Consumer<String>> listeners = new CopyOnWriteArrayList<>();
@@ -132,7 +133,7 @@ public final class FailStop {
     return Optional.ofNullable(reason);
   }
 
-  /** Blocks while the heap is full. Otherwise, it costs only a volatile read. */
+  /** Blocks while the heap is full. Otherwise, it returns at once and allocates nothing. */
   static void awaitHeap() {
     if (canary.get() == null) {
       whenHeapAllows(RENEW_CANARY);
@@ -140,6 +141,7 @@ public final class FailStop {
   }
 
   /** Runs a task once the heap has some room, and again if the task runs out of memory. */
+  @SuppressWarnings("ReachabilityFenceUsage") // it only keeps the JIT from removing the allocation
   static void whenHeapAllows(Runnable task) {
     while (true) {
       try {

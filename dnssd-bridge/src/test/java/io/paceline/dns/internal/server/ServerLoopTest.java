@@ -18,9 +18,11 @@ class ServerLoopTest {
     DnsConfig config = DnsConfig.builder().build();
     var server = new WireExchange(config, new FakeSource().front());
     NettyTransport transport = NettyTransport.best();
+    FailStop failStop = new FailStop();
+    failStop.disarm();
     var loop =
         new ServerLoop(
-            config, DnsLimits.DEFAULT, Thread::new, new FailStop(), transport, server.processor);
+            config, DnsLimits.DEFAULT, Thread::new, failStop, transport, server.processor);
     CompletableFuture<Void> busy = new CompletableFuture<>();
     loop.executor().execute(busy::join);
     Channel socket = transport.client().newChannel();

@@ -153,7 +153,10 @@ public final class AddressMonitor implements AutoCloseable {
         move(watched, next.get(), advertised);
       }
     } catch (IOException | RuntimeException e) {
-      LOG.warn("could not follow this host's address; retrying in {} s", INTERVAL_SECONDS, e);
+      LOG.warn(
+          "could not follow this host's address; retrying in {} s: {}",
+          INTERVAL_SECONDS,
+          e.toString());
     }
   }
 

@@ -1,20 +1,34 @@
 package io.paceline.http.internal.blocking;
 
+import io.netty.util.concurrent.DefaultThreadFactory;
 import io.paceline.common.internal.concurrent.LoggedTask;
+import io.paceline.common.internal.concurrent.SharedThreads;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The bounded pool for per-request work. Clients control the amount of this work, so it must not
- * run on {@code SharedThreads}, which starts a new thread whenever none is idle.
+ * run on {@code SharedThreads}, which starts a new thread whenever none is idle. The JDK's common
+ * pool is no alternative, because it can stall for good after it has failed to start a thread.
  */
 public final class RequestPool {
-  /**
-   * Runs tasks on the common pool. The pool is wrapped because, on a two-core machine,
-   * CompletableFuture would otherwise start a thread for each task.
-   */
-  public static final Executor EXECUTOR =
-      task -> ForkJoinPool.commonPool().execute(LoggedTask.of(task));
+  private static final int THREADS = Math.max(1, Runtime.getRuntime().availableProcessors() - 1);
+  private static final ThreadPoolExecutor POOL =
+      new ThreadPoolExecutor(
+          THREADS,
+          THREADS,
+          1,
+          TimeUnit.MINUTES,
+          new LinkedBlockingQueue<>(),
+          new DefaultThreadFactory("paceline-requests", true));
+
+  static {
+    POOL.allowCoreThreadTimeOut(true);
+  }
+
+  public static final Executor EXECUTOR = task -> SharedThreads.handOver(POOL, LoggedTask.of(task));
 
   private RequestPool() {}
 }

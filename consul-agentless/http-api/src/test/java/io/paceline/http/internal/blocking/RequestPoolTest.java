@@ -3,7 +3,6 @@ package io.paceline.http.internal.blocking;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.http.internal.TestAgent;
-import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -11,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class RequestPoolTest {
   @Test
   void a_change_wakes_a_blocking_query_while_the_pool_is_busy() throws Exception {
-    int threads = ForkJoinPool.getCommonPoolParallelism();
+    int threads = Runtime.getRuntime().availableProcessors();
     Semaphore finish = new Semaphore(0);
     for (int i = 0; i < threads; i++) {
       RequestPool.EXECUTOR.execute(finish::acquireUninterruptibly);
