@@ -66,4 +66,17 @@ final class BlockingWaitTest {
 
     assertThat(waitAt(120)).hasMinutes(5);
   }
+
+  @Test
+  void wait_is_short_after_several_abandoned_queries_and_grows_back() {
+    wait.onAbandoned(0);
+    assertThat(waitAt(0)).hasMinutes(5);
+
+    for (int i = 0; i < 10; i++) {
+      wait.onAbandoned(0);
+    }
+    assertThat(waitAt(0)).hasSeconds(30);
+    assertThat(waitAt(100)).hasSeconds(100);
+    assertThat(waitAt(400)).hasMinutes(5);
+  }
 }

@@ -180,6 +180,20 @@ final class SessionWatchTest {
   }
 
   @Test
+  void list_of_sessions_is_not_restarted_while_there_is_no_quorum() {
+    putOfMember(consul, "a", "web");
+    openSession("a", 600);
+    ReadingProcess reader = new ReadingProcess(consul);
+    reader.current("web");
+    reader.pass(5);
+    consul.servers().forEach(server -> server.setIsolated(true));
+
+    reader.pass(240);
+
+    assertThat(reader.requests("/session/list")).hasSize(2);
+  }
+
+  @Test
   void instance_is_discoverable_if_sessions_cannot_be_read() {
     putOfMember(consul, "a", "web");
     ReadingProcess reader = new ReadingProcess(consul);
