@@ -152,9 +152,16 @@ final class Guarantees {
     return endpoint.dead.isUnchangedFor(bound)
         && endpoint.owner.stream().noneMatch(owner -> mayBeAliveButUnheard(owner, bound))
         && viewer.paused.isOverFor(DEAD_BOUND)
+        && (bound.equals(DEAD_BOUND) || trustsEndedSessions(viewer))
         && world.consulDown.isUnchangedFor(bound)
         && endpoint.owner.stream().allMatch(owner -> owner.lateWrite.isOverFor(bound))
         && world.dataLoss.isOverFor(Collections.max(List.of(bound, REPAIR_BOUND)));
+  }
+
+  /** After its own outage, a member first gives the owners time to open new sessions (rule A6). */
+  private static boolean trustsEndedSessions(Host viewer) {
+    return viewer.paused.isOverFor(ANSWER_BOUND)
+        && viewer.partitionedFromConsul.isOverFor(ANSWER_BOUND);
   }
 
   /**
