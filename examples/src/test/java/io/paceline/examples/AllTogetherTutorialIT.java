@@ -38,7 +38,7 @@ class AllTogetherTutorialIT {
 
       terminal.run(page.next("kill -9 $consul"));
       terminal.run("! wait $consul");
-      terminal.run(page.next("-p 8602"));
+      terminal.repeat(page.next("-p 8602"));
 
       terminal.run(page.next("kill -9 $app3"));
       terminal.repeat(page.next("-p 8601"));

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class GossipFallbackTest {
   private final ConsulModel consul = new ConsulModel(ConsulModel.newClock(), 3, 1);
   private final FakeSource gossip = new FakeSource();
-  private ReadingProcess reader;
+  private ReadingProcess reader = new ReadingProcess(consul);
 
   @BeforeEach
   void registerWeb() {
@@ -43,8 +43,7 @@ class GossipFallbackTest {
     return InstanceBuilder.of("web").id("web-" + port).node("b").port(port).build();
   }
 
-  private void start(ConsulToken token, Link link) {
-    reader = new ReadingProcess(consul, token);
+  private void start(Link link) {
     reader.driver.setLink(link);
     reader.catalog.source().fallBackTo(gossip.front(), "");
   }
@@ -62,7 +61,7 @@ class GossipFallbackTest {
   @EnumSource(names = {"REFUSED", "SILENT"})
   @Promise("A1")
   void gossip_is_the_stale_answer_until_consul_replaces_it_without_a_gap(Link outage) {
-    start(ConsulToken.NONE, outage);
+    start(outage);
 
     assertThat(load("web").freshness().isStale()).isTrue();
     assertThat(ports()).containsExactly(81);
@@ -75,7 +74,7 @@ class GossipFallbackTest {
   @Test
   void
       process_that_starts_during_an_outage_is_ready_and_resolves_the_nodes_by_their_consul_names() {
-    start(ConsulToken.NONE, Link.REFUSED);
+    start(Link.REFUSED);
 
     assertThat(load("web").entries().get(0).node().name()).isEqualTo("paceline-b");
     reader.within(1, () -> reader.catalog.snapshot().sourceFreshness().isStale());
@@ -85,7 +84,7 @@ class GossipFallbackTest {
   @Test
   @Promise("A1")
   void answer_follows_gossip_at_once_but_gossip_never_denies_a_service() {
-    start(ConsulToken.NONE, Link.REFUSED);
+    start(Link.REFUSED);
     load("web");
 
     gossip.instance(web(82));
@@ -101,7 +100,7 @@ class GossipFallbackTest {
   @Test
   void first_lookup_waits_while_gossip_is_loading() {
     gossip.remove(web(81)).freshness(Cause.LOADING.unknown("joining")).pending(true);
-    start(ConsulToken.NONE, Link.REFUSED);
+    start(Link.REFUSED);
     reader.catalog.source().request("web");
     reader.pass(5);
     assertThat(reader.catalog.source().request("web")).isTrue();
@@ -115,7 +114,7 @@ class GossipFallbackTest {
   @Test
   @Promise("A1")
   void service_that_consul_has_answered_for_never_gets_instances_from_gossip() {
-    start(ConsulToken.NONE, Link.UP);
+    start(Link.UP);
     reader.catalog.retain("web");
     reader.current("web");
 
@@ -127,7 +126,7 @@ class GossipFallbackTest {
   @Test
   void multicast_dns_import_is_not_an_answer() {
     gossip.instance(Origin.Kind.MDNS.mark(web(82)));
-    start(ConsulToken.NONE, Link.REFUSED);
+    start(Link.REFUSED);
 
     load("web");
     assertThat(ports()).containsExactly(81);
@@ -138,7 +137,8 @@ class GossipFallbackTest {
   @Promise("C1")
   void refusal_is_not_an_outage_and_outlasts_one(String token) {
     consul.setToken("reads-nothing", "");
-    start(ConsulToken.of(token), Link.UP);
+    reader = new ReadingProcess(consul, ConsulToken.of(token));
+    start(Link.UP);
     reader.catalog.retain("web");
 
     for (Link link : List.of(Link.UP, Link.REFUSED)) {
