@@ -92,7 +92,10 @@ public abstract class ServiceInstance {
    */
   public abstract Optional<String> zone();
 
-  /** Returns when the instance's drain time ends, or empty if it is not draining. */
+  /**
+   * Returns when a draining instance is expected to have stopped, or empty if it is not draining.
+   * The time does not affect which instances take traffic.
+   */
   public abstract Optional<Instant> drainingUntil();
 
   /** Returns the time over which the instance's weight ramps up. */

@@ -1,7 +1,7 @@
 package io.paceline.catalog;
 
 import com.google.auto.value.AutoValue;
-import io.paceline.catalog.internal.eligibility.Suspects;
+import io.paceline.catalog.internal.eligibility.Availability;
 import io.paceline.common.internal.collect.SortedTree;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -83,20 +83,11 @@ public abstract class ServiceView {
   public ServiceView available() {
     ServiceView known = available;
     if (known == null) {
-      List<ServiceEntry> kept = availableEntries();
+      List<ServiceEntry> kept = select(Availability.bestAmong(entries()));
       known = kept.size() == entries().size() ? this : of(service(), kept, freshness());
       available = known;
     }
     return known;
-  }
-
-  private List<ServiceEntry> availableEntries() {
-    List<ServiceEntry> healthy =
-        select(entry -> entry.instance().health() != HealthStatus.CRITICAL);
-    List<ServiceEntry> staying =
-        healthy.stream().filter(entry -> entry.instance().drainingUntil().isEmpty()).toList();
-    List<ServiceEntry> candidates = staying.isEmpty() ? healthy : staying;
-    return candidates.stream().filter(Suspects.keptAmong(candidates)).toList();
   }
 
   /** Returns a copy with the given freshness. Intended for catalog implementations. */

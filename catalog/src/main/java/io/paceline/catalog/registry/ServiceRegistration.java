@@ -26,9 +26,9 @@ public interface ServiceRegistration extends AutoCloseable {
   /**
    * Tells callers to stop sending new requests to the instance, and waits up to {@link
    * Acknowledgements#TIME_LIMIT} for them to acknowledge. If all of the service's instances are
-   * draining, this one continues to receive requests for 30 seconds. The instance stays registered
-   * in the draining state until you register the original instance again. For a pause that you can
-   * end, use {@link #beginMaintenance}.
+   * draining, they continue to receive requests. The instance stays registered in the draining
+   * state until you register the original instance again. To stop all requests, or for a pause that
+   * you can end, use {@link #beginMaintenance}.
    *
    * @return which members have acknowledged the drain, or {@link Acknowledgements#NONE} if the
    *     instance is no longer registered

@@ -5,10 +5,10 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.balancer.Routing;
 import io.paceline.catalog.internal.balancer.InstanceLoad.Identity;
+import io.paceline.catalog.internal.eligibility.Availability;
 import io.paceline.catalog.internal.eligibility.SelectionContext;
 import io.paceline.catalog.internal.eligibility.Selector;
 import io.paceline.catalog.internal.eligibility.Shares;
-import io.paceline.catalog.internal.eligibility.Suspects;
 import io.paceline.catalog.internal.source.RoundTrips;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -199,9 +199,7 @@ final class Roster {
 
   /** Returns whether the selector returns this instance only if it has no better one. */
   private boolean isLastResort(ServiceEntry entry) {
-    return isEjected(entry)
-        || entry.instance().drainingUntil().isPresent()
-        || Suspects.isConfirmed(entry);
+    return isEjected(entry) || Availability.of(entry) != Availability.NORMAL;
   }
 
   private Candidates select(Predicate<? super ServiceEntry> filter) {

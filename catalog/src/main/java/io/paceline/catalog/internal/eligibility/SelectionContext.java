@@ -46,7 +46,7 @@ public abstract class SelectionContext {
   public abstract static class Builder {
     Builder() {}
 
-    /** Sets the wall-clock time for evaluating drain and warm-up. */
+    /** Sets the wall-clock time for evaluating warm-up. */
     public abstract Builder now(Instant value);
 
     /**

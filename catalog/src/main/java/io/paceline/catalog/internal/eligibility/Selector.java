@@ -6,7 +6,6 @@ import io.paceline.catalog.ServiceFilter;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.internal.eligibility.SelectionPolicy.Locality;
 import io.paceline.common.internal.hash.StableHash;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -21,10 +20,7 @@ import java.util.stream.IntStream;
  *
  * <ol>
  *   <li><em>Health</em>: instances in worse health than the policy allows are excluded.
- *   <li><em>Drain</em>: draining instances are excluded unless all are draining. An instance that
- *       has finished draining is always excluded.
- *   <li><em>Suspicion</em>: instances whose owner is suspected by two members are excluded unless
- *       no other instance remains; see {@link Suspects}.
+ *   <li><em>Drain and suspicion</em>: such instances are a last resort; see {@link Availability}.
  *   <li><em>Weight</em>: each instance uses its passing or warning weight, scaled by its warm-up
  *       progress. Instances with weight 0 are excluded unless all have weight 0.
  *   <li><em>Locality</em>: near instances receive all traffic as long as enough of them, by weight,
@@ -106,24 +102,11 @@ public final class Selector {
   // Eligibility.
 
   private List<ServiceEntry> eligible(List<ServiceEntry> healthy) {
-    return withoutZeroWeight(withoutSuspects(withoutDraining(healthy)));
+    return withoutZeroWeight(filter(healthy, Availability.bestAmong(healthy)));
   }
 
   private List<ServiceEntry> healthy(List<ServiceEntry> entries) {
     return filter(entries, e -> e.instance().health().compareTo(policy.worstHealth()) <= 0);
-  }
-
-  private List<ServiceEntry> withoutDraining(List<ServiceEntry> entries) {
-    List<ServiceEntry> staying = filter(entries, e -> e.instance().drainingUntil().isEmpty());
-    if (!staying.isEmpty()) {
-      return staying;
-    }
-    long now = context.nowEpochMillis();
-    return filter(entries, e -> e.instance().drainingUntil().orElseThrow().toEpochMilli() > now);
-  }
-
-  private static List<ServiceEntry> withoutSuspects(List<ServiceEntry> entries) {
-    return filter(entries, Suspects.keptAmong(entries));
   }
 
   private List<ServiceEntry> withoutZeroWeight(List<ServiceEntry> entries) {
@@ -258,12 +241,7 @@ public final class Selector {
     boolean moves = policy.locality() == Locality.SHORTEST_ROUND_TRIP;
     long until = moves ? now + ROUND_TRIPS_MILLIS : Long.MAX_VALUE;
     for (ServiceEntry entry : all) {
-      ServiceInstance instance = entry.instance();
-      until = Math.min(until, nextWarmUpStep(instance));
-      long drained = instance.drainingUntil().map(Instant::toEpochMilli).orElse(now);
-      if (drained > now) {
-        until = Math.min(until, drained);
-      }
+      until = Math.min(until, nextWarmUpStep(entry.instance()));
     }
     return until;
   }

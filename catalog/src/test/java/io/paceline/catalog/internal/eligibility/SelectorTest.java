@@ -116,10 +116,10 @@ class SelectorTest {
   }
 
   @Test
-  void if_all_instances_are_draining_each_is_selected_until_its_drain_ends() {
-    Shares selection = select(draining("a", NOW + 1_000), draining("b", NOW));
-    assertThat(nodes(selection)).containsExactly("a");
-    assertThat(selection.validUntilEpochMillis()).isEqualTo(NOW + 1_000);
+  @Promise("B1")
+  void draining_instances_are_the_last_resort_however_long_they_have_drained() {
+    assertThat(nodes(select(draining("a", NOW + 1_000), draining("b", NOW - 1_000))))
+        .containsExactly("a", "b");
   }
 
   // Weight and warm-up.

@@ -19,8 +19,7 @@ public interface CacheDependency {
   boolean isIn(CatalogSnapshot catalog);
 
   /**
-   * Returns the time at which draining or warm-up will change the response, even if the catalog is
-   * unchanged.
+   * Returns the time at which warm-up will change the response, even if the catalog is unchanged.
    */
   default long validUntilEpochMillis() {
     return Long.MAX_VALUE;

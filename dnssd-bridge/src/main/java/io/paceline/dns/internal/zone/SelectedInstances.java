@@ -3,11 +3,11 @@ package io.paceline.dns.internal.zone;
 import static io.paceline.dns.internal.records.SrvRecords.configuredWeight;
 
 import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.internal.eligibility.Availability;
 import io.paceline.catalog.internal.eligibility.SelectionContext;
 import io.paceline.catalog.internal.eligibility.SelectionPolicy;
 import io.paceline.catalog.internal.eligibility.Selector;
 import io.paceline.catalog.internal.eligibility.Shares;
-import io.paceline.catalog.internal.eligibility.Suspects;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  *
  * @param entries the instances, with zero-weight ones last
  * @param weights the weight of each entry, from 0 to 65,535
- * @param validUntilEpochMillis when draining or warm-up will next change the selection
+ * @param validUntilEpochMillis when warm-up will next change the selection
  */
 record SelectedInstances(
     List<ServiceEntry> entries, List<Integer> weights, long validUntilEpochMillis) {
@@ -45,9 +45,9 @@ record SelectedInstances(
         weightless.isEmpty() ? all : all.stream().filter(e -> configuredWeight(e) > 0).toList();
     Shares first = Selector.select(weighted, policy, context);
     Shares last = Selector.select(weightless, policy, context);
-    // A suspect that is the last of its group is still skipped if the other group has an instance.
+    // A last resort of one group is still skipped if the other group has a better instance.
     Predicate<ServiceEntry> isKept =
-        Suspects.keptAmong(
+        Availability.bestAmong(
             Stream.concat(first.entries().stream(), last.entries().stream()).toList());
     List<Integer> selectedWeights = weights(first);
     List<ServiceEntry> entries = new ArrayList<>();

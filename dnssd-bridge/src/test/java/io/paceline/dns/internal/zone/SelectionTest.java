@@ -2,8 +2,12 @@ package io.paceline.dns.internal.zone;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.Suspicion;
 import io.paceline.catalog.Weights;
+import io.paceline.catalog.balancer.ServiceChooser;
 import io.paceline.catalog.internal.snapshot.InstanceBuilder;
 import io.paceline.dns.DnsConfig;
 import io.paceline.dns.internal.query.WireExchange;
@@ -19,6 +23,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.IntConsumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -27,7 +32,6 @@ import org.xbill.DNS.DClass;
 import org.xbill.DNS.EDNSOption;
 import org.xbill.DNS.Message;
 import org.xbill.DNS.OPTRecord;
-import org.xbill.DNS.Rcode;
 import org.xbill.DNS.SRVRecord;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
@@ -146,18 +150,39 @@ class SelectionTest {
   }
 
   @Test
-  void service_that_drains_as_a_whole_is_answered_until_its_last_drain_is_over() {
-    catalog.instance(web(1).drainingUntil(Instant.ofEpochMilli(1_000 * (NOW + 10))));
-    catalog.instance(web(2).drainingUntil(Instant.ofEpochMilli(1_000 * (NOW + 20))));
-    assertThat(ports()).containsExactly(1, 2);
-    // Advance the clock without changing the catalog.
-    nowSeconds = NOW + 10;
+  @Promise("B1")
+  void srv_lookup_and_chooser_agree_on_every_pair_of_instances() {
+    List<IntConsumer> states = new ArrayList<>();
+    for (Suspicion suspicion : List.of(Suspicion.NONE, Suspicion.CONFIRMED)) {
+      states.add(n -> catalog.instance(web(n), suspicion));
+      for (Instant until : List.of(Instant.EPOCH, Instant.parse("2100-01-01T00:00:00Z"))) {
+        states.add(n -> catalog.instance(web(n).drainingUntil(until), suspicion));
+      }
+    }
+    CheckReport failed = CheckReport.builder("c", HealthStatus.CRITICAL).build();
+    states.add(n -> catalog.instance(web(n).putCheckReport(failed)));
+    ServiceChooser chooser = ServiceChooser.builder(catalog.front(), "web").build();
+
+    for (IntConsumer first : states) {
+      for (IntConsumer second : states) {
+        first.accept(1);
+        second.accept(2);
+        List<ServiceEntry> available = catalog.front().lookup("web").entries();
+        assertThat(chooser.selection().entries()).isEqualTo(available);
+        assertThat(ports())
+            .containsExactlyElementsOf(available.stream().map(ServiceEntry::port).toList());
+      }
+    }
+  }
+
+  @Test
+  void draining_instance_is_skipped_whether_it_or_the_other_instance_has_weight_zero() {
+    Instant until = Instant.ofEpochSecond(NOW + 60);
+    catalog.instance(web(1)).instance(web(2).weights(Weights.of(0, 0)).drainingUntil(until));
+    assertThat(ports()).containsExactly(1);
+
+    catalog.instance(web(1).drainingUntil(until)).instance(web(2).weights(Weights.of(0, 0)));
     assertThat(ports()).containsExactly(2);
-    nowSeconds = NOW + 20;
-    assertThat(resolve(CONSUL, Type.SRV).getRcode()).isEqualTo(Rcode.NXDOMAIN);
-    // The name still exists as an empty non-terminal above the instance names.
-    assertThat(resolve(BROWSED, Type.PTR).getRcode()).isEqualTo(Rcode.NOERROR);
-    assertThat(listed()).isZero();
   }
 
   @Test

@@ -3,7 +3,7 @@ package io.paceline.http.internal.health;
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceEntry;
-import io.paceline.catalog.internal.eligibility.Suspects;
+import io.paceline.catalog.internal.eligibility.Availability;
 import io.paceline.catalog.internal.snapshot.ChangeToken;
 import io.paceline.catalog.internal.snapshot.DrainCheck;
 import io.paceline.consul.internal.json.CheckJson;
@@ -124,7 +124,7 @@ public final class HealthApi {
             .toList();
     Predicate<ServiceEntry> isKept =
         passing
-            ? Suspects.keptAmong(entries.stream().map(HealthEntry::entry).toList())
+            ? Availability.bestAmong(entries.stream().map(HealthEntry::entry).toList())
             : entry -> true;
     return read.replyOfService(
         call.rest(),
