@@ -2,12 +2,15 @@ package io.paceline;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.inmemory.InMemoryCatalog;
 import io.paceline.catalog.registry.Acknowledgements;
+import io.paceline.catalog.registry.CheckResult;
+import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.catalog.registry.ServiceRegistration;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -17,6 +20,8 @@ import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ServiceRegistrationTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -144,6 +149,49 @@ class ServiceRegistrationTest {
     assertThat(paceline.registry().registrations())
         .singleElement()
         .matches(instance -> instance.port() == 9011 && instance.drainingUntil().isEmpty());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void an_ended_registration_does_not_touch_a_successor_without_a_handle(boolean deregistered) {
+    HealthCheck ttl = HealthCheck.ttl(Duration.ofHours(1)).build();
+    ServiceInstance web = ServiceInstance.builder("web").port(9010).build();
+    ServiceRegistration ended = paceline.register(web, ttl);
+    if (deregistered) {
+      paceline.registry().deregister("web").join();
+    }
+    paceline.registry().registerAsync(web, ttl).join();
+    List<ServiceInstance> successor = paceline.registry().registrations();
+
+    assertThatIllegalStateException().isThrownBy(() -> ended.report(CheckResult.PASSING));
+    ended.beginMaintenance("");
+    ended.close();
+
+    assertThat(paceline.registry().registrations()).isEqualTo(successor);
+  }
+
+  @Test
+  void a_registration_that_was_critical_for_too_long_says_that_it_has_ended() {
+    ServiceRegistration web =
+        paceline.register(
+            ServiceInstance.builder("web").port(9010).build(),
+            HealthCheck.ttl(Duration.ofHours(1)).deregisterAfter(Duration.ofMillis(1)).build());
+    await().until(() -> paceline.registry().registrations().isEmpty());
+
+    assertThatIllegalStateException()
+        .isThrownBy(() -> web.report(CheckResult.PASSING))
+        .withMessageContaining("web has ended");
+    assertThatIllegalStateException().isThrownBy(web::endMaintenance);
+  }
+
+  @Test
+  void a_registration_outlasts_an_update_of_its_instance() {
+    ServiceRegistration web = paceline.register("web", 9010);
+    paceline.registry().update("web", old -> old.toBuilder().port(9011).build()).join();
+
+    web.close();
+
+    assertThat(ports(paceline)).isEmpty();
   }
 
   @Test

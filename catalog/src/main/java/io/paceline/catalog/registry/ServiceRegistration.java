@@ -5,9 +5,10 @@ package io.paceline.catalog.registry;
  * instance's server without failing requests, close the registration first. You do not need to
  * close it if the instance runs until its member is closed, which drains all instances.
  *
- * <p>A registration ends when it is closed, when a later {@code register} call replaces its
- * instance, or when its ID is deregistered or reassigned to another service. After that, its
- * methods change nothing. Thread-safe. Only Paceline implements this interface.
+ * <p>A registration ends when it is closed, when its ID is registered again, or when its instance
+ * is deregistered, for example by {@link HealthCheck#deregisterAfter}. After that, its methods
+ * change nothing, and those that would keep the instance in service throw. Thread-safe. Only
+ * Paceline implements this interface.
  */
 public interface ServiceRegistration extends AutoCloseable {
   /** Returns the instance's ID, which identifies it in the {@link ServiceRegistry}. */
@@ -18,8 +19,8 @@ public interface ServiceRegistration extends AutoCloseable {
    * Blocks until this member's lookups show the status. If the instance has several TTL checks, use
    * {@link ServiceRegistry#report}.
    *
-   * @throws IllegalStateException if the instance was not registered with exactly one TTL check, or
-   *     the member is closed
+   * @throws IllegalStateException if the instance was not registered with exactly one TTL check,
+   *     the registration has ended, or the member is closed
    */
   void report(CheckResult result);
 
@@ -54,7 +55,7 @@ public interface ServiceRegistration extends AutoCloseable {
    * Puts the instance back into service, and blocks until this member's lookups show the change.
    * Does nothing if the instance is not in maintenance mode.
    *
-   * @throws IllegalStateException if the member is closed
+   * @throws IllegalStateException if the registration has ended or the member is closed
    */
   void endMaintenance();
 

@@ -122,7 +122,7 @@ class InMemoryCatalogTest {
   void a_replaced_handle_does_not_report_for_its_successor() {
     ServiceRegistration replaced = catalog.register(WEB, TTL);
     catalog.register(WEB, TTL);
-    replaced.report(CheckResult.PASSING);
+    assertThatIllegalStateException().isThrownBy(() -> replaced.report(CheckResult.PASSING));
     assertThat(web().health()).isEqualTo(HealthStatus.CRITICAL);
   }
 

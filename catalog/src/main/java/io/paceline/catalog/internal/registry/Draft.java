@@ -121,8 +121,17 @@ final class Draft implements RegistryDraft {
             old.map(LocalService::checks).orElse(List.of()),
             Optional.empty(),
             false,
-            old.filter(service -> service.isRestartingAs(instance)).isPresent());
+            old.filter(service -> service.isRestartingAs(instance)).isPresent(),
+            Optional.empty());
     put(base.with(described, checks));
+  }
+
+  /** Registers a handle's instance, and returns the handle that this ends. */
+  Optional<RegistrationHandle> register(RegistrationHandle handle) {
+    Optional<RegistrationHandle> replaced = find(handle.id()).flatMap(LocalService::handle);
+    register(handle.instance(), handle.checks());
+    put(require(handle.id()).withHandle(handle));
+    return replaced;
   }
 
   /**

@@ -21,6 +21,8 @@ import java.util.Set;
  * @param restored whether it was loaded from the data directory and has not been re-registered
  *     since
  * @param restarting whether it is draining because of {@link Draft#drainUntilRestart}
+ * @param handle the handle that {@code register} returned. It has ended once no service refers to
+ *     it
  */
 record LocalService(
     String key,
@@ -29,7 +31,8 @@ record LocalService(
     List<HealthCheck> checks,
     Optional<ServiceToken> token,
     boolean restored,
-    boolean restarting)
+    boolean restarting,
+    Optional<RegistrationHandle> handle)
     implements RegisteredService {
   private static final String MAINTENANCE = "maintenance";
   private static final int DEFINITION_CHARS_MAX = 8_192;
@@ -46,7 +49,8 @@ record LocalService(
         stored.checks(),
         stored.token(),
         true,
-        false);
+        false,
+        Optional.empty());
   }
 
   /** Returns the placeholder service that represents the node, with no checks. */
@@ -58,7 +62,8 @@ record LocalService(
         List.of(),
         Optional.empty(),
         false,
-        false);
+        false,
+        Optional.empty());
   }
 
   boolean isNode() {
@@ -79,11 +84,16 @@ record LocalService(
 
   LocalService withToken(ServiceToken value) {
     return new LocalService(
-        key, origin, instance, checks, Optional.of(value), restored, restarting);
+        key, origin, instance, checks, Optional.of(value), restored, restarting, handle);
   }
 
   LocalService withRestarting(boolean value) {
-    return new LocalService(key, origin, instance, checks, token, restored, value);
+    return new LocalService(key, origin, instance, checks, token, restored, value, handle);
+  }
+
+  LocalService withHandle(RegistrationHandle value) {
+    return new LocalService(
+        key, origin, instance, checks, token, restored, restarting, Optional.of(value));
   }
 
   /**
@@ -129,7 +139,8 @@ record LocalService(
         wanted,
         token,
         restored,
-        restarting);
+        restarting,
+        handle);
   }
 
   /** Verifies that the checks have unique IDs and are within the count and size limits. */
@@ -187,7 +198,7 @@ record LocalService(
   }
 
   private LocalService withInstance(ServiceInstance value) {
-    return new LocalService(key, origin, value, checks, token, restored, restarting);
+    return new LocalService(key, origin, value, checks, token, restored, restarting, handle);
   }
 
   // Maintenance.

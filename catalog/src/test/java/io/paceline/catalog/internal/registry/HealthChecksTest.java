@@ -94,7 +94,8 @@ class HealthChecksTest {
 
   private static LocalService service(String id, HealthCheck... wanted) {
     ServiceInstance instance = ServiceInstance.builder(id).port(0).build();
-    return new LocalService(id, Origin.JAVA, instance, List.of(), Optional.empty(), false, false)
+    return new LocalService(
+            id, Origin.JAVA, instance, List.of(), Optional.empty(), false, false, Optional.empty())
         .with(instance, List.of(wanted));
   }
 
