@@ -7,12 +7,12 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.sun.net.httpserver.HttpServer;
 import io.paceline.testing.Extended;
-import io.paceline.testing.Ports;
 import io.paceline.testing.agent.CheckedApplication;
 import io.paceline.testing.agent.RunningAgent;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
@@ -54,8 +54,10 @@ class ChecksRestartIT {
   @Test
   void each_check_has_its_last_status_after_a_crash_and_runs_at_once() throws Exception {
     String up = "127.0.0.1:" + healthy.getAddress().getPort();
-    String down = "127.0.0.1:" + Ports.free();
-    try (RunningAgent agent = start()) {
+    // The database is closed after the crash, so only a run after the restart can be refused.
+    try (ServerSocket db = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+        RunningAgent agent = start()) {
+      String down = "127.0.0.1:" + db.getLocalPort();
       put(
           agent,
           "service/register",
@@ -96,6 +98,7 @@ class ChecksRestartIT {
   void tls_udp_and_alias_checks_run_after_a_crash_and_changes_are_logged() throws Exception {
     try (CheckedApplication shop = new CheckedApplication()) {
       try (RunningAgent agent = start()) {
+        shop.setHealthy(false);
         shop.register(agent, "10000h");
         shop.register(agent, "10000h");
         put(agent, "reload", "");
@@ -103,6 +106,7 @@ class ChecksRestartIT {
         assertThat(agent.log()).containsOnlyOnce("registered service shop");
         agent.kill();
       }
+      shop.setHealthy(true);
       try (RunningAgent again = start()) {
         shop.awaitPassing(again);
         put(again, "check/register", "{\"Name\": \"disk\", \"TTL\": \"1h\"}");

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -36,12 +37,16 @@ final class HealthChecks {
     void onRenewed();
   }
 
+  /** The time between the first runs of checks that are registered together. */
+  private static final long FIRST_RUN_GAP_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
   private final Listener listener;
   private final CheckTimer timer;
   private final RandomGenerator random;
   private final Prober prober;
   private final AliasChecks aliases;
   private final Map<String, Started> byService = new HashMap<>();
+  private long nextFirstRunNanos;
 
   /** The running checks of a service, keyed by ID. */
   private record Started(LocalService service, Map<String, RunningCheck> checks) {}
@@ -57,6 +62,7 @@ final class HealthChecks {
     this.timer = timer;
     this.random = random;
     this.prober = prober;
+    this.nextFirstRunNanos = timer.nanoTime();
   }
 
   /**
@@ -119,12 +125,26 @@ final class HealthChecks {
     RunningCheck started =
         new RunningCheck(id, check, last, timer, random, prober, listener, aliases);
     if (restored == null) {
-      started.start();
+      started.start(check.isTtl() ? 0 : reserveFirstRun(check));
     } else {
       started.resume(restored);
     }
     aliases.onStarted(started);
     return started;
+  }
+
+  /**
+   * Returns the delay until a new check's first run, which is zero unless other new checks are
+   * waiting. If those take up its whole interval, the check runs at a random point within it.
+   */
+  private long reserveFirstRun(HealthCheck check) {
+    long now = timer.nanoTime();
+    long delay = Math.max(0, nextFirstRunNanos - now);
+    if (delay >= check.interval().toNanos()) {
+      return random.nextLong(check.interval().toNanos());
+    }
+    nextFirstRunNanos = now + delay + FIRST_RUN_GAP_NANOS;
+    return delay;
   }
 
   /**

@@ -100,14 +100,41 @@ class HealthChecksTest {
   }
 
   @Test
-  void a_check_is_critical_until_its_first_run_within_the_first_interval() {
+  void a_check_is_critical_until_its_first_run_which_starts_at_once() {
     assertThat(service("web", callback).instance().checks())
         .containsExactly(
             CheckReport.builder("c", HealthStatus.CRITICAL).name("").type("callback").build());
     run("web", callback);
-    timer.pass(INTERVAL);
-    assertThat(runs).as("seed %s", seed).isEqualTo(1);
+    timer.pass(Duration.ZERO);
+    assertThat(runs).isEqualTo(1);
     assertThat(notifications).containsExactly("web c PASSING ");
+  }
+
+  @Test
+  void a_server_that_was_not_ready_for_the_first_run_does_not_wait_a_whole_interval() {
+    answer = CheckResult.critical("connection refused");
+    run("web", callback);
+    timer.pass(Duration.ZERO);
+    answer = CheckResult.PASSING;
+    timer.pass(INTERVAL.minusNanos(1));
+    assertThat(notifications).as("seed %s", seed).endsWith("web c PASSING ");
+  }
+
+  @Test
+  void thousands_of_new_checks_are_spread_over_one_interval_and_delay_no_later_one() {
+    for (int i = 0; i < 5_000; i++) {
+      run("web-" + i, callback);
+    }
+    for (int step = 0; step < 100; step++) {
+      runs = 0;
+      timer.pass(INTERVAL.dividedBy(100));
+      assertThat(runs).as("seed %s", seed).isBetween(10, 100);
+    }
+    assertThat(notifications).hasSize(5_000);
+
+    run("late", callback);
+    timer.pass(Duration.ZERO);
+    assertThat(notifications).endsWith("late c PASSING ");
   }
 
   @Test
@@ -131,7 +158,7 @@ class HealthChecksTest {
   void it_runs_once_in_every_interval() {
     run("web", callback);
     timer.pass(INTERVAL.multipliedBy(100));
-    assertThat(runs).as("seed %s", seed).isEqualTo(100);
+    assertThat(runs).as("seed %s", seed).isEqualTo(1 + 100);
   }
 
   @Test
@@ -168,7 +195,7 @@ class HealthChecksTest {
   @Test
   void a_status_changes_only_after_enough_results_in_a_row() {
     run("web", callback.toBuilder().failuresBeforeCritical(3).successesBeforePassing(2).build());
-    timer.pass(INTERVAL.multipliedBy(2));
+    timer.pass(INTERVAL);
     assertThat(notifications).containsExactly("web c PASSING ");
     notifications.clear();
     run(CheckResult.critical("1"));
@@ -246,6 +273,7 @@ class HealthChecksTest {
             .failuresBeforeWarning(2)
             .failuresBeforeCritical(4)
             .build());
+    timer.pass(Duration.ZERO);
     for (int i = 1; i <= 4; i++) {
       run(CheckResult.critical("run " + i));
     }
@@ -308,15 +336,11 @@ class HealthChecksTest {
   void a_run_that_times_out_is_critical_and_its_late_result_is_ignored() {
     timer.holds = true;
     run("web", passingFirst(callback));
-    timer.pass(INTERVAL);
-    Runnable late = timer.held.isEmpty() ? null : timer.held.get(0);
     timer.pass(Duration.ofSeconds(2));
     assertThat(notifications)
         .as("seed %s", seed)
         .containsExactly("web c CRITICAL no response within 2 s");
-    if (late != null) {
-      late.run();
-    }
+    timer.held.get(0).run();
     timer.pass(Duration.ofSeconds(1));
     assertThat(notifications).hasSize(1);
   }
@@ -414,6 +438,7 @@ class HealthChecksTest {
   void a_service_that_is_critical_for_too_long_is_reported_for_deregistration() {
     Duration after = Duration.ofMinutes(1);
     run("web", passingFirst(callback).toBuilder().deregisterAfter(after).build());
+    timer.pass(Duration.ZERO);
     answer = CheckResult.critical("down");
     timer.pass(INTERVAL);
     assertThat(notifications).containsExactly("web c CRITICAL down");

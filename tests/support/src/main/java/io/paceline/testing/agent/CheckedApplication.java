@@ -23,6 +23,7 @@ public final class CheckedApplication implements AutoCloseable {
       new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
   private final HttpsServer https = HttpsServer.create(anyPort, 0);
   private final DatagramSocket udp = new DatagramSocket(anyPort);
+  private volatile boolean healthy = true;
 
   public CheckedApplication() throws Exception {
     X509Bundle certificate =
@@ -41,10 +42,15 @@ public final class CheckedApplication implements AutoCloseable {
           String request =
               exchange.getRequestMethod() + " " + exchange.getRequestURI() + " " + body;
           exchange.getResponseHeaders().add("Location", "/up");
-          exchange.sendResponseHeaders(request.equals("POST /up ping") ? 204 : 307, -1);
+          exchange.sendResponseHeaders(
+              !healthy ? 503 : request.equals("POST /up ping") ? 204 : 307, -1);
           exchange.close();
         });
     https.start();
+  }
+
+  public void setHealthy(boolean value) {
+    healthy = value;
   }
 
   public void register(RunningAgent agent, String interval) throws IOException {
