@@ -147,6 +147,8 @@ final class ServiceCatalogContractTest {
       parts.close();
       assertThatIllegalStateException().isThrownBy(() -> catalog.lookup("web"));
       assertThatIllegalStateException().isThrownBy(() -> catalog.load("web"));
+      assertThatIllegalStateException().isThrownBy(() -> catalog.watch("web", view -> {}));
+      assertThatIllegalStateException().isThrownBy(() -> catalog.watchAll(snapshot -> {}));
     }
 
     static Stream<String> methods() {

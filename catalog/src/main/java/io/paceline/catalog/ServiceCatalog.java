@@ -87,6 +87,8 @@ public interface ServiceCatalog {
    * ones. A change to a critical or draining instance also counts, so two successive views may be
    * equal. Listener exceptions are logged and do not stop the watch. If the executor rejects a
    * delivery by throwing, it is retried.
+   *
+   * @throws IllegalStateException if the catalog is closed
    */
   Subscription watch(String service, Consumer<? super ServiceView> listener, Executor executor);
 
@@ -109,6 +111,8 @@ public interface ServiceCatalog {
    *
    * <p>The watch requests every service. This is expensive with Consul, because the servers resend
    * their entire catalog after each change.
+   *
+   * @throws IllegalStateException if the catalog is closed
    */
   Subscription watchAll(Consumer<? super CatalogSnapshot> listener, Executor executor);
 

@@ -117,6 +117,29 @@ final class NodeOperationsTest {
   }
 
   @Test
+  void a_closed_handler_does_not_receive_the_queries_that_were_waiting() throws Exception {
+    DefaultGossipNode a = start("a");
+    BlockingQueue<Query> asked = new LinkedBlockingQueue<>();
+    CompletableFuture<Void> closed = new CompletableFuture<>();
+    Subscription handler =
+        a.handleQuery(
+            "who",
+            query -> {
+              asked.add(query);
+              closed.join();
+            });
+    QueryRequest request = QueryRequest.builder("who").timeout(Duration.ofMillis(200)).build();
+    CompletableFuture.allOf(a.query(request), a.query(request)).join();
+    asked.take();
+
+    handler.close();
+    closed.complete(null);
+
+    a.query(request).join();
+    assertThat(asked).isEmpty();
+  }
+
+  @Test
   void a_handler_may_retry_an_oversized_response_but_responds_only_once() throws Exception {
     DefaultGossipNode a = start("a");
     BlockingQueue<Query> asked = new LinkedBlockingQueue<>();

@@ -23,9 +23,8 @@ import io.paceline.catalog.registry.ServiceRegistry;
  * always current. All instances belong to one node; an instance on another host needs its own
  * address.
  *
- * <p>Thread-safe. {@code register} and the handle's methods block until lookups show the change, so
- * a listener with a direct executor must not call them. Registering throws {@link
- * IllegalStateException} if the catalog is closed.
+ * <p>Thread-safe. {@code register} and the handle's methods block until lookups show the change.
+ * Registering throws {@link IllegalStateException} if the catalog is closed.
  */
 public interface InMemoryCatalog extends ServiceCatalog, AutoCloseable {
   /** Returns an empty catalog whose node is {@code localhost}, at 127.0.0.1. */

@@ -16,6 +16,7 @@ import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.catalog.registry.ServiceRegistration;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -63,6 +64,23 @@ class InMemoryCatalogTest {
     catalog.register(WEB);
 
     assertThat(views.take().entries()).hasSize(1);
+  }
+
+  @Test
+  void a_listener_with_a_direct_executor_may_register() {
+    CompletableFuture<ServiceRegistration> registered = new CompletableFuture<>();
+    catalog.watch(
+        "web",
+        view -> {
+          if (!view.isEmpty()) {
+            registered.complete(catalog.register("db", 5432));
+          }
+        },
+        Runnable::run);
+
+    catalog.register(WEB);
+
+    assertThat(registered).succeedsWithin(Duration.ofSeconds(50));
   }
 
   @Test

@@ -241,6 +241,7 @@ public class CatalogFront implements ServiceCatalog, AutoCloseable {
   @Override
   public Subscription watch(
       String service, Consumer<? super ServiceView> listener, Executor executor) {
+    requireOpen();
     return watches.watch(service, listener, new ListenerExecutor(executor)).and(retain(service));
   }
 
@@ -251,6 +252,7 @@ public class CatalogFront implements ServiceCatalog, AutoCloseable {
 
   @Override
   public Subscription watchAll(Consumer<? super CatalogSnapshot> listener, Executor executor) {
+    requireOpen();
     return watchLoaded(listener, executor).and(retainAll());
   }
 

@@ -81,7 +81,10 @@ public final class NodeQueries {
     if (!events.queries().addHandler(name, dispatcher)) {
       throw new IllegalArgumentException("query \"" + name + "\" already has a handler");
     }
-    return () -> events.queries().removeHandler(name, dispatcher);
+    return () -> {
+      events.queries().removeHandler(name, dispatcher);
+      dispatcher.task.close();
+    };
   }
 
   /** Hands off queries from the engine thread to the handler registered for their name. */
