@@ -91,7 +91,28 @@ class HaproxyTest {
     }
   }
 
+  @Test
+  void all_instances_of_one_host_are_used_although_its_address_fits_only_a_few_times()
+      throws Exception {
+    var bind = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+    IntStream.range(9_001, 9_010)
+        .forEach(port -> catalog.instance(web(port, 256).address("127.0.0.7")));
+    try (UnicastServer server =
+        UnicastServer.start(DnsConfig.builder().bind(bind).build(), catalog.front())) {
+      Process haproxy = start(server.address().getPort(), 512, "resolve-opts allow-dup-ip");
+      try {
+        awaitServers(IntStream.range(9_001, 9_010).mapToObj(port -> port + " 1").toList());
+      } finally {
+        haproxy.destroyForcibly();
+      }
+    }
+  }
+
   private Process start(int dnsPort) throws IOException {
+    return start(dnsPort, 8_192, "");
+  }
+
+  private Process start(int dnsPort, int payloadMax, String options) throws IOException {
     Path config = folder.resolve("haproxy.cfg");
     Files.writeString(
         config,
@@ -105,16 +126,16 @@ class HaproxyTest {
           timeout server 1s
         resolvers paceline
           nameserver paceline 127.0.0.1:%d
-          accepted_payload_size 8192
+          accepted_payload_size %d
           timeout resolve 100ms
           timeout retry 100ms
           hold valid 100ms
           hold obsolete 100ms
           hold nx 100ms
         backend web
-          server-template web 200 _web._tcp.service.consul resolvers paceline init-addr none
+          server-template web 200 _web._tcp.service.consul resolvers paceline init-addr none %s
         """
-            .formatted(folder.resolve("stats"), dnsPort));
+            .formatted(folder.resolve("stats"), dnsPort, payloadMax, options));
     File log = folder.resolve("haproxy.log").toFile();
     return new ProcessBuilder(RealProgram.HAPROXY.path().toString(), "-db", "-f", config.toString())
         .redirectErrorStream(true)

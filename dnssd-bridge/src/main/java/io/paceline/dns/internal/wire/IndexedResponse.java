@@ -184,7 +184,8 @@ public final class IndexedResponse {
     return record instanceof PTRRecord pointer ? pointer.getTarget() : Name.empty;
   }
 
-  private static int bytesMax(Record record) {
+  /** Returns the encoded size of a record whose owner is a compression pointer. */
+  static int bytesMax(Record record) {
     return RECORD_HEADER_BYTES + record.rdataToWireCanonical().length;
   }
 }

@@ -4,7 +4,11 @@ import static io.paceline.dns.internal.wire.IndexedResponse.RECORD_HEADER_BYTES;
 
 import io.paceline.dns.internal.records.DnsResponse;
 import io.paceline.dns.internal.wire.IndexedResponse.Answer;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.Flags;
@@ -57,7 +61,7 @@ public final class ResponseWriter {
     }
     // If some additional records don't fit, use a fixed order so the same ones are always omitted.
     return written.getCount(Section.ADDITIONAL) < message.getHeader().getCount(Section.ADDITIONAL)
-        ? MessageCodec.encode(message(empty, order, records.additional(all)), bytesMax)
+        ? encode(empty, order, records.additional(all))
         : wire;
   }
 
@@ -72,10 +76,33 @@ public final class ResponseWriter {
     List<Answer> kept =
         fitting(empty, records.subset(offset, Math.min(wanted, bytesMax / RECORD_HEADER_BYTES)));
     boolean truncated = kept.size() < wanted;
-    List<Record> additional = truncated ? List.of() : records.additional(kept);
-    Message message = message(empty, IndexedResponse.shuffled(kept, random), additional);
-    if (truncated) {
-      message.getHeader().setFlag(Flags.TC);
+    List<Answer> order = IndexedResponse.shuffled(kept, random);
+    if (!truncated) {
+      return encode(empty, order, records.additional(kept));
+    }
+    Message message = message(empty, order, List.of());
+    message.getHeader().setFlag(Flags.TC);
+    return MessageCodec.encode(message, bytesMax);
+  }
+
+  /**
+   * Encodes the answers with the additional records that fit. A {@linkplain
+   * IndexedResponse#additional repeated address} is added only if there is room, because dnsjava
+   * would drop the address together with all its copies.
+   */
+  private byte[] encode(Message empty, List<Answer> answers, List<Record> additional) {
+    Set<Record> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+    List<Record> distinct = new ArrayList<>();
+    List<Record> copies = new ArrayList<>();
+    additional.forEach(each -> (seen.add(each) ? distinct : copies).add(each));
+
+    Message message = message(empty, answers, distinct);
+    int room = copies.isEmpty() ? 0 : bytesMax - message.toWire().length;
+    for (Record copy : copies) {
+      room -= IndexedResponse.bytesMax(copy);
+      if (room >= 0) {
+        message.addRecord(copy, Section.ADDITIONAL);
+      }
     }
     return MessageCodec.encode(message, bytesMax);
   }
