@@ -453,7 +453,9 @@ public final class Resolver {
     if (!values.has(Settings.ADVERTISE)) {
       return Optional.empty();
     }
-    InetSocketAddress given = LocalAddress.parse(required(Settings.ADVERTISE), 0);
+    String text = required(Settings.ADVERTISE);
+    InetSocketAddress given =
+        values.naming(Settings.ADVERTISE, () -> LocalAddress.parseAdvertised(text));
     if (given.getPort() != 0) {
       throw needsGossip("a port in " + values.name(Settings.ADVERTISE));
     }

@@ -28,7 +28,12 @@ public final class ResponseCache {
    */
   public static final Duration AGE_MAX = Duration.ofMinutes(1);
 
-  private record Key(Name name, int type) {}
+  /** Only a client on loopback gets the loopback addresses of host names. */
+  private record Key(Name name, int type, boolean overLoopback) {
+    Key(DnsQuery query) {
+      this(query.name(), query.type(), query.client().isLoopbackAddress());
+    }
+  }
 
   private record Entry(IndexedResponse found, CacheDependency dependency) {}
 
@@ -67,7 +72,7 @@ public final class ResponseCache {
 
   /** Returns the cached records for a query, or null if there are none or they are outdated. */
   @Nullable IndexedResponse find(DnsQuery query, CatalogSnapshot catalog, long nowEpochMillis) {
-    Entry entry = entries.getIfPresent(new Key(query.name(), query.type()));
+    Entry entry = entries.getIfPresent(new Key(query));
     return entry != null
             && nowEpochMillis < entry.dependency.validUntilEpochMillis()
             && hasLowerCaseDomain(query, entry.found.response())
@@ -79,7 +84,7 @@ public final class ResponseCache {
   void store(DnsQuery query, IndexedResponse found) {
     CacheDependency dependency = found.response().dependency();
     if (dependency != null && hasLowerCaseDomain(query, found.response())) {
-      entries.put(new Key(query.name(), query.type()), new Entry(found, dependency));
+      entries.put(new Key(query), new Entry(found, dependency));
       heap.resize(bytes());
     }
   }

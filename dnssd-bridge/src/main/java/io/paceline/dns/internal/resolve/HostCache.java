@@ -52,17 +52,19 @@ public final class HostCache {
    */
   public static final class Lookups {
     private final HostCache cache;
+    private final boolean overLoopback;
     private final long nowEpochMillis;
     private final Set<HostQuery> missing = new LinkedHashSet<>();
 
-    public Lookups(HostCache cache, long nowEpochMillis) {
+    public Lookups(HostCache cache, boolean overLoopback, long nowEpochMillis) {
       this.cache = cache;
+      this.overLoopback = overLoopback;
       this.nowEpochMillis = nowEpochMillis;
     }
 
     /** Returns the records, or null if a resolver must be queried first. */
     public @Nullable HostRecords find(Name name, int type) {
-      var query = new HostQuery(name, type);
+      var query = new HostQuery(name, type, overLoopback);
       HostRecords found = cache.find(query, nowEpochMillis);
       if (found == null) {
         missing.add(query);

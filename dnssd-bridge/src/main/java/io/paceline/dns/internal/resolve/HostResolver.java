@@ -155,11 +155,10 @@ public final class HostResolver {
 
   /** Returns the records from the hosts file, or null if the host is not listed there. */
   private static @Nullable HostRecords inHostsFile(HostQuery query, long nowEpochMillis) {
-
     // Create a new parser each time, because a reused parser reloads the file only every 5 minutes.
     var hostsFile = new HostsFileParser();
-    Optional<Record> four = address(hostsFile, query.name(), Type.A);
-    Optional<Record> six = address(hostsFile, query.name(), Type.AAAA);
+    Optional<Record> four = address(hostsFile, query.name(), Type.A).filter(query::admits);
+    Optional<Record> six = address(hostsFile, query.name(), Type.AAAA).filter(query::admits);
     if (four.isEmpty() && six.isEmpty()) {
       return null;
     }

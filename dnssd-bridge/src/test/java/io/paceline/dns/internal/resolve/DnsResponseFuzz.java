@@ -51,7 +51,8 @@ public final class DnsResponseFuzz {
   }
 
   private static void resolve(Message response, int type) {
-    HostRecords host = HostRecords.of(new HostQuery(WireExchange.name(HOST), type), response, 0);
+    HostRecords host =
+        HostRecords.of(new HostQuery(WireExchange.name(HOST), type, false), response, 0);
     for (List<Record> cached : List.of(host.aliases(), host.records(), host.authority())) {
       assertThat(host.withTtl(cached, 0))
           .hasSizeLessThanOrEqualTo(HostRecords.RECORDS_MAX)

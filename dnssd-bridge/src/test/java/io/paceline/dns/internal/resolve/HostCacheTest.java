@@ -22,7 +22,7 @@ class HostCacheTest {
   private static final long NOW = 1_000_000;
   private static final Name ALIAS = WireExchange.name("a.example");
   private static final Name HOST = WireExchange.name("db.example");
-  private static final HostQuery QUESTION = new HostQuery(ALIAS, Type.A);
+  private static final HostQuery QUESTION = new HostQuery(ALIAS, Type.A, true);
 
   private final HostCache cache = new HostCache();
 
@@ -52,6 +52,17 @@ class HostCacheTest {
         .containsExactly(4L);
     assertThat(found.records()).hasSize(1);
     assertThat(cache.find(QUESTION, NOW + 20_000)).isNull();
+  }
+
+  @Test
+  void loopback_address_from_a_resolver_is_only_for_a_client_on_loopback() {
+    Message response = response(60, 60);
+    response.addRecord(new ARecord(HOST, DClass.IN, 60, new byte[] {127, 0, 1, 1}), Section.ANSWER);
+
+    assertThat(HostRecords.of(QUESTION, response, NOW).records()).hasSize(2);
+    assertThat(HostRecords.of(new HostQuery(ALIAS, Type.A, false), response, NOW).records())
+        .map(Record::rdataToString)
+        .containsExactly("10.0.0.1");
   }
 
   @Test
@@ -87,7 +98,7 @@ class HostCacheTest {
 
   private static List<HostQuery> hosts(String prefix, int count) {
     return IntStream.range(0, count)
-        .mapToObj(i -> new HostQuery(WireExchange.name(prefix + i + ".example"), Type.A))
+        .mapToObj(i -> new HostQuery(WireExchange.name(prefix + i + ".example"), Type.A, true))
         .toList();
   }
 

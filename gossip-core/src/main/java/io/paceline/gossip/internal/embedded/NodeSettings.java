@@ -97,7 +97,7 @@ public final class NodeSettings {
     if (text != null) {
       // The port defaults to 0, which means that the bound port is advertised.
       resolved.advertise(
-          OptionNames.naming(names.of("advertise"), () -> LocalAddress.parse(text, 0)));
+          OptionNames.naming(names.of("advertise"), () -> LocalAddress.parseAdvertised(text)));
       LocalAddress.network(text).ifPresent(resolved::network);
     }
   }
