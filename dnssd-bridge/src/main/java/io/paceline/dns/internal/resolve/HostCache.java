@@ -1,5 +1,6 @@
 package io.paceline.dns.internal.resolve;
 
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -30,6 +31,9 @@ public final class HostCache {
         }
       };
 
+  /** The lookups in progress that have taken too long for an optional record. */
+  private final Set<HostQuery> overdue = new HashSet<>();
+
   /** Returns the cached records, or null if the entry is missing or has expired. */
   @Nullable HostRecords find(HostQuery query, long nowEpochMillis) {
     HostRecords known = entries.get(query);
@@ -38,12 +42,18 @@ public final class HostCache {
 
   /** Replaces the entry. If no resolver responded, the previous records are served stale. */
   void put(HostQuery query, HostRecords found, long nowEpochMillis) {
+    overdue.remove(query);
     HostRecords known = entries.get(query);
     if (found.isFailure() && known != null && !known.isFailure()) {
       entries.put(query, known.stale(nowEpochMillis));
     } else {
       entries.put(query, found);
     }
+  }
+
+  /** Stops {@link Lookups#findOptional} from waiting for a lookup, until its result is put. */
+  void markOverdue(HostQuery query) {
+    overdue.add(query);
   }
 
   /**
@@ -55,6 +65,7 @@ public final class HostCache {
     private final boolean overLoopback;
     private final long nowEpochMillis;
     private final Set<HostQuery> missing = new LinkedHashSet<>();
+    private boolean areOptional;
 
     public Lookups(HostCache cache, boolean overLoopback, long nowEpochMillis) {
       this.cache = cache;
@@ -70,6 +81,21 @@ public final class HostCache {
         missing.add(query);
       }
       return found;
+    }
+
+    /**
+     * Like {@link #find}, for the additional section. If the resolver is slow, this returns the
+     * expired records, if any, and the query does not wait.
+     */
+    public @Nullable HostRecords findOptional(Name name, int type) {
+      areOptional = true;
+      var query = new HostQuery(name, type, overLoopback);
+      return cache.overdue.contains(query) ? cache.entries.get(query) : find(name, type);
+    }
+
+    /** Returns whether the response is complete without the {@link #missing} records. */
+    public boolean areOptional() {
+      return areOptional;
     }
 
     public Set<HostQuery> missing() {

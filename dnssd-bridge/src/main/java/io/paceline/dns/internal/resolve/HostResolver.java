@@ -1,9 +1,12 @@
 package io.paceline.dns.internal.resolve;
 
+import static java.util.Objects.requireNonNull;
+
 import io.netty.channel.EventLoop;
 import io.paceline.common.internal.concurrent.LoggedTask;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -47,33 +50,42 @@ public final class HostResolver {
 
   private final HostCache cache;
   private final Recursor recursor;
+  private final Duration optionalTimeout;
   private final EventLoop loop;
 
   /**
    * A lookup in progress.
    *
-   * @param done the callbacks for the waiting queries
-   * @param timer the timeout task
+   * @param done the callbacks for the queries that need the result
+   * @param optional the callbacks for the queries that wait only until the lookup is overdue
+   * @param timers the timeout tasks
    */
-  private record Lookup(List<Runnable> done, Future<?> timer) {}
+  private record Lookup(List<Runnable> done, List<Runnable> optional, List<Future<?>> timers) {
+    void add(Runnable callback, boolean isOptional) {
+      (isOptional ? optional : done).add(callback);
+    }
+  }
 
   private final Map<HostQuery, Lookup> lookups = new HashMap<>();
 
   private int waiting;
 
-  public HostResolver(HostCache cache, Recursor recursor, EventLoop loop) {
+  public HostResolver(
+      HostCache cache, Recursor recursor, Duration optionalTimeout, EventLoop loop) {
     this.cache = cache;
     this.recursor = recursor;
+    this.optionalTimeout = optionalTimeout;
     this.loop = loop;
   }
 
   /**
    * Resolves host names.
    *
-   * @param done called once, when the cache has a result for every name, or immediately if too many
-   *     queries are already waiting
+   * @param optional whether to stop waiting for a lookup that is overdue
+   * @param done called once, when no name is left to wait for, or immediately if too many queries
+   *     are already waiting
    */
-  public void resolve(Set<HostQuery> wanted, Runnable done) {
+  public void resolve(Set<HostQuery> wanted, boolean optional, Runnable done) {
     if (waiting >= WAITING_MAX) {
       done.run();
       return;
@@ -91,18 +103,21 @@ public final class HostResolver {
     for (HostQuery query : List.copyOf(wanted)) {
       Lookup other = lookups.get(query);
       if (other == null) {
-        begin(query, found);
+        begin(query, optional, found);
       } else {
-        other.done().add(found);
+        other.add(found, optional);
       }
     }
   }
 
-  private void begin(HostQuery query, Runnable done) {
-    Future<?> timer =
-        loop.schedule(
-            LoggedTask.of(() -> onResponse(query, null)), LOOKUP_MILLIS_MAX, TimeUnit.MILLISECONDS);
-    lookups.put(query, new Lookup(new ArrayList<>(List.of(done)), timer));
+  private void begin(HostQuery query, boolean optional, Runnable done) {
+    List<Future<?>> timers =
+        List.of(
+            schedule(optionalTimeout.toMillis(), () -> onOverdue(query)),
+            schedule(LOOKUP_MILLIS_MAX, () -> onResponse(query, null)));
+    var lookup = new Lookup(new ArrayList<>(), new ArrayList<>(), timers);
+    lookup.add(done, optional);
+    lookups.put(query, lookup);
     HostRecords local =
         recursor.usesSystem() ? inHostsFile(query, System.currentTimeMillis()) : null;
     if (local == null) {
@@ -110,6 +125,18 @@ public final class HostResolver {
     } else {
       finish(query, local);
     }
+  }
+
+  private Future<?> schedule(long millis, Runnable task) {
+    return loop.schedule(LoggedTask.of(task), millis, TimeUnit.MILLISECONDS);
+  }
+
+  /** Releases the queries that can do without the result. The lookup goes on for later ones. */
+  private void onOverdue(HostQuery query) {
+    cache.markOverdue(query);
+    List<Runnable> optional = requireNonNull(lookups.get(query)).optional();
+    optional.forEach(Runnable::run);
+    optional.clear();
   }
 
   /** Queries a resolver over UDP with retries, falling back to TCP if the response is truncated. */
@@ -139,8 +166,9 @@ public final class HostResolver {
     cache.put(query, found, System.currentTimeMillis());
     Lookup lookup = lookups.remove(query);
     if (lookup != null) {
-      lookup.timer().cancel(false);
+      lookup.timers().forEach(timer -> timer.cancel(false));
       lookup.done().forEach(Runnable::run);
+      lookup.optional().forEach(Runnable::run);
     }
   }
 

@@ -30,6 +30,11 @@ public record DnsLimits(
     return (int) Math.max(64, Math.min(4_096, connections));
   }
 
+  /** Returns how long after the start of a lookup responses still wait for optional addresses. */
+  Duration additionalTimeout() {
+    return recursorTimeout.dividedBy(10);
+  }
+
   public DnsLimits withEventLoops(int value) {
     return new DnsLimits(value, recursorTimeout, idleTimeout, connectionsMax);
   }

@@ -436,7 +436,11 @@ public final class DnsResponder {
      * zones, which the resolver may not know, returns the next name to follow.
      */
     private @Nullable Name resolved(Name name, int type) {
-      HostRecords found = question.hosts().find(name, type);
+      // Another type than the question's is for the additional section.
+      HostRecords found =
+          type == question.type()
+              ? question.hosts().find(name, type)
+              : question.hosts().findOptional(name, type);
       if (found == null || found.isFailure()) {
         dependency = null;
         return null;

@@ -55,6 +55,19 @@ class HostCacheTest {
   }
 
   @Test
+  void expired_records_serve_the_additional_section_while_their_lookup_is_overdue() {
+    put(response(0, 0), NOW);
+    cache.markOverdue(QUESTION);
+    var lookups = new HostCache.Lookups(cache, true, NOW + 5_000);
+    assertThat(lookups.findOptional(ALIAS, Type.A)).isNotNull();
+    assertThat(lookups.missing()).isEmpty();
+
+    put(response(0, 0), NOW + 1_000);
+    assertThat(lookups.findOptional(ALIAS, Type.A)).isNull();
+    assertThat(lookups.missing()).containsExactly(QUESTION);
+  }
+
+  @Test
   void loopback_address_from_a_resolver_is_only_for_a_client_on_loopback() {
     Message response = response(60, 60);
     response.addRecord(new ARecord(HOST, DClass.IN, 60, new byte[] {127, 0, 1, 1}), Section.ANSWER);
