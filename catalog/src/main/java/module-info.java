@@ -86,6 +86,7 @@ module io.paceline.catalog {
   exports io.paceline.common.internal.concurrent to
       io.paceline,
       io.paceline.consul,
+      io.paceline.consul.ecwid,
       io.paceline.dns,
       io.paceline.gossip,
       io.paceline.grpc,
@@ -110,6 +111,7 @@ module io.paceline.catalog {
   exports io.paceline.common.internal.net to
       io.paceline,
       io.paceline.consul,
+      io.paceline.consul.ecwid,
       io.paceline.gossip,
       io.paceline.http,
       io.paceline.probes;
