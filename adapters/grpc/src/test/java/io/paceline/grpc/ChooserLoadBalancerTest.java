@@ -246,6 +246,13 @@ class ChooserLoadBalancerTest {
   }
 
   @Test
+  void a_channel_that_starts_after_the_catalog_is_closed_fails_with_the_reason() {
+    catalog.front().close();
+    assertThatThrownBy(() -> WhoService.ask(channel))
+        .hasMessageContainingAll("UNAVAILABLE", "the catalog is closed");
+  }
+
+  @Test
   void the_last_instance_gets_no_call_after_it_loses_the_tag_of_the_filter() throws Exception {
     chooser.filter(ServiceFilter.tag("primary"));
     channel = open(builder());
