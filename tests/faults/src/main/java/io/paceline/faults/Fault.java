@@ -83,7 +83,7 @@ enum Fault {
   /** A member cannot start a thread, while its applications crash and are replaced. */
   NO_THREADS(
       ANY_MEMBER,
-      at -> at.machine().withoutNewThreads(crashAnd(at, at.hold(10, 25))),
+      at -> at.member().withoutThreads(crashAnd(at, at.hold(10, 25))),
       PROCESS,
       APPLICATIONS),
 

@@ -102,6 +102,13 @@ final class EmbeddedDaemon implements MemberDaemon {
   }
 
   @Override
+  public void withBusyThreads(Machine.Step meanwhile) throws IOException {
+    Retry.untilDone("listeners block", () -> http.put("/block", "").ok());
+    meanwhile.run();
+    Retry.untilDone("listeners return", () -> http.put("/unblock", "").ok());
+  }
+
+  @Override
   public long heapKib() throws IOException {
     return Long.parseLong(http.put("/heap", "").ok());
   }

@@ -11,6 +11,7 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceFilter;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.ServiceView;
+import io.paceline.catalog.Subscription;
 import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.catalog.registry.ServiceRegistry;
@@ -23,6 +24,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicReference;
@@ -39,6 +41,9 @@ public final class EmbeddedMember {
    */
   private static final Duration DRAIN_TIME = Duration.ofMinutes(10);
 
+  /** More than the library keeps idle threads for. */
+  private static final int BLOCKED_LISTENERS = 16;
+
   /**
    * The program's settings, passed as a single JSON argument. Includes the instances to register
    * and drain at startup.
@@ -50,6 +55,7 @@ public final class EmbeddedMember {
       List<String> drained) {}
 
   private final Map<String, AtomicReference<Reply>> watches = new ConcurrentHashMap<>();
+  private final List<Subscription> blocked = new ArrayList<>(); // guarded by this
   private final Paceline paceline;
   private final HttpServer server;
 
@@ -81,6 +87,8 @@ public final class EmbeddedMember {
     route("/register", Deployment.class, this::register);
     route("/heartbeat", String.class, id -> registry.report(id, "ttl", CheckResult.PASSING).join());
     route("/deregister", String.class, id -> registry.deregister(id).join());
+    route("/block", String.class, none -> blockListeners());
+    route("/unblock", String.class, none -> unblockListeners());
     route("/heap", String.class, none -> heapKib());
     server.setExecutor(Executors.newFixedThreadPool(5));
     server.start();
@@ -121,6 +129,21 @@ public final class EmbeddedMember {
     AtomicReference<Reply> last = new AtomicReference<>(Reply.unknown("no view yet"));
     paceline.catalog().watch(service, view -> last.set(reply(service, view)));
     return last;
+  }
+
+  private synchronized String blockListeners() {
+    CompletableFuture<Void> released = new CompletableFuture<>();
+    blocked.add(() -> released.complete(null));
+    for (int i = 0; i < BLOCKED_LISTENERS; i++) {
+      blocked.add(paceline.catalog().watch(Clients.NO_SUCH_SERVICE, view -> released.join()));
+    }
+    return "";
+  }
+
+  private synchronized String unblockListeners() {
+    blocked.forEach(Subscription::close);
+    blocked.clear();
+    return "";
   }
 
   private static Reply reply(String service, ServiceView view) {

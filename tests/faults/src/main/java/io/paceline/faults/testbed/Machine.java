@@ -297,7 +297,7 @@ public final class Machine {
   }
 
   /** Keeps the daemon from starting threads, as a container's limit on processes does. */
-  public void withoutNewThreads(Step meanwhile) throws IOException {
+  void withoutNewThreads(Step meanwhile) throws IOException {
     during(
         Outage.Kind.STARVED,
         () -> {

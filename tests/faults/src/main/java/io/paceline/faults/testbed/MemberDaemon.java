@@ -13,6 +13,11 @@ interface MemberDaemon extends Machine.Daemon, Registrar, Lookup {
     find(service);
   }
 
+  /** Runs a step while the application, if there is one, occupies the member's idle threads. */
+  default void withBusyThreads(Machine.Step meanwhile) throws IOException {
+    meanwhile.run();
+  }
+
   /** Returns the live heap size in KiB after a full GC. */
   long heapKib() throws IOException;
 

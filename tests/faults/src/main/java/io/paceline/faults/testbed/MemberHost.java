@@ -81,6 +81,11 @@ public final class MemberHost {
     applications.endHangingChecks();
   }
 
+  /** Runs the step while the member cannot start a thread, and its idle ones are taken. */
+  public void withoutThreads(Machine.Step meanwhile) throws IOException {
+    machine.withoutNewThreads(() -> daemon.withBusyThreads(meanwhile));
+  }
+
   /**
    * Registers large instances until the member rejects one, runs the step, and then deregisters
    * them.
