@@ -1,6 +1,5 @@
 package io.paceline.faults.check;
 
-import io.paceline.faults.history.Fact;
 import io.paceline.faults.history.Fact.Injected;
 import io.paceline.faults.history.Fact.Outage;
 import io.paceline.faults.history.Fact.Phase;
@@ -11,7 +10,6 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /**
  * Checks the second half of guarantee 4: from a minute after a fault has ended, each member sends
@@ -25,14 +23,15 @@ public final class WorkSubsides implements Guarantee {
 
   @Override
   public Findings check(GroundTruth truth) {
+    Faults faults = Faults.of(truth);
     long checked = 0;
     List<Violation> violations = new ArrayList<>();
     List<String> gaps = new ArrayList<>();
     Map<String, List<Sent>> byHost = byHost(truth);
     for (List<Sent> series : byHost.values()) {
       String host = series.get(0).host();
-      List<Sent> before = beforeFaults(truth, series);
-      List<Sent> due = series.stream().filter(sent -> isDue(truth, sent)).toList();
+      List<Sent> before = faults.before(series);
+      List<Sent> due = series.stream().filter(faults::isDue).toList();
       if (before.isEmpty()) {
         gaps.add("the traffic of " + host + " was not measured before the faults");
         continue;
@@ -59,10 +58,11 @@ public final class WorkSubsides implements Guarantee {
    * because a restart would end the work without the checker having seen whether it subsides.
    */
   public static boolean isUndecided(GroundTruth truth) {
+    Faults faults = Faults.of(truth);
     for (List<Sent> series : byHost(truth).values()) {
-      List<Sent> before = beforeFaults(truth, series);
+      List<Sent> before = faults.before(series);
       Sent last = series.get(series.size() - 1);
-      if (!before.contains(last) && exceeds(last, Rates.of(before)) && !isDue(truth, last)) {
+      if (!before.contains(last) && exceeds(last, Rates.of(before)) && !faults.isDue(last)) {
         return true;
       }
     }
@@ -73,32 +73,35 @@ public final class WorkSubsides implements Guarantee {
     return GroundTruth.index(truth.facts(Sent.class), Sent::host);
   }
 
-  private static List<Sent> beforeFaults(GroundTruth truth, List<Sent> series) {
-    long firstMillis =
-        truth.facts(Injected.class).mapToLong(Fact::atMillis).min().orElse(GroundTruth.NEVER);
-    return series.stream().filter(sent -> sent.untilMillis() <= firstMillis).toList();
-  }
+  /** When the faults happened. Outages that were not injected count too, such as an overload. */
+  private record Faults(List<Injected> injected, List<Phase> rests, List<Outage> outages) {
+    static Faults of(GroundTruth truth) {
+      return new Faults(
+          truth.facts(Injected.class).toList(),
+          truth.facts(Phase.class).toList(),
+          truth.facts(Outage.class).filter(outage -> !GroundTruth.isShortPause(outage)).toList());
+    }
 
-  /**
-   * Returns whether no host had a fault during the measurement or in the minute before it. Outages
-   * that were not injected count too, such as those of an overloaded test machine.
-   */
-  private static boolean isDue(GroundTruth truth, Sent sent) {
-    long fromMillis = sent.atMillis() - Bounds.WORK_MILLIS;
-    long lastFaultMillis =
-        truth
-            .facts(Injected.class)
-            .mapToLong(Fact::atMillis)
-            .filter(millis -> millis < sent.untilMillis())
-            .max()
-            .orElse(GroundTruth.NEVER);
-    Stream<Outage> outages =
-        truth.facts(Outage.class).filter(outage -> !GroundTruth.isShortPause(outage));
-    return truth
-            .facts(Phase.class)
-            .anyMatch(rest -> lastFaultMillis <= rest.atMillis() && rest.atMillis() <= fromMillis)
-        && outages.noneMatch(
-            outage -> outage.atMillis() < sent.untilMillis() && fromMillis < outage.untilMillis());
+    List<Sent> before(List<Sent> series) {
+      long firstMillis = injected.isEmpty() ? GroundTruth.NEVER : injected.get(0).atMillis();
+      return series.stream().filter(sent -> sent.untilMillis() <= firstMillis).toList();
+    }
+
+    /** Returns whether no host had a fault during the measurement or in the minute before it. */
+    boolean isDue(Sent sent) {
+      long fromMillis = sent.atMillis() - Bounds.WORK_MILLIS;
+      long lastMillis =
+          injected.stream()
+              .mapToLong(Injected::atMillis)
+              .filter(millis -> millis < sent.untilMillis())
+              .max()
+              .orElse(GroundTruth.NEVER);
+      return rests.stream()
+              .anyMatch(rest -> lastMillis <= rest.atMillis() && rest.atMillis() <= fromMillis)
+          && outages.stream()
+              .noneMatch(
+                  one -> one.atMillis() < sent.untilMillis() && fromMillis < one.untilMillis());
+    }
   }
 
   /**
