@@ -225,6 +225,26 @@ final class SessionWatchTest {
   }
 
   @Test
+  void long_list_that_keeps_changing_is_read_less_often_and_still_reveals_a_crash() {
+    for (int i = 0; i < 400; i++) {
+      putOfMember(consul, "m" + i, "other");
+      openSession("m" + i, 3_600);
+    }
+    putOfMember(consul, "a", "web");
+    openSession("a", 30);
+    ReadingProcess reader = new ReadingProcess(consul);
+    reader.current("web");
+
+    for (int second = 0; second < 75; second++) {
+      openSession("m" + second, 3_600);
+      reader.pass(1);
+    }
+
+    assertThat(reader.requests("/session/list")).hasSizeLessThan(20);
+    assertThat(offers(reader.shown("web"))).isFalse();
+  }
+
+  @Test
   void idle_cost_does_not_grow_with_the_number_of_nodes() {
     for (int i = 0; i < 30; i++) {
       putOfMember(consul, "m" + i, "web");
