@@ -49,6 +49,8 @@ public enum RealProgram {
   FONTCONFIG("fc-list", "any", "FC_LIST_BIN"),
   UNSHARE("unshare", "any", "UNSHARE_BIN"),
   IP("ip", "any", "IP_BIN"),
+  SS("ss", "any", "SS_BIN"),
+  STRACE("strace", "any", "STRACE_BIN"),
   IPTABLES("iptables", "any", "IPTABLES_BIN"),
   VDE_SWITCH("vde_switch", "any", "VDE_SWITCH_BIN"),
   WIREFILTER("wirefilter", "any", "WIREFILTER_BIN"),

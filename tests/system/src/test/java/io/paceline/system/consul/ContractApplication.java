@@ -2,7 +2,9 @@ package io.paceline.system.consul;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
+import static java.util.concurrent.TimeUnit.SECONDS;
 
+import com.ecwid.consul.ConsulException;
 import com.ecwid.consul.v1.ConsulClient;
 import com.ecwid.consul.v1.QueryParams;
 import com.ecwid.consul.v1.agent.model.NewService;
@@ -11,6 +13,7 @@ import com.ecwid.consul.v1.kv.model.PutParams;
 import com.ecwid.consul.v1.session.model.NewSession;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.paceline.CatalogSource;
 import io.paceline.Paceline;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceInstance;
@@ -30,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -82,10 +86,9 @@ public final class ContractApplication {
     String[] servers = option("consul").split(",", -1);
     String address = option("bind").split(":", -1)[0];
     Path token = file("consul-token-file");
-    ServiceInstance instance = ServiceInstance.builder(name).port(port).build();
     HealthCheck check = HealthCheck.tcp("127.0.0.1", port).build();
     switch (EntryPoint.valueOf(option("entry"))) {
-      case SIDECAR -> {
+      case SIDECAR, CONSUL_AGENT -> {
         use(new ConsulClient("127.0.0.1"), Files.readString(token));
         commands.put("lookup", ContractApplication::resolve);
       }
@@ -97,9 +100,10 @@ public final class ContractApplication {
                 .join(option("join"))
                 .keyFile(file("key-file"))
                 .consul(servers)
+                .catalogSource(CatalogSource.CONSUL_THEN_GOSSIP)
                 .consul(config -> withTls(config).tokenFile(token))
                 .start();
-        commands.put("register", none -> paceline.register(instance, check));
+        commands.put("register", tag -> paceline.register(instance(tag), check));
         use(paceline.catalog());
       }
       case SPRING -> startSpring();
@@ -107,7 +111,7 @@ public final class ContractApplication {
         ConsulServers consul =
             ConsulServers.of(withTls(ConsulConfig.builder(servers)).tokenFile(token).build());
         AgentlessRegistration node = AgentlessRegistration.start(consul, name, address);
-        commands.put("register", none -> node.register(instance, check));
+        commands.put("register", tag -> node.register(instance(tag), check));
         use(consul.catalog());
       }
       case ECWID ->
@@ -121,6 +125,10 @@ public final class ContractApplication {
     server.createContext("/", this::respond);
     server.start();
     System.out.println("taking commands");
+  }
+
+  private ServiceInstance instance(String tag) {
+    return ServiceInstance.builder(name).port(port).tags(tag).build();
   }
 
   private ConsulConfig.Builder withTls(ConsulConfig.Builder config) {
@@ -167,7 +175,12 @@ public final class ContractApplication {
     own.setCheck(new NewService.Check());
     own.getCheck().setTcp("127.0.0.1:" + port);
     own.getCheck().setInterval("2s");
-    commands.put("register", none -> consul.agentServiceRegister(own, token));
+    commands.put(
+        "register",
+        tag -> {
+          own.setTags(List.of(tag));
+          return consul.agentServiceRegister(own, token);
+        });
 
     var passing = HealthServicesRequest.newBuilder().setPassing(true).setToken(token).build();
     Command read =
@@ -177,6 +190,8 @@ public final class ContractApplication {
                 found -> found.getService().getPort());
     commands.put("lookup", read);
     commands.put("http", read);
+    commands.put("watch", service -> watch(consul, token, service));
+    commands.put("put", key -> consul.setKVValue(name + "/" + key, "", token, null).getValue());
     commands.put(
         "lock",
         key -> {
@@ -185,6 +200,23 @@ public final class ContractApplication {
               consul.sessionCreate(new NewSession(), QueryParams.DEFAULT, token).getValue());
           return consul.setKVValue(name + "/" + key, "", token, lock).getValue();
         });
+  }
+
+  /** Keeps a blocking query open, as Spring Cloud Consul does. */
+  private static String watch(ConsulClient consul, String token, String service) {
+    AtomicLong index = new AtomicLong();
+    Runnable query =
+        () -> {
+          var request = HealthServicesRequest.newBuilder().setToken(token);
+          request.setQueryParams(new QueryParams(300, index.get()));
+          try {
+            index.set(consul.getHealthServices(service, request.build()).getConsulIndex());
+          } catch (ConsulException e) {
+            System.out.println("could not watch " + service + "; retrying: " + e);
+          }
+        };
+    Executors.newSingleThreadScheduledExecutor().scheduleWithFixedDelay(query, 0, 1, SECONDS);
+    return "watching";
   }
 
   private static List<Integer> resolve(String service) throws IOException {

@@ -1,9 +1,13 @@
 package io.paceline.system.consul;
 
+import static java.util.Objects.requireNonNull;
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertAll;
 
+import com.google.gson.JsonElement;
+import com.google.gson.JsonParser;
 import io.paceline.system.consul.SecuredServers.Server;
 import io.paceline.testing.ChildProcess;
 import io.paceline.testing.Extended;
@@ -19,10 +23,15 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -42,6 +51,8 @@ import org.junit.jupiter.api.io.TempDir;
  * The contract of agentless Consul. One application for each {@link EntryPoint} lives through the
  * same faults of the same three servers, so the tests run in order. Each application's token may
  * write only to its own node, and one trusted agent marks failed peers.
+ *
+ * <p>Where Consul is unwell, an application beside a Consul client agent is the control.
  */
 @Extended
 @Tag("faults")
@@ -51,8 +62,13 @@ import org.junit.jupiter.api.io.TempDir;
 class EntryPointContractIT {
   private static final Path LOGS = Path.of("target/application-logs/consul-contract");
   private static final int LOCKS = 12;
+  private static final int SERF_FAILED = 4;
+  private static final Predicate<EntryPoint> ALL = EnumSet.allOf(EntryPoint.class)::contains;
 
-  /** The rules of docs/reference/consul.md, and a prefix for locks. */
+  /** More than the connections that a process keeps open while it polls. */
+  private static final int WATCHES = 10;
+
+  /** The rules of docs/reference/consul.md, a prefix for locks, and a Consul agent's node. */
   private static final String RULES =
       """
       service_prefix "" { policy = "read" }
@@ -62,21 +78,27 @@ class EntryPointContractIT {
       session "paceline-NAME" { policy = "write" }
       service "NAME" { policy = "write" }
       key_prefix "NAME/" { policy = "write" }
+      node "NAME" { policy = "write" }
+      session "NAME" { policy = "write" }
       """;
 
   @TempDir private static Path directory;
   @AutoClose private RoutedNetwork network;
   private SecuredServers servers;
-  private Host host;
+  private Host sharedHost;
   private final List<Client> clients = new ArrayList<>();
+  private Client control;
   private Client victim;
+  private List<String> trustedOptions;
+  private ChildProcess trusted;
   private int nextPort = 9000;
   private int dbPort = 1;
 
-  /** An application, with its sidecar if it has one. */
+  /** An application, with its agent if it has one. Those without an agent share a host. */
   private final class Client {
     final EntryPoint entry;
     final String name;
+    final Host host;
     final int port = ++nextPort;
     final List<String> options;
     final List<ChildProcess> processes = new ArrayList<>();
@@ -84,13 +106,17 @@ class EntryPointContractIT {
     Client(EntryPoint entry, String name) throws IOException {
       this.entry = entry;
       this.name = name;
-      this.options = options(name, port, "");
+      this.host = entry.hasAgent() ? network.addHost() : sharedHost;
+      this.options = options(name, host, port, "");
     }
 
-    void start() throws IOException {
+    /** Returns the application, which may not take commands yet. */
+    ChildProcess start() throws IOException {
       processes.clear();
       if (entry == EntryPoint.SIDECAR) {
-        processes.add(startAgent(options, 8500));
+        processes.add(startAgent(host, options, 8500));
+      } else if (entry == EntryPoint.CONSUL_AGENT) {
+        processes.add(startConsulAgent(host, name));
       }
       List<String> command =
           new ArrayList<>(
@@ -98,7 +124,9 @@ class EntryPointContractIT {
                   IsolatedHost.java(
                       ContractApplication.class, "--entry=" + entry, "--port=" + port)));
       command.addAll(options);
-      processes.add(launch(name, command).awaitOutput("taking commands"));
+      ChildProcess application = launch(host, name, command);
+      processes.add(application);
+      return application;
     }
 
     void kill() {
@@ -107,13 +135,16 @@ class EntryPointContractIT {
 
     /** Returns one line for each command. A range such as {@code [1-9]} repeats the command. */
     List<String> call(String command, String timeoutSeconds) throws IOException {
-      return curl(port + "/" + command, timeoutSeconds).lines().toList();
+      return output(send(command, timeoutSeconds)).lines().toList();
+    }
+
+    ChildProcess send(String command, String timeoutSeconds) throws IOException {
+      return curl(host, port + "/" + command, timeoutSeconds);
     }
 
     /** Looks up services in each way that this entry point offers. */
     List<String> lookUp(String services, String timeoutSeconds) throws IOException {
-      return call(
-          (entry == EntryPoint.SIDECAR ? "{lookup,http}/" : "lookup/") + services, timeoutSeconds);
+      return call((entry.hasAgent() ? "{lookup,http}/" : "lookup/") + services, timeoutSeconds);
     }
   }
 
@@ -121,24 +152,24 @@ class EntryPointContractIT {
   void start() throws IOException {
     network = new RoutedNetwork();
     servers = new SecuredServers(network, directory, Files.createDirectories(LOGS));
-    host = network.addHost();
+    sharedHost = network.addHost();
     Files.writeString(
         directory.resolve("key"),
         Base64.getEncoder().encodeToString(new SecureRandom().generateSeed(32)));
-    List<String> trusted =
-        options("trusted", nextPort, "node_prefix \"paceline-\" { policy = \"write\" }");
-    trusted.add("--tag=reaper=true");
-    for (EntryPoint entry : EntryPoint.values()) {
+    trustedOptions =
+        options(
+            "trusted", sharedHost, nextPort, "node_prefix \"paceline-\" { policy = \"write\" }");
+    trustedOptions.add("--tag=reaper=true");
+    for (EntryPoint entry : EnumSet.complementOf(EnumSet.of(EntryPoint.CONSUL_AGENT))) {
       clients.add(new Client(entry, entry.name().toLowerCase(Locale.ROOT)));
     }
+    control = new Client(EntryPoint.CONSUL_AGENT, "control");
     victim = new Client(EntryPoint.LIBRARY, "victim");
     servers.first().put("db", dbPort);
     assertThat(servers.first().call("snapshot", "-fo/run/backup")).isEmpty();
 
-    startAgent(trusted, 8510);
-    for (Client client : clients) {
-      client.start();
-    }
+    trusted = startAgent(sharedHost, trustedOptions, 8510);
+    startAll(clients);
   }
 
   @AfterEach
@@ -151,7 +182,7 @@ class EntryPointContractIT {
   void registers_with_its_own_token_and_runs_its_health_check() {
     each(
         client ->
-            assertThat(client.call("register/", "60"))
+            assertThat(client.call("register/v1", "60"))
                 .noneMatch(line -> line.contains("Exception")));
 
     eventually(this::assertPassing);
@@ -184,7 +215,8 @@ class EntryPointContractIT {
         entry -> !entry.gossips(),
         client -> {
           List<String> sessions = sessions();
-          host.namespace()
+          sharedHost
+              .namespace()
               .check(
                   "sh",
                   "-c",
@@ -227,12 +259,7 @@ class EntryPointContractIT {
   @Order(6)
   void sessions_survive_an_election_after_the_leader_has_gone_silent() throws IOException {
     List<String> sessions = sessions();
-    String address = servers.first().call("status/leader");
-    Server leader =
-        servers.all().stream()
-            .filter(server -> address.contains(server.host().address()))
-            .findAny()
-            .orElseThrow();
+    Server leader = servers.leader();
 
     servers.drop(RoutedNetwork.silence(leader.host()));
 
@@ -244,9 +271,11 @@ class EntryPointContractIT {
   @Order(7)
   void while_the_servers_refuse_connections_lookups_work_and_gossip_detects_a_crash()
       throws IOException {
+    // Any earlier, Consul's agents would have relayed the probes of the partitioned servers.
+    startConsulAgent(sharedHost, "trusted");
+    startAll(List.of(control, victim));
     servers.first().put("victim", 1);
-    victim.start();
-    victim.call("register/", "60");
+    victim.call("register/v1", "60");
     eventually(
         client ->
             assertThat(client.lookUp("victim", "10")).containsOnly("[1, " + victim.port + "]"));
@@ -264,21 +293,93 @@ class EntryPointContractIT {
         client ->
             assertThat(client.call("lookup/" + client.name, "10"))
                 .containsOnly("[" + client.port + "]"));
+    // For a peer's service, gossip has the answer. Consul's agent has none.
+    eventually(
+        EntryPoint::gossips,
+        client ->
+            assertThat(client.call("lookup/{sidecar,library,spring}", "10"))
+                .isEqualTo(portsOf(withControl(EntryPoint::gossips))));
+    assertThat(control.call("lookup/library", "60"))
+        .singleElement()
+        .asString()
+        .matches("\\[]|.*Exception.*");
   }
 
   @Test
   @Order(8)
+  void locks_survive_a_partition_between_members_that_still_reach_consul() throws IOException {
+    registerAll();
+    compare(
+        EntryPoint::hasSessions,
+        client -> assertThat(client.call("lock/partition", "60")).containsExactly("true"));
+
+    for (Client client : withControl(EntryPoint::hasAgent)) {
+      servers.drop(RoutedNetwork.separate(client.host, sharedHost));
+    }
+    trusted.await("the sidecar to be declared dead", () -> hasFailed("sidecar"));
+
+    throughout(
+        Duration.ofSeconds(20),
+        EntryPoint::hasSessions,
+        client -> assertThat(values("Session", "kv/" + client.name + "/partition")).hasSize(1));
+  }
+
+  @Test
+  @Order(9)
+  void with_slow_disks_writes_succeed_and_watches_stay_where_they_are() throws IOException {
+    watchServices(withControl(ALL));
+    List<String> before = servers.abandonedConnections();
+
+    servers.slowDownDisks();
+
+    Map<Client, ChildProcess> puts = new HashMap<>();
+    for (Client client : withControl(ALL)) {
+      client.send("register/slow", "120");
+      if (client.entry.hasSessions()) {
+        puts.put(client, client.send("put/slow", "120"));
+      }
+    }
+    compare(
+        EntryPoint::hasSessions,
+        client -> assertThat(output(requireNonNull(puts.get(client)))).isEqualTo("true"));
+    compareEventually(
+        entry -> entry != EntryPoint.SPRING,
+        client -> assertThat(health(client)).contains("\"slow\""));
+    compare(ALL, client -> assertAbandonsFewQueries(client, before));
+  }
+
+  @Test
+  @Order(10)
+  void without_a_quorum_lookups_work_and_do_not_use_up_the_connections() throws IOException {
+    // Following a process without gossip opens the watch of the session list.
+    compareEventually(ALL, this::assertFindsAll);
+
+    peersOf(servers.first()).forEach(server -> server.process().kill());
+
+    patiently().until(() -> servers.first().call("status/leader"), "\"\""::equals);
+    compareEventually(ALL, this::assertFindsDb);
+    List<String> before = servers.abandonedConnections();
+    throughout(Duration.ofSeconds(40), ALL, this::assertFindsAll);
+    compare(ALL, client -> assertAbandonsFewQueries(client, before));
+  }
+
+  @Test
+  @Order(11)
   void lookups_do_not_wait_for_servers_that_are_known_to_be_silent() throws IOException {
     servers.first().put("db", ++dbPort);
     eventually(this::assertFindsDb);
 
-    servers.drop(RoutedNetwork.silence(host));
+    for (Host host : clients.stream().map(client -> client.host).distinct().toList()) {
+      for (Server server : servers.all()) {
+        servers.drop(RoutedNetwork.separate(host, server.host()));
+      }
+    }
 
     eventually(this::assertFindsDb);
   }
 
   @Test
-  @Order(9)
+  @Order(12)
   void registers_again_and_follows_the_catalog_back_after_a_restore() throws IOException {
     assertThat(servers.first().call("snapshot", "-T/run/backup")).isEmpty();
     dbPort = 1;
@@ -288,12 +389,12 @@ class EntryPointContractIT {
   }
 
   @Test
-  @Order(10)
+  @Order(13)
   void the_trusted_agent_marks_a_killed_process_and_no_other_host_can_redirect_a_node() {
     String redirect = "{\"Node\": \"paceline-trusted\", \"Address\": \"192.0.2.66\"}";
     each(
         client -> {
-          String token = Files.readString(directory.resolve(client.name + ".token"));
+          String token = servers.token(client.name);
           assertThat(servers.first().callAs(token, "catalog/register", "-XPUT", "-d", redirect))
               .contains("Permission denied");
         });
@@ -304,7 +405,7 @@ class EntryPointContractIT {
   }
 
   @Test
-  @Order(11)
+  @Order(14)
   void a_process_that_starts_without_a_quorum_finds_the_server_that_responds() throws IOException {
     Server survivor = servers.first();
     for (int i = 1; i <= 6; i++) {
@@ -314,13 +415,114 @@ class EntryPointContractIT {
     for (Server lost : peersOf(survivor)) {
       servers.drop(RoutedNetwork.silence(lost.host()));
     }
-    for (Client client : clients) {
-      client.kill();
-      client.start();
-    }
+    clients.forEach(Client::kill);
+    startAll(clients);
 
     eventually(this::assertFindsDb);
     each(client -> assertThat(client.lookUp("new[1-6]", "60")).containsOnly("[7]"));
+  }
+
+  /** The leader stays up, so the sessions of the processes without gossip expire meanwhile. */
+  @Test
+  @Order(15)
+  void after_a_restart_behind_a_tcp_balancer_no_instance_is_missing_and_watching_resumes()
+      throws IOException {
+    Server follower = peersOf(servers.leader()).get(0);
+    restartWith("--consul=" + servers.balancerFor(follower));
+    registerAll();
+    watchServices(clients);
+    compareEventually(ALL, this::assertFindsAll);
+
+    follower.process().kill();
+    rejectRpcOfControl("--append");
+    Server leader = servers.leader();
+    patiently()
+        .until(
+            () -> leader.call("session/list"),
+            list -> list.startsWith("[") && !list.contains("module") && !list.contains("ecwid"));
+    rejectRpcOfControl("--delete");
+    servers.heal();
+
+    throughout(Duration.ofSeconds(35), ALL, this::assertFindsAll);
+    eventually(this::assertWatches);
+  }
+
+  private void restartWith(String consulOption) throws IOException {
+    UnaryOperator<String> replace = old -> old.startsWith("--consul=") ? consulOption : old;
+    clients.forEach(Client::kill);
+    trusted.kill();
+    trustedOptions.replaceAll(replace);
+    trusted = startAgent(sharedHost, trustedOptions, 8510);
+    clients.forEach(client -> client.options.replaceAll(replace));
+    startAll(clients);
+  }
+
+  private static void startAll(List<Client> stopped) throws IOException {
+    List<ChildProcess> applications = new ArrayList<>();
+    for (Client client : stopped) {
+      applications.add(client.start());
+    }
+    applications.forEach(application -> application.awaitOutput("taking commands"));
+  }
+
+  /** A Consul agent needs no balancer, so it takes a firewall to give it the same outage. */
+  private void rejectRpcOfControl(String action) throws IOException {
+    String rule = " OUTPUT -p tcp --dport 8300 -j REJECT --reject-with tcp-reset";
+    control.host.namespace().check("sh", "-c", RealProgram.IPTABLES.path() + " " + action + rule);
+  }
+
+  private void registerAll() {
+    compare(ALL, client -> client.call("register/v1", "60"));
+    compareEventually(ALL, this::assertPassing);
+  }
+
+  private void watchServices(List<Client> watchers) throws IOException {
+    for (int i = 1; i <= WATCHES; i++) {
+      servers.first().put("watched" + i, 1);
+    }
+    for (Client client : watchers) {
+      String command = client.entry.hasSessions() ? "watch" : "lookup";
+      client.call(command + "/watched[1-" + WATCHES + "]", "60");
+    }
+    eventually(this::assertWatches);
+  }
+
+  /** Each blocking query has a connection of its own. */
+  private void assertWatches(Client client) throws IOException {
+    String process = "pid=" + client.processes.get(0).pid() + ",";
+    assertThat(SecuredServers.sockets(client.host, "established"))
+        .filteredOn(socket -> socket.contains(":8501 ") && socket.contains(process))
+        .hasSizeGreaterThanOrEqualTo(WATCHES);
+  }
+
+  /** As the servers do, this counts by address. A write that has timed out also counts. */
+  private void assertAbandonsFewQueries(Client client, List<String> before) throws IOException {
+    assertThat(servers.abandonedConnections())
+        .filteredOn(one -> one.contains(client.host.address() + ":") && !before.contains(one))
+        .hasSizeLessThan(WATCHES);
+  }
+
+  private void assertFindsAll(Client client) throws IOException {
+    List<Client> all = withControl(ALL);
+    String services = all.stream().map(one -> one.name).collect(joining(",", "{", "}"));
+    assertThat(client.lookUp(services, "20")).hasSameElementsAs(portsOf(all));
+  }
+
+  private static List<String> portsOf(List<Client> owners) {
+    return owners.stream().map(owner -> "[" + owner.port + "]").toList();
+  }
+
+  private boolean hasFailed(String member) throws IOException {
+    String path = "8510/v1/agent/members?token=" + servers.token("trusted");
+    return JsonParser.parseString(output(curl(sharedHost, path, "10")))
+        .getAsJsonArray()
+        .asList()
+        .stream()
+        .map(JsonElement::getAsJsonObject)
+        .anyMatch(
+            one ->
+                one.get("Name").getAsString().equals(member)
+                    && one.get("Status").getAsInt() == SERF_FAILED);
   }
 
   /** Moves {@code db} once Consul has declared the server failed, and then ends the fault. */
@@ -368,19 +570,44 @@ class EntryPointContractIT {
   }
 
   private void each(ThrowingConsumer<Client> check) {
-    each(entry -> true, check);
+    each(ALL, check);
   }
 
-  /** Runs the check for the selected entry points, and reports all that fail it by name. */
   private void each(Predicate<EntryPoint> selected, ThrowingConsumer<Client> check) {
+    compare(selected.and(entry -> entry != EntryPoint.CONSUL_AGENT), check);
+  }
+
+  /** Runs the check for the selected entry points and the control, and names all that fail it. */
+  private void compare(Predicate<EntryPoint> selected, ThrowingConsumer<Client> check) {
     assertAll(
-        clients.stream()
-            .filter(client -> selected.test(client.entry))
+        withControl(selected).stream()
             .<Executable>map(client -> () -> assertAll(client.name, () -> check.accept(client))));
   }
 
+  private List<Client> withControl(Predicate<EntryPoint> selected) {
+    return Stream.concat(clients.stream(), Stream.of(control))
+        .filter(client -> selected.test(client.entry))
+        .toList();
+  }
+
+  private void compareEventually(Predicate<EntryPoint> selected, ThrowingConsumer<Client> check) {
+    patiently().untilAsserted(() -> compare(selected, check));
+  }
+
+  /** Repeats a comparison for the given time. The first failure fails the test. */
+  private void throughout(
+      Duration time, Predicate<EntryPoint> selected, ThrowingConsumer<Client> check) {
+    patiently()
+        .during(time)
+        .until(
+            () -> {
+              compare(selected, check);
+              return true;
+            });
+  }
+
   private void eventually(ThrowingConsumer<Client> check) {
-    eventually(entry -> true, check);
+    eventually(ALL, check);
   }
 
   private void eventually(Predicate<EntryPoint> selected, ThrowingConsumer<Client> check) {
@@ -395,17 +622,20 @@ class EntryPointContractIT {
         .pollInterval(Duration.ofSeconds(1));
   }
 
-  private List<String> options(String name, int port, String moreRules) throws IOException {
+  private List<String> options(String name, Host host, int port, String moreRules)
+      throws IOException {
     List<String> options =
         new ArrayList<>(servers.clientOptions(name, RULES.replace("NAME", name) + moreRules));
+    options.add("--catalog-source=consul-then-gossip"); // with a token, this is not the default
     options.add("--node=" + name);
     options.add("--bind=" + host.address() + ":" + (port - 2000));
-    options.add("--join=" + host.address() + ":7000");
+    options.add("--join=" + sharedHost.address() + ":7000");
     options.add("--key-file=" + directory.resolve("key"));
     return options;
   }
 
-  private ChildProcess startAgent(List<String> options, int httpPort) throws IOException {
+  private ChildProcess startAgent(Host host, List<String> options, int httpPort)
+      throws IOException {
     List<String> command =
         ChildProcess.java(
             "-jar",
@@ -414,23 +644,35 @@ class EntryPointContractIT {
             "--http=127.0.0.1:" + httpPort,
             "--dns=127.0.0.1:" + (httpPort + 100));
     command.addAll(options);
-    ChildProcess agent = launch("agent", command);
-    agent.await("the HTTP API", () -> !curl(httpPort + "/", "10").startsWith("curl:"));
+    ChildProcess agent = launch(host, "agent", command);
+    agent.await("the HTTP API", () -> curl(host, httpPort + "/", "10").awaitExit() == 0);
     return agent;
   }
 
-  private ChildProcess launch(String name, List<String> command) throws IOException {
+  private ChildProcess startConsulAgent(Host host, String name) throws IOException {
+    return launch(host, "consul-agent", servers.agentCommand(name, host))
+        .awaitOutput("Synced node info");
+  }
+
+  private static ChildProcess launch(Host host, String name, List<String> command)
+      throws IOException {
     return host.namespace().start(command, Files.createTempFile(LOGS, name, ".log"));
   }
 
-  private String curl(String portAndPath, String timeoutSeconds) throws IOException {
+  private static ChildProcess curl(Host host, String portAndPath, String timeoutSeconds)
+      throws IOException {
     return host.namespace()
-        .run(
+        .start(
             RealProgram.CURL.path().toString(),
             "-sSm" + timeoutSeconds,
             "--fail-early",
             "--noproxy",
             "*",
             "127.0.0.1:" + portAndPath);
+  }
+
+  private static String output(ChildProcess program) {
+    program.awaitExit();
+    return program.output().strip();
   }
 }

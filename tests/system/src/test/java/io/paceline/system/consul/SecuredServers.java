@@ -42,6 +42,28 @@ final class SecuredServers {
       } }
       """;
 
+  /** A client agent whose catalog reads are stale by default, as Paceline's are. */
+  private static final String AGENT_SETTINGS =
+      """
+      -hcl=disable_update_check = true
+      discovery_max_stale = "1h"
+      acl { enabled = true, default_policy = "deny", tokens { agent = "%1$s", default = "%1$s" } }
+      """;
+
+  /** Like most TCP balancers, it accepts a connection and closes it if it has no backend. */
+  private static final String BALANCER =
+      """
+      global
+        maxconn 500
+      listen consul
+        mode tcp
+        timeout connect 5s
+        timeout client 11m
+        timeout server 11m
+        bind :8501
+        server only %s:8501
+      """;
+
   /** A server, which the operator calls from its own host, where no network fault interferes. */
   record Server(Host host, ChildProcess process) {
     String call(String path, String... options) throws IOException {
@@ -76,6 +98,7 @@ final class SecuredServers {
   private final Path directory;
   private final List<Server> servers = new ArrayList<>();
   private final List<String> rules = new ArrayList<>();
+  private final List<ChildProcess> tracers = new ArrayList<>();
 
   SecuredServers(RoutedNetwork network, Path directory, Path logs) throws IOException {
     this.network = network;
@@ -85,19 +108,39 @@ final class SecuredServers {
     ConsulProcess.tls(directory, "cert", "create", "-client");
     for (String name : List.of("server1", "server2", "server3")) {
       Host host = network.addHost();
-      List<String> command =
-          List.of(
-              RealProgram.CONSUL.path().toString(),
-              "agent",
-              "-node=" + name,
-              "-bind=" + host.address(),
-              "-data-dir=/run/consul",
-              "-retry-interval=1s",
-              "-retry-join=" + (servers.isEmpty() ? host : first().host()).address(),
-              SETTINGS.formatted(OPERATOR, directory));
+      List<String> command = command(name, host, SETTINGS.formatted(OPERATOR, directory));
       servers.add(new Server(host, host.namespace().start(command, logs.resolve(name + ".log"))));
     }
     heal();
+  }
+
+  private List<String> command(String node, Host host, String settings) {
+    return List.of(
+        RealProgram.CONSUL.path().toString(),
+        "agent",
+        "-node=" + node,
+        "-bind=" + host.address(),
+        "-data-dir=/run/consul",
+        "-retry-interval=1s",
+        "-retry-join=" + (servers.isEmpty() ? host : first().host()).address(),
+        settings);
+  }
+
+  /**
+   * Returns the command of a Consul client agent, whose token {@link #clientOptions} has created.
+   */
+  List<String> agentCommand(String name, Host host) throws IOException {
+    return command(name, host, AGENT_SETTINGS.formatted(token(name)));
+  }
+
+  /** Starts a TCP load balancer in front of one server, and returns its address. */
+  String balancerFor(Server server) throws IOException {
+    Host host = network.addHost();
+    String config = host.namespace().write("haproxy", BALANCER.formatted(server.host().address()));
+    host.namespace()
+        .start(RealProgram.HAPROXY.path().toString(), "-db", "-f", config)
+        .await("the balancer", () -> !sockets(host, "listening").isEmpty());
+    return host.address();
   }
 
   List<Server> all() {
@@ -106,6 +149,14 @@ final class SecuredServers {
 
   Server first() {
     return servers.get(0);
+  }
+
+  Server leader() throws IOException {
+    String address = first().call("status/leader");
+    return servers.stream()
+        .filter(server -> address.contains(server.host().address()))
+        .findAny()
+        .orElseThrow();
   }
 
   /** Creates a token with the given ACL rules, and returns the options of a client that has it. */
@@ -122,6 +173,10 @@ final class SecuredServers {
         "--consul-token-file=" + Files.writeString(directory.resolve(name + ".token"), secret));
   }
 
+  String token(String name) throws IOException {
+    return Files.readString(directory.resolve(name + ".token"));
+  }
+
   private String addresses() {
     return servers.stream().map(server -> server.host().address()).collect(joining(","));
   }
@@ -136,10 +191,53 @@ final class SecuredServers {
     rules.addAll(packets);
   }
 
+  /** Delays each disk sync by 3 s until {@link #heal}. A write needs several of them. */
+  void slowDownDisks() throws IOException {
+    for (Server server : servers) {
+      ChildProcess tracer =
+          server
+              .host()
+              .namespace()
+              .start(
+                  RealProgram.STRACE.path().toString(),
+                  "--follow-forks",
+                  "--output=/dev/null",
+                  "--trace=fdatasync",
+                  "--inject=fdatasync:delay_enter=3s",
+                  "--attach=" + server.process().pid());
+      tracers.add(tracer.awaitOutput("attached"));
+    }
+  }
+
+  /**
+   * Returns the connections that clients have closed while a server still works on their requests.
+   * They count against the limit of 200 per client address.
+   */
+  List<String> abandonedConnections() throws IOException {
+    List<String> all = new ArrayList<>();
+    for (Server server : servers) {
+      all.addAll(sockets(server.host(), "close-wait"));
+    }
+    return all;
+  }
+
+  /**
+   * Returns the local address, the peer's address and the process of each TCP socket in a state.
+   */
+  static List<String> sockets(Host host, String state) throws IOException {
+    return host.namespace()
+        .run(RealProgram.SS.path().toString(), "-Htnp", "state", state)
+        .lines()
+        .map(line -> String.join(" ", line.replaceFirst("^[0-9]+ +[0-9]+ +", "").split(" +")))
+        .toList();
+  }
+
   /** Ends all faults, and waits until each server has caught up with a leader. */
   void heal() throws IOException {
     network.remove(rules);
     rules.clear();
+    tracers.forEach(ChildProcess::kill);
+    tracers.clear();
     for (Server server : servers) {
       if (!server.process().isRunning()) {
         server.process().startAgain();
