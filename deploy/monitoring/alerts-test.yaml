@@ -127,6 +127,13 @@ tests:
               summary: Prometheus has no metrics from any Paceline member.
               runbook_url: docs/how-to/troubleshoot.md#pacelinemetricsmissing
 
+  - name: applications that use Consul without gossip have metrics too
+    interval: 1m
+    input_series:
+      - {series: 'paceline_consul_requests_total{node="a"}', values: 1+1x15}
+    alert_rule_test:
+      - {alertname: PacelineMetricsMissing, eval_time: 15m, exp_alerts: []}
+
   - name: a certificate enters its last 14 days (1,209,600 s)
     interval: 1m
     input_series:

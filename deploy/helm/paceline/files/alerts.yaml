@@ -35,7 +35,7 @@ groups:
 
       # A target that is no longer discovered has no "up" series, so none of the other rules would fire.
       - alert: PacelineMetricsMissing
-        expr: absent(paceline_gossip_health)
+        expr: absent(paceline_gossip_health or paceline_consul_requests_total)
         for: 10m
         labels: {severity: warning}
         annotations:

@@ -59,6 +59,25 @@ class PacelineTest {
   }
 
   @Test
+  void metrics_cover_every_component_that_runs_and_no_other() throws Exception {
+    InetAddress down = InetAddress.getByAddress(new byte[] {(byte) 192, 0, 2, 77});
+    try (Paceline onLink =
+            member(gossip("a"))
+                .mdns(mdns -> mdns.links(List.of(down)).publish(List.of("*")))
+                .start();
+        Paceline withoutGossip = Paceline.builder().consul(UNREACHABLE_CONSUL).start()) {
+      assertThat(measuredComponents(onLink))
+          .contains("gossip", "catalog", "dns", "mdns")
+          .doesNotContain("consul");
+      assertThat(measuredComponents(withoutGossip)).containsOnly("consul");
+    }
+  }
+
+  private static List<String> measuredComponents(Paceline member) {
+    return member.metrics().join().stream().map(metric -> metric.name().split("\\.")[1]).toList();
+  }
+
+  @Test
   void no_member_returns_nxdomain_for_a_type_that_is_browsed_on_a_link_that_is_down()
       throws Exception {
     InetAddress down = InetAddress.getByAddress(new byte[] {(byte) 192, 0, 2, 77});

@@ -288,7 +288,7 @@ public interface GossipNode extends AutoCloseable {
 
   /**
    * Returns this node's metrics, described in {@code docs/reference/metrics.md}. For Micrometer,
-   * use {@link GossipMeters}.
+   * use {@link MemberMeters}.
    */
   CompletableFuture<List<Metric>> metrics();
 

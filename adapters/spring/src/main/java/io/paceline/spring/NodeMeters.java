@@ -1,7 +1,7 @@
 package io.paceline.spring;
 
 import io.micrometer.core.instrument.MeterRegistry;
-import io.paceline.gossip.GossipMeters;
+import io.paceline.gossip.MemberMeters;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.SmartLifecycle;
@@ -24,10 +24,7 @@ final class NodeMeters implements SmartLifecycle {
   @Override
   public void start() {
     String name = lifecycle.stableName();
-    lifecycle
-        .paceline()
-        .gossip()
-        .ifPresent(node -> registries.ifUnique(new GossipMeters(node, name)::bindTo));
+    registries.ifUnique(new MemberMeters(name, lifecycle.paceline()::metrics)::bindTo);
     boundNode = name;
   }
 

@@ -4,7 +4,7 @@ import com.google.auto.value.AutoValue;
 import io.paceline.common.internal.collect.OrderedMap;
 import java.util.Map;
 
-/** A node metric. See {@code docs/reference/metrics.md} for the full list. Immutable. */
+/** A metric of a member. See {@code docs/reference/metrics.md} for the full list. Immutable. */
 @AutoValue
 public abstract class Metric {
   Metric() {}

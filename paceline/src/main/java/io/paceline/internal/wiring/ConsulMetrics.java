@@ -18,12 +18,12 @@ final class ConsulMetrics {
   private static final MetricFamily REGISTERED =
       gauge(
           "paceline.consul.registered",
-          "1 while all of this agent's services are in Consul's catalog, as far as the agent"
+          "1 while all of this member's services are in Consul's catalog, as far as the member"
               + " knows; otherwise 0.");
   private static final MetricFamily FOLLOWING_ALL =
       gauge(
           "paceline.consul.following.all",
-          "1 while the agent watches Consul's whole catalog, which is expensive for the servers;"
+          "1 while the member watches Consul's whole catalog, which is expensive for the servers;"
               + " otherwise 0.");
   private static final MetricFamily STALENESS =
       gauge(
@@ -35,7 +35,7 @@ final class ConsulMetrics {
   private static final MetricFamily DEAD_PEERS =
       counter(
               "paceline.consul.dead.peers",
-              "Dead peers that this agent removed from Consul's catalog or marked as critical.")
+              "Dead peers that this member removed from Consul's catalog or marked as critical.")
           .tag("event", "turned_critical", "removed");
 
   private ConsulMetrics() {}

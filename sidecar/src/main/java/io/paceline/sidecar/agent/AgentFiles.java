@@ -3,8 +3,6 @@ package io.paceline.sidecar.agent;
 import io.paceline.common.internal.concurrent.LoggingScheduler;
 import io.paceline.common.internal.concurrent.OwnedThreads;
 import io.paceline.common.internal.tls.PemTls;
-import io.paceline.gossip.cluster.Metric;
-import io.paceline.gossip.internal.metrics.CertificateMetrics;
 import io.paceline.internal.settings.ConsulRole;
 import io.paceline.internal.settings.Settings;
 import io.paceline.internal.wiring.ConsulIntegration;
@@ -100,12 +98,6 @@ final class AgentFiles implements AutoCloseable {
   List<String> certificateProblems() {
     Instant now = Instant.now();
     return certificates.values().stream().flatMap(tls -> tls.invalidDates(now).stream()).toList();
-  }
-
-  List<Metric> certificateMetrics() {
-    return certificates.entrySet().stream()
-        .flatMap(each -> CertificateMetrics.of(each.getKey(), each.getValue()).stream())
-        .toList();
   }
 
   /** Reloads all files immediately and logs the outcome. */

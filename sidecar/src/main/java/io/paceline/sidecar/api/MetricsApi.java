@@ -3,7 +3,6 @@ package io.paceline.sidecar.api;
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.gossip.cluster.Metric;
-import io.paceline.gossip.internal.embedded.DefaultGossipNode;
 import io.paceline.http.internal.access.Permission;
 import io.paceline.http.internal.routing.HttpCall;
 import io.paceline.http.internal.routing.HttpReply;
@@ -16,7 +15,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** Serves {@code /metrics} in Prometheus' text format, and {@code /readyz} for supervisors. */
 public final class MetricsApi {
@@ -29,31 +27,32 @@ public final class MetricsApi {
   private static final Pattern PROMETHEUS_TYPES =
       Pattern.compile("(?i)application/openmetrics-text|text/plain *; *version=");
 
-  private final DefaultGossipNode node;
+  private final String node;
   private final ServiceCatalog catalog;
-  private final Supplier<List<Metric>> others;
+  private final Supplier<CompletableFuture<List<Metric>>> metrics;
   private final BooleanSupplier hasLoadedFiles;
 
   /**
    * Creates the metrics and readiness endpoints.
    *
+   * @param node the value of the {@code node} label
    * @param catalog the catalog that clients read
    * @param hasLoadedFiles whether the services defined in files have been registered
    */
   public MetricsApi(
-      DefaultGossipNode node,
+      String node,
       ServiceCatalog catalog,
-      Supplier<List<Metric>> others,
+      Supplier<CompletableFuture<List<Metric>>> metrics,
       BooleanSupplier hasLoadedFiles) {
     this.hasLoadedFiles = hasLoadedFiles;
     this.node = node;
     this.catalog = catalog;
-    this.others = others;
+    this.metrics = metrics;
   }
 
   public void addTo(Router.Builder routes) {
     routes
-        .get("/metrics", Permission.READ, call -> all().thenApply(this::text))
+        .get("/metrics", Permission.READ, call -> metrics.get().thenApply(this::text))
         .get("/v1/agent/metrics", Permission.READ, this::consulMetrics)
         .get("/readyz", Permission.NONE, call -> done(readiness()));
   }
@@ -61,7 +60,7 @@ public final class MetricsApi {
   /** Adds the endpoints for the {@code --metrics} listener, which requires no token. */
   public void addWithoutTokenTo(Router.Builder routes) {
     routes
-        .get("/metrics", Permission.NONE, call -> all().thenApply(this::text))
+        .get("/metrics", Permission.NONE, call -> metrics.get().thenApply(this::text))
         .get("/readyz", Permission.NONE, call -> done(readiness()));
   }
 
@@ -86,16 +85,13 @@ public final class MetricsApi {
     };
   }
 
-  private CompletionStage<List<Metric>> all() {
-    return node.metrics()
-        .thenApply(own -> Stream.concat(own.stream(), others.get().stream()).toList());
-  }
-
   private CompletionStage<HttpReply> consulMetrics(HttpCall call) {
     boolean fromPrometheus =
         PROMETHEUS_TYPES.matcher(call.caller().header("Accept").orElse("")).find();
     CompletionStage<List<Metric>> shown =
-        call.caller().acl().isPresent() ? all().thenApply(MetricsApi::withoutServices) : all();
+        call.caller().acl().isPresent()
+            ? metrics.get().thenApply(MetricsApi::withoutServices)
+            : metrics.get();
     return fromPrometheus || call.parameters("format").contains("prometheus")
         ? shown.thenApply(this::text)
         : shown.thenApply(all -> HttpReply.json(call, summary(all)));
@@ -126,7 +122,7 @@ public final class MetricsApi {
   }
 
   private HttpReply text(List<Metric> all) {
-    return PrometheusScrape.reply(node.name(), all);
+    return PrometheusScrape.reply(node, all);
   }
 
   private static CompletionStage<HttpReply> done(HttpReply reply) {

@@ -68,7 +68,7 @@ class MetricsApiTest {
 
   private static HttpReply get(DefaultGossipNode node, String path, String accept) {
     Router.Builder routes = Router.builder();
-    new MetricsApi(node, node.catalog(), List::of, () -> true).addTo(routes);
+    new MetricsApi(node.name(), node.catalog(), node::metrics, () -> true).addTo(routes);
     HttpCaller caller =
         new HttpCaller(
             Map.of("Accept", accept)::get, token -> false, Identity.IN_PROCESS, AuditLog.NONE);

@@ -47,7 +47,8 @@ class MetricsReferenceTest {
           new Section("Catalog", "paceline_catalog|paceline_checks|paceline_heap", ""),
           new Section("DNS", "paceline_dns|paceline_mdns", ""),
           new Section("Consul", "paceline_consul", ""),
-          new Section("The agent", "process|target|paceline_agent|paceline_http|paceline_tls", ""));
+          new Section("TLS", "paceline_tls", ""),
+          new Section("The agent", "process|target|paceline_agent|paceline_http", ""));
 
   /** Tables that explain the label values of some single-label metrics, keyed by metric name. */
   private static final Map<String, String> VALUES =

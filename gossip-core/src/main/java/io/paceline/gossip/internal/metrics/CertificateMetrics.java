@@ -10,7 +10,7 @@ import java.util.List;
 public final class CertificateMetrics {
   private static final MetricFamily EXPIRY =
       gauge("paceline.tls.expiry.timestamp.seconds", "When the certificate expires, in Unix time.")
-          .tag("use", "http", "consul")
+          .tag("use", "http", "consul", "agent")
           .tag("certificate", "own", "ca");
 
   private CertificateMetrics() {}

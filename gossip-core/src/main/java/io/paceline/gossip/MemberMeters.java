@@ -1,5 +1,7 @@
 package io.paceline.gossip;
 
+import static java.util.Objects.requireNonNull;
+
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.FunctionTimer;
 import io.micrometer.core.instrument.Gauge;
@@ -11,57 +13,59 @@ import io.paceline.gossip.cluster.Metric;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Exposes a node's metrics in a Micrometer registry: {@code new
- * GossipMeters(node).bindTo(registry)}. Micrometer is an optional dependency, and no other class in
- * this module needs it. Thread-safe.
+ * Exposes the metrics of a {@code Paceline} or a {@link GossipNode} in a Micrometer registry:
+ * {@code new MemberMeters(paceline.node(), paceline::metrics).bindTo(registry)}. Micrometer is an
+ * optional dependency, and no other class in this module needs it. Thread-safe.
  *
- * <p>Each registry reads from the node at most once per second. If the node is closed or does not
- * respond within a second, the last known values are reported.
+ * <p>{@link #bindTo} blocks until it has read the metrics once. After that, each registry reads
+ * them at most once per second. If the member is closed or does not respond within a second, the
+ * last known values are reported.
  */
 @SuppressWarnings("exports") // Micrometer is optional, so it is not required transitively
-public final class GossipMeters implements MeterBinder {
-  private static final Logger LOG = LoggerFactory.getLogger(GossipMeters.class);
+public final class MemberMeters implements MeterBinder {
+  private static final Logger LOG = LoggerFactory.getLogger(MemberMeters.class);
   private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private record Key(String name, Map<String, String> tags) {}
 
-  private final GossipNode node;
-  private final String nodeTag;
-
-  /** Creates the binder. It reads no metrics until {@link #bindTo} is called. */
-  public GossipMeters(GossipNode node) {
-    this(node, node.name());
-  }
+  private final String node;
+  private final Supplier<CompletableFuture<List<Metric>>> source;
 
   /**
-   * Creates a binder whose {@code node} tag has the given value instead of the node's name. Use it
-   * if the name is random, so that a restart does not create new time series.
+   * Creates the binder. It reads no metrics until {@link #bindTo} is called.
+   *
+   * @param node the value of each meter's {@code node} tag, usually the member's name. If that name
+   *     is random, pass a stable one, so that a restart does not create new time series
+   * @param metrics the member's {@code metrics} method
    */
-  public GossipMeters(GossipNode node, String nodeTag) {
-    this.node = node;
-    this.nodeTag = nodeTag;
+  public MemberMeters(String node, Supplier<CompletableFuture<List<Metric>>> metrics) {
+    this.node = requireNonNull(node, "node");
+    this.source = requireNonNull(metrics, "metrics");
   }
 
   @Override
   public void bindTo(MeterRegistry registry) {
-    new Binding(registry).refresh();
+    // Only reading a meter triggers a refresh, so the first one must not time out.
+    new Binding(registry).refresh(Long.MAX_VALUE);
   }
 
-  /** Returns the node's metrics, or an empty list if they could not be read. */
-  private List<Metric> metrics() {
+  /** Returns the member's metrics, or an empty list if they could not be read. */
+  private List<Metric> metrics(long timeoutNanos) {
     try {
-      return node.metrics().get(1, TimeUnit.SECONDS);
+      return source.get().get(timeoutNanos, TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException | TimeoutException e) {
-      LOG.debug("could not read the metrics of {}; keeping the last values", node.name(), e);
+      LOG.debug("could not read the metrics of {}; keeping the last values", node, e);
     }
     return List.of();
   }
@@ -82,7 +86,7 @@ public final class GossipMeters implements MeterBinder {
 
     private synchronized double value(Key key) {
       if (System.nanoTime() - readNanos >= FRESH_NANOS) {
-        refresh();
+        refresh(FRESH_NANOS);
       }
       return values.getOrDefault(key, 0L);
     }
@@ -91,8 +95,8 @@ public final class GossipMeters implements MeterBinder {
      * Reads the metrics and adds or removes meters to match. The set changes over time, because
      * fault counters are created on first use.
      */
-    synchronized void refresh() {
-      List<Metric> metrics = metrics();
+    synchronized void refresh(long timeoutNanos) {
+      List<Metric> metrics = metrics(timeoutNanos);
       readNanos = System.nanoTime();
       if (metrics.isEmpty()) {
         return;
@@ -115,7 +119,7 @@ public final class GossipMeters implements MeterBinder {
     }
 
     private Meter register(Metric metric, Key key) {
-      Tags tags = Tags.of("node", nodeTag);
+      Tags tags = Tags.of("node", node);
       for (Map.Entry<String, String> tag : metric.tags().entrySet()) {
         tags = tags.and(tag.getKey(), tag.getValue());
       }

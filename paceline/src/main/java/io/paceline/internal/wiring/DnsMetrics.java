@@ -1,4 +1,4 @@
-package io.paceline.sidecar.agent;
+package io.paceline.internal.wiring;
 
 import static io.paceline.gossip.internal.metrics.MetricFamily.counter;
 

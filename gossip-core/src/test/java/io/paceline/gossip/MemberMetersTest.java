@@ -14,6 +14,8 @@ import java.net.DatagramSocket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -21,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Tests the metrics of real nodes, both directly and through a Micrometer registry. */
 @Timeout(120)
-final class GossipMetersTest {
+final class MemberMetersTest {
 
   private final List<GossipNode> nodes = new ArrayList<>();
 
@@ -97,7 +99,7 @@ final class GossipMetersTest {
     GossipNode a = start("a");
     SimpleMeterRegistry registry = new SimpleMeterRegistry();
 
-    new GossipMeters(a).bindTo(registry);
+    new MemberMeters("a", a::metrics).bindTo(registry);
 
     assertThat(registry.getMeters()).hasSameSizeAs(a.metrics().join());
     assertThat(registry.get("paceline.gossip.members").tag("status", "alive").gauge().value())
@@ -126,7 +128,7 @@ final class GossipMetersTest {
     GossipNode b = start("b");
     b.join(List.of("127.0.0.1:" + a.address().getPort())).join();
     SimpleMeterRegistry registry = new SimpleMeterRegistry();
-    new GossipMeters(a).bindTo(registry);
+    new MemberMeters("a", a::metrics).bindTo(registry);
 
     String name = "paceline.gossip.round.trip";
     await().until(() -> registry.get(name).functionTimer().count() > 0);
@@ -136,8 +138,19 @@ final class GossipMetersTest {
   }
 
   @Test
+  void a_member_that_is_slow_at_startup_still_gets_its_meters() throws IOException {
+    GossipNode a = start("a");
+    SimpleMeterRegistry registry = new SimpleMeterRegistry();
+    Executor late = CompletableFuture.delayedExecutor(1_200, TimeUnit.MILLISECONDS);
+
+    new MemberMeters("a", () -> a.metrics().thenApplyAsync(all -> all, late)).bindTo(registry);
+
+    assertThat(registry.find("paceline.gossip.health").gauge()).isNotNull();
+  }
+
+  @Test
   void each_registry_gets_all_meters() throws IOException {
-    GossipMeters meters = new GossipMeters(start("a"));
+    MemberMeters meters = new MemberMeters("a", start("a")::metrics);
     for (SimpleMeterRegistry registry :
         List.of(new SimpleMeterRegistry(), new SimpleMeterRegistry())) {
       meters.bindTo(registry);
@@ -150,7 +163,7 @@ final class GossipMetersTest {
   void each_meter_has_the_description_of_its_metric() throws IOException {
     GossipNode a = start("a");
     SimpleMeterRegistry registry = new SimpleMeterRegistry();
-    new GossipMeters(a).bindTo(registry);
+    new MemberMeters("a", a::metrics).bindTo(registry);
 
     for (Metric metric : a.metrics().join()) {
       String name = metric.name() + (metric.kind() == Metric.Kind.BUCKET ? ".bucket" : "");
