@@ -81,7 +81,7 @@ final class Roster {
 
   /**
    * Returns whether this roster is still up to date. It becomes stale when an ejection expires or a
-   * drain or warm-up progresses.
+   * warm-up progresses.
    */
   boolean isCurrent() {
     return isValid(unfiltered)

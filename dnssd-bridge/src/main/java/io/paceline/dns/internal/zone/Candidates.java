@@ -17,8 +17,8 @@ record Candidates(
     List<ServiceEntry> entries, SelectionContext context, @Nullable CacheDependency dependency) {
 
   /**
-   * Returns the cache dependency for a selection. It also expires when draining or warm-up changes
-   * the selection.
+   * Returns the cache dependency for a selection. It also expires when warm-up changes the
+   * selection.
    */
   @Nullable CacheDependency dependencyOf(SelectedInstances selected) {
     return dependency == null
