@@ -187,8 +187,7 @@ final class QueryFollower {
     refused |= ServerGroup.isRefusal(e) || query.isUnknownToAgent(e.kind());
     backingOff = true;
     // Another server does not help if the leader fails a confirming read. Nor does it help if a
-    // healthy
-    // agent does not know the answer, because other agents will not know it either.
+    // healthy agent does not know the answer, because other agents will not know it either.
     if (ServerGroup.mayWorkElsewhere(e)
         && !query.needsConfirmation()
         && !query.isUnknownToAgent(e.kind())) {
