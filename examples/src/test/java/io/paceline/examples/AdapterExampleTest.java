@@ -15,6 +15,7 @@ import io.paceline.catalog.balancer.ServiceHosts;
 import io.paceline.testing.Ports;
 import io.paceline.testkit.TestCluster;
 import io.paceline.testkit.TestClusterExtension;
+import io.paceline.testkit.TestNode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -80,8 +81,8 @@ class AdapterExampleTest {
       throws Exception {
     Paceline shop = cluster.start("shop").paceline();
     shop.register("orders", Ports.free());
-    Set<String> running =
-        Set.of(cluster.startStub("orders").name(), cluster.startStub("orders").name());
+    TestNode first = cluster.startStub("orders");
+    TestNode second = cluster.startStub("orders");
     Adapter adapter = new Adapter(shop.catalog());
 
     Set<String> reached = new HashSet<>();
@@ -90,6 +91,6 @@ class AdapterExampleTest {
           adapter.intercept("GET", URI.create("http://orders/"), Duration.ofMinutes(1)).body());
     }
 
-    assertEquals(running, reached);
+    assertEquals(Set.of(first.name(), second.name()), reached);
   }
 }
