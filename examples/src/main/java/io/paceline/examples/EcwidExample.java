@@ -5,6 +5,9 @@ import com.ecwid.consul.v1.QueryParams;
 import com.ecwid.consul.v1.agent.model.NewService;
 import com.ecwid.consul.v1.health.HealthServicesRequest;
 import io.paceline.consul.ecwid.AgentlessConsul;
+import java.io.IOException;
+import java.net.Socket;
+import java.net.URI;
 
 /** Code that was written for Ecwid's {@link ConsulClient} runs without a Consul agent. */
 public final class EcwidExample {
@@ -12,7 +15,7 @@ public final class EcwidExample {
 
   /** Registers a service and reads it back. It is deregistered when the JVM exits. */
   public static void main(String[] args) {
-    ConsulCheck.exitUnlessRunning();
+    requireConsul();
     // region migration
     String server = System.getenv().getOrDefault("CONSUL_HTTP_ADDR", "localhost:8500");
     ConsulClient consul = AgentlessConsul.client(server); // was: new ConsulClient("localhost")
@@ -40,5 +43,21 @@ public final class EcwidExample {
         "Stale read: the server heard from the leader "
             + response.getConsulLastContact()
             + " ms ago.");
+  }
+
+  /** Exits with a hint if Consul isn't running. The library itself would keep retrying. */
+  private static void requireConsul() {
+    String address = System.getenv().getOrDefault("CONSUL_HTTP_ADDR", "localhost:8500");
+    URI server = URI.create(address.contains("://") ? address : "http://" + address);
+    try {
+      if (server.getPort() > 0) {
+        new Socket(server.getHost(), server.getPort()).close();
+      }
+    } catch (IOException e) {
+      System.err.printf(
+          "This example needs Consul at %s:%s: run `consul agent -dev`, or set CONSUL_HTTP_ADDR.%n",
+          server.getHost(), server.getPort());
+      System.exit(1);
+    }
   }
 }

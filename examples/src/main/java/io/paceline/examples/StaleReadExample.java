@@ -16,7 +16,6 @@ public final class StaleReadExample {
 
   /** Prints 15 lookups, two seconds apart. */
   public static void main(String[] args) throws Exception {
-    ConsulCheck.exitUnlessRunning();
     System.out.println("Stop Consul after the first lookup: the rest go on, and soon turn stale.");
     // region alone
     String server = System.getenv().getOrDefault("CONSUL_HTTP_ADDR", "localhost:8500");

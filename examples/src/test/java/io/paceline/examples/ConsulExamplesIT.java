@@ -10,8 +10,6 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class ConsulExamplesIT {
   @TempDir Path directory;
@@ -45,11 +43,17 @@ class ConsulExamplesIT {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(classes = {EcwidExample.class, StaleReadExample.class})
-  void without_consul_an_example_prints_one_sentence(Class<?> example) throws IOException {
+  @Test
+  void without_consul_the_stale_read_example_names_the_server() throws IOException {
     try (Shell shell = shell("127.0.0.1:1")) {
-      assertThat(start(shell, example).awaitExit(1).lines())
+      start(shell, StaleReadExample.class).awaitOutput("127.0.0.1:1 failed");
+    }
+  }
+
+  @Test
+  void without_consul_the_ecwid_example_prints_one_sentence() throws IOException {
+    try (Shell shell = shell("127.0.0.1:1")) {
+      assertThat(start(shell, EcwidExample.class).awaitExit(1).lines())
           .filteredOn(line -> !line.contains("Picked up ")) // the JVM echoes JAVA_TOOL_OPTIONS
           .singleElement()
           .asString()

@@ -197,8 +197,7 @@ final class EventLoops implements AutoCloseable {
   private static void shutDown(EventLoop loop, OwnedThreads thread) {
     try {
       // Queue the shutdown behind any pending channel registrations. Otherwise the loop would
-      // reject
-      // each of them with a warning.
+      // reject each of them with a warning.
       loop.execute(
           () -> loop.shutdownGracefully(0, SHUTDOWN_TIMEOUT.toSeconds(), TimeUnit.SECONDS));
     } catch (RejectedExecutionException ended) {
