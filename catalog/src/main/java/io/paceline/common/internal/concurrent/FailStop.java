@@ -66,24 +66,31 @@ public final class FailStop {
    */
   public Runnable guard(Runnable work, Collection<Closeable> sockets) {
     return () -> {
-      String ended =
-          "the thread "
-              + Thread.currentThread().getName()
-              + " has ended unexpectedly, perhaps because the JVM ran out of memory";
+      Runnable closeSockets = () -> sockets.forEach(FailStop::close);
       Runnable onEnd =
-          () -> {
-            sockets.forEach(FailStop::close);
-            if (isArmed()) {
-              LOG.error("{}; stopping", ended);
-              fail(ended);
-            }
-          };
+          failure(
+              "the thread "
+                  + Thread.currentThread().getName()
+                  + " has ended unexpectedly, perhaps because the JVM ran out of memory");
       try {
         work.run();
       } finally {
-        whenHeapAllows(onEnd);
+        whenHeapAllows(closeSockets);
+        onEnd.run();
       }
     };
+  }
+
+  /** Returns a task that logs the cause and calls {@link #fail}, even if the heap is full. */
+  public Runnable failure(String cause) {
+    Runnable logAndFail =
+        () -> {
+          if (isArmed()) {
+            LOG.error("{}; stopping", cause);
+            fail(cause);
+          }
+        };
+    return () -> whenHeapAllows(logAndFail);
   }
 
   private static void close(Closeable socket) {

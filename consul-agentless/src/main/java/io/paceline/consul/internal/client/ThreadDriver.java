@@ -20,12 +20,12 @@ import java.util.random.RandomGenerator;
 final class ThreadDriver implements ConsulDriver {
   private static final Duration RESOLVE_MAX = Duration.ofSeconds(2);
   private static final Duration CLOSE_MAX = Duration.ofSeconds(2);
-  private static final String OUT_OF_MEMORY = "the Consul client has run out of memory";
 
   /** How long after its deadline a request counts as lost. It may be queued for up to 30 s. */
   private static final Duration LOST_AFTER = Duration.ofSeconds(35);
 
   private final HttpTransport transport;
+  private final Runnable onOutOfMemory;
   private final LongSupplier nanoTime;
   private final RandomGenerator random;
   private final OwnedThreads owned = new OwnedThreads("paceline-consul");
@@ -33,6 +33,7 @@ final class ThreadDriver implements ConsulDriver {
 
   ThreadDriver(HttpTransport transport, LongSupplier nanoTime, RandomGenerator random) {
     this.transport = transport;
+    this.onOutOfMemory = transport.failStop().failure("the Consul client has run out of memory");
     this.nanoTime = nanoTime;
     this.random = random;
     thread.setRemoveOnCancelPolicy(true);
@@ -69,7 +70,7 @@ final class ThreadDriver implements ConsulDriver {
     try {
       task.run();
     } catch (OutOfMemoryError e) {
-      transport.failStop().fail(OUT_OF_MEMORY);
+      onOutOfMemory.run();
       throw e;
     }
   }
