@@ -10,9 +10,9 @@ public enum CatalogSource {
   /** Other members' instances come only from Consul, so Consul's ACLs protect every answer. */
   CONSUL,
   /**
-   * Instances come from Consul. If an outage prevents the first read of a service, they come from
-   * gossip instead, and are marked as stale. During an outage, any member of the cluster can
-   * therefore offer an instance that Consul's ACLs would reject.
+   * Instances come from Consul. If an outage leaves a service unknown, they come from gossip
+   * instead, and are marked as stale. During an outage, any member of the cluster can therefore
+   * offer an instance that Consul's ACLs would reject.
    */
   CONSUL_THEN_GOSSIP
 }

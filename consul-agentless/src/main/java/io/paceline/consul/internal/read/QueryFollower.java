@@ -12,6 +12,7 @@ import io.paceline.consul.internal.client.ServerGroup;
 import io.paceline.consul.internal.client.ServerKind;
 import io.paceline.consul.internal.client.ServerMonitor;
 import io.paceline.consul.internal.read.CatchUpCheck.Status;
+import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -23,6 +24,9 @@ import org.slf4j.LoggerFactory;
  */
 final class QueryFollower {
   private static final Logger log = LoggerFactory.getLogger(QueryFollower.class);
+
+  /** How long the first result may take. A forwarded read waits as long. */
+  private static final long PATIENCE_NANOS = Duration.ofSeconds(2).toNanos();
 
   /** Dependencies shared by all of a catalog's query followers. */
   record Context(
@@ -37,6 +41,7 @@ final class QueryFollower {
   private final BlockingQuery query;
   private final Consumer<QueryFollower> onChange;
   private final Alarm pause;
+  private final Alarm patience;
   private CatalogPart.@Nullable Result result;
   private Pending<CatalogPart.Result> request = Pending.none();
   private Pending<?> check = Pending.none();
@@ -47,7 +52,10 @@ final class QueryFollower {
   private boolean backingOff;
   private boolean warned;
 
-  /** Creates a follower that calls the listener after each response and each failure. */
+  /**
+   * Creates a follower that calls the listener after each response and each failure, and when the
+   * first result is overdue.
+   */
   QueryFollower(
       Context context, CatalogPart part, BlockingQuery query, Consumer<QueryFollower> onChange) {
     this.context = context;
@@ -55,6 +63,7 @@ final class QueryFollower {
     this.query = query;
     this.onChange = onChange;
     this.pause = new Alarm(context.driver(), this::send);
+    this.patience = new Alarm(context.driver(), () -> onChange.accept(this));
   }
 
   void start() {
@@ -64,11 +73,22 @@ final class QueryFollower {
       query.onProbe(probed);
     }
     pause.set(query.reserve(now()));
+    patience.set(PATIENCE_NANOS);
   }
 
   /** Returns the latest result, or null if there is none yet. */
   CatalogPart.@Nullable Result result() {
     return result;
+  }
+
+  /**
+   * Returns whether a caller would get no answer: the first result is overdue, or the result is
+   * empty and not current.
+   */
+  boolean isInconclusive() {
+    return result == null
+        ? !patience.isSet()
+        : result.entries().isEmpty() && !freshness().isCurrent();
   }
 
   Freshness freshness() {
@@ -160,6 +180,7 @@ final class QueryFollower {
     try {
       if (query.onResponse(now(), found.headers(), found.entries())) {
         result = found;
+        patience.cancel();
         failures = 0;
         warned = false;
       }
@@ -202,7 +223,7 @@ final class QueryFollower {
   }
 
   private void endRequest(long pauseNanos) {
-    close();
+    abort();
     pause.set(pauseNanos);
   }
 
@@ -210,8 +231,13 @@ final class QueryFollower {
     return context.driver().nanoTime();
   }
 
-  /** Aborts the request in progress, or the pause before the next one. */
   void close() {
+    patience.cancel();
+    abort();
+  }
+
+  /** Aborts the request in progress, or the pause before the next one. */
+  private void abort() {
     pause.cancel();
     request.cancel();
     check.cancel();

@@ -13,6 +13,7 @@ import io.paceline.catalog.internal.snapshot.Origin;
 import io.paceline.consul.internal.client.ConsulToken;
 import io.paceline.consul.internal.cluster.ClusterMember;
 import io.paceline.consul.model.ConsulModel;
+import io.paceline.consul.model.ModelServer;
 import io.paceline.consul.model.VirtualDriver.Link;
 import io.paceline.testing.Promise;
 import io.paceline.testing.fakes.FakeSource;
@@ -98,6 +99,32 @@ class GossipFallbackTest {
   }
 
   @Test
+  @Promise("A1")
+  void first_lookup_does_not_wait_until_the_probes_find_that_the_servers_hang() {
+    start(Link.UP);
+    reader.current("db");
+    consul.servers().forEach(server -> server.setFrozen(true));
+
+    reader.within(3, () -> !reader.catalog.source().request("web"));
+    assertThat(ports()).containsExactly(81);
+  }
+
+  @Test
+  @Promise("A1")
+  void service_that_was_registered_without_a_quorum_is_found_until_consul_denies_it() {
+    start(Link.UP);
+    reader.current("db");
+    consul.servers().subList(1, 3).forEach(ModelServer::kill);
+    reader.pass(60);
+    gossip.instance(InstanceBuilder.of("new").node("b").port(1).build());
+
+    assertThat(load("new").entries()).hasSize(1);
+
+    consul.servers().subList(1, 3).forEach(ModelServer::start);
+    reader.within(90, () -> reader.shown("new").isAbsent());
+  }
+
+  @Test
   void first_lookup_waits_while_gossip_is_loading() {
     gossip.remove(web(81)).freshness(Cause.LOADING.unknown("joining")).pending(true);
     start(Link.REFUSED);
@@ -113,7 +140,7 @@ class GossipFallbackTest {
 
   @Test
   @Promise("A1")
-  void service_that_consul_has_answered_for_never_gets_instances_from_gossip() {
+  void service_that_consul_has_listed_never_gets_instances_from_gossip() {
     start(Link.UP);
     reader.catalog.retain("web");
     reader.current("web");
