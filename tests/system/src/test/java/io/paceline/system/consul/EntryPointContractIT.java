@@ -427,7 +427,8 @@ class EntryPointContractIT {
   @Order(15)
   void after_a_restart_behind_a_tcp_balancer_no_instance_is_missing_and_watching_resumes()
       throws IOException {
-    Server follower = peersOf(servers.leader()).get(0);
+    Server leader = servers.leader();
+    Server follower = peersOf(leader).get(0);
     restartWith("--consul=" + servers.balancerFor(follower));
     registerAll();
     watchServices(clients);
@@ -435,7 +436,6 @@ class EntryPointContractIT {
 
     follower.process().kill();
     rejectRpcOfControl("--append");
-    Server leader = servers.leader();
     patiently()
         .until(
             () -> leader.call("session/list"),
