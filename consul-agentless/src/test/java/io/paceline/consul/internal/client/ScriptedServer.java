@@ -43,12 +43,13 @@ public final class ScriptedServer implements AutoCloseable {
   private final Set<Socket> open = ConcurrentHashMap.newKeySet();
   private final List<Received> received = new CopyOnWriteArrayList<>();
   private final AtomicInteger connections = new AtomicInteger();
+  private final Thread acceptor = OwnedThreads.daemon("scripted-server", this::accept);
   private volatile Script script;
 
   public ScriptedServer(Script script) throws IOException {
     this.script = script;
     this.listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
-    OwnedThreads.daemon("scripted-server", this::accept).start();
+    acceptor.start();
   }
 
   /** Returns a script that always responds with the given status, body and headers. */
@@ -150,6 +151,11 @@ public final class ScriptedServer implements AutoCloseable {
   @Override
   public void close() throws IOException {
     listener.close();
+    try {
+      acceptor.join(); // the port takes connections until the blocked accept() has returned
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
     for (Closeable socket : open) {
       socket.close();
     }
