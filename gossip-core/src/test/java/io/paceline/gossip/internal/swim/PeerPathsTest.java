@@ -107,9 +107,9 @@ class PeerPathsTest {
 
   @Test
   void a_lack_of_sockets_is_not_taken_for_a_firewall() {
-    a.swim.onStream(0, new StreamId(false, 1), new Ping(7, "a", "b", B));
+    startCheck();
     a.passAcking(1, true, false);
-    for (int second = 0, failed = 0; second < 30; second++) {
+    for (int second = 0, failed = 1; second < 30; second++) {
       for (; failed < a.out.opened.size(); failed++) {
         a.swim.onStreamClosed(a.nowNanos, a.out.opened.get(failed).stream(), CloseReason.NO_SOCKET);
       }
