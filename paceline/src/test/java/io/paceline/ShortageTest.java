@@ -2,6 +2,7 @@ package io.paceline;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.ServiceInstance;
@@ -23,8 +24,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -67,6 +68,7 @@ class ShortageTest {
     private Application() {}
 
     public static void main(String[] args) throws Exception {
+      Awaitility.setDefaultTimeout(Duration.ofMinutes(1));
       Paceline member =
           Paceline.builder().node("a").bind("127.0.0.1:0").dataDir(Path.of(args[1])).start();
       if (args[0].equals("threads")) {
@@ -98,7 +100,7 @@ class ShortageTest {
         request = CompletableFuture.runAsync(() -> {}, RequestPool.EXECUTOR);
         registered =
             member.registry().registerAsync(ServiceInstance.builder("web").port(80).build(), check);
-        awaitWithoutThreads(() -> !member.catalog().lookupRegistered("web").isEmpty());
+        await().pollInSameThread().until(() -> !member.catalog().lookupRegistered("web").isEmpty());
         assertThat(registered).as("completing it takes a thread").isNotDone();
         assertThat(request).isNotDone();
       } finally {
@@ -133,18 +135,12 @@ class ShortageTest {
       return thread;
     }
 
-    private static void awaitWithoutThreads(BooleanSupplier condition) throws InterruptedException {
-      while (!condition.getAsBoolean()) {
-        Thread.sleep(10);
-      }
-    }
-
     private static void lackDescriptors(Paceline member) throws Exception {
       GossipNode node = member.gossip().orElseThrow();
       String seed = "127.0.0.1:" + node.address().getPort();
       Paceline peer = Paceline.builder().node("b").bind("127.0.0.1:0").join(seed).start();
       peer.gossip().orElseThrow().onMessage((from, payload) -> {});
-      awaitWithoutThreads(() -> node.member("b").isPresent());
+      await().pollInSameThread().until(() -> node.member("b").isPresent());
       loadClasses();
 
       List<FileInputStream> leaked = new ArrayList<>();
