@@ -52,7 +52,8 @@ public final class AddressWatch implements Subscription {
         found -> {
           String address = NodeAddress.toward(found);
           listener.accept(address);
-          if (NodeAddress.mayBeInternal(servers.config(), found) && !warned.getAndSet(true)) {
+          if (!warned.get() && NodeAddress.mayBeInternal(servers.config(), found)) {
+            warned.set(true);
             log.warn(
                 "registered {}, the address toward the Consul servers behind localhost; if they run"
                     + " in containers on this host, other hosts cannot reach it: set 'advertise'",

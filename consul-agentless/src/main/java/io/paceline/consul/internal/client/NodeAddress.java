@@ -89,10 +89,12 @@ public final class NodeAddress {
    * host. That may be a container bridge, which a process cannot tell from a private network.
    */
   static boolean mayBeInternal(LoadedConfig consul, List<InetAddress> servers) throws IOException {
+    if (!consul.servers().stream().allMatch(ConsulAddress::isLoopback)) {
+      return false;
+    }
     HostAddress host = HostAddress.among(any -> true);
     List<InetAddress> sources = host.toward(servers);
-    return consul.servers().stream().allMatch(ConsulAddress::isLoopback)
-        && !servers.containsAll(sources)
+    return !servers.containsAll(sources)
         && Collections.disjoint(sources, host.onDefaultRoute())
         && !sources.contains(host.guess());
   }
