@@ -24,7 +24,7 @@ final class ConnectionPool {
   private static final Duration SPARE_IDLE_MAX = Duration.ofSeconds(3);
 
   /** How long a forwarded request may be queued. Its deadline starts when it leaves the queue. */
-  private static final Duration FORWARDED_QUEUE_MAX = Duration.ofSeconds(30);
+  static final Duration FORWARDED_QUEUE_MAX = Duration.ofSeconds(30);
 
   private record Waiting(Exchange exchange, Future<?> timeout) {}
 

@@ -21,8 +21,8 @@ final class ThreadDriver implements ConsulDriver {
   private static final Duration RESOLVE_MAX = Duration.ofSeconds(2);
   private static final Duration CLOSE_MAX = Duration.ofSeconds(2);
 
-  /** How long after its deadline a request counts as lost. It may be queued for up to 30 s. */
-  private static final Duration LOST_AFTER = Duration.ofSeconds(35);
+  /** How long after its deadline a request counts as lost. It may have been queued first. */
+  private static final Duration LOST_AFTER = ConnectionPool.FORWARDED_QUEUE_MAX.plusSeconds(5);
 
   private final HttpTransport transport;
   private final Runnable onOutOfMemory;
