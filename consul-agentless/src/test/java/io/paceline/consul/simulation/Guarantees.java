@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 
 /**
  * Checks the members' answers against the ground truth, following the rules in
- * docs/explanation/guarantees.md.
+ * docs/specification.md.
  *
  * <p>A guarantee's time bound is reset only by the outages listed for that guarantee. Instances
  * reach the answering member only through Consul. Gossip shortens the time until a dead owner is

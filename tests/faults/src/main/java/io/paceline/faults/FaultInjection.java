@@ -39,7 +39,7 @@ import picocli.CommandLine.Option;
     name = "tests/faults/run",
     description =
         "Runs two independent clusters under pairs of random faults, and checks"
-            + " docs/explanation/guarantees.md.",
+            + " docs/specification.md.",
     sortOptions = false)
 public final class FaultInjection implements Callable<Integer> {
   private static final Duration POLL = Duration.ofSeconds(1);

@@ -1,6 +1,6 @@
 package io.paceline.faults.check;
 
-/** A guarantee from docs/explanation/guarantees.md. {@link Verdict#of} checks all of them. */
+/** A guarantee from docs/specification.md. {@link Verdict#of} checks all of them. */
 public interface Guarantee {
   /** Returns the guarantee's name, as used in the documentation. */
   String name();

@@ -1,5 +1,5 @@
 /**
- * Checks the guarantees in docs/explanation/guarantees.md. Each check is a pure function of a
+ * Checks the guarantees in docs/specification.md. Each check is a pure function of a
  * recorded history.
  */
 @NullMarked
