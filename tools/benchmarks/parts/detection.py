@@ -15,7 +15,7 @@ SYSTEMS = {'Paceline embedded': [], 'Paceline agent': [], 'Serf': [], 'ScaleCube
            'JGroups tuned': ['jgroups'], 'JGroups defaults': ['jgroups']}
 METRICS = {
     'crash': Metric('Crash', 'ms', 'A killed process leaves every member list, with six embedded members'),
-    'power-loss': Metric('Power loss', 's'),
+    'power-loss': Metric('Power loss', 's', 'A host that lost power leaves every member list, in the same cluster'),
 }
 CHART = list(METRICS)
 

@@ -23,7 +23,7 @@ FAULTS = {
     'none': 'No fault',
 }
 METRICS = {
-    'any': Metric('Any fault', 'failures', 'Failed POSTs per 5 s fault, at 200 per second with a tuned client (mean)', mean),
+    'any': Metric('Any fault', 'failures', average=mean),
     **{key: Metric(title, 'failures', average=mean) for key, title in FAULTS.items()},
     'duplicates': Metric('Duplicate executions', 'total'),
     'idle-checks': Metric('Health checks while idle', 'per second'),
