@@ -17,7 +17,7 @@ METRICS = {
     'idle': Metric('CPU time of the idle cluster', 'ms/s'),
     'false-failures': Metric('False failures', 'events'),
     'accused': Metric('Wrongly declared failed', 'members'),
-    'recovery': Metric('Time until all member lists are complete', 's', '100 members recover from 30 s of CPU starvation'),
+    'recovery': Metric('Time until all member lists are complete', 's', '100 member lists are complete after 30 s of CPU starvation (0 if no member was dropped)'),
     'pause-false-failures': Metric('Ten members pause: false failures of the others', 'events'),
     'pause-recovery': Metric('Ten members pause: time until all member lists are complete', 's'),
 }
