@@ -70,13 +70,16 @@ final class HttpResponseCache {
       return cached;
     }
     HttpReply reply = read.apply(call);
-    if (catalog.snapshot().version() != before.version() || !current.equals(inputs.apply(before))) {
-      return new Response(reply, null); // the inputs changed during the read
-    }
-    Response response = new Response(reply, current);
+    boolean overtaken =
+        catalog.snapshot().version() != before.version() || !current.equals(inputs.apply(before));
+    Response response = new Response(reply, overtaken ? null : current);
     // Don't cache RTT-sorted or stale responses, because their order or age can change even when
     // the inputs don't.
-    if (!call.has("near") && !reply.headers().containsKey(BlockingQueries.STALE_HEADER)) {
+    if (overtaken
+        || call.has("near")
+        || reply.headers().containsKey(BlockingQueries.STALE_HEADER)) {
+      responses.invalidate(key); // its index may be lower than the one that this read has taken
+    } else {
       responses.put(key, response);
     }
     return response;

@@ -2,6 +2,7 @@ package io.paceline.http.internal.blocking;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.NodeEntry;
@@ -19,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -63,6 +65,22 @@ class BlockingQueriesTest {
     changeWeb();
     assertThat(index(held)).isGreaterThan(ofOtherAgent);
     assertThat(get(WEB + "&index=" + index(held))).isNotDone();
+  }
+
+  @Test
+  void a_read_that_finishes_after_a_newer_one_does_not_hide_the_change_from_its_client() {
+    Function<HttpCall, HttpReply> slow =
+        call -> {
+          changeWeb();
+          get(WEB).join();
+          return HttpReply.text(200, "the instances before the change");
+        };
+    var overtaken = queries.answer(TestAgent.call("GET", WEB, ""), slow, CatalogSnapshot::version);
+
+    CompletableFuture<HttpReply> next =
+        get(WEB + "&index=" + index(overtaken.toCompletableFuture()));
+    assertThat(next).isCompleted();
+    assertThat(next.join().body().utf8()).contains("\"new\"");
   }
 
   @Test
