@@ -32,7 +32,6 @@ import io.paceline.common.internal.memory.FairBudget;
 import io.paceline.common.internal.memory.HeapBudget;
 import io.paceline.common.internal.memory.HeapShare;
 import io.paceline.common.internal.ratelimit.ConnectionSlots;
-import io.paceline.common.internal.tls.PemTls;
 import io.paceline.gossip.internal.transport.AcceptFailures;
 import io.paceline.gossip.internal.transport.Faults;
 import io.paceline.http.internal.access.Permissions;
@@ -61,8 +60,7 @@ public final class HttpServer implements AutoCloseable {
   private final ChannelGroup connections;
   private final ServerBootstrap bootstrap;
   private final HttpHandler handler;
-  private final AccessGuard guard;
-  private final Optional<PemTls> tls;
+  private final HttpSecurity security;
   private final ConnectionSlots slots;
   private final FairBudget<InetAddress> requests;
   private final ResponseBudget responses;
@@ -71,6 +69,7 @@ public final class HttpServer implements AutoCloseable {
   private final Duration readDeadline;
   private final Duration idle;
   private volatile Channel listener;
+  private volatile AccessGuard guard;
 
   @SuppressWarnings("deprecation") // Netty 4.1 has no RECVBUF_ALLOCATOR
   HttpServer(
@@ -90,7 +89,7 @@ public final class HttpServer implements AutoCloseable {
     this.protocol = protocol;
     this.handler = handler;
     this.guard = new AccessGuard(address, security);
-    this.tls = security.tls();
+    this.security = security;
     this.faults = faults;
     this.readDeadline = readDeadline;
     this.idle = idle;
@@ -215,6 +214,7 @@ public final class HttpServer implements AutoCloseable {
   public synchronized void rebind(InetAddress ip) throws IOException {
     Channel old = listener;
     listener = bind(new InetSocketAddress(ip, address().getPort()));
+    guard = new AccessGuard(address(), security);
     old.close().awaitUninterruptibly(CLOSE_MAX.toMillis());
   }
 
@@ -266,7 +266,7 @@ public final class HttpServer implements AutoCloseable {
           new RequestReader(
               guard, new ClientAuditLog(client, faults), requests, client.getAddress());
       ChannelPipeline pipeline = channel.pipeline();
-      tls.ifPresent(files -> pipeline.addLast(new SslHandler(files.serverEngine())));
+      security.tls().ifPresent(files -> pipeline.addLast(new SslHandler(files.serverEngine())));
       pipeline.addLast(deadline);
       pipeline.addLast(new HeadMeter(reader, faults));
       pipeline.addLast(new HttpServerCodec(decoderConfig()));

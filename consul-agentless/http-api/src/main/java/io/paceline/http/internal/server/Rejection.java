@@ -13,6 +13,7 @@ enum Rejection {
       403, "Permission denied: a change needs the register or operate permission"),
   BODY_TOO_LONG(413, "the body exceeds " + HttpLimits.BODY_BYTES_MAX + " bytes"),
   LINE_TOO_LONG(414, "the request line exceeds " + HttpLimits.REQUEST_LINE_BYTES_MAX + " bytes"),
+  TOO_MANY_PARAMETERS(414, "the query exceeds " + HttpLimits.QUERY_PARAMETERS_MAX + " parameters"),
   HEADERS_TOO_LONG(
       431,
       "the headers exceed "

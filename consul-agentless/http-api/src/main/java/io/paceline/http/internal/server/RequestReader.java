@@ -19,6 +19,7 @@ import io.paceline.http.internal.routing.HttpCaller;
 import java.io.ByteArrayOutputStream;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -117,7 +118,12 @@ final class RequestReader {
       normalize(head);
       QueryStringDecoder uri =
           new QueryStringDecoder(
-              head.uri(), StandardCharsets.UTF_8, true, HttpLimits.QUERY_PARAMETERS_MAX);
+              head.uri(), StandardCharsets.UTF_8, true, HttpLimits.QUERY_PARAMETERS_MAX + 1);
+      // The decoder silently drops the parameters beyond its limit.
+      if (uri.parameters().values().stream().mapToInt(List::size).sum()
+          > HttpLimits.QUERY_PARAMETERS_MAX) {
+        return Optional.of(Rejection.TOO_MANY_PARAMETERS);
+      }
       AccessGuard.Client sender = guard.identify(head, uri.parameters(), audit);
       caller = sender.caller();
       tokenIsCurrent = sender.isCurrent();
@@ -130,7 +136,7 @@ final class RequestReader {
     if (rejection.isPresent()) {
       return rejection;
     }
-    keepAlive = HttpUtil.isKeepAlive(head);
+    keepAlive = head.protocolVersion().isKeepAliveDefault() && HttpUtil.isKeepAlive(head);
     return HttpUtil.getContentLength(head, 0L) > HttpLimits.BODY_BYTES_MAX
         ? Optional.of(Rejection.BODY_TOO_LONG)
         : Optional.empty();

@@ -15,6 +15,7 @@ import io.paceline.http.internal.routing.HttpHandler;
 import io.paceline.http.internal.routing.HttpReply;
 import io.paceline.http.internal.routing.Router;
 import io.paceline.testing.Interop;
+import io.paceline.testing.IsolatedHost;
 import io.paceline.testing.Promise;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -298,6 +299,57 @@ class HttpServerTest {
     assertThat(exchange(GET_AND_CLOSE)).startsWith("HTTP/1.1 200 ");
     assertThatThrownBy(() -> new Socket(old.getAddress(), old.getPort()).close())
         .isInstanceOf(IOException.class);
+  }
+
+  @Test
+  @Interop
+  void anonymous_clients_may_name_the_address_that_the_server_has_moved_to() throws IOException {
+    try (IsolatedHost host = new IsolatedHost()) {
+      host.ip("address add 10.0.0.1/32 dev lo");
+      host.ip("address add 10.0.0.2/32 dev lo");
+
+      assertThat(host.run(IsolatedHost.java(MovingServer.class)))
+          .contains("10.0.0.1: HTTP/1.1 403 ", "10.0.0.2: HTTP/1.1 200 ");
+    }
+  }
+
+  /** Moves a server from 10.0.0.1 to 10.0.0.2, and prints its response to each Host header. */
+  static final class MovingServer {
+    private MovingServer() {}
+
+    public static void main(String[] arguments) throws IOException {
+      InetSocketAddress first = new InetSocketAddress("10.0.0.1", 8500);
+      Faults faults = new Faults(HttpServer.class);
+      try (HttpServer server =
+          HttpServer.start(first, routes(), HttpSecurity.NONE, faults, new HeapBudget())) {
+        server.rebind(InetAddress.getByName("10.0.0.2"));
+        for (String host : List.of("10.0.0.1", "10.0.0.2")) {
+          try (Socket client = connect(server)) {
+            String request = GET_AND_CLOSE.replace("localhost", host);
+            client.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
+            System.out.println(host + ": " + readAll(client));
+          }
+        }
+      }
+    }
+  }
+
+  /**
+   * Such a client, for example {@code ab -k}, waits for the close unless keep-alive is confirmed.
+   */
+  @Test
+  void http_1_0_connection_is_closed_after_its_response() throws IOException {
+    assertThat(exchange("GET /x HTTP/1.0\r\nConnection: Keep-Alive\r\n\r\n"))
+        .startsWith("HTTP/1.1 200 ")
+        .containsIgnoringCase("connection: close");
+  }
+
+  @Test
+  void more_than_64_query_parameters_are_414() throws IOException {
+    String target = "/x?" + "service=a&".repeat(63) + "index=7";
+    assertThat(exchange(GET_AND_CLOSE.replace("/x", target))).endsWith("index=[7]} 0");
+    assertThat(exchange(GET_AND_CLOSE.replace("/x", target + "&wait=1s")))
+        .startsWith("HTTP/1.1 414 ");
   }
 
   @Test
