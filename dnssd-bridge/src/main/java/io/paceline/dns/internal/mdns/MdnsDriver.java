@@ -207,6 +207,7 @@ public final class MdnsDriver implements AutoCloseable {
           deadline = runTimers();
         } catch (OutOfMemoryError e) {
           deadline = now() + POLL_MILLIS; // logging would fail too, and end this thread
+          changed = true; // the error may have interrupted a publish pass
         } catch (RuntimeException | Error e) {
           deadline = now() + POLL_MILLIS;
           if (failureLogs.tryTake(System.nanoTime())) {
