@@ -17,8 +17,7 @@ final class MdnsMetrics {
   private static final MetricFamily OVERFLOWS =
       counter(
           "paceline.mdns.browser.overflows",
-          "Responses and records that were dropped because the mDNS browser's queue or cache was"
-              + " full.");
+          "Records that were dropped because the mDNS browser's cache was full.");
   private static final MetricFamily REJECTED =
       gauge(
           "paceline.mdns.rejected", "Instances that cannot be published. See the log for details.");
