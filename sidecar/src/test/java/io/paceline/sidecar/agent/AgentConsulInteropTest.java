@@ -11,12 +11,15 @@ import io.paceline.testing.Interop;
 import io.paceline.testing.Promise;
 import io.paceline.testing.RealProgram;
 import java.io.IOException;
+import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -151,6 +154,35 @@ class AgentConsulInteropTest {
         assertThat(dig(reader, "+comments", unknown + ".consul", "A")).contains("SERVFAIL");
       }
     }
+  }
+
+  @Test
+  void peers_see_an_agent_leave_although_no_server_responds() throws Exception {
+    List<ServerSocket> silent = new ArrayList<>();
+    try (Agent peer = Agents.start("peer", "")) {
+      while (silent.size() < 5) {
+        silent.add(new ServerSocket(0));
+      }
+      String servers =
+          silent.stream()
+              .map(server -> "127.0.0.1:" + server.getLocalPort())
+              .collect(Collectors.joining(","));
+      try (Agent agent = Agents.start("a", joining(peer) + " --dc dc1 --consul " + servers)) {
+        register(agent, "web", 80);
+        awaitTrue(() -> view(peer, "web").contains("\"Port\":80"));
+        agent.leave().join();
+      }
+      await().untilAsserted(() -> assertThat(members(peer)).containsAnyOf("left", "failed"));
+      assertThat(members(peer)).contains("left");
+    } finally {
+      for (ServerSocket server : silent) {
+        server.close();
+      }
+    }
+  }
+
+  private static String members(Agent agent) {
+    return Agents.run(agent, "members").out();
   }
 
   /** Waits until the gossip catalog of a peer contains the agent's services. */
