@@ -50,6 +50,8 @@ final class DefinitionFiles {
   private final CheckTargets targets;
   private final boolean runsScripts;
   private Map<Path, Content> byFile = Map.of();
+  // Not kept per file, so that a file can be renamed or be missing for a moment.
+  private List<HealthCheck> acceptedScripts = List.of();
 
   private DefinitionFiles(AgentOptions options) {
     config = options.get(AgentSettings.CONFIG);
@@ -92,7 +94,7 @@ final class DefinitionFiles {
       Content content = byFile.getOrDefault(file, Content.EMPTY);
       try {
         Content next = readFile(file, content, services.keySet());
-        if (acceptsScripts || content.scripts().containsAll(next.scripts())) {
+        if (acceptsScripts || acceptedScripts.containsAll(next.scripts())) {
           content = next;
         } else {
           mistakes.add(file + " has a new or changed script check, which needs a reload");
@@ -104,6 +106,9 @@ final class DefinitionFiles {
       content.services().forEach(one -> services.put(one.instance().id(), one));
     }
     byFile = now;
+    if (acceptsScripts) {
+      acceptedScripts = now.values().stream().flatMap(file -> file.scripts().stream()).toList();
+    }
     return withChecks(services, mistakes);
   }
 

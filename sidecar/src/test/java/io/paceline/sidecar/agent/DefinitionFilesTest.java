@@ -175,6 +175,30 @@ class DefinitionFilesTest {
   }
 
   @Test
+  void an_unchanged_script_needs_no_reload_after_its_file_was_missing() throws IOException {
+    String web = "service: {name: web, check: {args: [probe], interval: 1h}}";
+    directory =
+        DefinitionFiles.of(Agents.options("--enable-local-script-checks --service-dir " + files))
+            .orElseThrow();
+    write("a.yaml", web);
+    directory.read();
+    List<String> mistakes = new ArrayList<>();
+    Files.delete(files.resolve("a.yaml"));
+    assertThat(directory.reread(mistakes, false).services()).isEmpty();
+
+    write("a.yaml", web);
+    assertThat(directory.reread(mistakes, false).services()).containsOnlyKeys("web");
+    assertThat(mistakes).isEmpty();
+
+    // A reload without the script withdraws the permission to run it.
+    Files.delete(files.resolve("a.yaml"));
+    directory.read();
+    write("a.yaml", web);
+    assertThat(directory.reread(mistakes, false).services()).isEmpty();
+    assertThat(mistakes).singleElement().asString().endsWith("needs a reload");
+  }
+
+  @Test
   void id_defined_in_another_file_is_rejected() throws IOException {
     write("a.yaml", "service: {name: web, port: 80}");
     write("b.yaml", "service: {name: web, port: 81}");
