@@ -228,6 +228,7 @@ class EntryPointTest {
       billing.register("billing", 80);
       ServiceChooser chooser = orders.service("billing");
       assertThat(chooser.await(PATIENCE).instance().port()).isEqualTo(80);
+      await().until(() -> billing.gossip().orElseThrow().member(orders.node()).isPresent());
 
       PacelineInternals.runtime(orders).onExit();
 

@@ -34,6 +34,7 @@ public final class LoopbackNodes {
   public DefaultGossipNode start(GossipConfig.Builder config, GossipNode seed) throws IOException {
     DefaultGossipNode node = start(config);
     assertThat(node.join(List.of(seedOf(seed))).join()).isEqualTo(1);
+    awaitStatus(seed, node, MemberStatus.ALIVE); // the seed pings the node first (rule M9)
     return node;
   }
 
