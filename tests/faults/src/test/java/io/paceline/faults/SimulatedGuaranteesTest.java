@@ -56,6 +56,12 @@ class SimulatedGuaranteesTest {
   }
 
   @ParameterizedTest
+  @ValueSource(longs = {700_061, 700_575, 701_231, 701_833})
+  void a_member_that_was_paused_notices_a_silent_peer_within_its_grace_period(long seed) {
+    assertGuarantees(seed);
+  }
+
+  @ParameterizedTest
   @ValueSource(longs = {100_129, 100_284, 100_657})
   @Extended
   void answers_recover_in_time_after_partitions(long seed) {

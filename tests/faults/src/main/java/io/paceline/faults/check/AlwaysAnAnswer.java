@@ -8,9 +8,11 @@ import io.paceline.faults.history.Instance;
 import io.paceline.faults.history.Observer;
 import io.paceline.faults.history.Reply;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Checks guarantee 6: a member's answer is current and complete once the member, the service's
@@ -55,7 +57,9 @@ final class AlwaysAnAnswer implements Guarantee {
     private final List<Span> established = new ArrayList<>();
 
     Promise(GroundTruth truth, Key key) {
-      ofMember.addAll(truth.disruptions(key.observer().host()));
+      for (Outage outage : truth.disruptions(key.observer().host())) {
+        ofMember.add(withLateness(truth, key.observer().host(), outage));
+      }
       if (truth.readsConsul(key.observer().host())) {
         ofMember.addAll(truth.disruptions(Outage.CONSUL));
       }
@@ -73,6 +77,22 @@ final class AlwaysAnAnswer implements Guarantee {
           established.add(new Span(fromMillis, healthy.untilMillis(), instance, reason));
         }
       }
+    }
+
+    /**
+     * Extends a slow member's outage by the grace period of rule M5 if it has no peer to catch up
+     * from, because it then waits until it has declared them dead (rule F2).
+     */
+    private static Outage withLateness(GroundTruth truth, String host, Outage outage) {
+      long endMillis = GroundTruth.endOfLateness(outage);
+      Set<Outage.Kind> any = EnumSet.allOf(Outage.Kind.class);
+      boolean isAlone =
+          truth.peers(host).stream()
+              .allMatch(
+                  peer -> truth.hasOutage(peer, any, outage.untilMillis(), outage.untilMillis()));
+      return endMillis > 0 && isAlone
+          ? new Outage(outage.atMillis(), endMillis, outage.host(), outage.kind())
+          : outage;
     }
 
     private static List<Outage> outagesOf(GroundTruth truth, String owner, Observer observer) {

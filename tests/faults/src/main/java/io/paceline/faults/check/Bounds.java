@@ -33,6 +33,12 @@ public final class Bounds {
   /** Replaces {@link #SPREAD_MILLIS} for a member that is cut off from many peers. */
   static final long CUT_OFF_MILLIS = 90_000;
 
+  /** The longest grace period that a slow member gives its silent peers (rule M5). */
+  static final long LATE_GRACE_MILLIS = 40_000;
+
+  /** The grace period as a multiple of the time for which the member was slow. */
+  static final int LATE_GRACE_FACTOR = 4;
+
   /** The time for every member to reflect an owner's change, or to mark its answer as stale. */
   static final long SPREAD_MILLIS = 20_000;
 

@@ -204,6 +204,22 @@ public final class GroundTruth {
         && outage.untilMillis() - outage.atMillis() < Bounds.HARMLESS_PAUSE_MILLIS;
   }
 
+  /** Returns when the member stops waiting longer for silent peers after an outage (rule M5). */
+  static long endOfLateness(Outage outage) {
+    if (outage.kind() != Outage.Kind.PAUSED && outage.kind() != Outage.Kind.STARVED) {
+      return 0;
+    }
+    long earnedMillis = Bounds.LATE_GRACE_FACTOR * (outage.untilMillis() - outage.atMillis());
+    return outage.untilMillis() + Math.min(earnedMillis, Bounds.LATE_GRACE_MILLIS);
+  }
+
+  /** Returns whether the host has one of the given kinds of outage between two times. */
+  boolean hasOutage(String host, Set<Outage.Kind> kinds, long fromMillis, long untilMillis) {
+    return disruptions(host).stream()
+        .filter(outage -> kinds.contains(outage.kind()))
+        .anyMatch(outage -> outage.atMillis() <= untilMillis && fromMillis < outage.untilMillis());
+  }
+
   /**
    * Returns when a time bound expires. If a matching outage begins before then, the countdown
    * restarts when that outage ends.

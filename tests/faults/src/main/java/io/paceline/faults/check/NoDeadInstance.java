@@ -28,9 +28,12 @@ import java.util.function.Predicate;
 final class NoDeadInstance implements Guarantee {
   private static final String OWNER_ENDED = "its owner ended";
 
-  /** The outages in which an owner cannot update Consul. */
-  private static final Set<Outage.Kind> WITHOUT_CONSUL =
-      Set.of(Outage.Kind.DOWN, Outage.Kind.PARTITIONED);
+  /** The outages in which an owner can tell neither its peers nor Consul of a change. */
+  private static final Set<Outage.Kind> SILENT = Set.of(Outage.Kind.DOWN, Outage.Kind.PARTITIONED);
+
+  private static final Set<Outage.Kind> PARTITIONED = Set.of(Outage.Kind.PARTITIONED);
+  private static final Set<Outage.Kind> NEW_PROCESS =
+      Set.of(Outage.Kind.DOWN, Outage.Kind.STARTING);
 
   private record Key(Observer observer, String service) {}
 
@@ -144,7 +147,7 @@ final class NoDeadInstance implements Guarantee {
      */
     private long sessionEnd(long deadMillis, long reportedMillis) {
       return truth.outages(instance.owner()).stream()
-          .filter(down -> WITHOUT_CONSUL.contains(down.kind()) && needsSessionEnd(down))
+          .filter(down -> SILENT.contains(down.kind()) && needsSessionEnd(down))
           .filter(down -> down.atMillis() <= reportedMillis && deadMillis < down.untilMillis())
           .mapToLong(
               down ->
@@ -181,24 +184,53 @@ final class NoDeadInstance implements Guarantee {
     }
 
     private Span ban(long deadMillis, Notice notice, long untilMillis, String cause) {
-      String host = observer.host();
-      long boundMillis =
-          notice.millis()
-              + (host.equals(instance.owner()) ? Bounds.OWNER_MILLIS : Bounds.SPREAD_MILLIS);
-      Predicate<Outage> delays = outage -> delays(outage, notice, cause);
-      String[] hosts = {host, instance.owner(), reliesOnConsul() ? Outage.CONSUL : host};
-      long reportedMillis =
-          Math.min(
-              truth.deadline(deadMillis, boundMillis, delays.or(this::cutsOff), hosts),
-              truth.deadline(deadMillis, notice.millis() + Bounds.CUT_OFF_MILLIS, delays, hosts));
+      long reportedMillis = reported(deadMillis, notice, cause);
+      long lateMillis = endOfLateness(deadMillis, reportedMillis) - notice.millis();
+      if (lateMillis > deadMillis) {
+        reportedMillis = Math.max(reportedMillis, reported(lateMillis, notice, cause));
+      }
       long deadlineMillis =
-          Math.max(
-              reportedMillis,
-              host.equals(instance.owner()) ? 0 : sessionEnd(deadMillis, reportedMillis));
+          Math.max(reportedMillis, isOwner() ? 0 : sessionEnd(deadMillis, reportedMillis));
       String reason =
           "%s at %s, and the bound expired at %s"
               .formatted(cause, Timeline.time(deadMillis), Timeline.time(deadlineMillis));
       return new Span(deadlineMillis, untilMillis, instance, reason);
+    }
+
+    private boolean isOwner() {
+      return observer.host().equals(instance.owner());
+    }
+
+    private long reported(long deadMillis, Notice notice, String cause) {
+      String host = observer.host();
+      long boundMillis = notice.millis() + (isOwner() ? Bounds.OWNER_MILLIS : Bounds.SPREAD_MILLIS);
+      Predicate<Outage> delays = outage -> delays(outage, notice, cause);
+      String[] hosts = {host, instance.owner(), reliesOnConsul() ? Outage.CONSUL : host};
+      return Math.min(
+          truth.deadline(deadMillis, boundMillis, delays.or(this::cutsOff), hosts),
+          truth.deadline(deadMillis, notice.millis() + Bounds.CUT_OFF_MILLIS, delays, hosts));
+    }
+
+    /**
+     * Returns until when rule M5 keeps the observer from noticing that the owner is silent, or 0 if
+     * the owner can tell it of the change. A new process relies on what its peers have noticed.
+     */
+    private long endOfLateness(long fromMillis, long untilMillis) {
+      String host = observer.host();
+      if (isOwner()
+          || !(truth.hasOutage(instance.owner(), SILENT, fromMillis, untilMillis)
+              || truth.hasOutage(host, PARTITIONED, fromMillis, untilMillis))) {
+        return 0;
+      }
+      String[] detectors =
+          truth.hasOutage(host, NEW_PROCESS, fromMillis, untilMillis)
+              ? truth.peers(host).toArray(String[]::new)
+              : new String[] {host};
+      return truth.outages(detectors).stream()
+          .filter(outage -> outage.atMillis() <= untilMillis)
+          .mapToLong(GroundTruth::endOfLateness)
+          .max()
+          .orElse(0);
     }
 
     /**

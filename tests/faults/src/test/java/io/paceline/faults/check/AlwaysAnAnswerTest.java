@@ -51,6 +51,16 @@ class AlwaysAnAnswerTest {
   }
 
   @Test
+  void a_paused_member_gets_up_to_40_seconds_more_only_if_it_resumes_without_a_peer() {
+    history.outage(10, 20, "peer", Outage.Kind.PAUSED).outage(15, 25, "third", Outage.Kind.DOWN);
+    history.outage(100, 120, "peer", Outage.Kind.PAUSED);
+    history.outage(115, 125, "third", Outage.Kind.DOWN).outage(115, 125, "owner", Outage.Kind.DOWN);
+
+    assertThat(history.answers(PEER, UNKNOWN, 49, 50, 189, 190).violations(guarantee))
+        .containsExactly(50, 190);
+  }
+
+  @Test
   void an_announced_restart_is_not_an_outage_until_its_grace_has_expired() {
     history
         .outage(10, 30, "owner", Outage.Kind.RESTARTING)

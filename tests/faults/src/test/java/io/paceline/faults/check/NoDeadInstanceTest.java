@@ -65,6 +65,24 @@ class NoDeadInstanceTest {
   }
 
   @Test
+  void a_member_that_was_paused_notices_a_silent_owner_up_to_40_seconds_later() {
+    history.outage(10, 15, "peer", Outage.Kind.PAUSED).outage(20, 99, "owner", Outage.Kind.DOWN);
+    history
+        .outage(100, 150, "peer", Outage.Kind.PAUSED)
+        .outage(150, 300, "owner", Outage.Kind.DOWN);
+
+    assertThat(history.answers(PEER, SHOWN, 54, 55, 209, 210).violations(guarantee))
+        .containsExactly(55, 210);
+  }
+
+  @Test
+  void a_member_that_was_paused_gets_no_more_time_if_the_owner_can_tell_it() {
+    history.outage(5, 20, "peer", Outage.Kind.PAUSED).change(20, WEB, Changed.State.DEAD);
+
+    assertThat(history.answers(PEER, SHOWN, 39, 40).violations(guarantee)).containsExactly(40);
+  }
+
+  @Test
   void an_announced_restart_adds_its_grace_to_the_bound() {
     history
         .outage(9, 95, "owner", Outage.Kind.RESTARTING)
