@@ -15,6 +15,7 @@ import io.paceline.faults.history.Instance;
 import io.paceline.faults.history.Observer;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -132,12 +133,10 @@ public final class GroundTruth {
   /** Returns whether at least two and at least half of a member's peers are out around a time. */
   boolean losesMostPeers(String host, long millis) {
     List<String> peers = peers(host);
-    Predicate<Outage> isNear =
-        outage ->
-            outage.kind() != Outage.Kind.OVERFULL
-                && outage.atMillis() <= millis + Bounds.DETECTION_MILLIS
-                && millis < outage.untilMillis() + Bounds.REJOIN_MILLIS;
-    long lost = peers.stream().filter(peer -> disruptions(peer).stream().anyMatch(isNear)).count();
+    Set<Outage.Kind> out = EnumSet.complementOf(EnumSet.of(Outage.Kind.OVERFULL));
+    long fromMillis = millis - Bounds.REJOIN_MILLIS;
+    long untilMillis = millis + Bounds.DETECTION_MILLIS;
+    long lost = peers.stream().filter(one -> hasOutage(one, out, fromMillis, untilMillis)).count();
     return lost >= Math.max(2, (peers.size() + 1) / 2);
   }
 
