@@ -55,8 +55,9 @@ class SimulatedGuaranteesTest {
     assertGuarantees(seed);
   }
 
+  /** In the last seed, the member needs that period although its other peer is punctual. */
   @ParameterizedTest
-  @ValueSource(longs = {700_061, 700_575, 701_231, 701_833})
+  @ValueSource(longs = {700_061, 700_575, 701_231, 701_833, 702_501})
   void a_member_that_was_paused_notices_a_silent_peer_within_its_grace_period(long seed) {
     assertGuarantees(seed);
   }
