@@ -343,9 +343,7 @@ enum Fault {
                     servers,
                     "KILL",
                     () -> {
-                      for (Machine server : servers) {
-                        server.eraseData();
-                      }
+                      testbed.consul().eraseData();
                       testbed.externalApplications().redeploy();
                       at.hold(0, 0).run();
                     }));

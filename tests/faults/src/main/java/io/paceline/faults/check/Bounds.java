@@ -48,6 +48,9 @@ public final class Bounds {
   /** The time for Consul to expire a dead member's session, and for its readers to notice. */
   static final long SESSION_END_MILLIS = 60_000;
 
+  /** The time for the owners to register again after Consul has lost its data. */
+  static final long RESYNC_MILLIS = 45_000;
+
   /** The time for a member to notice that its host has a new address. */
   static final long NEW_ADDRESS_MILLIS = 10_000;
 

@@ -31,6 +31,9 @@ public final class GroundTruth {
   private static final Set<Outage.Kind> PARTS_OF_RESTART =
       Set.of(Outage.Kind.RESTARTING, Outage.Kind.DOWN, Outage.Kind.STARTING);
 
+  /** The outages that end with the start of a new process. */
+  static final Set<Outage.Kind> NEW_PROCESS = Set.of(Outage.Kind.DOWN, Outage.Kind.STARTING);
+
   /**
    * A sentinel time that is later than any real timestamp, yet small enough that adding a bound
    * cannot overflow.

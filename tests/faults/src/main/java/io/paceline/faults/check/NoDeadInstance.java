@@ -1,6 +1,7 @@
 package io.paceline.faults.check;
 
 import static io.paceline.faults.check.GroundTruth.NEVER;
+import static io.paceline.faults.check.GroundTruth.NEW_PROCESS;
 
 import io.paceline.faults.history.Fact.Addressed;
 import io.paceline.faults.history.Fact.Answered;
@@ -32,8 +33,6 @@ final class NoDeadInstance implements Guarantee {
   private static final Set<Outage.Kind> SILENT = Set.of(Outage.Kind.DOWN, Outage.Kind.PARTITIONED);
 
   private static final Set<Outage.Kind> PARTITIONED = Set.of(Outage.Kind.PARTITIONED);
-  private static final Set<Outage.Kind> NEW_PROCESS =
-      Set.of(Outage.Kind.DOWN, Outage.Kind.STARTING);
 
   private record Key(Observer observer, String service) {}
 

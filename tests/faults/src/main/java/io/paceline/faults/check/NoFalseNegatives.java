@@ -1,7 +1,10 @@
 package io.paceline.faults.check;
 
+import static io.paceline.faults.check.GroundTruth.NEW_PROCESS;
+
 import io.paceline.faults.history.Fact.Answered;
 import io.paceline.faults.history.Fact.Changed;
+import io.paceline.faults.history.Fact.ConsulErased;
 import io.paceline.faults.history.Fact.Outage;
 import io.paceline.faults.history.Fact.Phase;
 import io.paceline.faults.history.Instance;
@@ -25,8 +28,9 @@ import java.util.stream.Stream;
  * <p>It also holds for the first minute in which a member cannot reach the only owner of a service
  * (rule F4), and while a member that has started in isolation waits for a peer (rule F3).
  *
- * <p>There is one exception. A starting member knows only what its first peer knows, which is too
- * little if that peer has just started too, or has just been cut off.
+ * <p>There are two exceptions. A starting member knows only what its first peer knows, which is too
+ * little if that peer has just started too, or has just been cut off. And only running processes
+ * can make up for data that Consul has lost.
  */
 final class NoFalseNegatives implements Guarantee {
   private static final Set<Outage.Kind> SILENT =
@@ -63,7 +67,9 @@ final class NoFalseNegatives implements Guarantee {
     for (Span promise : promises) {
       if (promise.covers(answer)) {
         tally.count(answer);
-        if (answer.reply().kind() == Reply.Kind.NEGATIVE && !mayHaveCopied(truth, answer)) {
+        if (answer.reply().kind() == Reply.Kind.NEGATIVE
+            && !mayHaveCopied(truth, answer)
+            && !mayBeLost(truth, answer, promise.instance())) {
           tally.reject(answer, promise.reason(), promise.instance());
         }
         return;
@@ -85,9 +91,24 @@ final class NoFalseNegatives implements Guarantee {
             .anyMatch(hasJustEnded);
   }
 
+  /** Returns whether Consul has just lost its data, and the reader or the owner was down since. */
+  private static boolean mayBeLost(GroundTruth truth, Answered answer, Instance instance) {
+    String host = answer.observer().host();
+    long nowMillis = answer.untilMillis();
+    return truth.readsConsul(host)
+        && truth
+            .facts(ConsulErased.class)
+            .mapToLong(ConsulErased::atMillis)
+            .filter(millis -> millis <= nowMillis && nowMillis < millis + Bounds.RESYNC_MILLIS)
+            .anyMatch(
+                millis ->
+                    truth.hasOutage(host, NEW_PROCESS, millis, nowMillis)
+                        || truth.hasOutage(instance.owner(), NEW_PROCESS, millis, nowMillis));
+  }
+
   /** Returns whether the outage ends with the start of a new process. */
   private static boolean isStart(Outage outage) {
-    return outage.kind() == Outage.Kind.DOWN || outage.kind() == Outage.Kind.STARTING;
+    return NEW_PROCESS.contains(outage.kind());
   }
 
   /** Returns the periods in which a host must not report a service as absent. */

@@ -96,6 +96,14 @@ public sealed interface Fact {
     }
   }
 
+  /** All Consul servers lost their data. */
+  record ConsulErased(long atMillis) implements Fact {
+    @Override
+    public String describe() {
+      return "Consul has lost its data";
+    }
+  }
+
   /** A host was assigned an address, replacing any previous one. */
   record Addressed(long atMillis, String host, String address) implements Fact {
     @Override

@@ -1,5 +1,6 @@
 package io.paceline.faults.testbed;
 
+import io.paceline.faults.history.Fact.ConsulErased;
 import io.paceline.faults.history.Fact.Outage;
 import io.paceline.faults.history.Recorder;
 import io.paceline.faults.history.Recorder.OpenOutage;
@@ -189,6 +190,14 @@ public final class ConsulCluster implements Registrar, Lookup {
     } finally {
       outage.end();
     }
+  }
+
+  /** Deletes the data of all servers, which must be stopped. */
+  public void eraseData() throws IOException {
+    for (Machine server : servers) {
+      server.eraseData();
+    }
+    recorder.add(new ConsulErased(recorder.nowMillis()));
   }
 
   /** Creates the members' token if it does not exist. Requires a Consul leader. */

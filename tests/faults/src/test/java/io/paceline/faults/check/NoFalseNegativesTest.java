@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.faults.history.Fact.Answered;
 import io.paceline.faults.history.Fact.Changed;
+import io.paceline.faults.history.Fact.ConsulErased;
 import io.paceline.faults.history.Fact.Outage;
 import io.paceline.faults.history.Fact.ReadsConsul;
 import io.paceline.faults.history.Fact.Watching;
@@ -19,6 +20,8 @@ import io.paceline.faults.history.Observer;
 import io.paceline.faults.history.Reply;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class NoFalseNegativesTest {
   private final Guarantee guarantee = new NoFalseNegatives();
@@ -98,6 +101,17 @@ class NoFalseNegativesTest {
     history.outage(20, 100, "peer", Outage.Kind.PARTITIONED).answers(PEER, NEGATIVE, 50, 130);
 
     assertThat(history.violations(guarantee)).containsExactly(130);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"peer", "owner"})
+  void a_data_loss_in_consul_is_an_excuse_only_if_the_reader_or_the_owner_restarts(String host) {
+    history.add(new ReadsConsul(0, "peer")).add(new ConsulErased(50_000));
+    history.outage(10, 20, host, Outage.Kind.RESTARTING).outage(11, 19, host, Outage.Kind.DOWN);
+    history.outage(60, 70, host, Outage.Kind.RESTARTING).outage(61, 69, host, Outage.Kind.DOWN);
+    history.answers(PEER, NEGATIVE, 21, 51, 71, 94, 95);
+
+    assertThat(history.violations(guarantee)).containsExactly(21, 51, 95);
   }
 
   @Test
