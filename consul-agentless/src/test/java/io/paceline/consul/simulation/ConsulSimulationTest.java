@@ -32,7 +32,7 @@ final class ConsulSimulationTest {
   }
 
   @ParameterizedTest
-  @ValueSource(longs = {261, 297, 5133})
+  @ValueSource(longs = {261, 297, 5133, 1_000_631, 2_000_147, 239_457_214_701L})
   @Extended
   void the_guarantees_hold_for_seeds_that_once_failed(long seed) {
     assertGuarantees(seed);

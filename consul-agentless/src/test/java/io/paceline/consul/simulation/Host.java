@@ -51,7 +51,7 @@ final class Host {
   final ConsulOutage partitionedFromPeers;
   final ConsulOutage partitionedFromConsul;
 
-  /** Records when a server last executed a catalog write that this host had already aborted. */
+  /** Records when a write that this host had already aborted last changed the catalog. */
   final ConsulOutage lateWrite;
 
   private final World world;
@@ -103,6 +103,8 @@ final class Host {
     for (Host other : world.hosts) {
       if (gossipsFor(MEETING_TIME) && other.gossipsFor(MEETING_TIME)) {
         met.computeIfAbsent(other, host -> new ConsulOutage(world.time)).set(true);
+      } else if (other.partitionedFromPeers.isOngoing() && !other.down.isOngoing()) {
+        met.remove(other); // unless they meet again, gossip has no new failure to report
       }
     }
   }
@@ -117,9 +119,15 @@ final class Host {
   }
 
   void onLateWrite(ModelRequest write) {
-    if (write.token().equals(name) && !write.target().startsWith("/v1/session/")) {
+    if (!write.token().equals(name)) {
+      return;
+    }
+    if (!write.target().startsWith("/v1/session/")) {
       world.note("a late write of " + name);
       lateWrite.touch();
+    } else if (world.hasSessionChecks && write.target().startsWith("/v1/session/create")) {
+      // Nobody renews this session, and its expiry turns the liveness check critical.
+      world.time.after(world.sessionTtl().multipliedBy(2), lateWrite::touch);
     }
   }
 

@@ -35,6 +35,7 @@ final class World {
   final Optional<Simulation> gossip;
   final Bug bug;
   final ReadConsistency consistency;
+  final boolean hasSessionChecks;
   final List<Host> hosts = new ArrayList<>();
 
   /** All endpoints created so far, including dead ones. */
@@ -63,13 +64,13 @@ final class World {
             : Optional.of(new Simulation(random.nextLong(), SimulationOptions.lan()));
     consul.writeLog = write -> note("    Consul: " + write);
     consul.onLateWrite = write -> hosts.forEach(host -> host.onLateWrite(write));
-    boolean newer = random.nextInt(3) == 0;
-    if (newer) {
+    this.hasSessionChecks = random.nextInt(3) == 0;
+    if (hasSessionChecks) {
       consul.enableSessionChecks();
     }
     note(
         "Consul "
-            + (newer ? "1.21" : "1.14")
+            + (hasSessionChecks ? "1.21" : "1.14")
             + (gossip.isPresent() ? ", with gossip" : ", without gossip")
             + ", "
             + consistency);
@@ -77,6 +78,10 @@ final class World {
       hosts.add(new Host(this, "m" + i));
     }
     every(STEP, this::step);
+  }
+
+  Duration sessionTtl() {
+    return Duration.ofSeconds(gossip.isPresent() ? 25 : 10);
   }
 
   private void step() {
