@@ -33,14 +33,14 @@ final class Host {
       """;
 
   /**
-   * The resources that a member holds. An in-flight request also holds a connection and a timer.
+   * The resources that a member holds. Requests and timers count together, because a watch holds a
+   * timer instead of a request between two queries.
    */
   record Resources(int requests, int timers, int names) {
     private static final int IN_PROGRESS = 3;
 
     boolean exceeds(Resources before) {
-      return requests > before.requests + IN_PROGRESS
-          || timers > before.timers + IN_PROGRESS
+      return requests + timers > before.requests + before.timers + IN_PROGRESS
           || names > before.names;
     }
   }
