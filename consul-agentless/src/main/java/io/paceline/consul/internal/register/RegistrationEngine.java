@@ -63,6 +63,9 @@ public final class RegistrationEngine implements AutoCloseable {
   private static final long VERIFY_NANOS = 30 * SECOND;
   private static final long LEFTOVER_NANOS = 10 * SECOND;
 
+  /** The interval between drift checks of a process that has no node, and so no watch. */
+  private static final long VERIFY_ABSENT_NANOS = 20 * SECOND;
+
   /** The interval between drift checks while the watches are working and report no change. */
   private static final Duration VERIFY_WATCHED = Duration.ofMinutes(5);
 
@@ -184,7 +187,7 @@ public final class RegistrationEngine implements AutoCloseable {
     this.content = new NodeContent(node, writer, servers.driver());
     this.session = new Session(servers, node, this::onSessionEnded);
     this.nextRound = new Alarm(servers.driver(), this::startRound);
-    this.verify = new Task(this::isWritten, this::verify);
+    this.verify = new Task(() -> isWritten() || stage == Stage.ABSENT, this::verify);
     this.write = new Task(this::hasSomethingToWrite, this::write);
     this.openSession = new Task(() -> stage == Stage.WRITTEN, this::openSession);
     this.tasks = List.of(verify, write, openSession);
@@ -401,9 +404,8 @@ public final class RegistrationEngine implements AutoCloseable {
    * again.
    */
   private Pending<Done> lookForEarlierNode() {
-    return writer
-        .readNode(ReadConsistency.CONSISTENT)
-        .map(stored -> node.isOurs(stored.node().id(), stored.node().meta()))
+    verify.dueIn(VERIFY_ABSENT_NANOS);
+    return nodeExists(ReadConsistency.CONSISTENT)
         .then(
             found -> {
               nodeWanted |= found;
@@ -412,8 +414,15 @@ public final class RegistrationEngine implements AutoCloseable {
             });
   }
 
+  private Pending<Boolean> nodeExists(ReadConsistency consistency) {
+    return writer
+        .readNode(consistency)
+        .map(stored -> node.isOurs(stored.node().id(), stored.node().meta()));
+  }
+
   private Pending<Done> writeNode() {
     verify.dueIn(verifyInterval());
+    openSession.dueIn(0); // it may have been failing only because the node was missing
     return claim(writer)
         .then(this::dropLeftovers)
         .then(done -> content.writeNode(incarnation))
@@ -537,6 +546,21 @@ public final class RegistrationEngine implements AutoCloseable {
   // Drift detection.
 
   private Pending<Done> verify() {
+    return stage == Stage.ABSENT ? verifyAbsent() : verifyWritten();
+  }
+
+  /**
+   * Checks that no backup or late write has brought back a previous run's node. A failure is not a
+   * problem to report, because this process has nothing to register.
+   */
+  private Pending<Done> verifyAbsent() {
+    verify.dueIn(VERIFY_ABSENT_NANOS);
+    return nodeExists(ReadConsistency.STALE)
+        .recover(e -> Pending.of(false))
+        .then(seen -> Pending.done().thenRun(() -> stage = seen ? Stage.UNWANTED : stage));
+  }
+
+  private Pending<Done> verifyWritten() {
     verify.dueIn(isWatched() ? VERIFY_WATCHED.toNanos() : verifyInterval());
     return drift(ReadConsistency.STALE)
         .then(seen -> seen.isNone() ? Pending.of(seen) : drift(ReadConsistency.CONSISTENT))
