@@ -284,15 +284,14 @@ final class BlockingQuery {
    * Uses a successful probe as evidence that the result is still current. Probes of a different
    * server are ignored.
    *
-   * <p>The query is restarted in two cases where it could miss a change. First, a missed probe
-   * indicates a network partition, after which TCP backoff can delay the response for as long as
-   * the partition lasted. Second, if the server's index went backwards, the query is waiting for an
-   * index far in the future.
+   * <p>The query is restarted if it {@linkplain LeaderContact#breaksQueriesSince may miss a
+   * change}. That is judged from one probe to the next, because a response that arrived in between
+   * may have waited in a buffer while this process was paused.
    *
    * @return whether the request must be resent
    */
   boolean onProbe(LeaderContact probed) {
-    boolean wentBack = lastProbe != null && probed.hasGoneBack(lastProbe);
+    LeaderContact earlier = lastProbe;
     lastProbe = probed;
     if (contact == null
         || !contact.server().equals(probed.server())
@@ -300,8 +299,10 @@ final class BlockingQuery {
         || needsConfirmation) {
       return false;
     }
-    long gapNanos = probed.atNanos() - contact.atNanos();
-    if (wentBack || gapNanos > 2 * ServerMonitor.interval(maxStale).toNanos()) {
+    if (earlier == null || !earlier.server().equals(probed.server())) {
+      earlier = contact.withoutIndex();
+    }
+    if (probed.breaksQueriesSince(earlier, ServerMonitor.interval(maxStale))) {
       failure = Kind.UNREACHABLE;
       index = ConsulIndex.START;
       return true;
