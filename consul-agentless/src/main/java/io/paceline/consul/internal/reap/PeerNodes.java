@@ -19,6 +19,7 @@ import io.paceline.consul.internal.mapping.NodeIdentity;
 import io.paceline.consul.internal.register.NodeDescription;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -117,17 +118,19 @@ final class PeerNodes {
   }
 
   /** Lists the members that hold a session, as {@link #holders} does. */
-  Pending<List<String>> listHolders() {
+  Pending<Map<String, String>> listHolders() {
     return servers.send(staleRead("session", "list")).map(this::holders);
   }
 
-  /** Returns the members that hold a session in this list, oldest session first. */
-  List<String> holders(ConsulResponse sessions) throws ConsulException {
-    return sessions.asList(SessionJson.class).stream()
+  /** Maps each member that holds a session in this list to its ID, oldest session first. */
+  Map<String, String> holders(ConsulResponse sessions) throws ConsulException {
+    Map<String, String> ids = new LinkedHashMap<>();
+    sessions.asList(SessionJson.class).stream()
         .sorted(Comparator.comparingLong(SessionJson::createIndex))
-        .flatMap(session -> holderOf(session).stream())
-        .distinct()
-        .toList();
+        .forEachOrdered(
+            session ->
+                holderOf(session).ifPresent(member -> ids.putIfAbsent(member, session.id())));
+    return ids;
   }
 
   private Optional<String> holderOf(SessionJson session) {
@@ -155,7 +158,7 @@ final class PeerNodes {
               if (response.headers().filteredByAcls()) {
                 return SessionState.HIDDEN;
               }
-              return holders(response).contains(member) ? SessionState.HELD : SessionState.ENDED;
+              return holders(response).containsKey(member) ? SessionState.HELD : SessionState.ENDED;
             });
   }
 

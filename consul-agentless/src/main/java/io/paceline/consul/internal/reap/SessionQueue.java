@@ -1,5 +1,7 @@
 package io.paceline.consul.internal.reap;
 
+import static java.util.Objects.requireNonNull;
+
 import io.paceline.consul.ConsulException;
 import io.paceline.consul.internal.client.ChangeWatch;
 import io.paceline.consul.internal.client.ConsulResponse;
@@ -7,6 +9,7 @@ import io.paceline.consul.internal.client.ServerGroup;
 import io.paceline.consul.internal.register.NodeDescription;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +39,7 @@ final class SessionQueue implements AutoCloseable {
 
   private int position;
   private List<String> path = List.of();
+  // Session IDs, because a holder that replaces its session moves to the tail.
   private Set<String> watched = Set.of();
   private @Nullable ChangeWatch watch;
 
@@ -51,25 +55,28 @@ final class SessionQueue implements AutoCloseable {
   }
 
   /**
-   * Finds this process's queue position among the session holders, which are sorted oldest first.
+   * Finds this process's queue position.
+   *
+   * @param sessions the session ID of each holder, oldest first
    */
-  void lineUp(List<String> holders) {
+  void lineUp(Map<String, String> sessions) {
+    List<String> holders = List.copyOf(sessions.keySet());
     int own = holders.indexOf(self);
     position = own >= 0 ? own : Math.max(1, holders.size());
     List<String> next = ALL_SESSIONS;
-    watched = Set.copyOf(holders);
+    watched = Set.copyOf(sessions.values());
     if (own != 0 && !holders.isEmpty()) {
       String before = holders.get(Math.max(0, own - 1));
       next = List.of("session", "node", NodeDescription.nodeOf(before));
-      watched = Set.of(before);
+      watched = Set.of(requireNonNull(sessions.get(before)));
     }
     watch(next);
   }
 
   /** Moves this process to the head of the queue, because gossip has ranked it first. */
-  void lead(List<String> holders) {
+  void lead(Map<String, String> sessions) {
     position = 0;
-    watched = Set.copyOf(holders);
+    watched = Set.copyOf(sessions.values());
     watch(ALL_SESSIONS);
   }
 
@@ -82,9 +89,9 @@ final class SessionQueue implements AutoCloseable {
   }
 
   private void onSessions(ConsulResponse response) throws ConsulException {
-    Set<String> holders = Set.copyOf(peers.holders(response));
-    if (holders.containsAll(watched)) {
-      watched = holders;
+    Set<String> ids = Set.copyOf(peers.holders(response).values());
+    if (ids.containsAll(watched)) {
+      watched = ids;
     } else {
       stopWatching();
       onEnded.run();
