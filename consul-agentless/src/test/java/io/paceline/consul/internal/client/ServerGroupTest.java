@@ -128,6 +128,23 @@ final class ServerGroupTest {
   }
 
   @Test
+  void request_leaves_a_hung_server_when_the_probes_do() {
+    ConsulModel three = new ConsulModel(consul.time(), 3, 1);
+    VirtualDriver driver = new VirtualDriver(three, 1);
+    ServerGroup client = driver.servers();
+    ConsulAddress hung = client.current();
+    driver.silentServers.add(hung.host());
+    client.monitor().follow(() -> {});
+    CompletableFuture<ConsulResponse> response =
+        client.submit(() -> client.send(READ.withDeadline(Duration.ofMinutes(1))));
+
+    consul.time().runUntil(() -> !client.current().equals(hung), Duration.ofSeconds(30));
+    consul.time().runFor(Duration.ofMillis(100));
+
+    assertThat(response).isCompleted();
+  }
+
+  @Test
   void client_error_is_not_retried_on_another_server() {
     for (int status : new int[] {400, 403, 404, 409}) {
       List.of("a", "b", "c").forEach(host -> statuses.put(host, status));
