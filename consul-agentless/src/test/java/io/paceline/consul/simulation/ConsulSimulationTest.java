@@ -32,7 +32,20 @@ final class ConsulSimulationTest {
   }
 
   @ParameterizedTest
-  @ValueSource(longs = {261, 297, 5133, 1_000_631, 2_000_147, 239_457_214_701L})
+  @ValueSource(
+      longs = {
+        261,
+        297,
+        5133,
+        1_000_631,
+        2_000_147,
+        239_457_214_701L,
+        4_000_048,
+        5_001_019,
+        5_002_267,
+        6_000_009,
+        6_001_155
+      })
   @Extended
   void the_guarantees_hold_for_seeds_that_once_failed(long seed) {
     assertGuarantees(seed);
