@@ -15,6 +15,7 @@ module io.paceline.catalog {
   exports io.paceline.catalog.inmemory;
   exports io.paceline.catalog.registry;
   exports io.paceline.catalog.balancer;
+  exports io.paceline.common;
 
   // Internal packages, exported only to other Paceline modules.
   exports io.paceline.catalog.internal.eligibility to

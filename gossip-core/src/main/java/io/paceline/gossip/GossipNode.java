@@ -7,6 +7,7 @@ import io.paceline.catalog.Subscription;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.catalog.registry.ServiceRegistration;
 import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.common.KeyFileException;
 import io.paceline.gossip.cluster.Encryption;
 import io.paceline.gossip.cluster.GossipProfile;
 import io.paceline.gossip.cluster.KeyringReport;
@@ -486,9 +487,11 @@ public interface GossipNode extends AutoCloseable {
      * @throws IllegalArgumentException if a setting is invalid or conflicts with another; the
      *     message names the settings
      * @throws IllegalStateException if a required library is missing from the class path
+     * @throws UnsafeBindException if other hosts could join without a key
      * @throws java.net.BindException if the port is in use, or this host has no such address
-     * @throws IOException if the node cannot listen, or its key file or data directory cannot be
-     *     used
+     * @throws KeyFileException if the key file cannot be used
+     * @throws DataDirectoryException if the data directory cannot be used
+     * @throws IOException if the node cannot listen for another reason
      */
     public GossipNode start() throws IOException {
       DefaultGossipNode node = DefaultGossipNode.bind(settings.resolve(OptionNames.JAVA).build());

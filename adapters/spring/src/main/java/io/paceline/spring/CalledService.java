@@ -147,7 +147,7 @@ final class CalledService {
     reportDiscarded(request);
     return attributesInServletGateway(request).isPresent()
         ? ServletGatewayAttempts.unavailable(host, reason)
-        : UnsentCallException.signal(reason);
+        : UnsentCall.signal(reason);
   }
 
   private static Optional<Map<String, Object>> attributesInServletGateway(

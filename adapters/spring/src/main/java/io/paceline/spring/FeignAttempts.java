@@ -18,6 +18,7 @@ import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
 import org.springframework.cloud.openfeign.loadbalancer.FeignBlockingLoadBalancerClient;
 import org.springframework.cloud.openfeign.loadbalancer.LoadBalancerFeignRequestTransformer;
 import org.springframework.cloud.openfeign.loadbalancer.RetryableFeignBlockingLoadBalancerClient;
+import org.springframework.web.client.ResourceAccessException;
 
 /**
  * Reports the outcomes of Feign calls and retries failed ones. This class sits between Spring's
@@ -88,9 +89,9 @@ final class FeignAttempts implements Client, LoadBalancerFeignRequestTransformer
     CALL.set(new Call(request, null));
     try {
       return balancing.execute(request, options);
-    } catch (UnsentCallException e) {
+    } catch (ResourceAccessException e) {
       // Throw the cause, which Feign wraps like any other IOException.
-      throw e.reason();
+      throw UnsentCall.reason(e).orElseThrow(() -> e);
     } finally {
       CALL.set(outer);
     }

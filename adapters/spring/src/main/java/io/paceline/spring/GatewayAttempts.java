@@ -157,7 +157,7 @@ final class GatewayAttempts extends NettyRoutingFilter {
     public Mono<Void> filter(ServerWebExchange exchange, GatewayFilterChain chain) {
       return chain
           .filter(exchange)
-          .onErrorMap(UnsentCallException.class, e -> notFound(e.reason()))
+          .onErrorMap(e -> UnsentCall.reason(e).map(this::notFound).orElse(e))
           .onErrorMap(NoInstanceException.class, this::notFound);
     }
 

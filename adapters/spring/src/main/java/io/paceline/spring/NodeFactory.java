@@ -1,9 +1,9 @@
 package io.paceline.spring;
 
 import io.paceline.Paceline;
-import io.paceline.catalog.internal.server.ListenException;
+import io.paceline.common.ListenException;
+import io.paceline.gossip.DataDirectoryException;
 import io.paceline.gossip.internal.embedded.GossipConfig;
-import io.paceline.gossip.internal.host.DataDirectoryException;
 import io.paceline.internal.settings.Setting;
 import io.paceline.internal.settings.SettingValues;
 import io.paceline.internal.settings.Settings;

@@ -1,7 +1,10 @@
 package io.paceline.spring;
 
-/** A failure to start the node or register the application, with a suggested fix. */
-final class StartupException extends RuntimeException {
+/**
+ * Thrown when Paceline cannot start its node or register the application. Spring Boot reports it
+ * with a suggested fix.
+ */
+public final class StartupException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   private final String action;

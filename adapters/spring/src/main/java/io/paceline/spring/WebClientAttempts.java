@@ -64,10 +64,13 @@ final class WebClientAttempts {
     return springs
         .filter(request, routed -> exchange(request.url(), routed, next))
         .onErrorMap(
-            UnsentCallException.class,
             e ->
-                new WebClientRequestException(
-                    e.reason(), request.method(), request.url(), request.headers()));
+                UnsentCall.reason(e)
+                    .<Throwable>map(
+                        reason ->
+                            new WebClientRequestException(
+                                reason, request.method(), request.url(), request.headers()))
+                    .orElse(e));
   }
 
   private Mono<ClientResponse> exchange(URI called, ClientRequest routed, ExchangeFunction next) {

@@ -1,8 +1,8 @@
 package io.paceline.internal.settings;
 
+import io.paceline.common.KeyFileException;
 import io.paceline.common.internal.files.FileProblem;
 import io.paceline.common.internal.files.FollowedFile;
-import io.paceline.common.internal.files.KeyFileException;
 import io.paceline.common.internal.files.SecretFile;
 import io.paceline.common.internal.tls.PemTls;
 import io.paceline.consul.internal.client.ConsulToken;

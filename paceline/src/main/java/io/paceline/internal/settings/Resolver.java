@@ -3,7 +3,7 @@ package io.paceline.internal.settings;
 import static io.paceline.internal.settings.Customizations.apply;
 
 import io.paceline.CatalogSource;
-import io.paceline.common.internal.files.KeyFileException;
+import io.paceline.common.KeyFileException;
 import io.paceline.common.internal.net.HostAddress;
 import io.paceline.common.internal.tls.PemTls;
 import io.paceline.consul.ConsulConfig;

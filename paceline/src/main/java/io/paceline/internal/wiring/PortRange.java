@@ -1,6 +1,6 @@
 package io.paceline.internal.wiring;
 
-import io.paceline.catalog.internal.server.ListenException;
+import io.paceline.common.ListenException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 

@@ -1,7 +1,7 @@
 package io.paceline.sidecar.cli;
 
+import io.paceline.common.KeyFileException;
 import io.paceline.common.internal.files.FileProblem;
-import io.paceline.common.internal.files.KeyFileException;
 import io.paceline.common.internal.files.SecretFile;
 import io.paceline.common.internal.validation.DisplayText;
 import io.paceline.consul.internal.client.ConsulAddress;

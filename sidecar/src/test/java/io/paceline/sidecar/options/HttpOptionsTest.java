@@ -3,7 +3,7 @@ package io.paceline.sidecar.options;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.paceline.common.internal.files.KeyFileException;
+import io.paceline.common.KeyFileException;
 import io.paceline.common.internal.memory.HeapBudget;
 import io.paceline.common.internal.tls.PemTls;
 import io.paceline.gossip.internal.transport.Faults;

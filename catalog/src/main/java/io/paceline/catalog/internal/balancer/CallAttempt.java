@@ -27,6 +27,9 @@ public final class CallAttempt implements Attempt {
    */
   private static final int UNPROVEN_RETRIES_MAX = 3;
 
+  /** Begins the suppressed exception that names the instance of a call's final connect failure. */
+  private static final String LAST_ATTEMPT = "the last attempt went to ";
+
   private final Chosen chosen;
   private final InstanceLoad.Call call;
   private final @Nullable CallAttempt previous;
@@ -88,8 +91,8 @@ public final class CallAttempt implements Attempt {
         delivery == Delivery.UNSENT
             || (delivery == Delivery.IDEMPOTENT && retries < UNPROVEN_RETRIES_MAX);
     Optional<Attempt> next = isSafe ? retry().map(Attempt.class::cast) : Optional.empty();
-    if (next.isEmpty() && result == CallOutcome.CONNECT_FAILURE && !LastAttempt.marks(failure)) {
-      failure.addSuppressed(new LastAttempt(this));
+    if (next.isEmpty() && result == CallOutcome.CONNECT_FAILURE && !namesLastAttempt(failure)) {
+      failure.addSuppressed(new IOException(LAST_ATTEMPT + this));
     }
     return next;
   }
@@ -100,7 +103,7 @@ public final class CallAttempt implements Attempt {
    */
   static Optional<Attempt> retryAfterFunction(
       Attempt attempt, IOException failure, Delivery delivery) {
-    if (failure instanceof NoInstanceException || LastAttempt.marks(failure)) {
+    if (failure instanceof NoInstanceException || namesLastAttempt(failure)) {
       attempt.close();
     }
     return attempt.retryAfter(failure, delivery);
@@ -130,20 +133,10 @@ public final class CallAttempt implements Attempt {
     return false;
   }
 
-  /**
-   * A suppressed exception that marks a call's final connect failure and identifies the instance
-   * involved.
-   */
-  private static final class LastAttempt extends IOException {
-    private static final long serialVersionUID = 1;
-
-    LastAttempt(CallAttempt attempt) {
-      super("the last attempt went to " + attempt);
-    }
-
-    static boolean marks(Throwable failure) {
-      return Stream.of(failure.getSuppressed()).anyMatch(LastAttempt.class::isInstance);
-    }
+  /** Returns whether a call has already ended with this connect failure. */
+  private static boolean namesLastAttempt(Throwable failure) {
+    return Stream.of(failure.getSuppressed())
+        .anyMatch(note -> String.valueOf(note.getMessage()).startsWith(LAST_ATTEMPT));
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.paceline.common.internal.files;
 
+import io.paceline.common.KeyFileException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,10 +3,7 @@ package io.paceline.consul.internal.client;
 import java.io.IOException;
 import java.io.InputStream;
 
-/**
- * A response body that throws {@link BodyTooLargeException} if it exceeds a size limit. Not
- * thread-safe.
- */
+/** A response body that throws {@link IOException} if it exceeds a size limit. Not thread-safe. */
 final class BoundedInput extends InputStream {
   private final InputStream body;
   private final long bytesMax;
@@ -36,19 +33,14 @@ final class BoundedInput extends InputStream {
     body.close();
   }
 
-  private void count(int read) throws BodyTooLargeException {
+  private void count(int read) throws IOException {
     bytes += read;
     if (bytes > bytesMax) {
-      throw new BodyTooLargeException(bytesMax);
+      throw tooLarge(bytesMax);
     }
   }
 
-  /** A response exceeded the size limit. */
-  static final class BodyTooLargeException extends IOException {
-    private static final long serialVersionUID = 1L;
-
-    BodyTooLargeException(long bytesMax) {
-      super("the response has more than " + bytesMax + " bytes");
-    }
+  static IOException tooLarge(long bytesMax) {
+    return new IOException("the response has more than " + bytesMax + " bytes");
   }
 }

@@ -15,7 +15,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.util.NetUtil;
 import io.paceline.common.internal.concurrent.Futures;
 import io.paceline.common.internal.concurrent.SharedThreads;
-import java.io.IOException;
+import java.io.EOFException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.security.NoSuchAlgorithmException;
@@ -203,21 +203,10 @@ final class Dialer {
               } else if (handshake.cause() instanceof SSLException invalid) {
                 ready.completeExceptionally(invalid);
               } else {
-                ready.completeExceptionally(new HandshakeClosedException());
+                ready.completeExceptionally(
+                    new EOFException("the connection closed during the TLS handshake"));
               }
             });
-  }
-
-  /**
-   * Signals that the server closed the connection during the TLS handshake. Over HTTPS, Consul does
-   * this instead of responding with 429 when its connection limit is exceeded.
-   */
-  static final class HandshakeClosedException extends IOException {
-    private static final long serialVersionUID = 1L;
-
-    HandshakeClosedException() {
-      super("the connection closed during the TLS handshake");
-    }
   }
 
   /** Configures a new socket and handles its errors until the connection is in use. */

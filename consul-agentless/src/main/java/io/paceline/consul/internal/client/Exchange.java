@@ -7,6 +7,7 @@ import io.paceline.common.internal.validation.DisplayText;
 import io.paceline.consul.ConsulException;
 import io.paceline.consul.ConsulException.Kind;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.time.Duration;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -111,7 +112,8 @@ final class Exchange {
   /** Fails the exchange because its connection broke or could not be opened. */
   void failUnreachable(Throwable cause) {
     String what = SocketErrors.describe(cause);
-    Throwable marked = connection == null ? new NotSentException(cause) : cause;
+    // A ConnectException says that no byte of the request was sent.
+    Throwable marked = connection == null ? new ConnectException(what).initCause(cause) : cause;
     fail(new ConsulException(Kind.UNREACHABLE, server + ": " + what, marked));
   }
 
@@ -128,14 +130,5 @@ final class Exchange {
     stopDeadline();
     onEnd.run();
     return first;
-  }
-
-  /** Marks a failure that occurred before any byte of the request was sent. */
-  static final class NotSentException extends IOException {
-    private static final long serialVersionUID = 1L;
-
-    NotSentException(Throwable cause) {
-      super(cause);
-    }
   }
 }

@@ -12,6 +12,7 @@ import io.paceline.common.internal.net.SocketErrors;
 import io.paceline.consul.ConsulException;
 import io.paceline.consul.ConsulException.Kind;
 import io.paceline.consul.internal.client.WireRequest.Pool;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.HashMap;
@@ -130,7 +131,7 @@ public final class HttpTransport implements AutoCloseable {
    * safe to retry.
    */
   public static boolean wasNotSent(ConsulException e) {
-    return e.getCause() instanceof Exchange.NotSentException;
+    return e.getCause() instanceof ConnectException;
   }
 
   private CompletableFuture<RelayedResponse> start(

@@ -73,7 +73,7 @@ final class Receiver implements RelayedResponse.BodyStream {
 
   private void requireRoomFor(long bytes) throws IOException {
     if (bytesMax.isPresent() && bytes > bytesMax.getAsInt() - bufferedBytes) {
-      throw new BoundedInput.BodyTooLargeException(bytesMax.getAsInt());
+      throw BoundedInput.tooLarge(bytesMax.getAsInt());
     }
   }
 

@@ -2,9 +2,9 @@ package io.paceline.gossip.internal.node;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.common.internal.validation.DisplayText;
+import io.paceline.gossip.UnsafeBindException;
 import io.paceline.gossip.cluster.Encryption;
 import io.paceline.gossip.internal.host.OptionNames;
-import io.paceline.gossip.internal.host.UnsafeBindException;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;

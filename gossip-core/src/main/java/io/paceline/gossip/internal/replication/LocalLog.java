@@ -284,7 +284,8 @@ final class LocalLog {
     try {
       return RecordCodec.decode(node, own.id(), body);
     } catch (WireFormatException e) {
-      throw new IllegalArgumentException("service \"" + own.id() + "\": " + e.getMessage(), e);
+      // The cause is an internal type, and has no stack trace to add.
+      throw new IllegalArgumentException("service \"" + own.id() + "\": " + e.getMessage());
     }
   }
 

@@ -4,7 +4,7 @@ import io.paceline.catalog.internal.registry.StoredService;
 import io.paceline.common.internal.files.AtomicFile;
 import io.paceline.common.internal.files.FileProblem;
 import io.paceline.common.internal.validation.Names;
-import io.paceline.gossip.internal.host.DataDirectoryException;
+import io.paceline.gossip.DataDirectoryException;
 import io.paceline.gossip.internal.wire.Keyring;
 import io.paceline.gossip.internal.wire.KeyringFile;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.paceline.gossip.internal.storage;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.common.internal.files.KeyFileException;
+import io.paceline.common.KeyFileException;
 import io.paceline.common.internal.files.SecretFile;
 import io.paceline.gossip.internal.wire.KeyringFile;
 import java.nio.file.Path;

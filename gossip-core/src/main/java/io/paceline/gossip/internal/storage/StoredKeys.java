@@ -1,7 +1,7 @@
 package io.paceline.gossip.internal.storage;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.gossip.internal.host.DataDirectoryException;
+import io.paceline.gossip.DataDirectoryException;
 import io.paceline.gossip.internal.serf.KeyManager;
 import io.paceline.gossip.internal.wire.KeyFingerprint;
 import io.paceline.gossip.internal.wire.Keyring;

@@ -1,27 +1,25 @@
 package io.paceline.gossip.internal.transport;
 
 import io.paceline.common.internal.validation.DisplayText;
-import org.jspecify.annotations.Nullable;
 
-/**
- * A throwable that is safe to log. It has the original's stack trace, but any text that may come
- * from a peer is escaped.
- */
-final class EscapedThrowable extends Exception {
-  private static final long serialVersionUID = 1;
+/** Makes a throwable safe to log. */
+final class EscapedThrowable {
   private static final int CAUSES_MAX = 8;
 
-  EscapedThrowable(Throwable thrown) {
-    this(thrown, CAUSES_MAX);
+  private EscapedThrowable() {}
+
+  /** Returns a copy with the same stack trace, in which any text from a peer is escaped. */
+  static Throwable of(Throwable thrown) {
+    return copy(thrown, CAUSES_MAX);
   }
 
-  private EscapedThrowable(Throwable thrown, int causesLeft) {
-    super(DisplayText.excerpt(thrown.toString()), cause(thrown, causesLeft), false, true);
-    setStackTrace(thrown.getStackTrace());
-  }
-
-  private static @Nullable Throwable cause(Throwable thrown, int causesLeft) {
+  private static Throwable copy(Throwable thrown, int causesLeft) {
     Throwable cause = thrown.getCause();
-    return cause == null || causesLeft == 0 ? null : new EscapedThrowable(cause, causesLeft - 1);
+    Throwable copy =
+        new Throwable(
+            DisplayText.excerpt(thrown.toString()),
+            cause == null || causesLeft == 0 ? null : copy(cause, causesLeft - 1));
+    copy.setStackTrace(thrown.getStackTrace());
+    return copy;
   }
 }

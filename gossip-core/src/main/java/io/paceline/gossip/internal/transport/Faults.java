@@ -130,7 +130,7 @@ public final class Faults {
           "internal error in the {} ({} times); dropping the input and continuing",
           where,
           since,
-          thrown instanceof OutOfMemoryError ? thrown : new EscapedThrowable(thrown));
+          thrown instanceof OutOfMemoryError ? thrown : EscapedThrowable.of(thrown));
     }
   }
 

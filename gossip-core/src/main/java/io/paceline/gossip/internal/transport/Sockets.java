@@ -14,7 +14,8 @@ import io.netty.channel.FixedRecvByteBufAllocator;
 import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.WriteBufferWaterMark;
 import io.paceline.catalog.Transport;
-import io.paceline.catalog.internal.server.ListenException;
+import io.paceline.catalog.internal.server.ListenFailure;
+import io.paceline.common.ListenException;
 import io.paceline.gossip.internal.wire.WireLimits;
 import java.io.IOException;
 import java.net.BindException;
@@ -94,7 +95,7 @@ record Sockets(Channel packets, Channel server, InetSocketAddress address) {
     if (cause == null) {
       return binding.channel();
     }
-    throw new ListenException(ListenException.Protocol.GOSSIP, transport, address, cause);
+    throw ListenFailure.of(ListenException.Protocol.GOSSIP, transport, address, cause);
   }
 
   /**

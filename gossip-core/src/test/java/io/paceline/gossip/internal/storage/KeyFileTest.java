@@ -3,7 +3,7 @@ package io.paceline.gossip.internal.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.paceline.common.internal.files.KeyFileException;
+import io.paceline.common.KeyFileException;
 import io.paceline.testing.Interop;
 import io.paceline.testing.Promise;
 import io.paceline.testing.Secrets;

@@ -43,10 +43,10 @@ final class FaultsTest {
     Throwable thrown = new IllegalStateException("a\nWARN", new IOException("b\u001b[31m"));
 
     StringWriter log = new StringWriter();
-    new EscapedThrowable(thrown).printStackTrace(new PrintWriter(log));
+    EscapedThrowable.of(thrown).printStackTrace(new PrintWriter(log));
 
     assertThat(log.toString())
-        .contains("EscapedThrowable: java.lang.IllegalStateException: a?WARN")
+        .contains("Throwable: java.lang.IllegalStateException: a?WARN")
         .contains("java.io.IOException: b?[31m")
         .contains("FaultsTest.an_exception_message")
         .doesNotContain("\u001b");

@@ -24,8 +24,9 @@ import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.paceline.catalog.Transport;
-import io.paceline.catalog.internal.server.ListenException;
-import io.paceline.catalog.internal.server.ListenException.Protocol;
+import io.paceline.catalog.internal.server.ListenFailure;
+import io.paceline.common.ListenException;
+import io.paceline.common.ListenException.Protocol;
 import io.paceline.common.internal.concurrent.FailStop;
 import io.paceline.common.internal.concurrent.IdleLoops;
 import io.paceline.common.internal.memory.FairBudget;
@@ -192,7 +193,7 @@ public final class HttpServer implements AutoCloseable {
   private Channel bind(InetSocketAddress address) throws ListenException {
     var bound = bootstrap.bind(address).awaitUninterruptibly();
     if (!bound.isSuccess()) {
-      throw new ListenException(protocol, Transport.TCP, address, bound.cause());
+      throw ListenFailure.of(protocol, Transport.TCP, address, bound.cause());
     }
     bound.channel().pipeline().addLast(new AcceptFailures());
     return bound.channel();

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.entry;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.catalog.internal.server.ListenException;
+import io.paceline.common.ListenException;
 import io.paceline.common.internal.memory.HeapBudget;
 import io.paceline.gossip.internal.transport.Faults;
 import io.paceline.http.internal.access.Permission;

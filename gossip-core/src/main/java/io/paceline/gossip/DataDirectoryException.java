@@ -1,4 +1,4 @@
-package io.paceline.gossip.internal.host;
+package io.paceline.gossip;
 
 import java.io.IOException;
 
