@@ -401,6 +401,35 @@ public interface GossipNode extends AutoCloseable {
       return this;
     }
 
+    /**
+     * Sets how often this member probes a peer (memberlist: {@code ProbeInterval}), from 100 ms to
+     * 5 s. With a shorter interval, callers skip a silent host sooner, at the cost of more traffic
+     * and CPU time. The probe timeout scales with the interval, but the {@linkplain
+     * #suspicionTimeout suspicion timeout} does not. Members may use different intervals. Default:
+     * 1 s, or 5 s with the {@code WAN} profile.
+     *
+     * @throws IllegalArgumentException if the interval is outside that range
+     */
+    public Builder probeInterval(Duration interval) {
+      config.probeInterval(interval);
+      return this;
+    }
+
+    /**
+     * Sets how long this member may be suspect before its peers declare it dead, from 1 s to 5 min.
+     * Choose more than the longest pause of this process. Meanwhile, callers use its instances only
+     * if there are no others. The member announces the timeout to its peers, so each member may
+     * have its own; Serf agents ignore it. The timeout grows with log10 of the cluster size beyond
+     * ten members, and is up to six times as long until other members confirm the suspicion.
+     * Default: 4 s, or 30 s with the {@code WAN} profile and 3 s with {@code LOCAL}.
+     *
+     * @throws IllegalArgumentException if the timeout is outside that range
+     */
+    public Builder suspicionTimeout(Duration timeout) {
+      config.suspicionTimeout(timeout);
+      return this;
+    }
+
     /** Adds or replaces a tag on this member. Tags are limited to 512 bytes in total. */
     public Builder tag(String key, String value) {
       config.tag(key, value);

@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -78,6 +79,23 @@ final class GossipNodeBuilderTest {
 
     assertThatThrownBy(green.join(List.of(seedOf(blue)))::join)
         .hasCauseInstanceOf(IOException.class);
+  }
+
+  @Test
+  void peers_learn_a_members_timings_whatever_the_order_of_the_settings() throws IOException {
+    GossipNode patient =
+        start(
+            node("patient")
+                .probeInterval(Duration.ofMillis(250))
+                .suspicionTimeout(Duration.ofSeconds(30))
+                .profile(GossipProfile.LOCAL));
+    patient.setTags(Map.of("role", "web")).join();
+    GossipNode peer = start(node("peer").join(seedOf(patient)));
+    awaitStatus(peer, patient, MemberStatus.ALIVE);
+
+    assertThat(((DefaultGossipNode) peer).serfMember("patient").orElseThrow().tags())
+        .containsEntry("pl_probe", "250")
+        .containsEntry("pl_suspicion", "30000");
   }
 
   @Test

@@ -34,6 +34,8 @@ final class TestIsolation {
           Settings.TAG,
           Settings.CLUSTER,
           Settings.PROFILE,
+          Settings.PROBE_INTERVAL,
+          Settings.SUSPICION_TIMEOUT,
           Settings.RECONNECT_TIMEOUT);
 
   private TestIsolation() {}

@@ -9,6 +9,7 @@ import io.paceline.common.internal.concurrent.SharedThreads;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.internal.embedded.GossipConfig;
 import io.paceline.gossip.internal.swim.SwimConfig;
+import io.paceline.gossip.internal.swim.Tuning;
 import io.paceline.internal.wiring.PacelineInternals;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -80,7 +81,8 @@ public final class TestCluster implements AutoCloseable {
    */
   public static void isolate(Paceline.Builder builder) {
     String label = newLabel();
-    PacelineInternals.customizeGossip(builder, gossip -> confine(gossip, label));
+    PacelineInternals.customizeGossip(
+        builder, gossip -> confine(gossip, label).tuning(Tuning.NONE));
   }
 
   /**

@@ -121,6 +121,7 @@ class AgentOptionsTest {
     GossipConfig config =
         config(
             "--node n --bind [::1]:1 --advertise 10.0.0.1:2 --join a,b:3 --join c --profile wan"
+                + " --probe-interval 250ms --suspicion-timeout 1m"
                 + " --tag role=x --dc east --data-dir d"
                 + " --allow-unencrypted --encryption accept"
                 + " --allow 10.0.0.0/8,::1 --allow 127.0.0.0/8 --cluster blue");
@@ -133,6 +134,8 @@ class AgentOptionsTest {
     assertThat(config.join()).containsExactly("a", "b:3", "c");
     assertThat(config.tags()).containsEntry("role", "x").containsEntry("dc", "east");
     assertThat(config.swim()).isEqualTo(SwimConfig.wideArea());
+    assertThat(config.tuning().probeInterval()).contains(Duration.ofMillis(250));
+    assertThat(config.tuning().suspicionTimeout()).contains(Duration.ofMinutes(1));
     assertThat(config.dataDir()).isPresent();
     assertThat(config.allowUnencrypted()).isTrue();
     assertThat(config.encryption()).isEqualTo(Encryption.ACCEPT);
@@ -203,6 +206,8 @@ class AgentOptionsTest {
           --tag a=1 --tag a=2         | given twice
           --tag dc=other              | contradicts the datacenter
           --profile zork              | --profile must be lan, wan or local
+          --probe-interval 10ms       | (10 ms) must be 100 ms to 5 s
+          --suspicion-timeout 1h      | (1 h) must be 1 s to 5 min
           --dc a.b                    | datacenter
           --allow 10.0.0.1/8          | --allow 10.0.0.1/8 must not have bits set
           --allow zork                | --allow "zork" must be a block

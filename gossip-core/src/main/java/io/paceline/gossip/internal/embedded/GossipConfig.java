@@ -22,6 +22,7 @@ import io.paceline.gossip.internal.node.GossipSecurity;
 import io.paceline.gossip.internal.replication.CatalogProtocol;
 import io.paceline.gossip.internal.serf.SerfConfig;
 import io.paceline.gossip.internal.swim.SwimConfig;
+import io.paceline.gossip.internal.swim.Tuning;
 import io.paceline.gossip.internal.transport.NettyDriver;
 import io.paceline.gossip.internal.transport.SeedProviders;
 import io.paceline.gossip.internal.wire.Keyring;
@@ -71,6 +72,7 @@ public abstract class GossipConfig {
         .seedProviders(List.of())
         .tags(Map.of())
         .profile(GossipProfile.LAN)
+        .tuning(Tuning.NONE)
         .leaveTimeout(Duration.ofSeconds(5))
         .keys(List.of())
         .encryption(Encryption.REQUIRE)
@@ -132,6 +134,9 @@ public abstract class GossipConfig {
 
   /** Returns the timings and limits for failure detection and gossip. */
   public abstract SwimConfig swim();
+
+  /** Returns the timings that this member uses instead of those of {@link #swim}. */
+  public abstract Tuning tuning();
 
   /**
    * Returns how often the cluster tries to reconnect to a failed member (Serf: ReconnectInterval).
@@ -233,7 +238,7 @@ public abstract class GossipConfig {
    * @throws IllegalArgumentException if the tags are too large
    */
   final Map<String, String> announced(Map<String, String> own) {
-    Map<String, String> all = new LinkedHashMap<>(own);
+    Map<String, String> all = new LinkedHashMap<>(tuning().addedTo(own));
     all.remove(CatalogProtocol.AGENT_TAG);
     if (agent()) {
       all.put(CatalogProtocol.AGENT_TAG, "1");
@@ -488,6 +493,18 @@ public abstract class GossipConfig {
           });
     }
 
+    public abstract Builder tuning(Tuning value);
+
+    /** See {@link GossipNode.Builder#probeInterval}. */
+    public Builder probeInterval(Duration value) {
+      return tuning(tuning().withProbeInterval(value));
+    }
+
+    /** See {@link GossipNode.Builder#suspicionTimeout}. */
+    public Builder suspicionTimeout(Duration value) {
+      return tuning(tuning().withSuspicionTimeout(value));
+    }
+
     /** Overrides all of the profile's timings. For tests only. */
     public abstract Builder swim(SwimConfig value);
 
@@ -634,6 +651,8 @@ public abstract class GossipConfig {
     abstract List<String> allow();
 
     abstract SwimConfig swim();
+
+    abstract Tuning tuning();
 
     abstract GossipConfig autoBuild();
   }

@@ -240,7 +240,7 @@ public final class CatalogProtocol {
       if (isolated) {
         view.onIsolated(nowNanos);
       }
-      view.showSilent(suspectedNanos, name, log.instances());
+      view.showSilent(nowNanos, suspectedNanos, name, log.instances());
     }
   }
 

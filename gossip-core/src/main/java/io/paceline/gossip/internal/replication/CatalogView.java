@@ -107,8 +107,8 @@ final class CatalogView {
   }
 
   /** Marks the services whose last instances were in {@code hidden} as unknown for a while. */
-  void showSilent(long sinceNanos, String member, List<ServiceInstance> hidden) {
-    incomplete.onSilent(sinceNanos, member, hidden);
+  void showSilent(long nowNanos, long sinceNanos, String member, List<ServiceInstance> hidden) {
+    incomplete.onSilent(nowNanos, sinceNanos, member, hidden);
   }
 
   /** Clears the marks set by {@link #showSilent} before they expire. */

@@ -119,7 +119,11 @@ final class IncompleteServices {
   }
 
   /** Marks the services that have no instance left, now that a silent member's are hidden. */
-  void onSilent(long sinceNanos, String member, List<ServiceInstance> hidden) {
+  void onSilent(long nowNanos, long sinceNanos, String member, List<ServiceInstance> hidden) {
+    if (nowNanos - sinceNanos >= SILENT_FOR.toNanos()) {
+      // The suspicion took the whole minute. A timer in the past would look like a process stall.
+      return;
+    }
     CatalogSnapshot remaining = builder.snapshot();
     List<String> lost = servicesOf(hidden).filter(s -> remaining.service(s).isEmpty()).toList();
     if (!lost.isEmpty()) {

@@ -62,7 +62,8 @@ final class PeerRoundTrips {
     }
   }
 
-  private void measure(long sentNanos, String peer) {
+  /** Pings a peer only to take a sample. */
+  void measure(long sentNanos, String peer) {
     SwimMember member = core.table.get(peer);
     if (member != null && member.state().isUp()) {
       PendingPing ping = pings.addForAddress(peer, member.address());
@@ -80,7 +81,7 @@ final class PeerRoundTrips {
    * Returns the maximum round-trip time estimate. The cap prevents a peer from stalling probes by
    * acking more and more slowly.
    */
-  private long longestNanos() {
+  long longestNanos() {
     return core.config.probe().interval().toNanos();
   }
 
@@ -88,6 +89,10 @@ final class PeerRoundTrips {
     if (member.state().isDown()) {
       samplesByPeer.remove(member.name());
     }
+  }
+
+  boolean isMeasured(String peer) {
+    return samplesByPeer.containsKey(peer);
   }
 
   long nanos(String peer) {
@@ -112,8 +117,13 @@ final class PeerRoundTrips {
     return nanos(peer) * 3 / 2;
   }
 
-  /** Returns the ack timeout for a direct ping. */
+  /** Returns the profile's ack timeout for a direct ping. */
   long probeTimeoutNanos(String peer) {
-    return Math.max(core.config.probe().timeout().toNanos(), timeoutNanos(peer));
+    return probeTimeoutNanos(peer, Tuning.NONE);
+  }
+
+  /** Returns the ack timeout for the direct ping of a member with the given tuning. */
+  long probeTimeoutNanos(String peer, Tuning tuning) {
+    return Math.max(tuning.probeTimeoutNanos(core.config), timeoutNanos(peer));
   }
 }

@@ -173,7 +173,7 @@ final class PingResponder {
    * The nack is sent at 80 % of the probe timeout, as in Lifeguard. The requester's round ends one
    * timeout after its request. memberlist waits the full timeout, so its nacks arrive too late and
    * every failed probe degrades the requester's local health. An ack that arrives after the nack is
-   * still forwarded.
+   * still forwarded. The probe timeout is the requester's, which may differ from this member's.
    */
 
   private record Task(
@@ -188,8 +188,11 @@ final class PingResponder {
       core.counters.increment(SwimCounter.INDIRECT_PINGS_REFUSED);
       return;
     }
-    long timeoutNanos = pings.roundTrips().probeTimeoutNanos(request.node());
-    long nackNanos = timeoutNanos * NACK_PERCENT / 100;
+    Tuning tuning = core.tuningOf(core.table.at(requester));
+    long requesterNanos = pings.roundTrips().probeTimeoutNanos(request.node(), tuning);
+    long nackNanos = requesterNanos * NACK_PERCENT / 100;
+    long timeoutNanos =
+        Math.max(requesterNanos, pings.roundTrips().probeTimeoutNanos(request.node()));
     Task task = new Task(request, requester, amongMembers, pings.add(request.node(), target));
     indirectPingsRunning++;
     task.ping.whenAcked((now, sender, ack) -> onAck(now, task));

@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * degraded. If a tick is missed during a failed round, the next round starts as soon as that round
  * ends. Otherwise every failure would cost two intervals, because a failed round is still running
  * at the next tick.
+ *
+ * <p>A member's {@link Tuning} may shorten the period to less than the round trip to a distant
+ * peer. A round is therefore shorter than the profile's only if its target has been measured.
  */
 final class ProbeCycle {
   private final SwimCore core;
@@ -34,8 +37,9 @@ final class ProbeCycle {
   private final PeerPaths paths;
   final UnreachableAddress unreachable;
 
-  private final long intervalNanos;
   private final TokenBucket requests;
+  private Tuning tuning = Tuning.NONE;
+  private long intervalNanos;
   private @Nullable Round round;
   private boolean tickMissed;
   private int ticksSincePurge;
@@ -58,11 +62,12 @@ final class ProbeCycle {
     this.sweep = sweep;
     this.paths = paths;
     this.unreachable = new UnreachableAddress(core);
-    this.intervalNanos = core.config.probe().interval().toNanos();
     this.requests = TokenBucket.onePer(core.config.probe().interval());
   }
 
   void start(long nowNanos) {
+    tuning = core.tuningOf(core.localMember());
+    intervalNanos = tuning.probeIntervalNanos(core.config);
     scheduleTick(nowNanos + core.random.nextLong(intervalNanos));
   }
 
@@ -115,10 +120,14 @@ final class ProbeCycle {
   // ---- the three stages of a round ----
 
   private void begin(long nowNanos, SwimMember target) {
-    long timeoutNanos = pings.roundTrips().probeTimeoutNanos(target.name());
+    PeerRoundTrips roundTrips = pings.roundTrips();
+    long timeoutNanos = roundTrips.probeTimeoutNanos(target.name(), tuning);
     // Indirect pings and TCP pings each take two round trips.
-    long indirectNanos = 2 * pings.roundTrips().timeoutNanos(target.name());
+    long indirectNanos = 2 * roundTrips.timeoutNanos(target.name());
     long lengthNanos = Math.max(roundNanos(), timeoutNanos + indirectNanos);
+    if (!roundTrips.isMeasured(target.name())) {
+      lengthNanos = Math.max(lengthNanos, roundTrips.longestNanos());
+    }
     PendingPing pending = pings.add(target.name(), target.address());
     Round begun = new Round(pending, target, nowNanos, timeoutNanos, lengthNanos);
     round = begun;
@@ -186,6 +195,10 @@ final class ProbeCycle {
 
   private void onRoundOver(long nowNanos, Round of) {
     finish(of);
+    if (of.lengthNanos < pings.roundTrips().longestNanos()) {
+      // The route may have become longer than the round. No probe could ever measure that.
+      pings.roundTrips().measure(nowNanos, of.target.name());
+    }
     conclude(nowNanos, of);
     if (tickMissed && !local.isLeaving()) {
       beginNext(nowNanos);

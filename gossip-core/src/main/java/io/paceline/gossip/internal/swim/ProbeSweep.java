@@ -12,7 +12,7 @@ import java.util.function.Predicate;
  * survivors would need minutes to probe the lost peers one by one.
  *
  * <p>The cause may also be that this member is slow. Each peer therefore gets as long to ack as in
- * the longest regular probe, and is pinged again in every probe interval.
+ * the profile's longest probe, and is pinged again in each of the profile's probe intervals.
  */
 final class ProbeSweep {
   /** The maximum number of peers in a sweep, which limits the number of its connections. */

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Manages suspicion timers, at most one per member, using Lifeguard's dynamic timeout. The timeout
  * starts at its maximum and shrinks with each independent confirmation. The original accuser does
- * not count as a confirmation.
+ * not count as a confirmation. The suspect's own {@link Tuning} sets the minimum. If each member
+ * applied its own, the first dead message would impose the shortest timeout on the whole cluster.
  *
  * <p>In each of the last {@value #REMINDERS} gossip intervals before the timeout, the suspicion is
  * resent as a reminder to the suspect and a few random members. The suspect refutes it if it is
@@ -101,14 +102,11 @@ final class Suspicions {
       this.lagged = lagged;
       startNanos = nowNanos;
       confirmationsExpected = SwimMath.confirmationsExpected(config.multiplier(), n);
-      minNanos =
-          SwimMath.suspicionMinNanos(
-              config.multiplier(), n, core.config.probe().interval().toNanos());
+      minNanos = core.tuningOf(core.table.get(raised.node())).minSuspicionNanos(core.config, n);
       maxNanos = config.timeoutMaxMultiplier() * minNanos;
       accusers.add(raised.from());
       expiry = timeoutAt(deadlineNanos());
-      reminder =
-          core.timers.at(deadlineNanos() - REMINDERS * reminderIntervalNanos, this::onReminderDue);
+      reminder = firstReminder(nowNanos, deadlineNanos() - nowNanos);
       overdue = core.timers.at(nowNanos + minNanos, this::onOverdue);
     }
 
@@ -147,9 +145,14 @@ final class Suspicions {
       SwimConfig.Probe probe = core.config.probe();
       PendingPing ping = pings.add(suspect.name(), suspect.address());
       ping.whenAcked((now, from, ack) -> ping.end());
+      // Paceline peers nack within this member's probe interval, and Serf agents within the
+      // profile's.
+      long nackNanos =
+          Math.max(
+              core.tuningOf(core.localMember()).probeIntervalNanos(core.config),
+              probe.interval().toNanos());
       // An indirect ping takes two round trips.
-      long waitNanos =
-          probe.interval().toNanos() + 2 * pings.roundTrips().timeoutNanos(suspect.name());
+      long waitNanos = nackNanos + 2 * pings.roundTrips().timeoutNanos(suspect.name());
       ping.timeoutAt(nowNanos + waitNanos, now -> onNoAck(now, ping));
       for (SwimMember helper : alivePeers(probe.indirectChecks())) {
         core.out.packet(helper.address(), List.of(ping.indirect(true)), false);
@@ -192,9 +195,13 @@ final class Suspicions {
       expiry.cancel();
       reminder.cancel();
       expiry = timeoutAt(nowNanos + leftNanos);
+      reminder = firstReminder(nowNanos, leftNanos);
+    }
+
+    private DeadlineQueue.Timer firstReminder(long nowNanos, long leftNanos) {
       // Clamp to zero, because a deadline in the past would be mistaken for a process stall.
       long waitNanos = Math.max(0, leftNanos - REMINDERS * reminderIntervalNanos);
-      reminder = core.timers.at(nowNanos + waitNanos, this::onReminderDue);
+      return core.timers.at(nowNanos + waitNanos, this::onReminderDue);
     }
 
     /**

@@ -4,7 +4,8 @@ import java.time.Duration;
 
 /**
  * Settings for failure detection and gossip, grouped by concern. The presets match memberlist's, so
- * that a Paceline node uses the same timing as the cluster it joins.
+ * that a Paceline node uses the same timing as the cluster it joins. All members share these
+ * settings; {@link Tuning} has those that each member may choose for itself.
  *
  * @param probe the probe interval and timeout
  * @param suspicion how long a suspect is given to refute a suspicion
@@ -37,7 +38,8 @@ public record SwimConfig(
   /**
    * Suspicion settings (SWIM section 4.2, with Lifeguard's dynamic timeout).
    *
-   * @param multiplier scales the minimum timeout, which is multiplier × log10(n) × probe interval
+   * @param multiplier scales the default minimum timeout, which is multiplier × log10(n) × probe
+   *     interval
    * @param timeoutMaxMultiplier the maximum timeout as a multiple of the minimum; the maximum
    *     applies until the suspicion is confirmed
    */

@@ -6,6 +6,7 @@ import io.paceline.gossip.internal.message.PeerAddress;
 import io.paceline.gossip.internal.swim.SuspicionEvent.Kind;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -97,6 +98,11 @@ final class SwimCore {
       throw new IllegalStateException("not started");
     }
     return local;
+  }
+
+  /** Returns the timings that a member has announced, or the profile's if it is unknown. */
+  Tuning tuningOf(@Nullable SwimMember member) {
+    return member == null ? Tuning.NONE : delegate.tuningOf(member.meta());
   }
 
   /** Adds an entry to a member's suspicion history. */

@@ -67,6 +67,11 @@ public interface SwimDelegate {
     return MemberKind.MEMBERLIST;
   }
 
+  /** Reads a member's own timings from its encoded tags. */
+  default Tuning tuningOf(Bytes meta) {
+    return Tuning.NONE;
+  }
+
   /**
    * Called when another process wins a conflict over the local member's name. This node must shut
    * down.

@@ -43,12 +43,12 @@ public final class SwimMath {
   }
 
   /**
-   * Returns the minimum suspicion timeout: multiplier × max(1, log10(n)) × probe interval. As in
-   * memberlist, the logarithm is truncated to three decimals.
+   * Returns the minimum suspicion timeout: base × max(1, log10(n)). As in memberlist, the logarithm
+   * is truncated to three decimals.
    */
-  public static long suspicionMinNanos(int multiplier, int n, long probeIntervalNanos) {
+  public static long suspicionMinNanos(long baseNanos, int n) {
     double scale = Math.max(1.0, Math.log10(Math.max(1.0, n)));
-    return multiplier * (long) (scale * 1000) * probeIntervalNanos / 1000;
+    return baseNanos * (long) (scale * 1000) / 1000;
   }
 
   /**
