@@ -33,7 +33,11 @@ interface Engines {
 
   /** Returns a configuration builder for the node's engine. */
   static EngineConfig.Builder config(Simulation simulation, VirtualNode node, long lastEpoch) {
-    return EngineConfig.builder(node.name(), node.address(), Map.of(), simulation.options().swim())
+    return EngineConfig.builder(
+            node.name(),
+            node.address(),
+            node.tuning().addedTo(Map.of()),
+            simulation.options().swim())
         .lastEpoch(lastEpoch)
         .startTime(Instant.EPOCH.plus(simulation.now()));
   }

@@ -10,6 +10,7 @@ import io.paceline.gossip.internal.engine.Command;
 import io.paceline.gossip.internal.engine.PreviousRun;
 import io.paceline.gossip.internal.message.PeerAddress;
 import io.paceline.gossip.internal.serf.Members;
+import io.paceline.gossip.internal.swim.Tuning;
 import io.paceline.simulator.mutation.Internals;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -62,6 +63,7 @@ public final class VirtualNode {
   private boolean leaveRequested;
   private long lagNanos;
   private long distanceNanos;
+  private Tuning tuning = Tuning.NONE;
   private HeapBudget heap = new HeapBudget();
 
   VirtualNode(
@@ -97,6 +99,11 @@ public final class VirtualNode {
   /** Returns how many times this node has been started. */
   public long starts() {
     return starts;
+  }
+
+  /** Returns the timings that the node was last started with. */
+  public Tuning tuning() {
+    return tuning;
   }
 
   /** Returns whether the node's process is running or paused. */
@@ -187,9 +194,15 @@ public final class VirtualNode {
 
   /** Starts or restarts the node with a fresh engine. */
   public void start(List<String> seeds) {
+    start(seeds, tuning);
+  }
+
+  /** Starts or restarts the node with a fresh engine and the given timings. */
+  public void start(List<String> seeds, Tuning newTuning) {
     if (isUp()) {
       throw new IllegalStateException(name + " is up already");
     }
+    tuning = newTuning;
     simulation.note(name + " starts");
     starts++;
     heap = new HeapBudget();

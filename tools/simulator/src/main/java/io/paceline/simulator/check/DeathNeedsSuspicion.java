@@ -2,8 +2,7 @@ package io.paceline.simulator.check;
 
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.internal.serf.SerfMemberEvent;
-import io.paceline.gossip.internal.swim.SwimConfig;
-import io.paceline.gossip.internal.swim.SwimMath;
+import io.paceline.gossip.internal.swim.Tuning;
 import io.paceline.simulator.Checker;
 import io.paceline.simulator.Simulation;
 import io.paceline.simulator.VirtualNode;
@@ -15,8 +14,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that suspicion precedes death. The first node to declare an incarnation dead must have
- * suspected it for at least the minimum suspicion timeout, by its own clock. Other nodes may accept
- * that declaration sooner. A member may be reported as left only if it was ordered to leave.
+ * suspected it for at least the suspect's minimum suspicion timeout, by its own clock. Other nodes
+ * may accept that declaration sooner. A member may be reported as left only if it was ordered to
+ * leave.
  */
 public final class DeathNeedsSuspicion implements Checker {
   private record Verdict(String member, long incarnation) {}
@@ -65,7 +65,7 @@ public final class DeathNeedsSuspicion implements Checker {
           .of(node)
           .put(
               member.name(),
-              new Suspected(member.incarnation(), node.localNanos(), leastNanos(node)));
+              new Suspected(member.incarnation(), node.localNanos(), leastNanos(node, member)));
     }
   }
 
@@ -73,11 +73,9 @@ public final class DeathNeedsSuspicion implements Checker {
    * Returns the minimum suspicion timeout. It takes the cluster size from the events so far,
    * because the member list may have grown later in the same input.
    */
-  private long leastNanos(VirtualNode node) {
+  private long leastNanos(VirtualNode node, Member suspect) {
     int members = Math.max(1, up.of(node).size());
-    SwimConfig swim = simulation.options().swim();
-    return SwimMath.suspicionMinNanos(
-        swim.suspicion().multiplier(), members, swim.probe().interval().toNanos());
+    return Tuning.fromTags(suspect.tags()).minSuspicionNanos(simulation.options().swim(), members);
   }
 
   private void onFailed(VirtualNode node, Member member) {

@@ -4,6 +4,7 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Transport;
 import io.paceline.catalog.internal.snapshot.InstanceBuilder;
 import io.paceline.gossip.internal.engine.Command;
+import io.paceline.gossip.internal.swim.Tuning;
 import io.paceline.simulator.Simulation;
 import io.paceline.simulator.SimulationOptions;
 import io.paceline.simulator.VirtualNode;
@@ -52,7 +53,7 @@ public final class Scenario {
     Checkers.all(simulation).forEach(simulation::watch);
     step("cluster of " + names + ", seed " + seed);
     names.forEach(simulation::addNode);
-    simulation.nodes().forEach(this::start);
+    simulation.nodes().forEach(node -> start(node, Tuning.NONE));
   }
 
   // ---- setup ----
@@ -229,8 +230,13 @@ public final class Scenario {
 
   /** Restarts a stopped member and re-registers its services. */
   public Scenario restart(String name) {
+    return restart(name, node(name).tuning());
+  }
+
+  /** Restarts a stopped member with other timings, and re-registers its services. */
+  public Scenario restart(String name, Tuning tuning) {
     step("restart " + name);
-    start(node(name));
+    start(node(name), tuning);
     return this;
   }
 
@@ -338,8 +344,8 @@ public final class Scenario {
     return desired.computeIfAbsent(name, key -> new LinkedHashMap<>());
   }
 
-  private void start(VirtualNode node) {
-    node.start(simulation.nodes().stream().map(VirtualNode::name).limit(3).toList());
+  private void start(VirtualNode node, Tuning tuning) {
+    node.start(simulation.nodes().stream().map(VirtualNode::name).limit(3).toList(), tuning);
     desired(node.name()).values().forEach(instance -> node.command(new Command.Register(instance)));
   }
 }

@@ -2,6 +2,7 @@ package io.paceline.simulator.swarm;
 
 import io.paceline.gossip.internal.swim.SwimConfig;
 import io.paceline.gossip.internal.swim.SwimMath;
+import io.paceline.gossip.internal.swim.Tuning;
 import io.paceline.simulator.InvariantViolation;
 import io.paceline.simulator.SeededRandom;
 import io.paceline.simulator.Simulation;
@@ -12,6 +13,7 @@ import io.paceline.simulator.check.NoFalseFailures;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -87,9 +89,10 @@ public final class Swarm {
       simulation.watch(new NoFalseFailures(simulation));
     }
     Workload workload = new Workload(simulation, random.split(), plan.workEvery());
+    SeededRandom tunings = random.split();
     Consumer<VirtualNode> start =
         node -> {
-          node.start(SEEDS);
+          node.start(SEEDS, tunings.pick(plan.tunings()));
           workload.reregister(node);
         };
     FaultInjector faults = new FaultInjector(simulation, plan, random.split(), start);
@@ -122,7 +125,7 @@ public final class Swarm {
   private Duration agree(Simulation simulation, SwarmPlan plan, FaultInjector faults) {
     Agreement agreement = new Agreement(simulation);
     Duration repairedAt = simulation.now();
-    Duration bound = livenessBound(plan.options().swim(), nodes);
+    Duration bound = livenessBound(plan, nodes);
     Duration agreedAt = repairedAt;
     boolean agrees = false;
     while (simulation.now().compareTo(duration) < 0 || !agrees) {
@@ -161,13 +164,13 @@ public final class Swarm {
    *   <li>Missed broadcasts are recovered by log2 n rounds of push/pull with random members.
    * </ol>
    */
-  private static Duration livenessBound(SwimConfig swim, int nodes) {
-    SwimConfig.Probe probe = swim.probe();
-    long interval = probe.interval().toNanos();
-    long health = probe.healthMultiplierMax();
+  private static Duration livenessBound(SwarmPlan plan, int nodes) {
+    SwimConfig swim = plan.options().swim();
+    long interval = longest(plan, tuning -> tuning.probeIntervalNanos(swim));
+    long health = swim.probe().healthMultiplierMax();
     long turns = interval * (2L * nodes + health * (health + 1) / 2);
     long suspicion =
-        SwimMath.suspicionMinNanos(swim.suspicion().multiplier(), nodes, interval)
+        longest(plan, tuning -> tuning.minSuspicionNanos(swim, nodes))
             * swim.suspicion().timeoutMaxMultiplier();
     long rounds = 64L - Long.numberOfLeadingZeros(nodes);
     long pushPulls =
@@ -175,5 +178,9 @@ public final class Swarm {
     long streams = 2 * swim.pushPull().streamTimeout().toNanos();
     return Duration.ofNanos(streams + turns + suspicion + pushPulls)
         .plus(RECONNECT.multipliedBy(2));
+  }
+
+  private static long longest(SwarmPlan plan, ToLongFunction<Tuning> nanos) {
+    return plan.tunings().stream().mapToLong(nanos).max().orElseThrow();
   }
 }

@@ -1,6 +1,7 @@
 package io.paceline.simulator.swarm;
 
 import io.paceline.gossip.internal.swim.SwimConfig;
+import io.paceline.gossip.internal.swim.Tuning;
 import io.paceline.simulator.NetworkOptions;
 import io.paceline.simulator.SeededRandom;
 import io.paceline.simulator.SimulationOptions;
@@ -11,12 +12,16 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The randomly generated plan for one seed. Each option is disabled for many seeds, because a fault
  * that is always present can mask bugs.
  *
  * @param profile the SWIM profile name
+ * @param tunings the timings from which each node picks one whenever it starts
  * @param options the simulation settings
  * @param faults the enabled faults
  * @param faultEvery the mean time between faults
@@ -24,6 +29,7 @@ import java.util.Locale;
  */
 record SwarmPlan(
     String profile,
+    List<Tuning> tunings,
     SimulationOptions options,
     List<Fault> faults,
     Duration faultEvery,
@@ -44,7 +50,35 @@ record SwarmPlan(
     Duration faultEvery = Duration.ofMillis(random.nextLong(1_000, 15_000));
     Duration workEvery =
         random.nextInt(4) == 0 ? Duration.ZERO : Duration.ofMillis(random.nextLong(200, 5_000));
-    return new SwarmPlan(local ? "local" : "lan", options, faults, faultEvery, workEvery);
+    return new SwarmPlan(
+        local ? "local" : "lan", tunings(random), options, faults, faultEvery, workEvery);
+  }
+
+  /** Half of the clusters keep the defaults. The others share one tuning, or mix up to four. */
+  private static List<Tuning> tunings(SeededRandom random) {
+    if (random.nextBoolean()) {
+      return List.of(Tuning.NONE);
+    }
+    return Stream.generate(
+            () ->
+                new Tuning(
+                    time(random, Tuning.MIN_PROBE_INTERVAL, Tuning.MAX_PROBE_INTERVAL),
+                    time(random, Tuning.MIN_SUSPICION_TIMEOUT, Tuning.MAX_SUSPICION_TIMEOUT)))
+        .limit(random.nextInt(1, 5))
+        .toList();
+  }
+
+  /** Draws the default, a limit, or a time in between with each order of magnitude as likely. */
+  private static Optional<Duration> time(SeededRandom random, Duration min, Duration max) {
+    return switch (random.nextInt(6)) {
+      case 0 -> Optional.empty();
+      case 1 -> Optional.of(min);
+      case 2 -> Optional.of(max);
+      default -> {
+        double factor = StrictMath.pow((double) max.dividedBy(min), random.nextDouble());
+        yield Optional.of(Duration.ofMillis((long) (min.toMillis() * factor)));
+      }
+    };
   }
 
   private static NetworkOptions network(SeededRandom random) {
@@ -86,10 +120,11 @@ record SwarmPlan(
     NetworkOptions net = options.network();
     return String.format(
         Locale.ROOT,
-        "profile %s, %s, delay %.1f+%.1f ms, loss %.3f, duplication %.3f, reorder %.3f,"
+        "profile %s, tunings %s, %s, delay %.1f+%.1f ms, loss %.3f, duplication %.3f, reorder %.3f,"
             + " stream failure %.3f, clock drift %d ppm, %s data directories, a fault every %.1f s of %s,"
             + " a change every %.1f s",
         profile,
+        tunings.stream().map(tuning -> tuning.addedTo(Map.of())).toList(),
         options.wire(),
         net.delayMin().toNanos() / 1e6,
         net.delayMean().toNanos() / 1e6,

@@ -20,7 +20,7 @@ import java.util.Optional;
  * thread-safe.
  */
 final class Workload {
-  private static final int TAG_CHARS_MAX = 480;
+  private static final int TAG_CHARS_MAX = 450;
   private static final List<String> SERVICES = List.of("web", "db", "cache", "queue");
 
   private final Simulation simulation;
@@ -98,7 +98,8 @@ final class Workload {
   /** Sets random tags. Some are close to the size limit, so that few updates fit in a packet. */
   private void setTags(VirtualNode node) {
     int length = random.nextInt(3) == 0 ? random.nextInt(TAG_CHARS_MAX) : 0;
-    node.command(new Command.SetTags(Map.of("number", numbers++ + "x".repeat(length))));
+    Map<String, String> tags = Map.of("number", numbers++ + "x".repeat(length));
+    node.command(new Command.SetTags(node.tuning().addedTo(tags)));
   }
 
   private void deregister(VirtualNode node, String id) {

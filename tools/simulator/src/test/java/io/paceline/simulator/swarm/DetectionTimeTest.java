@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.gossip.internal.serf.SerfMemberEvent;
 import io.paceline.gossip.internal.swim.SwimConfig;
-import io.paceline.gossip.internal.swim.SwimMath;
+import io.paceline.gossip.internal.swim.Tuning;
 import io.paceline.simulator.Checker;
 import io.paceline.simulator.Simulation;
 import io.paceline.simulator.SimulationOptions;
@@ -82,7 +82,7 @@ class DetectionTimeTest {
   private static Duration bound() {
     SwimConfig lan = SwimConfig.lan();
     long interval = lan.probe().interval().toNanos();
-    long suspicion = SwimMath.suspicionMinNanos(lan.suspicion().multiplier(), NODES, interval);
+    long suspicion = Tuning.NONE.minSuspicionNanos(lan, NODES);
     return Duration.ofNanos(4 * interval + suspicion).plus(lan.gossip().interval().multipliedBy(5));
   }
 
