@@ -282,8 +282,8 @@ public final class Resolver {
   }
 
   /**
-   * Derives the default member name from the data directory path, if there is one. The name must be
-   * stable across restarts, because a data directory is tied to a single member name.
+   * Derives the default member name from the data directory path, if there is one. Peers then see a
+   * restart of the same member, rather than a new member and one that has failed.
    */
   private GossipConfig withStableName(GossipConfig config) {
     if (values.has(Settings.NODE) || !config.node().equals(name) || config.dataDir().isEmpty()) {

@@ -114,18 +114,30 @@ class AgentFilesTest {
   }
 
   @Test
-  void a_copy_of_a_data_directory_does_not_publish_the_services_of_the_original() throws Exception {
-    String options = "--data-dir " + directory;
-    try (Agent original = Agents.start("a", options)) {
-      Agents.put(original, "service/register", "{'Name': 'web', 'Address': '10.0.0.1'}");
+  void an_agent_that_returns_under_another_name_publishes_its_services_under_that_name()
+      throws Exception {
+    try (Agent peer = Agents.start("peer", "--data-dir " + directory.resolve("peer"))) {
+      String options =
+          "--data-dir %s --join 127.0.0.1:%s"
+              .formatted(directory.resolve("volume"), peer.gossipAddress().getPort());
+      try (Agent first = Agents.start("first", options)) {
+        Agents.put(
+            first,
+            "service/register",
+            "{'Name': 'web', 'Check': {'TTL': '1h', 'Status': 'passing'}}");
+        first.leave().join();
+      }
+
+      try (Agent recreated = Agents.start("recreated", options)) {
+        assertThat(get(recreated, "/v1/agent/services")).contains("web");
+        await()
+            .untilAsserted(
+                () ->
+                    assertThat(get(peer, "/v1/health/service/web?passing"))
+                        .contains("\"Node\":\"recreated\"")
+                        .doesNotContain("first"));
+      }
     }
-    try (Agent again = Agents.start("A", options)) {
-      assertThat(get(again, "/v1/agent/services")).contains("web");
-    }
-    try (Agent clone = Agents.start("b", options)) {
-      assertThat(get(clone, "/v1/agent/services")).doesNotContain("web");
-    }
-    assertThat(directory.resolve("registrations.former")).isNotEmptyFile();
   }
 
   @Test

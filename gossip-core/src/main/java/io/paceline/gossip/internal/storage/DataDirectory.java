@@ -3,19 +3,16 @@ package io.paceline.gossip.internal.storage;
 import io.paceline.catalog.internal.registry.StoredService;
 import io.paceline.common.internal.files.AtomicFile;
 import io.paceline.common.internal.files.FileProblem;
-import io.paceline.common.internal.validation.Names;
 import io.paceline.gossip.DataDirectoryException;
 import io.paceline.gossip.internal.wire.Keyring;
 import io.paceline.gossip.internal.wire.KeyringFile;
 import java.io.IOException;
-import java.net.URLEncoder;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermission;
@@ -36,7 +33,6 @@ import org.slf4j.LoggerFactory;
  * The state that survives a restart, in a directory that only this node uses:
  *
  * <pre>
- * node           the name of the node that the directory belongs to
  * epoch          the catalog epoch of the previous run
  * registrations  the services that the node registered, their checks and last results
  * peers          addresses of peers, including failed ones, for rejoining the cluster
@@ -44,6 +40,10 @@ import org.slf4j.LoggerFactory;
  * key-file-hash  hash of the configured keys that the node was started with
  * key-time       Lamport time of the last key change, so that a replay is rejected
  * </pre>
+ *
+ * <p>No file contains the node's own name, so a node keeps its state when it is renamed, as happens
+ * whenever a container is recreated. As in Consul, a copy of the directory publishes the same
+ * services.
  *
  * <p>The keyring and its hash decide which key the node trusts, so they fail closed: see {@link
  * StoredKeys}. Any other damaged file does not prevent startup: its intact part is used, and the
@@ -129,45 +129,6 @@ final class DataDirectory implements AutoCloseable {
     } catch (OverlappingFileLockException e) {
       // A node in a different class loader holds the lock.
       return false;
-    }
-  }
-
-  /**
-   * Marks the directory as belonging to this node. If it belonged to another node, it was probably
-   * copied, for example as part of a machine image. In that case the stored services run on the
-   * other node's host, so their file is moved aside and they are not published.
-   *
-   * @throws DataDirectoryException if the stored services could not be moved aside
-   */
-  void claim(String nodeName) throws IOException {
-    AtomicFile node = new AtomicFile(directory.resolve("node"));
-    Optional<String> former = readLines(node, SMALL_BYTES_MAX, line -> line).stream().findFirst();
-    // URL-encode the name so that it contains no line breaks.
-    String encoded = URLEncoder.encode(nodeName, StandardCharsets.UTF_8);
-    if (former.filter(name -> Names.equal(name, encoded)).isPresent()) {
-      return;
-    }
-    if (former.isPresent() && Files.exists(registrations.path())) {
-      Path aside = directory.resolve("registrations.former");
-      try {
-        Files.move(registrations.path(), aside, StandardCopyOption.REPLACE_EXISTING);
-      } catch (IOException e) {
-        throw unusable(directory, registrations.path(), e);
-      }
-      LOG.warn(
-          "data directory {} belonged to the node {}; its services were moved to {} and are not"
-              + " registered, because the directory may be a copy",
-          directory,
-          former.get(),
-          aside.getFileName());
-    }
-    try {
-      // Delete the old name first. If it survived a failed write, the next startup would treat our
-      // services as another node's.
-      Files.deleteIfExists(node.path());
-      node.write(CheckedLines.format(List.of(encoded)));
-    } catch (IOException e) { // a full disk must not prevent startup
-      LOG.warn("could not write {}; retrying at the next start: {}", node.path(), e.toString());
     }
   }
 

@@ -294,18 +294,4 @@ final class DataDirectoryTest {
       assertThat(Files.getLastModifiedTime(path())).isEqualTo(longAgo);
     }
   }
-
-  @Test
-  void a_renamed_node_that_could_not_store_its_name_keeps_its_own_services() throws IOException {
-    try (DataDirectory directory = DataDirectory.open(path())) {
-      directory.claim("former");
-      Files.createDirectories(path().resolve("node.new/obstacle")); // This makes the write fail.
-      directory.claim("a");
-      directory.writeRegistrations(List.of(instance("one")));
-
-      directory.claim("a");
-
-      assertThat(registrations(directory)).containsExactly(instance("one"));
-    }
-  }
 }

@@ -69,7 +69,6 @@ class ReleasedDataDirectoryTest {
       Path copy = Files.createTempDirectory(copies, "read");
       copy(released, copy);
       try (DataDirectory directory = DataDirectory.open(copy)) {
-        directory.claim("n1");
         assertThat(directory.epoch()).isEqualTo(17);
         assertThat(directory.peers()).isEqualTo(PEERS);
         assertThat(directory.registrations("n1").values())
@@ -89,7 +88,6 @@ class ReleasedDataDirectoryTest {
   private void write(Path released) throws IOException {
     Path fresh = copies.resolve("written");
     try (DataDirectory directory = DataDirectory.open(fresh)) {
-      directory.claim("n1");
       directory.writeEpoch(17);
       directory.writePeers(PEERS);
       directory.writeRegistrations(List.of(SERVICE));
