@@ -19,7 +19,7 @@ final class MdnsSeeds implements SeedProvider {
   private @Nullable LinkMembers link; // guarded by this
 
   MdnsSeeds() {
-    RequiredLibraries.of("the seed " + NAME).require("dnsjava", "dnsjava", "org.xbill.DNS.Name");
+    RequiredLibraries.of("the seed " + NAME).requireDnsjava();
   }
 
   @Override

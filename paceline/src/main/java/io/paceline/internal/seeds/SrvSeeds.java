@@ -1,6 +1,7 @@
 package io.paceline.internal.seeds;
 
 import io.paceline.catalog.HostAndPort;
+import io.paceline.common.internal.validation.RequiredLibraries;
 import io.paceline.dns.internal.resolve.SrvLookup;
 import io.paceline.gossip.cluster.SeedProvider;
 import java.io.IOException;
@@ -19,6 +20,7 @@ final class SrvSeeds implements SeedProvider {
 
   /** Creates a provider from {@code NAME} or {@code NAME@SERVER[:PORT]}. */
   SrvSeeds(String text) {
+    RequiredLibraries.of("the seed " + PREFIX + text).requireDnsjava();
     this.text = text;
     String[] parts = text.split("@", 2);
     if (!parts[0].matches("\\w[\\w.-]*")) {

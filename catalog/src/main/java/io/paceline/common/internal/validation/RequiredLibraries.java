@@ -60,6 +60,27 @@ public final class RequiredLibraries {
   }
 
   /**
+   * Checks for dnsjava 3.4.0 or newer. Hadoop before 3.4 brings dnsjava 2, which has the same main
+   * classes, so a server would start and then fail on every query.
+   */
+  public RequiredLibraries requireDnsjava() {
+    require("dnsjava", "dnsjava", "org.xbill.DNS.Name");
+    try {
+      Class<?> unused = load("org.xbill.DNS.ExtendedErrorCodeOption"); // added in 3.4.0
+      return this;
+    } catch (ClassNotFoundException e) {
+      // Without the cause, which Spring would report as a missing dependency.
+      throw new IllegalStateException(
+          user
+              + " needs dnsjava:dnsjava 3.4.0 or newer, but the class path has an older version; declare a newer one in the application's build");
+    }
+  }
+
+  private static Class<?> load(String className) throws ClassNotFoundException {
+    return Class.forName(className, false, RequiredLibraries.class.getClassLoader());
+  }
+
+  /**
    * Checks that an artifact is present by loading one of its classes, without initializing it.
    *
    * @throws IllegalStateException if the class cannot be loaded, or if its jar has a different
@@ -68,8 +89,7 @@ public final class RequiredLibraries {
   public RequiredLibraries require(String group, String artifact, String className) {
     String version;
     try {
-      Class<?> type = Class.forName(className, false, RequiredLibraries.class.getClassLoader());
-      version = type.getPackage().getImplementationVersion();
+      version = load(className).getPackage().getImplementationVersion();
     } catch (ClassNotFoundException | LinkageError e) {
       throw new IllegalStateException(
           "%s needs %s:%s, which is missing or incompatible with the other jars (%s); check the application's exclusions and versions"

@@ -96,7 +96,7 @@ public final class MdnsDriver implements AutoCloseable {
       ManagedRegistry registry,
       Consumer<Set<String>> incomplete) {
     RequiredLibraries.of("multicast DNS")
-        .require("dnsjava", "dnsjava", "org.xbill.DNS.Name")
+        .requireDnsjava()
         .require("org.jmdns", "jmdns", "javax.jmdns.JmDNS");
     if (config.browse().isEmpty()) {
       deregisterImports(registry);

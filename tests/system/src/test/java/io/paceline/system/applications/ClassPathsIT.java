@@ -128,6 +128,15 @@ class ClassPathsIT {
   }
 
   @Test
+  void the_dnsjava_2_of_hadoop_is_rejected_at_startup() throws IOException {
+    SampleApp app = new SampleApp("plain", "standalone,dnsjava-2", "app.Application");
+
+    assertThat(run(java(app.javaArguments()), 1))
+        .containsPattern("IllegalStateException: .*needs dnsjava:dnsjava 3.4.0 or newer")
+        .doesNotContain("DNS runs");
+  }
+
+  @Test
   void mixed_netty_versions_are_rejected_at_startup() throws IOException {
     List<String> libraries = new ArrayList<>(STANDALONE.libraries());
     libraries.remove(jar(STANDALONE, "netty-handler"));
