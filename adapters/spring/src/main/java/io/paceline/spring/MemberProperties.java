@@ -7,7 +7,6 @@ import io.paceline.internal.settings.ValueType.Shape;
 import io.paceline.internal.settings.Variables;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.PropertySourcesPlaceholdersResolver;
@@ -30,7 +29,7 @@ final class MemberProperties {
 
   /** Returns the settings that are available as Spring properties. */
   static List<Setting<?>> settings() {
-    return Stream.concat(Settings.ofLibrary().stream(), Settings.secrets().stream()).toList();
+    return Settings.ofLibrary();
   }
 
   /**

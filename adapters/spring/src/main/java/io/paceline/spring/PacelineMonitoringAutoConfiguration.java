@@ -1,7 +1,10 @@
 package io.paceline.spring;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.paceline.common.internal.validation.SecretNames;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.actuate.endpoint.SanitizableData;
+import org.springframework.boot.actuate.endpoint.SanitizingFunction;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -13,7 +16,8 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
 /**
- * Includes the node's state in the application's readiness check, and registers the node's metrics.
+ * Includes the node's state in the application's readiness check, registers the node's metrics, and
+ * hides its secrets from Actuator.
  */
 @AutoConfiguration(
     after = PacelineAutoConfiguration.class,
@@ -25,6 +29,19 @@ public class PacelineMonitoringAutoConfiguration {
   @ConditionalOnMissingBean(ApplicationAvailability.class)
   ApplicationAvailabilityBean applicationAvailability(PacelineLifecycle lifecycle) {
     return new JoinedAvailability(lifecycle);
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(name = "org.springframework.boot.actuate.endpoint.SanitizingFunction")
+  static class ForActuator {
+    /** With {@code show-values}, the {@code env} endpoint would otherwise reveal the gossip key. */
+    @Bean
+    SanitizingFunction pacelineSecrets() {
+      return data ->
+          SecretNames.isSecret(data.getKey())
+              ? data.withValue(SanitizableData.SANITIZED_VALUE)
+              : data;
+    }
   }
 
   @Configuration(proxyBeanMethods = false)

@@ -9,10 +9,12 @@ import io.paceline.Paceline;
 import io.paceline.testing.EventLoopKiller;
 import io.paceline.testing.Interop;
 import io.paceline.testing.Ports;
+import io.paceline.testing.Promise;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.springframework.boot.actuate.env.EnvironmentEndpoint;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
@@ -91,6 +93,24 @@ class ActuatorConventionsTest {
       EventLoopKiller.kill("paceline-doomed-engine");
 
       assertThat(context.getBean(ApplicationHealth.class).status("paceline")).isEqualTo("DOWN");
+    }
+  }
+
+  @Test
+  @Promise("G3")
+  void the_env_endpoint_hides_the_key_even_if_it_shows_values() {
+    String key = "MDEyMzQ1Njc4OWFiY2RlZg==";
+    try (var context =
+        start(
+            "paceline.key=" + key,
+            "management.endpoints.web.exposure.include=env",
+            "management.endpoint.env.show-values=always")) {
+      EnvironmentEndpoint endpoint = context.getBean(EnvironmentEndpoint.class);
+
+      assertThat(endpoint.environmentEntry("paceline.key").getProperty().getValue())
+          .isEqualTo("******");
+      assertThat(endpoint.environmentEntry("spring.application.name").getProperty().getValue())
+          .isEqualTo("orders");
     }
   }
 

@@ -36,6 +36,9 @@ public final class AgentSettings {
   public static final List<String> SECTIONS =
       List.of("Cluster", "DNS", "Multicast DNS", "HTTP", "Consul", "Security", "Files and logging");
 
+  /** The secrets that the agent reads from the environment. They have no flag and no file key. */
+  static final List<Setting<?>> SECRETS = List.of(Settings.KEY, Settings.CONSUL_TOKEN);
+
   private static final List<Setting<?>> ALL = new ArrayList<>(Settings.all());
 
   static final Setting<Boolean> SKIP_LEAVE_ON_INTERRUPT =

@@ -32,6 +32,9 @@ public final class OptionSources {
 
   private final Map<Setting<?>, Given> given = new LinkedHashMap<>();
 
+  // Kept apart from the options, which are printed.
+  private final Map<Setting<?>, String> secrets = new LinkedHashMap<>();
+
   /**
    * Collects the options for a command whose flags have been parsed.
    *
@@ -45,6 +48,12 @@ public final class OptionSources {
             .orElse(Map.of());
     for (Setting<?> setting : AgentSettings.all()) {
       find(setting, command, environment, file).ifPresent(one -> given.put(setting, one));
+    }
+    for (Setting<?> setting : AgentSettings.SECRETS) {
+      String text = environment.getOrDefault(setting.variable(), "");
+      if (!text.isEmpty()) {
+        secrets.put(setting, text);
+      }
     }
   }
 
@@ -91,7 +100,7 @@ public final class OptionSources {
 
   /**
    * Parses the defaults and the given options. Error messages refer to an option by its flag name,
-   * regardless of where the value came from.
+   * regardless of where the value came from, and to a secret by its variable.
    */
   void parseInto(SettingValues values) {
     AgentSettings.DEFAULTS.forEach(
@@ -99,11 +108,12 @@ public final class OptionSources {
     for (Given one : given.values()) {
       values.parse(one.setting(), one.texts(), one.setting().flag());
     }
+    secrets.forEach((setting, text) -> values.parse(setting, List.of(text), setting.variable()));
   }
 
   /**
    * Formats the options as a YAML configuration file, with a comment noting the source of each
-   * value.
+   * value. Secrets are only named.
    */
   public String yaml(String node) {
     StringBuilder text = new StringBuilder("# node: ").append(quoted(node)).append('\n');
@@ -112,6 +122,9 @@ public final class OptionSources {
         text.append(one.setting().name()).append(": ").append(yamlValue(one));
         text.append("  # ").append(one.source().name().toLowerCase(Locale.ROOT)).append('\n');
       }
+    }
+    for (Setting<?> secret : secrets.keySet()) {
+      text.append("# ").append(secret.variable()).append(" is set\n");
     }
     return text.toString();
   }

@@ -3,11 +3,13 @@ package io.paceline.sidecar.options;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.paceline.consul.internal.client.ConsulToken;
 import io.paceline.gossip.internal.embedded.GossipConfig;
 import io.paceline.gossip.internal.swim.SwimConfig;
 import io.paceline.internal.settings.Settings;
 import io.paceline.internal.settings.Variables;
 import io.paceline.sidecar.cli.Agents;
+import io.paceline.testing.Promise;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +22,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class OptionSourcesTest {
+  private static final String KEY = "MDEyMzQ1Njc4OWFiY2RlZg==";
+
   @TempDir private Path directory;
 
   @Test
@@ -237,6 +241,29 @@ class OptionSourcesTest {
             "PACELINE_SERVICE_HOST", "10.0.0.1");
     assertThat(Variables.unknown(variables, AgentSettings.all()))
         .containsExactly("PACELINE_JOIN_WAN");
+  }
+
+  @Test
+  @Promise("G3")
+  void secrets_come_from_the_environment_and_are_not_printed() throws IOException {
+    AgentOptions options = Agents.flags("--consul", "127.0.0.1:1", "--bind", "0.0.0.0:0");
+
+    String yaml =
+        options.read(Map.of("PACELINE_KEY", KEY, "PACELINE_CONSUL_TOKEN", "hunter2")).yaml("a");
+
+    assertThat(yaml).contains("# PACELINE_KEY is set\n").doesNotContain(KEY, "hunter2");
+    assertThat(options.member().gossip()).as("an open address, which needs the key").isPresent();
+    assertThat(options.get(Settings.CONSUL_TOKEN).map(ConsulToken::secret)).contains("hunter2");
+    assertThat(options.reread().hasGossipKey()).isTrue();
+  }
+
+  @Test
+  void the_key_cannot_be_given_beside_a_key_file_or_in_the_configuration_file() throws IOException {
+    assertThatThrownBy(() -> gossip(Map.of("PACELINE_KEY", KEY, "PACELINE_KEY_FILE", "f")))
+        .hasMessage("PACELINE_KEY and --key-file must not both be given");
+    assertThat(Agents.error(2, "--config " + file("key: " + KEY)))
+        .contains("unknown key")
+        .doesNotContain(KEY);
   }
 
   private Path file(String text) throws IOException {

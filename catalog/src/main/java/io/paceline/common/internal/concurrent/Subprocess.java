@@ -1,5 +1,6 @@
 package io.paceline.common.internal.concurrent;
 
+import io.paceline.common.internal.validation.SecretNames;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
@@ -19,9 +20,12 @@ public final class Subprocess {
   /**
    * Runs a program with empty standard input and returns its exit code. The program and its
    * descendants are killed if the caller is interrupted or {@code output} throws.
+   *
+   * <p>The program does not inherit Paceline's secrets, because its output may be published.
    */
   public static int run(ProcessBuilder program, Output output)
       throws IOException, InterruptedException {
+    program.environment().keySet().removeIf(SecretNames::isSecret);
     Process process = program.start();
     InputStream pipe = process.getInputStream();
     try {
