@@ -40,6 +40,16 @@ public interface CatalogSnapshot {
   }
 
   /**
+   * Returns why services may be running that this catalog cannot learn of, even if it is current.
+   * For example, a member whose seeds do not respond becomes a cluster of one, and names a seed
+   * here. Like {@link Freshness#reason}, the text is meant for error messages, may change in any
+   * release, and contains no secret.
+   */
+  default Optional<String> problem() {
+    return Optional.empty();
+  }
+
+  /**
    * Returns the freshness of {@link #node}. A single node may be known even if the list of nodes is
    * not.
    */

@@ -42,6 +42,11 @@ record UnionSnapshot(CatalogSnapshot own, Map<String, ForeignListing> listings, 
   }
 
   @Override
+  public Optional<String> problem() {
+    return own.problem();
+  }
+
+  @Override
   public Collection<ServiceView> services() {
     return own.services();
   }

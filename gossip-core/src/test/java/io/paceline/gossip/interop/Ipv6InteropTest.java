@@ -134,12 +134,8 @@ final class Ipv6InteropTest {
     // Wait until both nodes have directly probed all three of their peers.
     await().until(() -> rtts(four) == 3 && rtts(six) == 3);
     for (DefaultGossipNode node : List.of(four, six)) {
-      assertThat(count(node, "faults", "member advertises an address that it does not send from"))
-          .as("of the other family")
-          .isZero();
+      assertThat(node.problems().join()).isEmpty();
     }
-    assertThat(v4.warningsAbout("node")).isEmpty();
-    assertThat(v6.warningsAbout("node")).isEmpty();
   }
 
   /**

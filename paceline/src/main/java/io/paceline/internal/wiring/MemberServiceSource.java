@@ -136,6 +136,11 @@ final class MemberServiceSource implements SnapshotSource {
     }
 
     @Override
+    public Optional<String> problem() {
+      return registered.problem();
+    }
+
+    @Override
     public ServiceView service(String name) {
       return Names.equal(name, SERVICE) ? view() : registered.service(name);
     }

@@ -21,7 +21,6 @@ import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -123,8 +122,8 @@ final class FakeEngine implements GossipEngine {
   }
 
   @Override
-  public Optional<String> joinProblem() {
-    return Optional.empty();
+  public List<String> problems() {
+    return List.of();
   }
 
   @Override

@@ -59,6 +59,7 @@ public final class SnapshotBuilder {
   private AsciiTrie<NodeEntry> nodes = AsciiTrie.empty();
   private Freshness freshness = Freshness.CURRENT;
   private AsciiTrie<Freshness> exceptions = AsciiTrie.empty();
+  private Optional<String> problem = Optional.empty();
 
   /**
    * Sets the freshness of the catalog and its services. Changing it rebuilds every view, which
@@ -80,6 +81,11 @@ public final class SnapshotBuilder {
   public void resetFreshness(String service) {
     exceptions = exceptions.without(service);
     pending(service);
+  }
+
+  /** Sets the {@linkplain CatalogSnapshot#problem problem}, which changes no view. */
+  public void problem(Optional<String> value) {
+    problem = value;
   }
 
   /** Returns the node with this name, reflecting all changes made so far. */
@@ -142,10 +148,11 @@ public final class SnapshotBuilder {
     if (freshnessChanged
         || services != last.services
         || nodes != last.nodes
-        || exceptions != last.exceptions) {
+        || exceptions != last.exceptions
+        || !problem.equals(last.problem)) {
       last =
           new PersistentSnapshot(
-              last.version() + 1, services, unknown, nodes, freshness, exceptions);
+              last.version() + 1, services, unknown, nodes, freshness, exceptions, problem);
     }
     return last;
   }
@@ -232,7 +239,8 @@ public final class SnapshotBuilder {
             AsciiTrie.empty(),
             AsciiTrie.empty(),
             Freshness.CURRENT,
-            AsciiTrie.empty());
+            AsciiTrie.empty(),
+            Optional.empty());
 
     private final long version;
     private final AsciiTrie<ServiceView> services;
@@ -240,6 +248,7 @@ public final class SnapshotBuilder {
     private final AsciiTrie<NodeEntry> nodes;
     private final Freshness freshness;
     private final AsciiTrie<Freshness> exceptions;
+    private final Optional<String> problem;
 
     PersistentSnapshot(
         long version,
@@ -247,13 +256,20 @@ public final class SnapshotBuilder {
         AsciiTrie<ServiceView> unknown,
         AsciiTrie<NodeEntry> nodes,
         Freshness freshness,
-        AsciiTrie<Freshness> exceptions) {
+        AsciiTrie<Freshness> exceptions,
+        Optional<String> problem) {
       this.version = version;
       this.services = services;
       this.unknown = unknown;
       this.nodes = nodes;
       this.freshness = freshness;
       this.exceptions = exceptions;
+      this.problem = problem;
+    }
+
+    @Override
+    public Optional<String> problem() {
+      return problem;
     }
 
     @Override

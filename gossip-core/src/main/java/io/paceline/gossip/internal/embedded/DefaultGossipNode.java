@@ -63,6 +63,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -105,7 +106,8 @@ public final class DefaultGossipNode implements GossipNode {
 
   private volatile MemberLists memberLists = MemberLists.of(List.of());
 
-  private DefaultGossipNode(GossipConfig config, NodeStore store) throws IOException {
+  private DefaultGossipNode(GossipConfig config, OptionalInt takenPort, NodeStore store)
+      throws IOException {
     this.config = config;
     this.store = store;
     this.events = new NodeEvents(store, this::onNameLost, this::answer);
@@ -132,7 +134,7 @@ public final class DefaultGossipNode implements GossipNode {
       PeerAddress address = addresses.choose(config.withPort(config.join()), others);
       config.requireAllowed("address", address.ip());
       config.security().warnIfOpen(driver.address(), keys.isPresent());
-      startEngine(keys, address, previous);
+      startEngine(keys, address, takenPort, previous);
       addresses.start();
       this.sharedThreads = SharedThreads.lease();
     } catch (IOException | RuntimeException | Error e) {
@@ -144,11 +146,13 @@ public final class DefaultGossipNode implements GossipNode {
     driver.failStop().onFailure(this::onFailure);
   }
 
-  private void startEngine(Optional<StoredKeys> stored, PeerAddress address, PreviousRun previous)
+  private void startEngine(
+      Optional<StoredKeys> stored, PeerAddress address, OptionalInt takenPort, PreviousRun previous)
       throws IOException {
     EngineConfig engineConfig =
         config
             .engine(address, stored.isPresent())
+            .takenPort(takenPort)
             .lastEpoch(store.lastEpoch())
             .startTime(Instant.now())
             .build();
@@ -194,21 +198,22 @@ public final class DefaultGossipNode implements GossipNode {
               + " member when the network is up, or other hosts cannot join it");
     }
     try {
-      return open(config);
+      return open(config, OptionalInt.empty());
     } catch (ListenException e) {
       if (!config.anyPort()) {
         throw e;
       }
       LOG.info("port {} is in use; gossiping on a free port", config.bind().getPort());
       InetSocketAddress free = new InetSocketAddress(config.bind().getAddress(), 0);
-      return open(config.toBuilder().bind(free).build());
+      return open(config.toBuilder().bind(free).build(), OptionalInt.of(config.bind().getPort()));
     }
   }
 
-  private static DefaultGossipNode open(GossipConfig config) throws IOException {
+  private static DefaultGossipNode open(GossipConfig config, OptionalInt takenPort)
+      throws IOException {
     NodeStore store = NodeStore.open(config.node(), config.dataDir(), config.agent());
     try {
-      return OwnedThreads.startAside(() -> new DefaultGossipNode(config, store));
+      return OwnedThreads.startAside(() -> new DefaultGossipNode(config, takenPort, store));
     } catch (IOException | RuntimeException | Error e) {
       store.close();
       throw e;

@@ -1,7 +1,6 @@
 package io.paceline.gossip.internal.engine;
 
 import java.time.Duration;
-import java.util.stream.Collectors;
 
 /**
  * Tracks whether a starting node is still looking for its cluster (rule F3). The first peer ends
@@ -85,10 +84,5 @@ final class ClusterSearch {
 
   private boolean hasNothingToFind() {
     return !formerPeers.isAnyMissing() && !seeds.isTrying() && (!needsSeed || seeds.ruleOutPeers());
-  }
-
-  /** Returns the seed errors, formatted for appending to a message. */
-  String diagnosis() {
-    return seeds.failures().stream().map(failure -> "; " + failure).collect(Collectors.joining());
   }
 }

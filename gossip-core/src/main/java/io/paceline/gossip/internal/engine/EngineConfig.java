@@ -8,6 +8,7 @@ import io.paceline.gossip.internal.swim.SwimConfig;
 import java.net.InetAddress;
 import java.time.Instant;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.function.Predicate;
 
 /** The configuration of an engine. Immutable. */
@@ -29,6 +30,7 @@ public abstract class EngineConfig {
         .serf(SerfConfig.DEFAULT)
         .allowList(ip -> true)
         .authenticated(false)
+        .takenPort(OptionalInt.empty())
         .lastEpoch(0)
         .startTime(Instant.EPOCH);
   }
@@ -52,6 +54,9 @@ public abstract class EngineConfig {
   /** Returns whether the driver only delivers messages that were encrypted with a cluster key. */
   public abstract boolean authenticated();
 
+  /** Returns the port that this node wanted, if another process on this host had it. */
+  public abstract OptionalInt takenPort();
+
   /** Returns the catalog epoch from this node's previous run, or 0 if unknown. */
   public abstract long lastEpoch();
 
@@ -70,6 +75,8 @@ public abstract class EngineConfig {
     public abstract Builder allowList(Predicate<InetAddress> value);
 
     public abstract Builder authenticated(boolean value);
+
+    public abstract Builder takenPort(OptionalInt value);
 
     public abstract Builder lastEpoch(long value);
 

@@ -11,7 +11,6 @@ import io.paceline.gossip.internal.swim.StreamId;
 import io.paceline.gossip.internal.swim.SuspicionRecord;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -81,8 +80,8 @@ public interface GossipEngine {
   /** Returns the names of the alive or suspect peers for which the given transport is blocked. */
   List<String> blockedPeers(Transport transport);
 
-  /** Describes why this member is not properly part of its cluster, if there is such a reason. */
-  Optional<String> joinProblem();
+  /** Describes each problem that keeps this member from reaching its cluster. */
+  List<String> problems();
 
   /** Returns the current counters and queue lengths. */
   EngineMetrics metrics();

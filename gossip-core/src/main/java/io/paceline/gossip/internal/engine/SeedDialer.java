@@ -1,19 +1,24 @@
 package io.paceline.gossip.internal.engine;
 
+import io.paceline.common.internal.validation.DisplayText;
 import io.paceline.gossip.internal.message.PeerAddress;
 import io.paceline.gossip.internal.message.PushPullNode;
 import io.paceline.gossip.internal.serf.SerfProtocol;
+import io.paceline.gossip.internal.swim.CloseReason;
 import io.paceline.gossip.internal.swim.StreamFailure;
 import io.paceline.gossip.internal.swim.SwimMember;
 import io.paceline.gossip.internal.swim.SwimProtocol;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,6 +59,16 @@ final class SeedDialer {
 
   private static final int DIALS_AT_ONCE_MAX = 8;
 
+  /**
+   * Orders failed addresses by how much they tell an operator. The address breaks a tie, so that
+   * the diagnosis does not change with every retry.
+   */
+  private static final Comparator<Target> MOST_TELLING_FIRST =
+      Comparator.<Target, Boolean>comparing(target -> !target.rejects)
+          .thenComparing(target -> !target.leftAlone)
+          .thenComparing(target -> target.refused)
+          .thenComparing(target -> target.address.toString());
+
   /** The dial state for a single address. */
   private static final class Target {
     final PeerAddress address;
@@ -84,6 +99,12 @@ final class SeedDialer {
     /** Whether the process there responded to the last dial, but left this node without a peer. */
     boolean leftAlone;
 
+    /** Whether the last dial was refused, because no process listens there. */
+    boolean refused;
+
+    /** Why the last dial failed. While the process rejects this node, it is that rejection. */
+    Optional<String> error = Optional.empty();
+
     Target(PeerAddress address) {
       this.address = address;
     }
@@ -91,17 +112,24 @@ final class SeedDialer {
 
   private final SerfProtocol serf;
   private final SwimProtocol swim;
+  private final OptionalInt takenPort;
   private final BiConsumer<PeerAddress, Optional<String>> tried;
   private final Map<PeerAddress, Target> targets = new HashMap<>();
 
   /**
    * Creates a dialer. {@code tried} is called after each dial with the address and the error, if
    * any.
+   *
+   * @param takenPort see {@link EngineConfig#takenPort}
    */
   SeedDialer(
-      SerfProtocol serf, SwimProtocol swim, BiConsumer<PeerAddress, Optional<String>> tried) {
+      SerfProtocol serf,
+      SwimProtocol swim,
+      OptionalInt takenPort,
+      BiConsumer<PeerAddress, Optional<String>> tried) {
     this.serf = serf;
     this.swim = swim;
+    this.takenPort = takenPort;
     this.tried = tried;
   }
 
@@ -179,6 +207,16 @@ final class SeedDialer {
     return target != null && target.rejects;
   }
 
+  /** Describes the most telling failure among the last dials to these addresses, if any failed. */
+  Optional<String> mostTellingFailure(List<PeerAddress> addresses) {
+    return addresses.stream()
+        .flatMap(address -> Stream.ofNullable(targets.get(address)))
+        .filter(target -> target.error.isPresent())
+        .min(MOST_TELLING_FIRST)
+        .map(
+            t -> "could not join " + t.address + ": " + DisplayText.excerpt(t.error.orElseThrow()));
+  }
+
   /** Removes the addresses that are no longer listed by any seed. */
   void retain(Predicate<PeerAddress> listed) {
     targets.values().removeIf(t -> t.inProgress == 0 && !listed.test(t.address));
@@ -232,13 +270,49 @@ final class SeedDialer {
       Target target, Optional<StreamFailure> failure, List<PushPullNode> listed) {
     target.leftAlone = failure.isEmpty() && !hasPeer();
     Optional<String> error =
-        target.leftAlone ? Optional.of(whyAlone(target, listed)) : failure.map(StreamFailure::text);
-    target.rejects = failure.isPresent() && isRejection(target, failure.get());
+        target.leftAlone
+            ? Optional.of(whyAlone(target, listed))
+            : failure.map(one -> explain(target.address, one));
+    Optional<CloseReason> reason = failure.map(StreamFailure::reason);
+    boolean rejected = reason.filter(SeedDialer::isRejection).isPresent();
+    target.refused = reason.equals(Optional.of(CloseReason.REFUSED));
+    // A timeout does not clear an earlier rejection, which needs an operator.
+    boolean stillRejects = target.rejects && failure.isPresent() && !rejected && !target.refused;
+    if (!stillRejects) {
+      target.rejects = rejected;
+      target.error = error;
+    }
     target.reached = error.isEmpty() && memberAt(target.address) == null;
     target.inProgress--;
     target.awaited = false;
     target.failures = error.isEmpty() ? 0 : target.failures + 1;
     tried.accept(target.address, error);
+  }
+
+  /** Adds the likely cause and the remedy to a failure whose own text gives neither. */
+  private String explain(PeerAddress address, StreamFailure failure) {
+    return switch (failure.reason()) {
+      case CONNECT_FAILED -> "connection failed; check that host, and the firewalls for TCP";
+      // The connection was accepted, which the operating system does even for a stopped process.
+      case TIMED_OUT -> "it does not respond; its process may be paused or at a breakpoint";
+      case MALFORMED, CLOSED_BY_PEER, IO_ERROR ->
+          hasTakenOurPort(address) && !failure.isFromPeer()
+              ? portConflict(address)
+              : failure.text();
+      default -> failure.text();
+    };
+  }
+
+  private boolean hasTakenOurPort(PeerAddress address) {
+    return takenPort.equals(OptionalInt.of(address.port()))
+        && (isOnThisHost(address) || address.ip().equals(swim.local().address().ip()));
+  }
+
+  /** A member whose seeds are all on loopback listens on their port, so it needs no 'bind'. */
+  private static String portConflict(PeerAddress address) {
+    String options = isOnThisHost(address) ? "'join', such as localhost:7950" : "'bind' and 'join'";
+    return "another program has this port; choose another in %s (that program may be Docker Swarm, or a member whose key this one lacks)"
+        .formatted(options);
   }
 
   private String whyAlone(Target target, List<PushPullNode> listed) {
@@ -257,12 +331,7 @@ final class SeedDialer {
         .formatted(others.get(0).name(), others.get(0).address());
   }
 
-  private static boolean isRejection(Target target, StreamFailure failure) {
-    return switch (failure.reason()) {
-      case MALFORMED, TOO_LARGE -> true;
-      case REFUSED -> false;
-      // A timeout does not clear an earlier rejection.
-      default -> target.rejects;
-    };
+  private static boolean isRejection(CloseReason reason) {
+    return reason == CloseReason.MALFORMED || reason == CloseReason.TOO_LARGE;
   }
 }

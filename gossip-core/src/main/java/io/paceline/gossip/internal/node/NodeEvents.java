@@ -11,6 +11,7 @@ import io.paceline.common.internal.concurrent.SharedThreads;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.UserEvent;
 import io.paceline.gossip.internal.engine.Command;
+import io.paceline.gossip.internal.engine.Diagnosis;
 import io.paceline.gossip.internal.engine.EngineEvent;
 import io.paceline.gossip.internal.message.PeerAddress;
 import io.paceline.gossip.internal.serf.SerfMemberEvent;
@@ -176,7 +177,7 @@ public final class NodeEvents implements EngineOwner {
         udp ? "using TCP instead" : "joins and large catalog changes need TCP and will wait",
         blocked.to().port(),
         blocked.transport().label(),
-        NodeProblems.advertiseHint(state().localMember()));
+        Diagnosis.advertiseHint(state().localMember().address().getAddress()));
   }
 
   /** Returns the latest state. Any thread may call this once the driver has started. */

@@ -1,11 +1,8 @@
 package io.paceline.gossip.internal.node;
 
-import io.paceline.catalog.Transport;
 import io.paceline.common.internal.memory.HeapBudget;
 import io.paceline.common.internal.memory.HeapShare;
 import io.paceline.common.internal.memory.HeapUsage;
-import io.paceline.common.internal.validation.DisplayText;
-import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.internal.engine.GossipEngine;
 import io.paceline.gossip.internal.transport.NettyDriver;
 import io.paceline.gossip.internal.wire.WireFormatException.Reason;
@@ -15,10 +12,7 @@ import java.util.Map;
 
 /** Describes a node's connectivity problems and any limits that it is close to reaching. */
 public final class NodeProblems {
-  /**
-   * The maximum number of examples to report. A firewall or a wrong key usually affects all peers,
-   * so a few are enough.
-   */
+  /** The maximum number of seeds to report. They usually all fail for the same reason. */
   private static final int EXAMPLES_MAX = 3;
 
   /** The threshold of the PacelineLimitAlmostReached alert. */
@@ -35,16 +29,7 @@ public final class NodeProblems {
 
   /** Returns one message for each problem. Call this method on the engine's thread. */
   public static List<String> of(GossipEngine engine, HeapBudget heap) {
-    List<String> problems = new ArrayList<>();
-    engine.joinProblem().ifPresent(problems::add);
-    for (Transport transport : Transport.values()) {
-      List<String> peers = engine.blockedPeers(transport);
-      if (!peers.isEmpty()) {
-        problems.add(
-            "%s does not get through between this member and %s; check the firewalls for the gossip port, and %s"
-                .formatted(transport, examples(peers), advertiseHint(engine.localMember())));
-      }
-    }
+    List<String> problems = new ArrayList<>(engine.problems());
     for (HeapUsage usage : heap.usage()) {
       if (usage.utilizationPercent() > ALMOST_FULL_PERCENT) {
         problems.add(
@@ -71,12 +56,6 @@ public final class NodeProblems {
     return List.copyOf(warnings);
   }
 
-  /** To the member itself, an address in the wrong network looks just like a firewall. */
-  static String advertiseHint(Member local) {
-    return "set 'advertise' if other hosts cannot reach this one at "
-        + DisplayText.of(local.address().getAddress());
-  }
-
   private static String contents(HeapShare share) {
     return switch (share) {
       case REPLICAS -> "the services of other members";
@@ -85,11 +64,5 @@ public final class NodeProblems {
       case HTTP_CONNECTIONS, DNS_CONNECTIONS -> "the connections of clients";
       default -> "the buffered messages";
     };
-  }
-
-  private static String examples(List<String> names) {
-    List<String> first = names.stream().limit(EXAMPLES_MAX).map(DisplayText::excerpt).toList();
-    int more = names.size() - first.size();
-    return String.join(", ", first) + (more == 0 ? "" : " and " + more + " more");
   }
 }

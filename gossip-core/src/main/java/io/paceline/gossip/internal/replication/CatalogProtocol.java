@@ -22,6 +22,7 @@ import io.paceline.gossip.internal.swim.Counters;
 import io.paceline.gossip.internal.swim.DeadlineQueue;
 import io.paceline.gossip.internal.wire.WireFormatException;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -230,16 +231,19 @@ public final class CatalogProtocol {
    * still be running, so the services that only it had become unknown for a while (rule F4).
    *
    * @param suspectedNanos when the member became suspect
-   * @param isolated whether the local member seems to reach none of its peers
+   * @param isolated whether the local member has other peers, and seems to reach none of them
    */
   public void onMemberFailed(long nowNanos, String name, long suspectedNanos, boolean isolated) {
     CatalogPeer peer = peers.up(name);
     OwnerLog log = replicas.log(name);
     onMemberDown(nowNanos, name);
-    if (peer != null && peer.crashedNanos() == null && log != null) {
-      if (isolated) {
-        view.onIsolated(nowNanos);
-      }
+    if (peer == null || peer.crashedNanos() != null) {
+      return;
+    }
+    if (isolated) {
+      view.onIsolated(nowNanos);
+    }
+    if (log != null) {
       view.showSilent(nowNanos, suspectedNanos, name, log.instances());
     }
   }
@@ -362,6 +366,11 @@ public final class CatalogProtocol {
   /** Sets the freshness that readers see. */
   public void freshness(Freshness value) {
     view.freshness(value);
+  }
+
+  /** Sets the {@linkplain CatalogSnapshot#problem problem} that readers see. */
+  public void problem(Optional<String> value) {
+    view.problem(value);
   }
 
   // Accessors.

@@ -12,6 +12,7 @@ import io.paceline.gossip.internal.swim.DeadlineQueue;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -120,6 +121,10 @@ final class CatalogView {
   void freshness(Freshness value) {
     replicated = value;
     showFreshness();
+  }
+
+  void problem(Optional<String> value) {
+    builder.problem(value);
   }
 
   /**

@@ -57,7 +57,7 @@ final class IncompleteServices {
 
   private Freshness catalog = Freshness.CURRENT;
 
-  /** When this member last declared a peer dead while it could reach no other peer. */
+  /** When this member last declared a peer dead while its other peers were silent too. */
   private @Nullable Long isolatedAtNanos;
 
   IncompleteServices(SnapshotBuilder builder, DeadlineQueue timers) {

@@ -281,7 +281,7 @@ final class ProbeCycle {
     } else if (!from.equals(of.target.address())) {
       paths.check(nowNanos, of.target.address());
     }
-    unreachable.onAck(nowNanos, ack);
+    unreachable.onAck(nowNanos, from, ack);
   }
 
   /**

@@ -5,4 +5,9 @@ package io.paceline.gossip.internal.swim;
  *
  * @param text a description for operators, which may include text from the peer
  */
-public record StreamFailure(CloseReason reason, String text) {}
+public record StreamFailure(CloseReason reason, String text) {
+  /** Returns whether the peer sent a readable message, which {@link #text} then describes. */
+  public boolean isFromPeer() {
+    return !text.equals(reason.text());
+  }
+}

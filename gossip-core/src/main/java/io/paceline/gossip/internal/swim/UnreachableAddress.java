@@ -10,12 +10,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs a warning if other members cannot reach this node at its advertised address. Their acks
- * still get through, and report the address that this node's packets actually came from ({@link
- * Ack#seen}).
+ * Detects that other members cannot reach this node at its advertised address, and warns once. A
+ * peer that does not know this node to be alive still acks its pings, and reports the address that
+ * they came from if it is not the advertised one ({@link Ack#seen}).
  *
- * <p>A newly joined member receives the same reports until its peers have verified it, so the
- * warning is logged only if the reports continue for a few seconds.
+ * <p>A different source address is no problem in itself. A member that has just joined, or has
+ * returned from a pause, receives the same reports until its peers have verified it. They count
+ * only if they continue for a few seconds.
  */
 final class UnreachableAddress {
   private static final long PERSISTS_NANOS = Duration.ofSeconds(5).toNanos();
@@ -23,44 +24,57 @@ final class UnreachableAddress {
   /** How long after the last mismatch report the address is considered reachable again. */
   private static final long OVER_NANOS = Duration.ofSeconds(30).toNanos();
 
-  private static final long REPEAT_NANOS = Duration.ofMinutes(10).toNanos();
-
   private static final Logger LOG = LoggerFactory.getLogger(UnreachableAddress.class);
 
   private final SwimCore core;
   private long sinceNanos;
   private Optional<String> problem = Optional.empty();
+
+  // Both are null unless reports are arriving.
+  private @Nullable PeerAddress lastReporter;
   private DeadlineQueue.@Nullable Timer over;
-  private DeadlineQueue.@Nullable Timer logged;
 
   UnreachableAddress(SwimCore core) {
     this.core = core;
   }
 
   /** Checks the source address that a peer reports in its ack. */
-  void onAck(long nowNanos, Ack ack) {
+  void onAck(long nowNanos, PeerAddress from, Ack ack) {
     PeerAddress seen = ack.seen();
-    if (seen == null || seen.ip().equals(core.localAddress().ip())) {
-      return;
+    if (seen != null && !seen.ip().equals(core.localAddress().ip())) {
+      onReport(nowNanos, from, seen);
+    } else if (from.equals(lastReporter)) {
+      // That peer has verified this node. Other acks prove nothing, because Serf never reports.
+      reset();
     }
-    if (over == null || !over.isPending()) {
+  }
+
+  private void onReport(long nowNanos, PeerAddress reporter, PeerAddress seen) {
+    if (over == null) {
       sinceNanos = nowNanos;
     } else {
       over.cancel();
     }
-    over = core.timers.at(nowNanos + OVER_NANOS, now -> problem = Optional.empty());
-    if (nowNanos - sinceNanos < PERSISTS_NANOS) {
-      return;
-    }
-    String text =
-        ("this node advertises an address at which other members cannot reach it, %s; they receive"
-                + " its packets from %s: set 'advertise' to an address that they can reach")
-            .formatted(core.localAddress(), DisplayText.of(seen.ip()));
-    problem = Optional.of(text);
-    if (logged == null || !logged.isPending()) {
-      logged = core.timers.at(nowNanos + REPEAT_NANOS, now -> {});
+    lastReporter = reporter;
+    over = core.timers.at(nowNanos + OVER_NANOS, now -> reset());
+    if (problem.isEmpty() && nowNanos - sinceNanos >= PERSISTS_NANOS) {
+      String text =
+          ("this member advertises an address that its peers cannot reach; behind NAT, connect"
+                  + " through an agent, and otherwise set 'advertise' (it advertises %s, and they"
+                  + " receive its packets from %s)")
+              .formatted(core.localAddress(), DisplayText.of(seen.ip()));
+      problem = Optional.of(text);
       LOG.warn("{}", text);
     }
+  }
+
+  private void reset() {
+    if (over != null) {
+      over.cancel();
+    }
+    over = null;
+    lastReporter = null;
+    problem = Optional.empty();
   }
 
   /** Returns the warning for as long as the reports continue. */

@@ -1,6 +1,7 @@
 package io.paceline.gossip.internal.engine;
 
 import io.paceline.catalog.Bytes;
+import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.Freshness;
 import io.paceline.common.internal.memory.HeapBudget;
 import io.paceline.gossip.internal.message.Message;
@@ -155,7 +156,11 @@ final class DialingEngine implements Outbox {
   }
 
   Optional<String> joinProblem() {
-    return engine.joinProblem();
+    return engine.problems().stream().findFirst();
+  }
+
+  CatalogSnapshot catalog() {
+    return engine.catalog();
   }
 
   Freshness freshness() {

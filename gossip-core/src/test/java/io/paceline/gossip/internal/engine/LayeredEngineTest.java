@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Suspicion;
+import io.paceline.catalog.internal.snapshot.Cause;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.testing.Promise;
@@ -13,6 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the user-visible behavior of a cluster of three complete engines. */
 class LayeredEngineTest {
@@ -43,6 +46,36 @@ class LayeredEngineTest {
     assertThat(a.engine.catalog().service("web").isInconclusive()).isTrue();
     assertThat(a.engine.catalog().service("typo").isAbsent()).isTrue();
     net.until(() -> a.engine.catalog().service("web").isAbsent(), 60);
+  }
+
+  @Test
+  @Promise("F4")
+  void a_member_that_loses_its_only_peer_blames_that_peer() {
+    awaitCluster();
+    b.command(new Command.Register(web()));
+    c.command(new Command.Leave());
+    net.until(() -> a.sees("c") == MemberStatus.LEFT && !a.instances("web").isEmpty(), 10);
+    net.crash(c);
+    net.crash(b);
+
+    net.until(() -> a.sees("b") == MemberStatus.FAILED, 40);
+    assertThat(a.engine.seemsIsolated()).isTrue();
+    assertThat(a.engine.catalog().service("web").isInconclusive()).isTrue();
+    assertThat(a.engine.catalog().service("web").freshness()).matches(Cause.PEER::explains);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  @Promise("F4")
+  void a_member_that_loses_both_peers_blames_itself_whichever_has_the_service(boolean onB) {
+    awaitCluster();
+    (onB ? b : c).command(new Command.Register(web()));
+    net.until(() -> !a.instances("web").isEmpty(), 5);
+    net.crash(b);
+    net.crash(c);
+
+    net.until(() -> a.sees("b") == MemberStatus.FAILED && a.sees("c") == MemberStatus.FAILED, 60);
+    assertThat(a.engine.catalog().service("web").freshness()).matches(Cause.UNAVAILABLE::explains);
   }
 
   @Test

@@ -8,8 +8,6 @@ import io.paceline.gossip.internal.message.Message.Ping;
 import io.paceline.gossip.internal.message.Message.Suspect;
 import io.paceline.gossip.internal.message.PeerAddress;
 import io.paceline.testing.Promise;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 
@@ -34,27 +32,10 @@ class PingFilterTest {
   }
 
   @Test
-  void a_ping_from_another_address_than_it_names_is_reported_and_acked() {
+  void a_ping_from_another_address_than_it_names_is_acked_and_is_no_fault() {
     a.receive(net.start("c").address, new Ping(1, "a", "b", b));
 
     assertThat(a.packetsSent).isEqualTo(1);
-    assertThat(a.faults).containsExactly("member advertises an address that it does not send from");
-  }
-
-  @Test
-  void another_port_or_address_family_is_no_fault() throws UnknownHostException {
-    a.receive(new PeerAddress(b.ip(), 1), new Ping(1, "a", "b", b));
-    a.receive(new PeerAddress(InetAddress.getByAddress(new byte[16]), 1), new Ping(2, "a", "b", b));
-
-    assertThat(a.faults).isEmpty();
-  }
-
-  @Test
-  void a_peer_on_this_host_may_send_from_loopback() throws UnknownHostException {
-    a.receive(
-        new PeerAddress(InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), b.port()),
-        new Ping(1, "a", "b", DialingEngine.address(2)));
-
     assertThat(a.faults).isEmpty();
   }
 }

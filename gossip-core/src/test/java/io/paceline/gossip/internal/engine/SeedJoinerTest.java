@@ -23,6 +23,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Joining and rejoining through seeds. */
 class SeedJoinerTest {
   private static final PeerAddress SEED = address(2);
+  private static final String HUNG =
+      "it does not respond; its process may be paused or at a breakpoint";
 
   private static DialingEngine joining(long seed, PeerAddress... seedAddresses) {
     DialingEngine a = new DialingEngine(seed);
@@ -100,8 +102,8 @@ class SeedJoinerTest {
     a.pass(Duration.ofSeconds(10).plusMillis(10));
     assertThat(a.emitted.stream().filter(SeedTried.class::isInstance))
         .containsExactly(
-            new SeedTried("seed", SEED, Optional.of("timed out"), 1),
-            new SeedTried("seed", address(3), Optional.of("timed out"), 0));
+            new SeedTried("seed", SEED, Optional.of(HUNG), 1),
+            new SeedTried("seed", address(3), Optional.of(HUNG), 0));
   }
 
   @Test
@@ -224,7 +226,7 @@ class SeedJoinerTest {
     DialingEngine a = joining(1, SEED);
     a.pass(Duration.ofMinutes(1));
     assertThat(a.joinProblem())
-        .contains("this member is alone: could not join " + SEED + ": timed out");
+        .contains("this member is alone: could not join " + SEED + ": " + HUNG);
     a.appears("b", SEED);
     a.pass(Duration.ofSeconds(6));
     assertThat(a.joinProblem()).isEmpty();

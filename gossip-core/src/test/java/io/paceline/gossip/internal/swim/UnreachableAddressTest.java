@@ -9,8 +9,11 @@ import io.paceline.gossip.internal.message.Message.Ping;
 import io.paceline.gossip.internal.message.PeerAddress;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** Tests how a member learns that peers cannot reach its advertised address. */
@@ -63,7 +66,31 @@ class UnreachableAddressTest {
     assertThat(a.swim.addressProblem()).isEmpty();
   }
 
+  @Test
+  void a_report_of_another_address_family_is_not_sent() throws UnknownHostException {
+    a.learnsOfDeath(1, "b");
+    PeerAddress ipv6 = new PeerAddress(InetAddress.getByName("2001:db8::1"), B.port());
+    assertThat(acksAfterPingFrom(ipv6)).extracting(Ack::seen).containsOnlyNulls();
+  }
+
+  @Test
+  void the_warning_is_not_repeated_while_the_reports_continue() {
+    assertThat(logOfProbesAckedAsSeenOutside(1_500)).containsOnlyOnce("through an agent");
+  }
+
+  @Test
+  void brief_reports_after_each_of_several_pauses_do_not_add_up() {
+    for (int pause = 0; pause < 3; pause++) {
+      assertThat(logOfProbesAckedAsSeenOutside(2)).doesNotContain(OUTSIDE.host());
+      logOfProbesAcked(null, 8);
+    }
+  }
+
   private String logOfProbesAckedAsSeenOutside(int seconds) {
+    return logOfProbesAcked(OUTSIDE, seconds);
+  }
+
+  private String logOfProbesAcked(@Nullable PeerAddress seen, int seconds) {
     PrintStream before = System.err;
     ByteArrayOutputStream log = new ByteArrayOutputStream();
     System.setErr(new PrintStream(log, true, StandardCharsets.UTF_8));
@@ -72,8 +99,7 @@ class UnreachableAddressTest {
         a.out.clear();
         a.pass(100);
         for (Ping ping : a.out.messages(Ping.class)) {
-          a.receive(
-              TestEngine.address(ping.node()), new Ack(ping.seqNo(), Bytes.EMPTY, OUTSIDE, 0));
+          a.receive(TestEngine.address(ping.node()), new Ack(ping.seqNo(), Bytes.EMPTY, seen, 0));
         }
       }
     } finally {

@@ -20,7 +20,6 @@ import io.paceline.gossip.internal.swim.SuspicionRecord;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
@@ -126,8 +125,8 @@ final class RecordingEngine implements GossipEngine {
   }
 
   @Override
-  public Optional<String> joinProblem() {
-    return Optional.empty();
+  public List<String> problems() {
+    return List.of();
   }
 
   @Override

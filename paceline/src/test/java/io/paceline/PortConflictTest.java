@@ -1,0 +1,50 @@
+package io.paceline;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.paceline.internal.wiring.Parts;
+import java.io.IOException;
+import java.time.Duration;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+/** Starts members on a host where encrypted gossip, as in Docker Swarm, has the seed's port. */
+final class PortConflictTest {
+  @AutoClose private final Parts parts = new Parts();
+
+  private Paceline start(Paceline.Builder builder) throws IOException {
+    Paceline member = builder.start();
+    parts.<AutoCloseable>add(member::abort);
+    return member;
+  }
+
+  private String startSwarm() throws IOException {
+    Paceline swarm = start(Paceline.builder().bind("127.0.0.1:0").key("cg8StVXbQJ0gPvMd9o7yrg=="));
+    return "127.0.0.1:" + swarm.gossip().orElseThrow().address().getPort();
+  }
+
+  private static void awaitLookupError(Paceline member, String... texts) {
+    await()
+        .untilAsserted(
+            () ->
+                assertThatThrownBy(() -> member.service("orders").await(Duration.ZERO))
+                    .hasMessageContainingAll(texts));
+  }
+
+  @Test
+  void a_member_that_lost_its_port_says_so_and_how_to_choose_another() throws IOException {
+    String seed = startSwarm();
+    Paceline shop = start(Paceline.builder().join(seed));
+
+    awaitLookupError(shop, seed + ": another program has this port", "choose another in 'join'");
+    assertThat(shop.catalog().snapshot().freshness().reason()).doesNotContain("same key");
+  }
+
+  @Test
+  void a_member_that_has_the_port_it_wanted_suspects_the_keys() throws IOException {
+    String seed = startSwarm();
+    awaitLookupError(start(Paceline.builder().bind("127.0.0.1:0").join(seed)), seed, "same key");
+  }
+}
