@@ -619,6 +619,10 @@ components:
       content: {text/plain: {schema: {type: string}}}
     NotCurrent:
       description: The datacenter is unknown, or the catalog is too stale for this read.
+      headers:
+        X-Paceline-Reason:
+          description: Why the catalog is not current.
+          schema: {type: string}
       content: {text/plain: {schema: {type: string}}}
     Error:
       description: Another error, such as a request that is too large, or 503 if the agent has reached a limit. The body gives the reason.

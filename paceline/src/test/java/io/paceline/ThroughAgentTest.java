@@ -1,9 +1,12 @@
 package io.paceline;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.sun.net.httpserver.HttpServer;
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.HealthStatus;
@@ -27,10 +30,13 @@ import io.paceline.internal.wiring.PacelineInternals;
 import io.paceline.internal.wiring.Parts;
 import io.paceline.testing.Promise;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -118,6 +124,47 @@ final class ThroughAgentTest {
     assertThat(seen.address()).contains("10.0.0.7");
     assertThat(seen.check("disk@shop-1").map(CheckReport::type)).contains("http");
     assertThat(seen.health()).isEqualTo(HealthStatus.PASSING);
+  }
+
+  @Test
+  void a_lookup_of_an_absent_service_quotes_the_problem_of_the_agent() throws IOException {
+    SnapshotBuilder alone = new SnapshotBuilder();
+    alone.problem(Optional.of("this member is alone"));
+    MemorySource source = new MemorySource();
+    source.publish(alone.snapshot());
+    EmbeddedAgent agent = parts.add(new EmbeddedAgent(parts.add(CatalogFront.open(source))));
+
+    awaitLookupError(
+        application("read", agent),
+        "the catalog has no service orders; the agent reports: this member is alone");
+  }
+
+  @Test
+  @Promise("H1")
+  void the_body_of_an_error_response_is_not_quoted_as_the_reason() throws IOException {
+    HttpServer proxy =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    proxy.createContext(
+        "/",
+        exchange -> {
+          exchange.sendResponseHeaders(500, 0);
+          exchange.getResponseBody().write("internal secret".getBytes(UTF_8));
+          exchange.close();
+        });
+    proxy.start();
+    parts.<AutoCloseable>add(() -> proxy.stop(0));
+    Paceline reader = Paceline.builder().agent("127.0.0.1:" + proxy.getAddress().getPort()).start();
+    parts.<AutoCloseable>add(reader::abort);
+
+    awaitLookupError(reader, "are not known: the agent's catalog is not current (waited");
+  }
+
+  private static void awaitLookupError(Paceline reader, String text) {
+    await()
+        .untilAsserted(
+            () ->
+                assertThatThrownBy(() -> reader.service("orders").await(Duration.ZERO))
+                    .hasMessageContaining(text));
   }
 
   @Test

@@ -33,25 +33,35 @@ public final class ConsulResponse {
   private final byte[] content;
   private final boolean gzipped;
   private final int bytesMax;
+  private final Optional<String> agentReason;
 
   /** Creates a response whose body is not compressed. */
   public ConsulResponse(int status, String body, Headers headers) {
-    this(status, headers, body.getBytes(UTF_8), false, Integer.MAX_VALUE);
+    this(status, headers, body.getBytes(UTF_8), false, Integer.MAX_VALUE, Optional.empty());
   }
 
-  ConsulResponse(int status, Headers headers, byte[] content, boolean gzipped, int bytesMax) {
+  ConsulResponse(
+      int status,
+      Headers headers,
+      byte[] content,
+      boolean gzipped,
+      int bytesMax,
+      Optional<String> agentReason) {
     this.status = status;
     this.headers = headers;
     this.content = content;
     this.gzipped = gzipped;
     this.bytesMax = bytesMax;
+    this.agentReason = agentReason;
   }
 
   static ConsulResponse of(RelayedResponse whole, int bytesMax) {
     boolean gzipped = "gzip".equalsIgnoreCase(whole.headers().get("Content-Encoding"));
     Headers headers = Headers.parse(whole.headers()::get);
+    Optional<String> reason =
+        Optional.ofNullable(whole.headers().get(AgentReason.HEADER)).map(AgentReason::fromHeader);
     return new ConsulResponse(
-        whole.status(), headers, whole.body().toByteArray(), gzipped, bytesMax);
+        whole.status(), headers, whole.body().toByteArray(), gzipped, bytesMax, reason);
   }
 
   /**
@@ -99,7 +109,7 @@ public final class ConsulResponse {
             headers.lastContactMillis,
             headers.filteredByAcls,
             headers.defaultDeny);
-    return new ConsulResponse(status, reset, content, gzipped, bytesMax);
+    return new ConsulResponse(status, reset, content, gzipped, bytesMax, agentReason);
   }
 
   public boolean isSuccess() {
@@ -114,6 +124,11 @@ public final class ConsulResponse {
   /** Returns the headers that Consul adds. */
   public Headers headers() {
     return headers;
+  }
+
+  /** Returns the {@link AgentReason}, which means nothing unless the server is an agent. */
+  Optional<String> agentReason() {
+    return agentReason;
   }
 
   /**

@@ -11,6 +11,7 @@ import io.paceline.common.internal.ratelimit.TokenBucket;
 import io.paceline.consul.ConsulException;
 import io.paceline.consul.ConsulException.Kind;
 import io.paceline.consul.ReadConsistency;
+import io.paceline.consul.internal.client.AgentReason;
 import io.paceline.consul.internal.client.ConsulAddress;
 import io.paceline.consul.internal.client.ConsulRequest;
 import io.paceline.consul.internal.client.ConsulResponse;
@@ -20,6 +21,7 @@ import io.paceline.consul.internal.client.ServerKind;
 import io.paceline.consul.internal.client.ServerMonitor;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -108,6 +110,7 @@ final class BlockingQuery {
   private @Nullable LeaderContact lastProbe;
   private @Nullable Kind failure;
   private String lastError = "";
+  private Optional<String> agentReason = Optional.empty();
   // Whether the agent has reported that it doesn't know the answer. Reset by the next result.
   private boolean unknownToAgent;
   private OptionalLong dataLostAt = OptionalLong.empty();
@@ -266,6 +269,7 @@ final class BlockingQuery {
   long onFailure(ConsulException e) {
     failure = e.kind();
     lastError = ServerMonitor.detail(e);
+    agentReason = AgentReason.of(kind, e);
     unknownToAgent |= isUnknownToAgent(failure);
     if (e.kind() != Kind.OVERLOADED || needsConfirmation) {
       // Reset the index, because the retry may go to another server or follow a backup restore.
@@ -357,7 +361,7 @@ final class BlockingQuery {
     if (failure == Kind.DENIED) {
       return kind.denied();
     }
-    return isUnknownToAgent(failure) ? kind.notCurrent() : ofProbes;
+    return isUnknownToAgent(failure) ? agentReason.orElse(kind.notCurrent()) : ofProbes;
   }
 
   /** Returns whether the failure came from a working agent that just doesn't know the answer. */

@@ -27,6 +27,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -452,7 +453,9 @@ final class HttpTransportTest {
 
   @Test
   void text_above_the_limit_is_a_fault_of_the_response() {
-    var response = new ConsulResponse(200, ConsulResponse.Headers.NONE, new byte[9], false, 4);
+    var response =
+        new ConsulResponse(
+            200, ConsulResponse.Headers.NONE, new byte[9], false, 4, Optional.empty());
     assertThatThrownBy(response::body).isInstanceOf(ConsulException.class);
   }
 

@@ -12,6 +12,7 @@ import io.paceline.catalog.internal.snapshot.MemberNode;
 import io.paceline.catalog.internal.snapshot.SnapshotBuilder;
 import io.paceline.catalog.internal.source.RoundTrips;
 import io.paceline.common.internal.validation.Names;
+import io.paceline.consul.internal.client.AgentReason;
 import io.paceline.consul.internal.json.GoDuration;
 import io.paceline.http.internal.blocking.BlockingQueries;
 import io.paceline.http.internal.local.Datacenters;
@@ -348,8 +349,13 @@ public final class CatalogRead {
   /** Throws a 500 unless the data is current, like a Consul agent that cannot reach a server. */
   static void requireCurrent(Freshness freshness) {
     if (!freshness.isCurrent()) {
-      throw new HttpProblem(500, "The catalog is " + freshness);
+      throw new HttpProblem(500, "The catalog is " + freshness, reasonHeader(freshness.reason()));
     }
+  }
+
+  /** Returns the header that carries a reason to the applications that read through this agent. */
+  public static Map<String, String> reasonHeader(String reason) {
+    return Map.of(AgentReason.HEADER, AgentReason.headerValue(reason));
   }
 
   /** Parses {@code ?passing} as a Go boolean. A parameter without a value means true. */

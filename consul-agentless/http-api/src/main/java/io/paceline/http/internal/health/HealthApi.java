@@ -60,7 +60,23 @@ public final class HealthApi {
   public void addOwnRoutes(Router.Builder routes) {
     get(routes, "/v1/paceline/health", this::everything);
     routes.get(
-        "/v1/paceline/health/", Permission.READ, loading.ofService(ofService(this::service)));
+        "/v1/paceline/health/",
+        Permission.READ,
+        withProblem(loading.ofService(ofService(this::service))));
+  }
+
+  /** Adds the catalog's problem outside the response cache, because it changes no service. */
+  private HttpHandler withProblem(HttpHandler read) {
+    return call ->
+        read.handle(call)
+            .thenApply(
+                reply ->
+                    agent
+                        .catalog()
+                        .problem()
+                        .map(CatalogRead::reasonHeader)
+                        .map(reply::withHeaders)
+                        .orElse(reply));
   }
 
   /** Returns a blocking query handler for a single-service read. */

@@ -1,6 +1,7 @@
 package io.paceline.http.internal.routing;
 
 import io.paceline.common.internal.concurrent.Futures;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -12,12 +13,19 @@ public final class HttpProblem extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   private final int status;
+  private final transient Map<String, String> headers;
 
   /** Creates an error with the given status code and response body. */
   public HttpProblem(int status, String message) {
+    this(status, message, Map.of());
+  }
+
+  /** Creates an error whose response also has the given headers. */
+  public HttpProblem(int status, String message, Map<String, String> headers) {
     // Skip the stack trace, because this is an expected error.
     super(message, null, false, false);
     this.status = status;
+    this.headers = headers;
   }
 
   /**
@@ -33,6 +41,6 @@ public final class HttpProblem extends RuntimeException {
 
   /** Returns the error response to send to the client. */
   public HttpReply reply() {
-    return HttpReply.text(status, String.valueOf(getMessage()));
+    return HttpReply.text(status, String.valueOf(getMessage())).withHeaders(headers);
   }
 }
