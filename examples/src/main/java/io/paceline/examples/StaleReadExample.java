@@ -6,6 +6,7 @@ import io.paceline.consul.AgentlessRegistration;
 import io.paceline.consul.ConsulConfig;
 import io.paceline.consul.ConsulServers;
 import java.time.Duration;
+import java.util.UUID;
 
 /**
  * Registers a service with a Consul server, without an agent, and keeps finding it while Consul is
@@ -20,8 +21,9 @@ public final class StaleReadExample {
     // region alone
     String server = System.getenv().getOrDefault("CONSUL_HTTP_ADDR", "localhost:8500");
     var config = ConsulConfig.builder(server).maxStale(Duration.ofSeconds(15)).build();
+    String name = "orders-" + UUID.randomUUID(); // no two processes may share a name
     try (var consul = ConsulServers.of(config);
-        var node = AgentlessRegistration.start(consul, "app")) {
+        var node = AgentlessRegistration.start(consul, name)) {
       node.register(ServiceInstance.builder("orders").port(8080).build());
       var catalog = consul.catalog();
       var orders = ServiceChooser.builder(catalog, "orders").build();
