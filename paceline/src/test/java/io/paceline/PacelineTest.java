@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.internal.source.SourceListener;
+import io.paceline.catalog.registry.ServiceRegistration;
 import io.paceline.consul.ConsulException;
 import io.paceline.consul.internal.cluster.ClusterMember;
 import io.paceline.consul.internal.reap.DeadPeerReaper;
@@ -264,6 +265,31 @@ class PacelineTest {
       assertThatThrownBy(() -> b.awaitConsul(b.register("web", 8081), PATIENCE))
           .isInstanceOf(ConsulException.class)
           .hasMessageContaining("belongs to another process");
+    }
+  }
+
+  @Test
+  @Interop
+  void of_two_programs_with_one_name_the_earlier_reports_the_conflict_and_later_takes_over()
+      throws Exception {
+    try (ConsulProcess consul = ConsulProcess.startDev();
+        Paceline first = Paceline.builder().node("app").consul(consul.http()).start()) {
+      ServiceRegistration orders = first.register("orders", 8080);
+      first.awaitConsul(orders, PATIENCE);
+      ConsulIntegration status = PacelineInternals.runtime(first).consul().orElseThrow();
+
+      try (Paceline second = Paceline.builder().node("app").consul(consul.http()).start()) {
+        second.awaitConsul(second.register("billing", 8081), PATIENCE);
+
+        eventually(() -> status.problem().orElse("").contains("same name"));
+        assertThatThrownBy(() -> first.awaitConsul(orders, PATIENCE))
+            .isInstanceOf(ConsulException.class)
+            .hasMessageContaining("another process with the same name");
+        eventually(() -> !first.catalog().lookup("billing").isEmpty());
+      }
+
+      eventually(() -> status.problem().isEmpty());
+      assertThat(consul.get("/v1/health/service/orders?passing")).contains("paceline-app");
     }
   }
 

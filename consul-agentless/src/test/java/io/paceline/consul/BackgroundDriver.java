@@ -64,6 +64,11 @@ public final class BackgroundDriver implements ConsulDriver {
   }
 
   @Override
+  public long currentTimeMillis() {
+    return process.currentTimeMillis();
+  }
+
+  @Override
   public RandomGenerator random() {
     return process.random();
   }

@@ -108,6 +108,28 @@ final class AgentlessConsulInteropTest {
   }
 
   @Test
+  void old_version_that_stops_leaves_the_instance_of_its_replacement_alone() throws IOException {
+    NewService blue = service("shop", "shop");
+    client.agentServiceRegister(blue);
+    awaitInstances(client, "shop", true, 1);
+    try (var replacement = AgentlessConsul.client(config(server.http()))) {
+      NewService green = service("shop", "shop");
+      green.setPort(8081);
+      replacement.agentServiceRegister(green);
+      await()
+          .untilAsserted(
+              () ->
+                  assertThatThrownBy(() -> client.agentServiceRegister(blue))
+                      .hasMessageContaining("another process with the same name"));
+
+      client.agentServiceDeregister("shop");
+      client.close();
+
+      assertThat(server.get("/v1/health/service/shop?passing")).contains("8081");
+    }
+  }
+
+  @Test
   void http_check_runs_in_this_process_on_the_configured_node() throws IOException {
     try (var named = AgentlessConsul.client(config(server.http()), "named", "10.0.0.5")) {
       NewService api = service("api", "api-1");

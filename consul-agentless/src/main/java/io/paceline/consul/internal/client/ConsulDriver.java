@@ -17,6 +17,9 @@ public interface ConsulDriver extends Executor, AutoCloseable {
   /** Returns the monotonic time in nanoseconds. Only differences are meaningful. */
   long nanoTime();
 
+  /** Returns the wall-clock time, which may jump, and may differ from that of other hosts. */
+  long currentTimeMillis();
+
   /** Returns the source of all jitter and of all random choices. */
   RandomGenerator random();
 

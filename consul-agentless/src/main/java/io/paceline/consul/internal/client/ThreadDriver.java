@@ -48,6 +48,11 @@ final class ThreadDriver implements ConsulDriver {
   }
 
   @Override
+  public long currentTimeMillis() {
+    return System.currentTimeMillis();
+  }
+
+  @Override
   public RandomGenerator random() {
     return random;
   }

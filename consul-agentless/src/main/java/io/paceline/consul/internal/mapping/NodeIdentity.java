@@ -51,8 +51,15 @@ public record NodeIdentity(String name, String id) {
     return member + ":session";
   }
 
-  /** Returns the node metadata that identifies a member and its cluster. */
-  public static Map<String, String> meta(String member, String cluster, long incarnation) {
+  /**
+   * Returns the node metadata that identifies a member and its cluster.
+   *
+   * @param generation tells apart, and orders, the processes that have had this name (Cassandra:
+   *     generation). It is 0 for a process that does not need the node
+   * @param incarnation increases whenever a process claims the node
+   */
+  public static Map<String, String> meta(
+      String member, String cluster, long generation, long incarnation) {
     return new TreeMap<>(
         Map.of(
             "agentless",
@@ -61,13 +68,23 @@ public record NodeIdentity(String name, String id) {
             member,
             "gossip",
             cluster,
+            "generation",
+            Long.toString(generation),
             "incarnation",
             Long.toString(incarnation)));
   }
 
   /** Returns the incarnation in a node's metadata, or 0 if it has none. */
   public static long incarnation(Map<String, String> nodeMeta) {
-    String text = nodeMeta.getOrDefault("incarnation", "");
+    return number(nodeMeta.getOrDefault("incarnation", ""));
+  }
+
+  /** Returns the generation in a node's metadata, or 0 if it has none. */
+  public static long generation(Map<String, String> nodeMeta) {
+    return number(nodeMeta.getOrDefault("generation", ""));
+  }
+
+  private static long number(String text) {
     return text.matches("[0-9]{1,18}") ? Long.parseLong(text) : 0;
   }
 }

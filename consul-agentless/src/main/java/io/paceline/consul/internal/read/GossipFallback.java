@@ -51,7 +51,9 @@ record GossipFallback(SnapshotSource gossip, String cluster) {
     NodeEntry node =
         NodeEntry.builder(identity.name(), member.address(), member.dc())
             .id(identity.id())
-            .meta(NodeIdentity.meta(member.name(), cluster, /* incarnation= */ 0))
+            .meta(
+                NodeIdentity.meta(
+                    member.name(), cluster, /* generation= */ 0, /* incarnation= */ 0))
             .build();
     return ServiceEntry.of(
         InstanceBuilder.from(entry.instance()).node(node.name()).build(), node, entry.suspicion());

@@ -22,8 +22,11 @@ import java.util.stream.Stream;
  * to Consul's result, because Consul's ACLs may reject it (rule A1).
  *
  * @param address the node address
+ * @param conflict whether another process with the same name has the node. Its entries are then
+ *     shown as they are
  */
-public record OwnInstances(OwnNode node, String address, String datacenter, NodeEntries wanted) {
+public record OwnInstances(
+    OwnNode node, String address, String datacenter, NodeEntries wanted, boolean conflict) {
   /** Returns the instances of one service. */
   List<ServiceEntry> of(String service) {
     return wanted.services().values().stream()
@@ -38,7 +41,7 @@ public record OwnInstances(OwnNode node, String address, String datacenter, Node
   }
 
   private boolean isOurs(NodeEntry copy) {
-    return node.isOurs(copy.id().orElse(""), copy.meta());
+    return !conflict && node.isOurs(copy.id().orElse(""), copy.meta());
   }
 
   /**

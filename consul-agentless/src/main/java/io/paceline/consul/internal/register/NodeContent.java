@@ -411,6 +411,12 @@ final class NodeContent {
     failures.clear();
   }
 
+  /** Forgets the node's contents, because they belong to another process now. */
+  void onNodeTaken() {
+    onNodeLost();
+    present.clear();
+  }
+
   // State.
 
   /** Returns whether the catalog contains the desired version of the service. */

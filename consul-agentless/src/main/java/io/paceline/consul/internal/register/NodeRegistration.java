@@ -54,16 +54,19 @@ public final class NodeRegistration implements AutoCloseable {
   private boolean changed;
   private boolean closed;
   private boolean nodeFailing;
-  private State state = new State(false, Optional.empty(), 0);
+  private Runnable onConflictChange = () -> {};
+  private State state = new State(false, Optional.empty(), false, 0);
 
   /**
    * The state of the registration.
    *
    * @param registered whether all instances are in the catalog, as far as this process knows
    * @param problem the failure that prevents the registration
+   * @param conflict whether another process with the same name has the node
    * @param incarnation how many times this process has claimed or reclaimed its node
    */
-  public record State(boolean registered, Optional<FailedWrite> problem, long incarnation) {}
+  public record State(
+      boolean registered, Optional<FailedWrite> problem, boolean conflict, long incarnation) {}
 
   /** A caller waiting for a registration, or for a deregistration if the instance is empty. */
   private record Waiter(
@@ -235,6 +238,11 @@ public final class NodeRegistration implements AutoCloseable {
     return state;
   }
 
+  /** Sets the listener for changes of {@link State#conflict}. It must not block. */
+  public synchronized void onConflictChange(Runnable listener) {
+    onConflictChange = listener;
+  }
+
   /** Returns whether the last attempt to register the node itself has failed. */
   public synchronized boolean isNodeFailing() {
     return nodeFailing;
@@ -253,8 +261,17 @@ public final class NodeRegistration implements AutoCloseable {
    * after each round of the engine.
    */
   private synchronized void report() {
-    state = new State(!changed && engine.isComplete(), engine.problem(), engine.incarnation());
+    boolean hadConflict = state.conflict();
+    state =
+        new State(
+            !changed && engine.isComplete(),
+            engine.problem(),
+            engine.hasConflict(),
+            engine.incarnation());
     nodeFailing = !engine.hasNode() && state.problem().isPresent();
+    if (state.conflict() != hadConflict) {
+      onConflictChange.run();
+    }
     waiters.removeIf(this::settles);
     if (engine.hasNode()) {
       nodeRegistered.complete(null);

@@ -29,6 +29,7 @@ public final class OwnNode {
   private final NodeIdentity identity;
   private String address;
   private Map<String, String> userMeta;
+  private long generation;
   private boolean passing;
   private boolean sessionBacked = true;
 
@@ -82,13 +83,29 @@ public final class OwnNode {
   }
 
   /**
-   * Returns whether a catalog node belongs to this process or a previous run of it. The ID alone is
-   * not enough, because members with the same name in different clusters derive the same ID.
+   * Returns whether a catalog node belongs to this process, or to another with its name and
+   * cluster, such as a previous run. The ID alone is not enough, because members with the same name
+   * in different clusters derive the same ID.
    */
   public boolean isOurs(String nodeId, Map<String, String> meta) {
     return id().equals(nodeId)
         && config.member().equals(meta.get("member"))
         && config.cluster().equals(meta.get("gossip"));
+  }
+
+  /** Returns this process's {@linkplain NodeIdentity#meta generation}. */
+  long generation() {
+    return generation;
+  }
+
+  void setGeneration(long value) {
+    generation = value;
+  }
+
+  /** Returns whether a node exists in the catalog, and another generation has written it. */
+  boolean isOfOtherGeneration(NodeJson found) {
+    return !found.node().isEmpty()
+        && !Long.toString(generation).equals(found.meta().get("generation"));
   }
 
   /** Returns whether a node in the catalog has this node's addresses and metadata. */
@@ -123,7 +140,7 @@ public final class OwnNode {
 
   private Map<String, String> meta(long incarnation) {
     Map<String, String> meta = new TreeMap<>(userMeta);
-    meta.putAll(NodeIdentity.meta(config.member(), config.cluster(), incarnation));
+    meta.putAll(NodeIdentity.meta(config.member(), config.cluster(), generation, incarnation));
     return meta;
   }
 

@@ -18,13 +18,13 @@ import io.paceline.consul.internal.client.Pending.Done;
 import io.paceline.consul.internal.client.ServerGroup;
 import io.paceline.consul.internal.json.CheckJson;
 import io.paceline.consul.internal.json.NodeJson;
+import io.paceline.consul.internal.json.NodeServicesJson;
 import io.paceline.consul.internal.mapping.NodeIdentity;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +41,13 @@ import org.slf4j.LoggerFactory;
  * then does the check pass. Readers and reapers can therefore assume that a passing node without a
  * session belongs to a stopped process. If the node is lost or a peer marks it, the engine claims
  * and writes it again.
+ *
+ * <p>Consul cannot tell a restart from a second process with the same name, and a restart must not
+ * wait for the old session to expire. So the process that was the last to need the node takes it at
+ * once, under a higher {@linkplain NodeIdentity#meta generation}. The other one reports the
+ * conflict, and writes nothing until the node is gone or dead (rule A10). A process without
+ * services claims a node only to clear it, so it uses generation 0, which a running owner overrides
+ * before any of its services are removed.
  *
  * <p>Work is done in sequential rounds so that writes reach Consul in order. Each round picks up
  * the latest desired state and runs the {@linkplain Task tasks} that are due. Tasks fail
@@ -62,6 +69,9 @@ public final class RegistrationEngine implements AutoCloseable {
   private static final Duration BACKOFF_LONGEST = Duration.ofSeconds(30);
   private static final long VERIFY_NANOS = 30 * SECOND;
   private static final long LEFTOVER_NANOS = 10 * SECOND;
+
+  /** How often to check on another process that has the node. No watch sees its session end. */
+  private static final long CONFLICT_RETRY_NANOS = 5 * SECOND;
 
   /** The interval between drift checks of a process that has no node, and so no watch. */
   private static final long VERIFY_ABSENT_NANOS = 20 * SECOND;
@@ -155,11 +165,13 @@ public final class RegistrationEngine implements AutoCloseable {
   private String address;
   private Map<String, String> meta;
   private boolean nodeWanted;
-  private boolean sessionEnded;
+  private boolean nodeLost;
   private boolean hasUpdates;
 
   private Stage stage = Stage.UNWANTED;
-  private long startedAt;
+  private long graceStartedAt;
+  // Whether another process had the node when it was last read.
+  private boolean conflict;
   // Whether a warning has been logged for the current run of failures.
   private boolean hasWarned;
   private long incarnation;
@@ -185,7 +197,7 @@ public final class RegistrationEngine implements AutoCloseable {
     this.node = new OwnNode(config);
     this.writer = new NodeWriter(servers, node, servers.requestDeadline());
     this.content = new NodeContent(node, writer, servers.driver());
-    this.session = new Session(servers, node, this::onSessionEnded);
+    this.session = new Session(servers, node, this::onNodeLost);
     this.nextRound = new Alarm(servers.driver(), this::startRound);
     this.verify = new Task(() -> isWritten() || stage == Stage.ABSENT, this::verify);
     this.write = new Task(this::hasSomethingToWrite, this::write);
@@ -196,7 +208,7 @@ public final class RegistrationEngine implements AutoCloseable {
   }
 
   private void start() {
-    startedAt = servers.nanoTime();
+    graceStartedAt = servers.nanoTime();
     write.dueIn(spread(1, START_SPREAD_MAX_NANOS));
     scheduleRound();
   }
@@ -239,8 +251,8 @@ public final class RegistrationEngine implements AutoCloseable {
     onUpdate();
   }
 
-  private void onSessionEnded() {
-    sessionEnded = true;
+  private void onNodeLost() {
+    nodeLost = true;
     onUpdate();
   }
 
@@ -265,6 +277,18 @@ public final class RegistrationEngine implements AutoCloseable {
         && verify.problem == null
         && node.isLivenessLost(response.asList(CheckJson.class))) {
       verify.dueIn(0);
+    }
+    onNodeChanged();
+  }
+
+  /** Detects when another process takes the node, or gives it up. */
+  private void onNode(ConsulResponse response) throws ConsulException {
+    if (conflict) {
+      write.dueIn(0);
+      scheduleRound();
+    } else if (isWritten()
+        && node.isOfOtherGeneration(response.as(NodeServicesJson.class).node())) {
+      onNodeLost();
     }
     onNodeChanged();
   }
@@ -317,12 +341,13 @@ public final class RegistrationEngine implements AutoCloseable {
       stage = Stage.UNCLAIMED;
       write.problem = null;
     }
-    if (!address.equals(node.address()) || !meta.equals(node.userMeta())) {
+    boolean moved = !address.equals(node.address()) && (nodeWanted || graceNanos() <= 0);
+    if (moved || !meta.equals(node.userMeta()) || (nodeWanted && node.generation() == 0)) {
       node.moveTo(address);
       node.setUserMeta(meta);
       stage = isWritten() ? Stage.UNCLAIMED : stage;
     }
-    if (sessionEnded) {
+    if (nodeLost) {
       loseNode();
     }
   }
@@ -362,6 +387,9 @@ public final class RegistrationEngine implements AutoCloseable {
     }
     task.problem = e;
     task.dueIn(isRefusal(e) ? verifyInterval() : Math.max(1, task.backoff.nextNanos()));
+    if (conflict) {
+      task.dueNoLaterThan(CONFLICT_RETRY_NANOS);
+    }
     if (isRefusal(e) && stage != Stage.ALIVE) {
       nodeRefusal = e;
     }
@@ -408,7 +436,6 @@ public final class RegistrationEngine implements AutoCloseable {
     return nodeExists(ReadConsistency.CONSISTENT)
         .then(
             found -> {
-              nodeWanted |= found;
               stage = found ? Stage.UNCLAIMED : Stage.ABSENT;
               return Pending.done();
             });
@@ -423,43 +450,84 @@ public final class RegistrationEngine implements AutoCloseable {
   private Pending<Done> writeNode() {
     verify.dueIn(verifyInterval());
     openSession.dueIn(0); // it may have been failing only because the node was missing
-    return claim(writer)
-        .then(this::dropLeftovers)
+    return writer
+        .readNode(ReadConsistency.CONSISTENT)
+        .then(stored -> claim(stored.node()).then(done -> dropLeftovers(stored)))
         .then(done -> content.writeNode(incarnation))
         .thenRun(() -> stage = Stage.WRITTEN);
   }
 
-  /**
-   * Claims the node and returns its service IDs. Takes over a node left by a previous run, but
-   * fails if the node belongs to another process.
-   */
-  private Pending<Set<String>> claim(NodeWriter reader) {
-    return reader
-        .readNode(ReadConsistency.CONSISTENT)
+  /** Prepares to overwrite the node, or fails if another process is entitled to it. */
+  private Pending<Done> claim(NodeJson found) throws ConsulException {
+    requireOurs(found);
+    if (nodeWanted && node.generation() == 0) {
+      node.setGeneration(generationAfter(found));
+    }
+    return (found.node().isEmpty() ? Pending.of(false) : readLiveness().map(node::isAlive))
         .then(
-            stored -> {
-              NodeJson found = stored.node();
-              boolean exists = !found.node().isEmpty();
-              requireOurs(exists, found);
+            passing -> {
+              node.setPassing(passing);
+              return isOutrankedBy(found) ? hasStayedAlive() : Pending.of(false);
+            })
+        .map(
+            taken -> {
+              if (taken) {
+                throw giveWay(found);
+              }
+              if (conflict) {
+                log.info("the other process no longer has node {}; taking it over", node.name());
+              }
+              conflict = false;
               incarnation = Math.max(incarnation, NodeIdentity.incarnation(found.meta())) + 1;
-              return (exists ? readLiveness(reader).map(node::isAlive) : Pending.of(false))
-                  .map(
-                      passing -> {
-                        node.setPassing(passing);
-                        return stored.services().keySet();
-                      });
+              return Done.DONE;
             });
   }
 
-  private void requireOurs(boolean exists, NodeJson found) throws ConsulException {
-    if (exists && !node.isOurs(found.id(), found.meta())) {
-      String cluster = found.meta().get("gossip");
-      String owner =
-          cluster == null ? "" : " (of the cluster \"" + DisplayText.excerpt(cluster) + "\")";
-      throw new ConsulException(
-          Kind.DENIED,
-          "node %s belongs to another process%s; not changing it".formatted(node.name(), owner));
+  /**
+   * Returns the time in microseconds, but more than the node's generation, so that a restart wins
+   * even if its clock is behind. The random part separates processes that start together.
+   */
+  private long generationAfter(NodeJson found) {
+    long nowMicros = servers.driver().currentTimeMillis() * 1_000;
+    return Math.max(nowMicros, NodeIdentity.generation(found.meta()))
+        + servers.random().nextLong(1, 1_000);
+  }
+
+  /**
+   * Returns whether the process that wrote the node keeps it for as long as it runs. A process that
+   * does not need the node gives way to any that has claimed it in reply.
+   */
+  private boolean isOutrankedBy(NodeJson found) {
+    return node.generation() > 0
+        ? NodeIdentity.generation(found.meta()) > node.generation()
+        : incarnation > 0 && NodeIdentity.incarnation(found.meta()) > incarnation;
+  }
+
+  /** Returns whether the node that has just been read is not critical, and has its session. */
+  private Pending<Boolean> hasStayedAlive() {
+    return node.isPassing() ? session.find().map(Optional::isPresent) : Pending.of(false);
+  }
+
+  private void requireOurs(NodeJson found) throws ConsulException {
+    if (!found.node().isEmpty() && !node.isOurs(found.id(), found.meta())) {
+      throw giveWay(found);
     }
+  }
+
+  /** Leaves the node and its session to another process, and returns the error to report. */
+  private ConsulException giveWay(NodeJson found) {
+    hasWarned &= conflict; // a warning about an outage must not hide this one
+    conflict = true;
+    session.forget();
+    content.onNodeTaken();
+    String cluster = found.meta().getOrDefault("gossip", "");
+    String owner =
+        DisplayText.excerpt(found.address())
+            + (cluster.isEmpty() ? "" : " in the cluster \"" + DisplayText.excerpt(cluster) + "\"");
+    return new ConsulException(
+        Kind.DENIED,
+        "node %s belongs to another process with the same name, at %s; give each its own node name"
+            .formatted(node.name(), owner));
   }
 
   /**
@@ -467,21 +535,29 @@ public final class RegistrationEngine implements AutoCloseable {
    * it becomes alive again. If it stayed alive across a restart, applications get a short grace
    * period after the restart to re-register them.
    */
-  private Pending<Done> dropLeftovers(Set<String> found) {
-    List<String> leftovers = found.stream().filter(id -> !content.isWanted(id)).sorted().toList();
+  private Pending<Done> dropLeftovers(NodeServicesJson found) {
+    List<String> leftovers =
+        found.services().keySet().stream().filter(id -> !content.isWanted(id)).sorted().toList();
     if (leftovers.isEmpty()) {
       return Pending.done();
     }
-    long graceNanos = startedAt + LEFTOVER_NANOS - servers.nanoTime();
-    Pending<Boolean> stayedAlive =
-        node.isPassing() ? session.find().map(Optional::isPresent) : Pending.of(false);
-    return stayedAlive.then(
-        alive -> {
-          takeInstances();
-          return alive && graceNanos > 0
-              ? Pending.done().thenRun(() -> verify.dueIn(graceNanos))
-              : content.remove(leftovers);
-        });
+    return hasStayedAlive()
+        .then(
+            alive -> {
+              takeInstances();
+              if (!alive || graceNanos() <= 0) {
+                return content.remove(leftovers);
+              }
+              if (!nodeWanted) {
+                node.moveTo(found.node().address()); // their process may still be serving there
+              }
+              verify.dueIn(graceNanos());
+              return Pending.done();
+            });
+  }
+
+  private long graceNanos() {
+    return graceStartedAt + LEFTOVER_NANOS - servers.nanoTime();
   }
 
   // Session management.
@@ -514,11 +590,11 @@ public final class RegistrationEngine implements AutoCloseable {
   }
 
   private Pending<Boolean> isLivenessPassing() {
-    return readLiveness(writer).map(found -> !node.isLivenessLost(found));
+    return readLiveness().map(found -> !node.isLivenessLost(found));
   }
 
-  private Pending<List<CheckJson>> readLiveness(NodeWriter reader) {
-    return reader
+  private Pending<List<CheckJson>> readLiveness() {
+    return writer
         .readChecks(ReadConsistency.CONSISTENT)
         .map(
             found -> {
@@ -534,8 +610,7 @@ public final class RegistrationEngine implements AutoCloseable {
   private void onAlive() {
     stage = Stage.ALIVE;
     if (watches.isEmpty() && !closed) {
-      watches =
-          List.of(watch("health", this::onChecks), watch("catalog", response -> onNodeChanged()));
+      watches = List.of(watch("health", this::onChecks), watch("catalog", this::onNode));
     }
   }
 
@@ -557,7 +632,14 @@ public final class RegistrationEngine implements AutoCloseable {
     verify.dueIn(VERIFY_ABSENT_NANOS);
     return nodeExists(ReadConsistency.STALE)
         .recover(e -> Pending.of(false))
-        .then(seen -> Pending.done().thenRun(() -> stage = seen ? Stage.UNWANTED : stage));
+        .map(
+            seen -> {
+              if (seen) {
+                stage = Stage.UNWANTED;
+                graceStartedAt = servers.nanoTime(); // for a running owner to object
+              }
+              return Done.DONE;
+            });
   }
 
   private Pending<Done> verifyWritten() {
@@ -601,7 +683,7 @@ public final class RegistrationEngine implements AutoCloseable {
   /** Schedules a full rewrite, using a higher incarnation to refute the failure. */
   private void loseNode() {
     stage = Stage.UNCLAIMED;
-    sessionEnded = false;
+    nodeLost = false;
     session.forget();
     content.onNodeLost();
     write.dueIn(spread(WRITES_PER_REPAIR, SPREAD_MAX_NANOS));
@@ -640,12 +722,26 @@ public final class RegistrationEngine implements AutoCloseable {
   }
 
   private Pending<Done> remove() {
+    if (stage == Stage.UNWANTED || stage == Stage.ABSENT) {
+      return Pending.done();
+    }
     NodeWriter last = new NodeWriter(servers, node, LEAVE_REQUEST_MAX);
-    return switch (stage) {
-      case UNWANTED, ABSENT -> Pending.done();
-      case UNCLAIMED -> claim(last).then(services -> last.removeNode());
-      case WRITTEN, ALIVE -> last.removeNode();
-    };
+    // The first read is stale, so that a process can leave during an election.
+    return last.readNode(ReadConsistency.STALE)
+        .then(
+            seen ->
+                node.isOfOtherGeneration(seen.node())
+                    ? last.readNode(ReadConsistency.CONSISTENT)
+                    : Pending.of(seen))
+        .then(
+            stored -> {
+              NodeJson found = stored.node();
+              requireOurs(found);
+              if (node.isOfOtherGeneration(found) && NodeIdentity.generation(found.meta()) > 0) {
+                throw giveWay(found);
+              }
+              return last.removeNode();
+            });
   }
 
   private void stop() {
@@ -672,14 +768,13 @@ public final class RegistrationEngine implements AutoCloseable {
 
   /** Returns whether the node is alive in the catalog. */
   public boolean hasNode() {
-    return stage == Stage.ALIVE && !sessionEnded;
+    return stage == Stage.ALIVE && !nodeLost;
   }
 
   /** Returns whether the entire desired state, if any, has been written to the catalog. */
   public boolean isComplete() {
-    return nodeWanted
-        ? hasNode() && wanted.values().stream().allMatch(this::has)
-        : stage == Stage.ABSENT;
+    return (!nodeWanted && stage == Stage.ABSENT)
+        || (hasNode() && wanted.values().stream().allMatch(this::has));
   }
 
   /** Returns whether the instance with this ID is known to be absent from the catalog. */
@@ -706,6 +801,11 @@ public final class RegistrationEngine implements AutoCloseable {
         .map(e -> new FailedWrite("register node " + node.name(), String.valueOf(e.getMessage())))
         .findFirst()
         .or(content::problem);
+  }
+
+  /** Returns whether another process with this name has the node. */
+  public boolean hasConflict() {
+    return conflict;
   }
 
   /** Returns how many times the node has been claimed. */

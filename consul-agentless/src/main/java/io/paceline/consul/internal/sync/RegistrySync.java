@@ -74,6 +74,7 @@ public final class RegistrySync implements AutoCloseable {
     this.node = new OwnNode(registration.config());
     this.update = new CoalescedTask("the sync with Consul", this::update, servers.driver());
     this.watch = cluster.catalog().watchAll(snapshot -> update.wake(), servers.driver());
+    registration.onConflictChange(update::wake);
   }
 
   private void update() {
@@ -206,8 +207,11 @@ public final class RegistrySync implements AutoCloseable {
     wanted.replaceAll((id, instance) -> withCheckTimes(instance));
     String address = registration.address();
     String dc = snapshot.node(cluster.localName()).map(NodeEntry::dc).orElse("");
+    boolean conflict = registration.state().conflict();
     catalog.ifPresent(
-        shown -> shown.overlay(new OwnInstances(node, address, dc, node.entries(wanted.values()))));
+        shown ->
+            shown.overlay(
+                new OwnInstances(node, address, dc, node.entries(wanted.values()), conflict)));
     for (String id : registered.keySet()) {
       if (!wanted.containsKey(id)) {
         CompletableFuture<Boolean> unused = registration.deregister(id);

@@ -31,7 +31,7 @@ final class OwnInstancesTest {
             .id(node.id())
             .meta(Map.of("member", "a", "gossip", cluster))
             .build();
-    return new OwnInstances(node, "10.0.0.1", "dc1", node.entries(List.of(local)))
+    return new OwnInstances(node, "10.0.0.1", "dc1", node.entries(List.of(local)), false)
         .update(ServiceEntry.of(inConsul, at))
         .orElseThrow()
         .instance();
@@ -57,7 +57,8 @@ final class OwnInstancesTest {
             .id(node.id())
             .meta(Map.of("member", "a", "gossip", ""))
             .build();
-    OwnInstances moved = new OwnInstances(node, "10.0.0.2", "dc1", node.entries(List.of(WEB)));
+    OwnInstances moved =
+        new OwnInstances(node, "10.0.0.2", "dc1", node.entries(List.of(WEB)), false);
     assertThat(moved.update(ServiceEntry.of(WEB, old)).orElseThrow().address())
         .isEqualTo("10.0.0.2");
   }

@@ -1,0 +1,251 @@
+package io.paceline.consul.internal.register;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.internal.snapshot.InstanceBuilder;
+import io.paceline.consul.model.ConsulModel;
+import io.paceline.consul.model.VirtualDriver;
+import io.paceline.testing.Promise;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Runs processes that have one name against the Consul model in virtual time. */
+final class NameConflictTest {
+  private static final String NODE = "paceline-app";
+  private static final String BLUE = "10.0.0.1:1";
+  private static final String GREEN = "10.0.0.2:2";
+
+  private final ConsulModel consul = new ConsulModel(ConsulModel.newClock(), 3, 1);
+  private final Twin blue = new Twin(1);
+
+  /** Everything that a client of Consul would have found, in order. */
+  private final List<String> seen = new ArrayList<>();
+
+  /** A process at 10.0.0.N, whose instance has port N. */
+  private final class Twin {
+    final VirtualDriver driver;
+    final RegistrationEngine engine;
+    final ServiceInstance web;
+
+    Twin(int number) {
+      driver = new VirtualDriver(consul, number);
+      NodeDescription node = NodeDescription.of("app", "10.0.0." + number);
+      engine = new RegistrationEngine(driver.servers(), node, () -> {});
+      web = InstanceBuilder.of("web").id("web").node(NODE).port(number).build();
+    }
+
+    Twin register() {
+      engine.want(Map.of("web", web), Map.of());
+      return this;
+    }
+
+    void deregister() {
+      engine.want(Map.of(), Map.of());
+    }
+
+    long writes() {
+      return driver.requests.stream().filter(request -> request.startsWith("PUT")).count();
+    }
+  }
+
+  private void startBlue() {
+    blue.register();
+    consul.time().runFor(Duration.ofMinutes(1));
+    run(Duration.ofSeconds(1));
+  }
+
+  /** Lets time pass, and samples the catalog more often than a request can change it. */
+  private void run(Duration time) {
+    for (long millis = 0; millis < time.toMillis(); millis += 2) {
+      int before = consul.raftEntries();
+      consul.time().runFor(Duration.ofMillis(2));
+      if (seen.isEmpty() || consul.raftEntries() != before) {
+        record(passing());
+      }
+    }
+  }
+
+  private void record(String instance) {
+    if (seen.isEmpty() || !seen.get(seen.size() - 1).equals(instance)) {
+      seen.add(instance);
+    }
+  }
+
+  private String passing() {
+    for (JsonElement element : consul.get("health/service/web?passing").getAsJsonArray()) {
+      JsonObject service = element.getAsJsonObject().getAsJsonObject("Service");
+      return consul.address(NODE) + ":" + service.get("Port");
+    }
+    return "none";
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {-3_600, 0, 3_600})
+  @Promise("A10")
+  void last_process_to_register_keeps_the_node_whatever_its_clock_says(int skewSeconds) {
+    startBlue();
+    Twin green = new Twin(2).register();
+    green.driver.clockSkew = Duration.ofSeconds(skewSeconds);
+    run(Duration.ofSeconds(5));
+    assertThat(blue.engine.hasConflict()).isTrue();
+    long writes = blue.writes();
+
+    run(Duration.ofMinutes(5));
+
+    assertThat(seen).containsExactly(BLUE, GREEN);
+    assertThat(blue.writes()).as("not even a renewal").isEqualTo(writes);
+    assertThat(blue.engine.problem()).get().asString().contains("same name, at 10.0.0.2");
+    assertThat(green.engine.problem()).isEmpty();
+  }
+
+  @Test
+  void of_processes_that_start_together_exactly_one_keeps_the_node() {
+    List<Twin> twins = new ArrayList<>(List.of(blue, new Twin(2), new Twin(3), new Twin(4)));
+    consul.time().runFor(Duration.ofSeconds(2)); // past the jitter, so all claim at once
+    twins.forEach(Twin::register);
+    run(Duration.ofSeconds(20));
+    twins.forEach(twin -> twin.driver.requests.clear());
+
+    run(Duration.ofMinutes(2));
+
+    assertThat(twins)
+        .flatMap(twin -> twin.driver.requests)
+        .noneMatch(request -> request.startsWith("PUT /v1/catalog"));
+    assertThat(consul.sessions()).as("the losers' have expired").isOne();
+    twins.removeIf(twin -> twin.engine.hasConflict());
+    assertThat(twins).hasSize(1);
+    assertThat(passing()).endsWith(":" + twins.get(0).web.port());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 5, 60})
+  @Promise("A10")
+  void blue_green_deployment_has_no_gap_however_long_green_takes_to_register(int seconds) {
+    startBlue();
+    Twin green = new Twin(2);
+    run(Duration.ofSeconds(seconds));
+    green.register();
+    run(Duration.ofSeconds(3));
+
+    blue.deregister();
+    run(Duration.ofSeconds(2));
+    assertThat(blue.engine.hasNothingOf("web")).as("so that its shutdown does not wait").isTrue();
+    blue.engine.leave();
+    run(Duration.ofMinutes(2));
+
+    assertThat(seen).containsExactly(BLUE, GREEN);
+  }
+
+  @Test
+  @Promise("A10")
+  void loser_that_leaves_before_it_has_noticed_does_not_remove_the_node() {
+    startBlue();
+    blue.driver.setPaused(true);
+    new Twin(2).register();
+    run(Duration.ofSeconds(2));
+
+    blue.engine.leave();
+    blue.driver.setPaused(false);
+    run(Duration.ofMinutes(1));
+
+    assertThat(seen).containsExactly(BLUE, GREEN);
+  }
+
+  @Test
+  @Promise("A10")
+  void process_without_services_leaves_a_later_owners_instances_alone() {
+    run(Duration.ofMinutes(1));
+    new Twin(2).register();
+    run(Duration.ofMinutes(3));
+
+    assertThat(seen).containsExactly("none", GREEN);
+    assertThat(blue.engine.hasConflict()).isTrue();
+  }
+
+  @Test
+  void processes_without_services_do_not_take_turns() {
+    startBlue();
+    blue.driver.close();
+    new Twin(2);
+    new Twin(3);
+    run(Duration.ofMinutes(1));
+    int settled = consul.raftEntries();
+
+    run(Duration.ofMinutes(2));
+
+    assertThat(consul.raftEntries()).isEqualTo(settled);
+    assertThat(consul.services(NODE)).isEmpty();
+  }
+
+  @Test
+  void loser_takes_over_as_soon_as_the_winner_leaves() {
+    startBlue();
+    Twin green = new Twin(2).register();
+    run(Duration.ofSeconds(30));
+
+    green.engine.leave();
+    run(Duration.ofMillis(100));
+
+    assertThat(passing()).isEqualTo(BLUE);
+    assertThat(blue.engine.hasConflict()).isFalse();
+    assertThat(blue.engine.problem()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  @Promise("A10")
+  void loser_takes_over_when_the_winners_session_ends_and_gives_way_if_it_returns(
+      boolean sessionChecks) {
+    if (sessionChecks) {
+      consul.enableSessionChecks();
+    }
+    startBlue();
+    Twin green = new Twin(2).register();
+    run(Duration.ofSeconds(30));
+
+    green.driver.setPaused(true);
+    run(Duration.ofSeconds(56));
+    assertThat(passing()).isEqualTo(BLUE);
+
+    green.driver.setPaused(false);
+    run(Duration.ofSeconds(10));
+    assertThat(passing()).isEqualTo(GREEN);
+    assertThat(blue.engine.hasConflict()).isTrue();
+  }
+
+  @Test
+  void previous_run_that_a_backup_restores_is_not_a_conflict() {
+    startBlue();
+    blue.engine.wantMeta(Map.of("rack", "1")); // leaves a higher incarnation than green will have
+    run(Duration.ofSeconds(1));
+    ConsulModel.Backup backup = consul.backup();
+    blue.engine.leave();
+    run(Duration.ofSeconds(1));
+    new Twin(2).register();
+    run(Duration.ofSeconds(30));
+
+    consul.restore(backup);
+    run(Duration.ofSeconds(10));
+
+    assertThat(passing()).isEqualTo(GREEN);
+  }
+
+  @Test
+  void restart_without_services_moves_the_node_once_the_old_services_are_gone() {
+    startBlue();
+    blue.driver.close();
+    new Twin(2);
+    run(Duration.ofSeconds(12));
+
+    assertThat(seen).containsExactly(BLUE, "none");
+    assertThat(consul.address(NODE)).isEqualTo("10.0.0.2");
+  }
+}
