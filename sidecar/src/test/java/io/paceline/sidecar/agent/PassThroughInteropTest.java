@@ -106,6 +106,53 @@ class PassThroughInteropTest {
   }
 
   @Test
+  void cached_reads_have_the_status_and_the_cache_headers_of_consuls_own() {
+    String service = "health/service/cached?cached";
+    for (String path :
+        List.of(
+            service,
+            "health/connect/cached?cached",
+            "health/ingress/cached?cached",
+            "catalog/service/cached?cached",
+            "catalog/connect/cached?cached",
+            "catalog/services?cached",
+            "catalog/nodes?cached",
+            "health/state/any?cached",
+            service + "&consistent")) {
+      assertThat(cacheOutcome(ours(path), "")).as(path).isEqualTo(cacheOutcome(consuls(path), ""));
+      String repeated = cacheOutcome(consuls(path), "max-age=5");
+      // On a slow machine, the entry may expire between two reads.
+      await(path).until(() -> cacheOutcome(ours(path), "max-age=5").equals(repeated));
+    }
+    // Consul obeys these directives only where no watch refreshes its cache, as on this endpoint.
+    String path = "catalog/datacenters?cached";
+    for (String header : List.of("", "max-age=0", "must-revalidate", "max-age=soon")) {
+      assertThat(cacheOutcome(ours(path), header))
+          .as(header)
+          .isEqualTo(cacheOutcome(consuls(path), header));
+    }
+  }
+
+  /** Adds a parameter, so that another test's read of the path cannot cause a hit. */
+  private static HttpRequest.Builder ours(String path) {
+    return request(agent, "GET", path + "&unique", "");
+  }
+
+  private static HttpRequest.Builder consuls(String path) {
+    return HttpRequest.newBuilder(URI.create("http://" + consul.http() + "/v1/" + path));
+  }
+
+  private static String cacheOutcome(HttpRequest.Builder read, String cacheControl) {
+    HttpResponse<String> response =
+        send(read.header("X-Consul-Token", ROOT).header("Cache-Control", cacheControl));
+    return "%d, X-Cache %s, Age %s"
+        .formatted(
+            response.statusCode(),
+            response.headers().allValues("X-Cache"),
+            response.headers().allValues("Age"));
+  }
+
+  @Test
   void large_binary_value_is_relayed_unchanged() {
     StringBuilder value = new StringBuilder();
     IntStream.range(0, 500_000).forEach(i -> value.append((char) (i % 251)));

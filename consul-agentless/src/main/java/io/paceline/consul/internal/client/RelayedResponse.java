@@ -3,6 +3,7 @@ package io.paceline.consul.internal.client;
 import io.paceline.catalog.Bytes;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -17,6 +18,14 @@ public record RelayedResponse(
   /** The limit on the memory for all the responses that are being received at the same time. */
   public static final long BUFFER_BYTES_MAX =
       Math.min(Runtime.getRuntime().maxMemory() / 16, 64 << 20);
+
+  /** Returns a copy in which the given headers are added or replaced. */
+  public RelayedResponse withHeaders(Map<String, String> more) {
+    Map<String, String> all = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    all.putAll(headers);
+    all.putAll(more);
+    return new RelayedResponse(status, all, body, stream);
+  }
 
   /** A body that is received only as fast as its single consumer reads it. Thread-safe. */
   public interface BodyStream {

@@ -1,0 +1,108 @@
+package io.paceline.consul.internal.proxy;
+
+import io.paceline.consul.internal.client.Pending;
+import io.paceline.consul.internal.client.RelayedResponse;
+import io.paceline.consul.internal.json.GoDuration;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.regex.Pattern;
+
+/**
+ * The reads with {@code ?cached} (Consul: agent caching). They are answered from {@link
+ * LastResponses} while the entry is recent, and concurrent misses share one request. A client that
+ * asks before every call therefore costs the servers one read a second. Unlike in Consul, no watch
+ * refreshes an entry, because each watch would use up a connection.
+ *
+ * <p>This class is confined to the driver thread.
+ */
+final class CachedReads {
+  /** The catalog and health endpoints that a Consul agent caches. The rest ignore the parameter. */
+  private static final Pattern ENDPOINTS =
+      Pattern.compile(
+          "/v1/(catalog/(datacenters|services)|(catalog|health)/(service|connect)/.+|health/ingress/.+)");
+
+  /**
+   * The {@code Cache-Control} directives that only a server can answer: those that forbid a stored
+   * response, and those with a value that Consul may reject. An entry meets any other {@code
+   * max-age}, because that counts whole seconds.
+   */
+  private static final Pattern NEEDS_SERVER =
+      Pattern.compile(
+          "(?i)must-revalidate|no-cache|max-age=0+|(max-age|stale-if-error)=(?!\\d{1,9}$).*");
+
+  private final LastResponses last;
+  private final LongSupplier nanoTime;
+  private final Function<ForwardedRequest, Pending<RelayedResponse>> relay;
+
+  /** The misses in flight. A request includes its token, so callers never share across tokens. */
+  private final Map<ForwardedRequest, Pending<RelayedResponse>> misses = new HashMap<>();
+
+  CachedReads(
+      LastResponses last,
+      LongSupplier nanoTime,
+      Function<ForwardedRequest, Pending<RelayedResponse>> relay) {
+    this.last = last;
+    this.nanoTime = nanoTime;
+    this.relay = relay;
+  }
+
+  /** Returns whether a request that does not block is one of these reads. */
+  static boolean covers(ForwardedRequest request) {
+    return request.query().containsKey("cached")
+        && request.acceptsStale()
+        && ENDPOINTS.matcher(request.path()).matches();
+  }
+
+  Pending<RelayedResponse> read(ForwardedRequest request) {
+    // With the parameter, the server would answer from a cache of its own. That would ignore
+    // max-age, keep serving a deleted token, and start a watch that runs for days.
+    ForwardedRequest read = request.without(Set.of("cached"));
+    if (needsServer(read)) {
+      return fetch(read);
+    }
+    return last.recent(read, nanoTime.getAsLong())
+        .map(hit -> Pending.of(hit.withHeaders(Map.of("X-Cache", "HIT", "Age", "0"))))
+        .orElseGet(() -> fetchOnce(read));
+  }
+
+  private static boolean needsServer(ForwardedRequest read) {
+    // An entry's key omits these three parameters, so a hit would neither check nor obey them.
+    String wait = read.parameter("wait");
+    return Arrays.stream(read.headers().getOrDefault("Cache-Control", "").split(","))
+            .anyMatch(directive -> NEEDS_SERVER.matcher(directive.strip()).matches())
+        || !read.parameter("max_stale").isEmpty()
+        || !read.parameter("index").matches("0*")
+        || (!wait.isEmpty() && GoDuration.parse(wait).isEmpty());
+  }
+
+  /** A shared request runs to its end even if its callers leave, so that it fills the cache. */
+  private Pending<RelayedResponse> fetchOnce(ForwardedRequest read) {
+    Pending<RelayedResponse> running = misses.get(read);
+    if (running != null) {
+      // A stream has only one consumer, so each further caller must read the result for itself.
+      return running
+          .fork()
+          .then(shared -> shared.stream().isEmpty() ? Pending.of(shared) : fetch(read));
+    }
+    Pending<RelayedResponse> miss = fetch(read);
+    misses.put(read, miss);
+    miss.onResult(response -> misses.remove(read), failure -> misses.remove(read));
+    return miss.fork();
+  }
+
+  private Pending<RelayedResponse> fetch(ForwardedRequest read) {
+    return relay.apply(read).map(CachedReads::labeled);
+  }
+
+  /** As in Consul, a stored response that replaces an error is a hit, and has its age. */
+  private static RelayedResponse labeled(RelayedResponse response) {
+    boolean stored = response.headers().containsKey(ConsulProxy.STALE_HEADER);
+    return response.status() == 200
+        ? response.withHeaders(Map.of("X-Cache", stored ? "HIT" : "MISS"))
+        : response;
+  }
+}
