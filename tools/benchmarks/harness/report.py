@@ -20,7 +20,7 @@ def measured(part, samples):
         if series := {system: samples[system][key] for system in part.SYSTEMS if key in samples.get(system, {})}:
             if baseline := series.pop(BASELINE, None):
                 series = {system: [value - base for value, base in zip(values, baseline, strict=True)] for system, values in series.items()}
-            yield metric, series
+            yield metric, {system: [value / metric.divisor for value in values] for system, values in series.items()}
 
 
 def is_ours(system):
@@ -55,9 +55,10 @@ def markdown(headings, rows):
 
 def table(part, samples):
     systems = [system for system in part.SYSTEMS if system in samples and system != BASELINE]
+    has_ratios = getattr(part, 'RATIOS', True)
     rows = [[f'{metric.title}, {metric.unit}', *(cell(metric, series[system]) if system in series else '' for system in systems),
-             ratios(metric, series), sample_count(series)] for metric, series in measured(part, samples)]
-    return markdown(['Measurement', *systems, 'Ratio', 'Samples'], rows)
+             *([ratios(metric, series)] if has_ratios else []), sample_count(series)] for metric, series in measured(part, samples)]
+    return markdown(['Measurement', *systems, *(['Ratio'] if has_ratios else []), 'Samples'], rows)
 
 
 def headline_rows(part, samples):

@@ -9,11 +9,15 @@ from .programs import HERE
 
 @dataclass(frozen=True)
 class Metric:
-    """A published measurement, for which lower is better. If it has a headline, the README shows it under that title."""
+    """A published measurement, for which lower is better. If it has a headline, the README shows it under that title.
+
+    The samples are stored as they were measured, and are published after division by the divisor.
+    """
     title: str
     unit: str
     headline: str = ''
     average: Callable = statistics.median
+    divisor: int = 1
 
 
 def product(system):

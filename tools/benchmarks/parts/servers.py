@@ -17,9 +17,12 @@ DIRECT, PROXIED, LONG_TTL, AGENTS = 'Paceline', 'Paceline behind HAProxy', 'Pace
 MINUTES = 5
 SECTION = 'benchmarks.md#load-on-the-consul-servers'
 SYSTEMS = {DIRECT: [], PROXIED: [], LONG_TTL: [], AGENTS: [], BASELINE: []}
+HOSTS = 30
+# The agents' load cannot be told from zero, so a ratio would divide by noise.
+RATIOS = False
 METRICS = {
-    'idle': Metric('Added server CPU time while idle', 'ms/s', average=mean),
-    'changing': Metric('Added server CPU time with a change every 3 s', 'ms/s', average=mean),
+    'idle': Metric('Added server CPU time per host while idle', 'ms/s', average=mean, divisor=HOSTS),
+    'changing': Metric('Added server CPU time per host with a change every 3 s', 'ms/s', average=mean, divisor=HOSTS),
 }
 CHART = list(METRICS)
 
@@ -99,7 +102,7 @@ def take_sample(trial, datacenters, metric, step):
 
 
 def measure(trial):
-    services, hosts, samples = trial.size((1000, 30, 10), (30, 2, 1))
+    services, hosts, samples = trial.size((1000, HOSTS, 10), (30, 2, 1))
     datacenters = [Datacenter(trial, system, f'127.{number}') for number, system in enumerate(trial.systems, 1)]
     with_clients = [each for each in datacenters if each.system != BASELINE]
     for each in datacenters:
