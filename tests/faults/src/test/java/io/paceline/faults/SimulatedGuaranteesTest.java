@@ -11,6 +11,7 @@ import io.paceline.testing.Extended;
 import io.paceline.testing.Randomized;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -60,6 +61,11 @@ class SimulatedGuaranteesTest {
   @ValueSource(longs = {700_061, 700_575, 701_231, 701_833, 702_501})
   void a_member_that_was_paused_notices_a_silent_peer_within_its_grace_period(long seed) {
     assertGuarantees(seed);
+  }
+
+  @Test
+  void an_old_leave_from_a_paused_peer_does_not_hide_a_member_that_has_returned() {
+    assertGuarantees(706_691);
   }
 
   @ParameterizedTest

@@ -253,6 +253,7 @@ final class Membership {
     gossip.broadcast(alive.node(), alive);
     noteAlive(nowNanos, known, alive);
     if (known == null || known.state().isDown()) {
+      remindOfLeave(known != null ? known : core.delegate.remembered(alive.node()), member);
       core.delegate.onJoined(nowNanos, member);
       joined.accept(nowNanos);
     } else {
@@ -260,6 +261,20 @@ final class Membership {
       if (!known.address().equals(member.address())) {
         joined.accept(nowNanos); // a move causes as many broadcasts as a join (rule M8)
       }
+    }
+  }
+
+  /**
+   * Sends a returning member its previous leave, unless it has refuted that already (rule M9). A
+   * new process starts at incarnation 1, so a late copy of the leave would remove it at once.
+   */
+  private void remindOfLeave(@Nullable SwimMember former, SwimMember returned) {
+    if (former != null
+        && former.state() == SwimState.LEFT
+        && former.incarnation() >= returned.incarnation()
+        && core.drawsRetry()) {
+      core.out.packet(
+          returned.address(), List.of(former.suspectOrDeadMessage(core.localName)), false);
     }
   }
 

@@ -3,6 +3,7 @@ package io.paceline.gossip.internal.swim;
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.Transport;
 import io.paceline.gossip.internal.message.PeerAddress;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Callbacks from SWIM to the layer above it (Serf and the service catalog). Methods are called on
@@ -52,6 +53,11 @@ public interface SwimDelegate {
    */
   default boolean isRememberedDead(String name) {
     return false;
+  }
+
+  /** Returns a member's last state if this layer still lists it, even if SWIM has purged it. */
+  default @Nullable SwimMember remembered(String name) {
+    return null;
   }
 
   /**

@@ -39,6 +39,42 @@ class FormerMembersTest {
   }
 
   @Test
+  @Promise("M9")
+  void a_member_that_returns_after_it_was_purged_is_sent_the_leave_that_would_remove_it() {
+    a.knows("b", "c");
+    a.receive(B, new Dead(3, "b", "b"));
+    a.delegate.remembered = a.swim.member("b");
+    a.passAcking(60_000);
+    assertThat(a.swim.member("b")).isNull();
+    a.out.clear();
+
+    a.receive(B, alive(3, "b"));
+
+    assertThat(a.stateOf("b")).isEqualTo(SwimState.ALIVE);
+    assertThat(a.out.packets)
+        .singleElement()
+        .satisfies(
+            packet -> {
+              assertThat(packet.to()).isEqualTo(B);
+              assertThat(packet.parts()).containsExactly(new Dead(3, "b", "b"));
+            });
+  }
+
+  @Test
+  void a_member_that_returns_with_a_higher_incarnation_has_nothing_to_refute() {
+    a.knows("b", "c");
+    a.receive(B, new Dead(3, "b", "b"));
+    a.delegate.remembered = a.swim.member("b");
+    a.passAcking(60_000);
+    a.out.clear();
+
+    a.receive(B, alive(4, "b"));
+
+    assertThat(a.stateOf("b")).isEqualTo(SwimState.ALIVE);
+    assertThat(a.out.messages(Dead.class)).isEmpty();
+  }
+
+  @Test
   void former_members_do_not_affect_the_suspicion_timeout() {
     a.knows("b", "c", "d", "e");
     comeAndGo(FORMER, "");

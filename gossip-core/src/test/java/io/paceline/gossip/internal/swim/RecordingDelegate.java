@@ -4,6 +4,7 @@ import io.paceline.catalog.Bytes;
 import io.paceline.gossip.internal.message.PeerAddress;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** A delegate that sends nothing and records each call as one line. */
 final class RecordingDelegate implements SwimDelegate {
@@ -11,6 +12,7 @@ final class RecordingDelegate implements SwimDelegate {
 
   final List<String> callbacks = new ArrayList<>();
   final List<String> rememberedDead = new ArrayList<>();
+  @Nullable SwimMember remembered;
   MemberKind kind = MemberKind.MEMBERLIST;
   Bytes state = Bytes.EMPTY;
   Bytes ackPayload = Bytes.utf8("payload");
@@ -61,6 +63,11 @@ final class RecordingDelegate implements SwimDelegate {
   @Override
   public void onDown(long nowNanos, SwimMember member) {
     callbacks.add("down " + member.name() + " " + member.state());
+  }
+
+  @Override
+  public @Nullable SwimMember remembered(String name) {
+    return remembered != null && remembered.name().equals(name) ? remembered : null;
   }
 
   @Override
