@@ -3,7 +3,8 @@
 A member is named after its advertised IP:PORT. The libraries' programs take the arguments BIND_IP SEED,SEED NAME..., and run one member
 per name; memberlist's takes only one name. They print "view MEMBER NAME..." when a member list changes. Those that take part in the
 propagation benchmark also read "MEMBER CHANGE" from standard input, and print "saw MEMBER CHANGE" when the change arrives. Those in the
-overload benchmark print "lost MEMBER NAME" each time that a member removes another. The agents' logs report member lists and changes.
+overload benchmark print "lost MEMBER NAME" each time that a member removes another. Paceline's members each register one
+instance, and print "instances MEMBER COUNT" when they list more or fewer of them. The agents' logs report member lists and changes.
 """
 import re
 import time
@@ -25,6 +26,7 @@ class Cluster:
         self.processes = {}
         self.losses = []
         self._views = {}
+        self._instances = {}
         self._arrivals = defaultdict(dict)
 
     def view(self, member):
@@ -40,8 +42,18 @@ class Cluster:
         await_true(f'the {self.system} members to agree', self.agrees)
         return max(self._views[name][1] for name in self.processes)
 
+    def lists_all_instances(self):
+        """Returns whether every catalog has an instance of every running member. That is trivially true of a system without services."""
+        return all(count == len(self.processes) for count, _ in self._instances.values())
+
+    def await_instances(self):
+        """Waits until every catalog is complete, and returns when the last one changed, or None if the system has no services."""
+        await_true(f'the {self.system} members to list all instances', self.lists_all_instances)
+        return max((changed for _, changed in self._instances.values()), default=None)
+
     def kill(self, name):
         self.processes.pop(name).stop()
+        self._instances.pop(name, None)
 
     def propagate(self, origin, change):
         """Makes a change, and returns the seconds that it took to reach each of the other members."""
@@ -73,6 +85,8 @@ class LibraryCluster(Cluster):
                 self._on_view(member, set(view))
             case ['lost', _, subject]:
                 self.losses.append(subject)
+            case ['instances', member, count]:
+                self._instances[member] = int(count), time.monotonic()
             case ['saw', member, change]:
                 self._on_change(member, change)
 

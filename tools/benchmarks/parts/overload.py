@@ -18,10 +18,12 @@ METRICS = {
     'false-failures': Metric('False failures', 'events'),
     'accused': Metric('Wrongly declared failed', 'members'),
     'recovery': Metric('Time until all member lists are complete', 's', '100 member lists are complete after 30 s of CPU starvation (0 if no member was dropped)'),
+    'services-recovery': Metric('Time until all catalogs are complete', 's'),
     'pause-false-failures': Metric('Ten members pause: false failures of the others', 'events'),
     'pause-recovery': Metric('Ten members pause: time until all member lists are complete', 's'),
+    'pause-services-recovery': Metric('Ten members pause: time until all catalogs are complete', 's'),
 }
-CHART = ['false-failures', 'recovery', 'pause-recovery']
+CHART = ['false-failures', 'recovery', 'pause-recovery', 'pause-services-recovery']
 
 STARVED_CORES = 0.05
 # This is enough for an idle cluster, so it shows whether the work of recovering keeps a cluster overloaded.
@@ -53,8 +55,8 @@ def record_cpu_time(trial, clusters, metric, seconds):
 
 
 def is_calm(trial, clusters, since):
-    """Returns whether all member lists have been complete for a while, because a pending suspicion can still end in a failure."""
-    if not all(cluster.agrees() for cluster in clusters):
+    """Returns whether all catalogs are complete, and all member lists have been for a while, because a suspicion can still end in a failure."""
+    if not all(cluster.agrees() and cluster.lists_all_instances() for cluster in clusters):
         return False
     return time.monotonic() - max(since, *(cluster.await_agreement() for cluster in clusters)) > trial.size(20, 1)
 
@@ -63,6 +65,12 @@ def lift_quotas_and_await_calm(trial, clusters, since):
     for quota in clusters.values():
         quota.lift()
     await_true('the clusters to calm down', lambda: is_calm(trial, clusters, since), interval=1, seconds=600)
+
+
+def record_recovery(trial, cluster, prefix, since):
+    trial.record(cluster.system, f'{prefix}recovery', max(0, cluster.await_agreement() - since))
+    if completed := cluster.await_instances():
+        trial.record(cluster.system, f'{prefix}services-recovery', max(0, completed - since))
 
 
 def starve_all(trial, clusters):
@@ -77,7 +85,7 @@ def starve_all(trial, clusters):
     for cluster in clusters:
         trial.record(cluster.system, 'false-failures', len(cluster.losses))
         trial.record(cluster.system, 'accused', len(set(cluster.losses)))
-        trial.record(cluster.system, 'recovery', max(0, cluster.await_agreement() - restored))
+        record_recovery(trial, cluster, '', restored)
 
 
 def pause_some(trial, clusters):
@@ -100,7 +108,7 @@ def pause_some(trial, clusters):
     lift_quotas_and_await_calm(trial, clusters, resumed)
     for cluster in clusters:
         trial.record(cluster.system, 'pause-false-failures', sum(name not in paused for name in cluster.losses))
-        trial.record(cluster.system, 'pause-recovery', max(0, cluster.await_agreement() - resumed))
+        record_recovery(trial, cluster, 'pause-', resumed)
 
 
 def measure(trial):

@@ -18,14 +18,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Scanner;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Runs embedded members for the membership benchmarks. Each member registers a service, as an
- * application would, and reports its member list after every membership event. To measure
- * propagation, a member registers a new instance and each member reports when it sees it. See
- * {@code harness/cluster.py} for the arguments and the input and output formats.
+ * application would, and reports its member list after every membership event, and the number of
+ * the service's instances when it changes. To measure propagation, a member registers a new
+ * instance and each member reports when it sees it. See {@code harness/cluster.py} for the
+ * arguments and the input and output formats.
  */
 public final class PacelineMember {
+  private static final String APP = "app";
   private static final String CHANGES = "changes";
 
   private PacelineMember() {}
@@ -59,7 +62,9 @@ public final class PacelineMember {
         });
     Set<String> seen = new HashSet<>();
     member.catalog().watch(CHANGES, view -> printNew(name, view, seen));
-    member.register(instance("app", name));
+    AtomicInteger listed = new AtomicInteger();
+    member.catalog().watch(APP, view -> printCount(name, view, listed));
+    member.register(instance(APP, name));
     return member;
   }
 
@@ -76,6 +81,13 @@ public final class PacelineMember {
 
   private static String nameOf(Member member) {
     return member.address().getHostString() + ":" + member.address().getPort();
+  }
+
+  private static void printCount(String name, ServiceView view, AtomicInteger listed) {
+    int count = view.entries().size();
+    if (listed.getAndSet(count) != count) {
+      System.out.println("instances " + name + " " + count);
+    }
   }
 
   private static void printNew(String name, ServiceView view, Set<String> seen) {
