@@ -1,17 +1,21 @@
 package io.paceline.benchmarks.calls;
 
+import static java.util.stream.Collectors.joining;
+
 import io.paceline.benchmarks.calls.CallLog.Call;
 import io.paceline.benchmarks.calls.OrdersDeployment.Instance;
 import io.paceline.testing.RoutedNetwork;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.TimeUnit;
 import java.util.function.ObjDoubleConsumer;
 
 /**
@@ -26,6 +30,8 @@ final class FaultTrial {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
   private static final Duration IDLE = Duration.ofSeconds(10);
+
+  private static final int MAX_LISTED_FAILURES = 20;
 
   /** The fault types. The first five affect a single instance. */
   enum Kind {
@@ -66,6 +72,22 @@ final class FaultTrial {
         samples.accept("any", failed.size());
       }
     }
+
+    /** Lists the first failed requests, with their times relative to the fault. */
+    String timeline() {
+      return calls.stream()
+          .filter(Call::failed)
+          .sorted(Comparator.comparingLong(Call::beganNanos))
+          .limit(MAX_LISTED_FAILURES)
+          .map(
+              call ->
+                  String.format(
+                      Locale.ROOT,
+                      "  sent at %+d ms to %s%n",
+                      TimeUnit.NANOSECONDS.toMillis(call.beganNanos() - effectiveNanos),
+                      call.result().ports()))
+          .collect(joining());
+    }
   }
 
   private record Injection(Kind kind, List<Integer> ports, long fromNanos, long effectiveNanos) {}
@@ -103,8 +125,10 @@ final class FaultTrial {
           calls.stream()
               .filter(c -> c.beganNanos() >= it.fromNanos && c.beganNanos() < to)
               .toList();
-      System.out.print(it.kind.label() + " " + it.ports + "\n" + CallLog.summarize(own));
-      new Fault(it.kind, it.effectiveNanos, own).report(samples);
+      Fault fault = new Fault(it.kind, it.effectiveNanos, own);
+      System.out.println(it.kind.label() + " " + it.ports);
+      System.out.print(CallLog.summarize(own) + fault.timeline());
+      fault.report(samples);
     }
     deployment.awaitExecutions(calls);
     measureIdleTraffic(samples);
