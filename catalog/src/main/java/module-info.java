@@ -120,6 +120,7 @@ module io.paceline.catalog {
       io.paceline.consul,
       io.paceline.dns,
       io.paceline.gossip,
+      io.paceline.grpc,
       io.paceline.http;
   exports io.paceline.common.internal.tls to
       io.paceline,

@@ -5,6 +5,7 @@ import io.grpc.EquivalentAddressGroup;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.common.internal.ratelimit.RepeatFilter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -24,6 +25,12 @@ final class AddressGroups {
   private static final Logger LOG = LoggerFactory.getLogger(AddressGroups.class);
 
   private final List<ServiceEntry> unresolved = new ArrayList<>();
+  private final RepeatFilter warnings;
+
+  /** Takes the channel's filter, because the addresses are resolved again on every refresh. */
+  AddressGroups(RepeatFilter warnings) {
+    this.warnings = warnings;
+  }
 
   /** Returns the address groups. {@code shares} maps an index to that instance's traffic share. */
   List<EquivalentAddressGroup> of(List<ServiceEntry> entries, IntToDoubleFunction shares) {
@@ -49,18 +56,20 @@ final class AddressGroups {
    * Resolves the instance's address. A host name may resolve to several addresses, which all belong
    * to one server.
    */
-  private static List<SocketAddress> addresses(ServiceEntry entry) {
+  private List<SocketAddress> addresses(ServiceEntry entry) {
     int port = entry.port();
     try {
       return Arrays.stream(InetAddress.getAllByName(entry.address()))
           .<SocketAddress>map(address -> new InetSocketAddress(address, port))
           .toList();
     } catch (UnknownHostException e) {
-      LOG.warn(
-          "skipping instance {}/{}: could not resolve its address {}",
-          entry.node().name(),
-          entry.instance().id(),
-          entry.address());
+      if (warnings.isNew(entry.address(), System.nanoTime())) {
+        LOG.warn(
+            "skipping instance {}/{}: could not resolve its address {}; register an IP address, or a name that callers can resolve",
+            entry.node().name(),
+            entry.instance().id(),
+            entry.address());
+      }
       return List.of();
     }
   }

@@ -231,7 +231,9 @@ final class FormerRegistries {
       }
     }
     if (!ignored.isEmpty()) {
-      LOG.warn("Paceline ignores these properties: {}", String.join(", ", ignored));
+      LOG.warn(
+          "Paceline ignores these properties, which you can remove after the migration: {}",
+          String.join(", ", ignored));
     }
   }
 

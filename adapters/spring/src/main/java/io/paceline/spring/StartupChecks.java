@@ -43,7 +43,10 @@ final class StartupChecks implements ApplicationContextInitializer<ConfigurableA
               + " remove paceline-spring and keep the Eureka or Consul starter.");
     }
     if (version.compareTo(OLDEST_TESTED) < 0) {
-      LOG.warn("Paceline is tested with Spring Boot {} and later, not {}", OLDEST_TESTED, version);
+      LOG.warn(
+          "Paceline is tested with Spring Boot {} and later, not {}; upgrade Spring Boot",
+          OLDEST_TESTED,
+          version);
     }
   }
 }

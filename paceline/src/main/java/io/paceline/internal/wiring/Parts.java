@@ -24,7 +24,10 @@ public final class Parts implements AutoCloseable {
       try {
         part.close();
       } catch (Exception e) {
-        log.warn("closing {}: {}", part.getClass().getSimpleName(), e.toString());
+        log.warn(
+            "could not close {}; closing the other components: {}",
+            part.getClass().getSimpleName(),
+            e.toString());
       }
     }
   }

@@ -28,14 +28,13 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.NodeTuple;
@@ -49,7 +48,6 @@ import org.yaml.snakeyaml.nodes.Tag;
  * have a script, and a single-element list may be used in place of its element.
  */
 final class DefinitionFile {
-  private static final Logger log = LoggerFactory.getLogger(DefinitionFile.class);
 
   /** Matches the fields whose values are lists, including the entries of {@code header}. */
   private static final Pattern LISTS = Pattern.compile("(?i)tags|ports|header\\..*");
@@ -77,11 +75,13 @@ final class DefinitionFile {
   private final SourceFile file;
   private final CheckTargets targets;
   private final boolean runsScripts;
+  private final Consumer<String> warnings;
 
-  DefinitionFile(Path file, CheckTargets targets, boolean runsScripts) {
+  DefinitionFile(Path file, CheckTargets targets, boolean runsScripts, Consumer<String> warnings) {
     this.file = new SourceFile(file);
     this.targets = targets;
     this.runsScripts = runsScripts;
+    this.warnings = warnings;
   }
 
   /**
@@ -190,17 +190,17 @@ final class DefinitionFile {
       throw file.invalid(node, "script checks are disabled; give --enable-local-script-checks");
     }
     if (!String.join("", strings(node, "token", "output_max_size")).isEmpty()) {
-      log.warn(
-          "{}: ignoring the check's token and output_max_size; a check has the token of its service or node, and 512 bytes of output",
-          file.location(node.getStartMark()));
+      warnings.accept(
+          file.location(node.getStartMark())
+              + ": ignoring the check's token and output_max_size; a check has the token of its service or node, and 512 bytes of output");
     }
     String omitted = "(script)?args";
     if (!String.join("", strings(node, "status")).matches("(passing|warning|critical)?")) {
       // Only warn about an invalid status. Consul does not validate it in files, and GitLab's files
       // use "failing".
-      log.warn(
-          "{}: the status is not passing, warning or critical; the check starts as critical",
-          file.location(node.getStartMark()));
+      warnings.accept(
+          file.location(node.getStartMark())
+              + ": the status is not passing, warning or critical; the check starts as critical");
       omitted += "|status";
     }
     ScriptCheck script = command.isEmpty() ? null : new ScriptCheck(command);

@@ -50,6 +50,10 @@ final class DefinitionFiles {
   private final CheckTargets targets;
   private final boolean runsScripts;
   private Map<Path, Content> byFile = Map.of();
+  // The warnings of this read and of the previous one. All files are read again while one is
+  // invalid.
+  private Set<String> warnings = new HashSet<>();
+  private Set<String> previousWarnings = Set.of();
   // Not kept per file, so that a file can be renamed or be missing for a moment.
   private List<HealthCheck> acceptedScripts = List.of();
 
@@ -88,6 +92,8 @@ final class DefinitionFiles {
    * @param acceptsScripts whether a file may have new or changed script checks
    */
   Definitions reread(List<String> mistakes, boolean acceptsScripts) {
+    previousWarnings = warnings;
+    warnings = new HashSet<>();
     Map<Path, Content> now = new LinkedHashMap<>();
     Map<String, Registration> services = new LinkedHashMap<>();
     for (Path file : files()) {
@@ -123,7 +129,7 @@ final class DefinitionFiles {
       throw new IllegalArgumentException(
           file + " must have content; " + remedy + " to remove its definitions");
     }
-    DefinitionFile parser = new DefinitionFile(file, targets, runsScripts);
+    DefinitionFile parser = new DefinitionFile(file, targets, runsScripts, this::warn);
     Content content = isConfig(file) ? parser.read(ConfigFile.definitions(file)) : parser.read();
     Set<String> ids = new HashSet<>();
     for (Registration one : content.services()) {
@@ -132,13 +138,18 @@ final class DefinitionFiles {
             file + ": service id \"" + one.instance().id() + "\" is defined twice");
       }
     }
-    if (!before.ignoredKeys().containsAll(content.ignoredKeys())) {
-      log.warn(
-          "{}: ignoring {}, because a service file defines only services and checks",
-          file,
-          content.ignoredKeys());
+    if (!content.ignoredKeys().isEmpty()) {
+      warn(
+          "%s: ignoring %s, because a service file defines only services and checks"
+              .formatted(file, content.ignoredKeys()));
     }
     return content;
+  }
+
+  private void warn(String warning) {
+    if (warnings.add(warning) && !previousWarnings.contains(warning)) {
+      log.warn("{}", warning);
+    }
   }
 
   private static boolean isEmpty(Path file) {
@@ -173,7 +184,9 @@ final class DefinitionFiles {
     Map<String, RegisteredCheck> byId = new LinkedHashMap<>();
     for (RegisteredCheck check : all) {
       if (byId.put(check.id(), check) != null) {
-        log.warn("check ID \"{}\" is defined twice; only the last definition runs", check.id());
+        warn(
+            "check ID \"%s\" is defined twice; only the last definition runs, so rename one"
+                .formatted(check.id()));
       }
     }
     Map<String, List<HealthCheck>> byOwner =

@@ -3,6 +3,7 @@ package io.paceline.sidecar.agent;
 import io.paceline.common.internal.concurrent.LoggingScheduler;
 import io.paceline.common.internal.concurrent.OwnedThreads;
 import io.paceline.common.internal.net.HostAddress;
+import io.paceline.common.internal.ratelimit.RepeatFilter;
 import io.paceline.common.internal.validation.DisplayText;
 import io.paceline.gossip.internal.host.LocalAddress;
 import java.io.IOException;
@@ -32,6 +33,7 @@ final class ListenerMonitor implements AutoCloseable {
 
   private final OwnedThreads thread = new OwnedThreads("paceline-listeners");
   private final LoggingScheduler executor = new LoggingScheduler(thread);
+  private final RepeatFilter warnings = new RepeatFilter();
 
   /**
    * Starts monitoring a server if it is configured with an interface or a CIDR block. Servers on
@@ -51,7 +53,7 @@ final class ListenerMonitor implements AutoCloseable {
     }
   }
 
-  private static void check(String what, String network, InetAddress bound, Rebind rebind) {
+  private void check(String what, String network, InetAddress bound, Rebind rebind) {
     try {
       Optional<InetAddress> next =
           HostAddress.all().contains(bound) ? Optional.empty() : LocalAddress.findPresent(network);
@@ -60,11 +62,13 @@ final class ListenerMonitor implements AutoCloseable {
         log.info("moved {} from {} to {}", what, DisplayText.of(bound), DisplayText.of(next.get()));
       }
     } catch (IOException | RuntimeException e) {
-      log.warn(
-          "could not move {} to the new address; retrying in {} s: {}",
-          what,
-          INTERVAL_SECONDS,
-          e.toString());
+      if (warnings.isNew(what, System.nanoTime())) {
+        log.warn(
+            "could not move {} to the new address; retrying every {} s: {}",
+            what,
+            INTERVAL_SECONDS,
+            e.toString());
+      }
     }
   }
 

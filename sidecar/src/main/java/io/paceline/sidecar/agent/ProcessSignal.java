@@ -66,7 +66,9 @@ public enum ProcessSignal {
           .invokePointer(new Object[] {number, Pointer.NULL});
     } catch (LinkageError e) {
       LoggerFactory.getLogger(ProcessSignal.class)
-          .warn("the agent cannot receive SIG{}, because its parent process has disabled it", this);
+          .warn(
+              "the agent cannot receive SIG{}, because its parent process has disabled it; start it without nohup or a shell's &",
+              this);
     }
   }
 }

@@ -1,6 +1,8 @@
 package io.paceline.sidecar.agent;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
+import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -10,6 +12,7 @@ import io.paceline.http.internal.access.Permissions;
 import io.paceline.http.internal.server.HttpTokens;
 import io.paceline.sidecar.cli.Agents;
 import io.paceline.sidecar.log.AgentLog;
+import io.paceline.sidecar.log.CapturedLog;
 import io.paceline.sidecar.log.LogFormat;
 import io.paceline.testing.Promise;
 import io.paceline.testing.Repository;
@@ -203,6 +206,27 @@ class AgentFilesTest {
     try (Agent agent = Agents.start("a", options)) {
       await().until(() -> !get(agent, "/v1/agent/services").contains("shop"));
       assertThat(get(agent, "/v1/agent/services")).contains("web");
+    }
+  }
+
+  @Test
+  void a_warning_about_a_service_file_is_not_repeated_until_the_file_has_changed()
+      throws Exception {
+    Path file = directory.resolve("a.yaml");
+    String odd = "check: {id: a, ttl: 1h, status: failing}";
+    try (Agent agent = Agents.start("a", "--service-dir " + directory);
+        CapturedLog log = new CapturedLog(Level.WARN)) {
+      for (String text : List.of(odd, odd, odd, "check: {id: a, ttl: 1h}", odd)) {
+        // Replace the file atomically, because the agent also polls it.
+        Files.move(
+            Files.writeString(directory.resolve("a.new"), text),
+            file,
+            REPLACE_EXISTING,
+            ATOMIC_MOVE);
+        assertThat(reload(agent)).contains("\"Errors\":[]");
+      }
+
+      assertThat(log.messages()).filteredOn(line -> line.contains("starts as critical")).hasSize(2);
     }
   }
 

@@ -94,7 +94,7 @@ public final class NettyProber implements Prober {
       if (watchesRefused.getAndIncrement() == 0) {
         LOG.warn(
             "the limit of {} idle connections for health checks is reached; further checks will detect"
-                + " a crash only at their next run",
+                + " a crash only at their next run, so shorten their interval if that is too late",
             WATCHES_MAX);
       }
       return CompletableFuture.completedFuture(WatchEnd.UNSUITABLE);

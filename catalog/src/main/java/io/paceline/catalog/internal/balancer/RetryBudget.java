@@ -1,5 +1,6 @@
 package io.paceline.catalog.internal.balancer;
 
+import io.paceline.common.internal.ratelimit.RepeatFilter;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,12 +19,11 @@ final class RetryBudget {
   private static final long WINDOW_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private final String service;
+  private final RepeatFilter warnings = new RepeatFilter();
 
   // Guarded by this.
   private double balance;
   private long updatedNanos;
-  private long rejected;
-  private long loggedNanos;
 
   RetryBudget(String service, long nowNanos) {
     this.service = service;
@@ -41,13 +41,11 @@ final class RetryBudget {
       balance--;
       return true;
     }
-    if (++rejected == 1 || nowNanos - loggedNanos >= WINDOW_NANOS) {
-      loggedNanos = nowNanos;
+    if (warnings.isNew(nowNanos)) {
       LOG.warn(
           "the retry budget for service {} is used up; calls that cannot connect now fail"
-              + " without a retry ({} so far)",
-          service,
-          rejected);
+              + " without a retry; find out why its instances do not accept connections",
+          service);
     }
     return false;
   }

@@ -1,5 +1,6 @@
 package io.paceline.common.internal.concurrent;
 
+import io.paceline.common.internal.ratelimit.RepeatFilter;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -44,6 +45,8 @@ public final class CoalescedTask {
    * keep the task all the same, so only the first of two copies may run.
    */
   private final AtomicBoolean submitted = new AtomicBoolean();
+
+  private final RepeatFilter failures = new RepeatFilter();
 
   private volatile boolean rejected;
   private volatile boolean closed;
@@ -96,7 +99,9 @@ public final class CoalescedTask {
       callback.run();
       // Catch Errors too, so that the listener still receives later events.
     } catch (Throwable e) {
-      LOG.error("{} failed; it stays registered", listener, e);
+      if (failures.isNew(e, System.nanoTime())) {
+        LOG.error("{} failed; it stays registered", listener, e);
+      }
     }
   }
 

@@ -1,5 +1,6 @@
 package io.paceline.common.internal.concurrent;
 
+import io.paceline.common.internal.ratelimit.RepeatFilter;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -14,6 +15,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class LoggedTask implements Runnable {
   private static final Logger LOG = LoggerFactory.getLogger(LoggedTask.class);
+  private static final RepeatFilter FAILURES = new RepeatFilter();
 
   private final Runnable task;
 
@@ -38,7 +40,10 @@ public final class LoggedTask implements Runnable {
   /** Logs a task failure. Also used as the uncaught exception handler for Paceline's threads. */
   static void log(Thread thread, Throwable thrown) {
     try {
-      LOG.error("internal error in a task on thread {}", thread.getName(), thrown);
+      if (FAILURES.isNew(thrown, System.nanoTime())) {
+        LOG.error(
+            "internal error in a task on thread {}; please report it", thread.getName(), thrown);
+      }
     } catch (OutOfMemoryError heapIsFull) {
       // Losing the message is better than ending the event loop or the periodic task.
     }

@@ -97,9 +97,9 @@ public final class AtomicFile {
     try {
       Files.deleteIfExists(kept);
       Files.createLink(kept, path);
-      LOG.warn("{} is damaged ({}); preserving it as {}", path, what, kept);
+      LOG.warn("{} is damaged ({}); preserving it as {}; check the disk", path, what, kept);
     } catch (IOException | UnsupportedOperationException e) {
-      LOG.warn("{} is damaged ({}); could not preserve it", path, what, e);
+      LOG.warn("{} is damaged ({}); could not preserve it; check the disk", path, what, e);
     }
   }
 

@@ -3,6 +3,7 @@ package io.paceline.common.internal.ratelimit;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Decides whether a recurring problem is worth a log line. A problem is new when it first occurs,
@@ -30,9 +31,14 @@ public final class RepeatFilter {
    * Records an occurrence of a problem, and returns whether to log it.
    *
    * @param problem a value that is equal for all occurrences, so it must not include a count or an
-   *     ephemeral port. Exceptions are the same problem if they have the same class and origin
+   *     ephemeral port. Exceptions are the same problem if they have the same class and origin. An
+   *     {@link OutOfMemoryError} is always new, because the agent exits when one is logged
    */
   public synchronized boolean isNew(Object problem, long nowNanos) {
+    if (problem instanceof Throwable thrown
+        && (thrown instanceof OutOfMemoryError || thrown.getCause() instanceof OutOfMemoryError)) {
+      return true;
+    }
     Object key = problem instanceof Throwable thrown ? origin(thrown) : problem;
     lastSeenNanos.values().removeIf(seen -> nowNanos - seen >= QUIET_PERIOD.toNanos());
     if (lastSeenNanos.size() >= MAX_PROBLEMS && !lastSeenNanos.containsKey(key)) {
@@ -48,7 +54,10 @@ public final class RepeatFilter {
 
   /** Omits the message, which often quotes the input that caused the exception. */
   private static String origin(Throwable thrown) {
-    StackTraceElement[] frames = thrown.getStackTrace();
-    return thrown.getClass().getName() + (frames.length == 0 ? "" : " at " + frames[0]);
+    // Skip the JDK's frames, or every failed requireNonNull would be the same problem.
+    return thrown.getClass().getName()
+        + Stream.of(thrown.getStackTrace())
+            .filter(frame -> !frame.getClassName().matches("(java|jdk)\\..*"))
+            .findFirst();
   }
 }

@@ -35,58 +35,62 @@ class TaskFailuresTest {
     System.setErr(original);
   }
 
-  private static void fail() {
-    throw new NoClassDefFoundError("Missing");
+  /** Each test creates its own error, because errors with the same origin are logged only once. */
+  private static void fail(Error error) {
+    throw error;
   }
 
-  private void assertLogged() {
+  private void assertLoggedOnce() {
     assertThat(log.toString(StandardCharsets.UTF_8))
-        .contains("internal error in a task", "NoClassDefFoundError: Missing");
+        .containsOnlyOnce("internal error in a task")
+        .contains("NoClassDefFoundError: Missing");
   }
 
   @Test
   void a_submitted_task_is_logged_and_fails_its_future() {
-    assertThatThrownBy(scheduler.submit(TaskFailuresTest::fail)::get)
+    assertThatThrownBy(scheduler.submit(() -> fail(new NoClassDefFoundError("Missing")))::get)
         .hasCauseInstanceOf(NoClassDefFoundError.class);
-    assertLogged();
+    assertLoggedOnce();
   }
 
   @Test
   void an_executed_task_is_logged() throws Exception {
-    scheduler.execute(TaskFailuresTest::fail);
+    scheduler.execute(() -> fail(new NoClassDefFoundError("Missing")));
     scheduler.submit(() -> {}).get();
-    assertLogged();
+    assertLoggedOnce();
   }
 
   @Test
-  void a_periodic_task_is_logged_and_runs_again() throws InterruptedException {
-    CountDownLatch runs = new CountDownLatch(2);
+  void a_periodic_task_is_logged_once_and_runs_again() throws InterruptedException {
+    CountDownLatch runs = new CountDownLatch(5);
     scheduler.scheduleWithFixedDelay(
         () -> {
           runs.countDown();
           if (runs.getCount() > 0) {
-            fail();
+            fail(new NoClassDefFoundError("Missing"));
           }
         },
         0,
         1,
         MILLISECONDS);
     runs.await();
-    assertLogged();
+    assertLoggedOnce();
   }
 
   @Test
   void an_uncaught_exception_is_logged() throws InterruptedException {
-    Thread thread = OwnedThreads.daemon("failing", TaskFailuresTest::fail);
+    Thread thread = OwnedThreads.daemon("failing", () -> fail(new NoClassDefFoundError("Missing")));
     thread.start();
     thread.join();
-    assertLogged();
+    assertLoggedOnce();
   }
 
   @Test
   void the_failure_of_an_unobserved_future_is_logged() {
-    Futures.logFailure(CompletableFuture.completedFuture(1).thenRun(TaskFailuresTest::fail));
-    assertLogged();
+    Futures.logFailure(
+        CompletableFuture.completedFuture(1)
+            .thenRun(() -> fail(new NoClassDefFoundError("Missing"))));
+    assertLoggedOnce();
   }
 
   @Test
@@ -95,12 +99,22 @@ class TaskFailuresTest {
     Runnable failing =
         () -> {
           runs.incrementAndGet();
-          fail();
+          fail(new NoClassDefFoundError("Missing"));
         };
     CoalescedTask task = new CoalescedTask("a listener", failing, Runnable::run);
     task.wake();
     task.wake();
     assertThat(runs).hasValue(2);
-    assertLogged();
+    assertLoggedOnce();
+  }
+
+  @Test
+  void a_listener_that_always_fails_is_logged_once() {
+    CoalescedTask task = new CoalescedTask("a listener", () -> {}, Runnable::run);
+    for (int i = 0; i < 3; i++) {
+      task.call(() -> fail(new NoClassDefFoundError("Missing")));
+    }
+
+    assertThat(log.toString(StandardCharsets.UTF_8)).containsOnlyOnce("a listener failed");
   }
 }

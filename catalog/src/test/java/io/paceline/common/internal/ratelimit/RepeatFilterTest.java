@@ -55,6 +55,14 @@ class RepeatFilterTest {
     assertThat(filter.isNew("later", QUIET)).isTrue();
   }
 
+  @Test
+  void a_full_heap_is_never_filtered() {
+    Error full = new OutOfMemoryError();
+
+    assertThat(filter.isNew(full, 0)).isTrue();
+    assertThat(filter.isNew(full, 0)).isTrue();
+  }
+
   private static Exception rejection(String input) {
     return new IllegalArgumentException(input);
   }

@@ -154,13 +154,15 @@ final class Claims {
       backoffUntil = now + CONFLICT_PERIOD_MILLIS;
       if (!backingOff) {
         log.error(
-            "too many mDNS name conflicts, most recently for {}; probing every 5 s", claim.name());
+            "too many mDNS name conflicts, most recently for {}; probing every 5 s; look for a host on the link that claims every name, or for a reflector that echoes packets",
+            claim.name());
       }
     }
     if (claim.isProbing()) {
       if (!claim.isRenamed()) {
         log.warn(
-            "the mDNS name {} is already used on the link; appending a number to it", claim.name());
+            "the mDNS name {} is already used on the link; appending a number to it; to avoid that, rename one of the two",
+            claim.name());
       }
       byName.remove(claim.name());
       claim.rename();

@@ -6,8 +6,7 @@ import io.paceline.catalog.internal.registry.ManagedRegistry;
 import io.paceline.catalog.internal.registry.OriginRegistry;
 import io.paceline.catalog.internal.snapshot.Origin;
 import io.paceline.common.internal.concurrent.Futures;
-import io.paceline.common.internal.ratelimit.TokenBucket;
-import java.time.Duration;
+import io.paceline.common.internal.ratelimit.RepeatFilter;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -48,7 +47,7 @@ final class Importer {
   private final OriginRegistry registry;
   private final Consumer<Set<String>> incompleteListener;
   private final ImportCandidates candidates;
-  private final TokenBucket errorLogs = TokenBucket.onePer(Duration.ofMinutes(1));
+  private final RepeatFilter errorLogs = new RepeatFilter();
 
   /** The IDs of instances imported by a previous run and not yet rediscovered on the link. */
   private final Set<String> restored;
@@ -166,7 +165,7 @@ final class Importer {
           ids.add(instance.id());
           if (!droppedIds.contains(instance.id())) {
             dropped.increment();
-            if (errorLogs.tryTake(System.nanoTime())) {
+            if (errorLogs.isNew(instance.service(), System.nanoTime())) {
               log.error("could not import {} from mDNS; retrying: {}", instance.id(), reason);
             }
           }
@@ -181,7 +180,7 @@ final class Importer {
         incompleteListener.accept(missing);
         incomplete = missing;
       } catch (RuntimeException e) {
-        if (errorLogs.tryTake(System.nanoTime())) {
+        if (errorLogs.isNew(e, System.nanoTime())) {
           log.error(
               "could not tell the cluster that mDNS imports of {} are incomplete; retrying",
               missing,

@@ -118,7 +118,9 @@ public final class LinkMembers implements AutoCloseable {
         }
       }
     } catch (IOException e) {
-      log.error("could not wait for mDNS packets; this member is no longer published", e);
+      log.error(
+          "could not wait for mDNS packets; this member is no longer published until it is restarted",
+          e);
     } finally {
       subnets = List.of();
     }

@@ -9,7 +9,7 @@ import io.paceline.catalog.internal.registry.OriginRegistry;
 import io.paceline.catalog.internal.snapshot.Origin;
 import io.paceline.common.internal.concurrent.FailStop;
 import io.paceline.common.internal.concurrent.OwnedThreads;
-import io.paceline.common.internal.ratelimit.TokenBucket;
+import io.paceline.common.internal.ratelimit.RepeatFilter;
 import io.paceline.common.internal.validation.Names;
 import io.paceline.common.internal.validation.RequiredLibraries;
 import io.paceline.dns.MdnsConfig;
@@ -77,11 +77,11 @@ public final class MdnsDriver implements AutoCloseable {
   private volatile long overflows;
 
   // Confined to the mDNS thread.
-  private final TokenBucket failureLogs = TokenBucket.onePer(Duration.ofMinutes(1));
+  private final RepeatFilter failureLogs = new RepeatFilter();
   private long nextPoll;
   private long nextPublish;
   private long nextScan;
-  private final TokenBucket overflowLogs = TokenBucket.onePer(Duration.ofMinutes(1));
+  private final RepeatFilter overflowLogs = new RepeatFilter();
 
   /**
    * Starts the mDNS thread.
@@ -210,13 +210,15 @@ public final class MdnsDriver implements AutoCloseable {
           changed = true; // the error may have interrupted a publish pass
         } catch (RuntimeException | Error e) {
           deadline = now() + POLL_MILLIS;
-          if (failureLogs.tryTake(System.nanoTime())) {
+          if (failureLogs.isNew(e, System.nanoTime())) {
             log.error("mDNS failed; continuing", e);
           }
         }
       }
     } catch (IOException e) {
-      log.error("could not wait for mDNS packets; publishing and browsing have stopped", e);
+      log.error(
+          "could not wait for mDNS packets; publishing and browsing have stopped until this member is restarted",
+          e);
     } finally {
       links.forEach(MdnsLink::close);
       if (!config.browse().isEmpty()) {
@@ -259,13 +261,14 @@ public final class MdnsDriver implements AutoCloseable {
       hostName().ifPresent(importer::onOwnHost);
       importer.reconcile(now(), browser.scan(now(), links.get(0).addresses()));
     } catch (RuntimeException e) {
-      if (failureLogs.tryTake(System.nanoTime())) {
+      if (failureLogs.isNew(e, System.nanoTime())) {
         log.error("could not browse by mDNS; retrying", e);
       }
     }
     nextScan = now() + SCAN_MILLIS;
-    if (browser.overflows() > overflows && overflowLogs.tryTake(System.nanoTime())) {
-      log.error("the mDNS record cache is full; dropped {} records", browser.overflows());
+    if (browser.overflows() > overflows && overflowLogs.isNew(System.nanoTime())) {
+      log.error(
+          "the mDNS record cache is full, so some instances are not imported; browse fewer service types, or look for a host that floods the link");
     }
     overflows = browser.overflows();
   }

@@ -1,14 +1,13 @@
 package io.paceline.dns.internal.mdns;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.common.internal.ratelimit.TokenBucket;
+import io.paceline.common.internal.ratelimit.RepeatFilter;
 import io.paceline.common.internal.validation.DisplayText;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.nio.channels.Selector;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -38,8 +37,8 @@ final class MdnsLink implements AutoCloseable {
   private final LongSupplier clock;
   private final LinkSockets sockets;
   private final MdnsResponder responder;
-  private final TokenBucket malformedLogs = TokenBucket.onePer(Duration.ofMinutes(1));
-  private long malformed;
+  private final RepeatFilter malformedLogs = new RepeatFilter();
+
   private @Nullable String deviceName;
   private String lastError = "";
   private volatile Map<Name, Name> established = Map.of();
@@ -126,12 +125,11 @@ final class MdnsLink implements AutoCloseable {
       responder.onMessage(now, from, message);
       listener.onPacket(from, message, packet);
     } catch (WireParseException e) {
-      malformed++;
-      if (malformedLogs.tryTake(System.nanoTime())) {
+
+      if (malformedLogs.isNew(System.nanoTime())) {
         log.warn(
-            "dropped a malformed mDNS packet from {} ({} in total)",
-            DisplayText.of(from.address()),
-            malformed);
+            "dropped a malformed mDNS packet from {}; if its services are missing, update its software",
+            DisplayText.of(from.address()));
       }
     }
   }

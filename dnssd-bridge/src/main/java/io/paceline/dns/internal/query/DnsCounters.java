@@ -1,7 +1,6 @@
 package io.paceline.dns.internal.query;
 
-import io.paceline.common.internal.ratelimit.TokenBucket;
-import java.time.Duration;
+import io.paceline.common.internal.ratelimit.RepeatFilter;
 import java.util.concurrent.atomic.LongAdder;
 import org.xbill.DNS.Rcode;
 
@@ -10,8 +9,8 @@ import org.xbill.DNS.Rcode;
  * Thread-safe.
  */
 public final class DnsCounters {
-  private final TokenBucket connectionLimitLogs = TokenBucket.onePer(Duration.ofMinutes(1));
-  private final TokenBucket failureLogs = TokenBucket.onePer(Duration.ofMinutes(1));
+  private final RepeatFilter connectionLimitLogs = new RepeatFilter();
+  private final RepeatFilter failureLogs = new RepeatFilter();
 
   public final LongAdder udpQueries = new LongAdder();
   public final LongAdder tcpQueries = new LongAdder();
@@ -43,13 +42,13 @@ public final class DnsCounters {
   }
 
   /** Counts an internal error and returns whether it should be logged. */
-  synchronized boolean countFailure(long nowNanos) {
+  boolean countFailure(Throwable error, long nowNanos) {
     failures.increment();
-    return failureLogs.tryTake(nowNanos);
+    return failureLogs.isNew(error, nowNanos);
   }
 
-  /** Returns whether to log a connection limit warning, which is throttled to one per minute. */
-  public synchronized boolean mayLogConnectionLimit(long nowNanos) {
-    return connectionLimitLogs.tryTake(nowNanos);
+  /** Returns whether to log that a connection limit is reached. */
+  public boolean mayLogConnectionLimit(long nowNanos) {
+    return connectionLimitLogs.isNew(nowNanos);
   }
 }

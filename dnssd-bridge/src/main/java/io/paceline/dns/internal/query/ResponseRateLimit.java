@@ -1,12 +1,11 @@
 package io.paceline.dns.internal.query;
 
-import io.paceline.common.internal.ratelimit.TokenBucket;
+import io.paceline.common.internal.ratelimit.RepeatFilter;
 import io.paceline.common.internal.validation.DisplayText;
 import io.paceline.dns.DnsConfig;
 import io.paceline.dns.internal.wire.SipHash;
 import java.net.Inet4Address;
 import java.net.InetAddress;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
@@ -39,7 +38,7 @@ public final class ResponseRateLimit {
   private final long[] seconds = new long[COUNTERS];
   private final int[] counts = new int[COUNTERS];
   private final byte[] network = new byte[8];
-  private final TokenBucket warnings = TokenBucket.onePer(Duration.ofMinutes(1));
+  private final RepeatFilter warnings = new RepeatFilter();
 
   /** Creates the rate limit, or returns null if the settings disable it. */
   public static @Nullable ResponseRateLimit of(DnsConfig settings, RandomGenerator random) {
@@ -87,10 +86,10 @@ public final class ResponseRateLimit {
   }
 
   private void warn(InetAddress client, long nowSeconds) {
-    if (warnings.tryTake(TimeUnit.SECONDS.toNanos(nowSeconds))) {
+    if (warnings.isNew(TimeUnit.SECONDS.toNanos(nowSeconds))) {
       log.warn(
           "more than {} UDP responses per second to the network of {}; limiting them until it queries"
-              + " less often, over TCP or with DNS cookies",
+              + " less often, over TCP or with DNS cookies; if the queries are legitimate, raise the DNS rate limit",
           settings.rateLimit(),
           DisplayText.of(client));
     }

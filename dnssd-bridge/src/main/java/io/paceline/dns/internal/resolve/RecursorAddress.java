@@ -42,7 +42,9 @@ final class RecursorAddress {
     this.address = resolver.apply(server);
     this.lookedUpNanos = nowNanos;
     if (address.isUnresolved()) {
-      log.warn("could not resolve the recursor {}; retrying when it is needed", server);
+      log.warn(
+          "could not resolve the recursor {}; retrying when it is needed; check the name, or use an IP address",
+          server);
     }
   }
 

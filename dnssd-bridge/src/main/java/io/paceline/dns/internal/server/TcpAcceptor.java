@@ -16,6 +16,7 @@ import io.paceline.common.internal.memory.FairBudget;
 import io.paceline.common.internal.memory.HeapBudget;
 import io.paceline.common.internal.memory.HeapShare;
 import io.paceline.common.internal.ratelimit.ConnectionSlots;
+import io.paceline.common.internal.ratelimit.RepeatFilter;
 import io.paceline.common.internal.validation.DisplayText;
 import io.paceline.dns.internal.query.DnsCounters;
 import java.net.InetAddress;
@@ -40,6 +41,7 @@ final class TcpAcceptor extends ChannelInboundHandlerAdapter {
   private static final int RECEIVE_BUFFER_BYTES = 64 * 1024;
 
   private final FairBudget<InetAddress> backlogs;
+  private final RepeatFilter acceptFailures = new RepeatFilter();
 
   private final List<ServerLoop> loops;
   private final DnsLimits limits;
@@ -76,7 +78,7 @@ final class TcpAcceptor extends ChannelInboundHandlerAdapter {
     if (!slots.take(address, connection)) {
       if (counters.mayLogConnectionLimit(System.nanoTime())) {
         log.warn(
-            "too many DNS connections, and none is idle; rejected a connection from {}",
+            "too many DNS connections, and none is idle; rejected a connection from {}; look for a client that floods the server",
             DisplayText.of(address));
       }
       reject(channel);
@@ -117,10 +119,12 @@ final class TcpAcceptor extends ChannelInboundHandlerAdapter {
   @Override
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
     Channel channel = ctx.channel();
-    log.warn(
-        "could not accept a connection on {}; retrying in 1 s: {}",
-        DisplayText.of(channel.localAddress()),
-        cause.toString());
+    if (acceptFailures.isNew(System.nanoTime())) {
+      log.warn(
+          "could not accept a connection on {}; retrying every second; check the limit on open files (ulimit -n): {}",
+          DisplayText.of(channel.localAddress()),
+          cause.toString());
+    }
     channel.config().setAutoRead(false);
     ctx.executor().schedule(() -> channel.config().setAutoRead(true), 1, SECONDS);
   }

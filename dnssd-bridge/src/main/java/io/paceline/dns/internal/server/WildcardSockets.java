@@ -181,7 +181,7 @@ final class WildcardSockets extends ChannelInboundHandlerAdapter {
       warned = true;
       log.warn(
           "could not open a UDP socket for {}: the limit of {} addresses is reached; DNS"
-              + " queries to further addresses are answered over TCP only",
+              + " queries to further addresses are answered over TCP only; bind the server to the address that clients use",
           DisplayText.of(address),
           ADDRESSES_MAX);
     }

@@ -7,12 +7,14 @@ import org.junit.jupiter.api.Test;
 
 class DnsCountersTest {
   @Test
-  void counts_every_failure_and_logs_one_a_minute() {
+  void counts_every_failure_and_logs_each_kind_once() {
     DnsCounters counters = new DnsCounters();
+    Error bug = new AssertionError();
 
-    assertThat(counters.countFailure(0)).isTrue();
-    assertThat(counters.countFailure(TimeUnit.SECONDS.toNanos(59))).isFalse();
-    assertThat(counters.countFailure(TimeUnit.SECONDS.toNanos(61))).isTrue();
+    assertThat(counters.countFailure(bug, 0)).isTrue();
+    assertThat(counters.countFailure(bug, TimeUnit.MINUTES.toNanos(2))).isFalse();
+    assertThat(counters.countFailure(new IllegalStateException(), TimeUnit.MINUTES.toNanos(2)))
+        .isTrue();
     assertThat(counters.failures.sum()).isEqualTo(3);
   }
 }

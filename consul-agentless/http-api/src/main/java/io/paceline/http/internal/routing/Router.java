@@ -3,6 +3,7 @@ package io.paceline.http.internal.routing;
 import static java.util.Objects.requireNonNull;
 
 import io.paceline.common.internal.concurrent.Futures;
+import io.paceline.common.internal.ratelimit.RepeatFilter;
 import io.paceline.consul.internal.json.UnsupportedFieldException;
 import io.paceline.http.internal.access.Permission;
 import java.io.IOException;
@@ -30,6 +31,7 @@ public final class Router implements HttpHandler {
       HttpReply.text(404, "Invalid URL path: not a recognized HTTP API endpoint\n");
 
   private static final Logger log = LoggerFactory.getLogger(Router.class);
+  private static final RepeatFilter FAILURES = new RepeatFilter();
 
   private static final String ANY = "*";
 
@@ -140,10 +142,14 @@ public final class Router implements HttpHandler {
       return HttpReply.text(status, String.valueOf(cause.getMessage()));
     }
     if (cause instanceof IOException) { // an environmental problem, such as a full disk
-      log.warn("{} {} failed: {}", method, path, cause.getMessage());
+      if (FAILURES.isNew(cause, System.nanoTime())) {
+        log.warn("{} {} failed: {}", method, path, cause.getMessage());
+      }
       return HttpReply.text(500, String.valueOf(cause.getMessage()));
     }
-    log.error("{} {} failed", method, path, cause);
+    if (FAILURES.isNew(cause, System.nanoTime())) {
+      log.error("{} {} failed; please report this internal error", method, path, cause);
+    }
     return HttpReply.text(500, "internal error, see the agent's log");
   }
 

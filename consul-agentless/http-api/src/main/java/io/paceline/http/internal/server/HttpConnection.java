@@ -12,6 +12,7 @@ import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.paceline.common.internal.concurrent.LoggedTask;
+import io.paceline.common.internal.ratelimit.RepeatFilter;
 import io.paceline.common.internal.validation.DisplayText;
 import io.paceline.gossip.internal.transport.Faults;
 import io.paceline.http.internal.routing.HttpCall;
@@ -43,6 +44,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   static final Object DRAIN = new Object();
 
   private static final Logger log = LoggerFactory.getLogger(HttpConnection.class);
+  private static final RepeatFilter FAILURES = new RepeatFilter();
 
   /** The minimal state kept while a request awaits its response, which can take minutes. */
   private record Pending(int bodyBytes, boolean keepAlive, BooleanSupplier tokenIsCurrent) {}
@@ -196,7 +198,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     if (reply != null) {
       return reply;
     }
-    log.error("could not respond to a request", failure);
+    if (failure == null || FAILURES.isNew(failure, System.nanoTime())) {
+      log.error("could not respond to a request; please report this internal error", failure);
+    }
     return HttpReply.text(500, "internal error");
   }
 

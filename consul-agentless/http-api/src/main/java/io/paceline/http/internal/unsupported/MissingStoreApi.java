@@ -1,15 +1,13 @@
 package io.paceline.http.internal.unsupported;
 
-import io.paceline.common.internal.ratelimit.TokenBucket;
+import io.paceline.common.internal.ratelimit.RepeatFilter;
 import io.paceline.http.internal.access.Permission;
 import io.paceline.http.internal.blocking.BlockingQueries;
 import io.paceline.http.internal.routing.HttpCall;
 import io.paceline.http.internal.routing.HttpReply;
 import io.paceline.http.internal.routing.Router;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -31,9 +29,8 @@ public final class MissingStoreApi {
       "key/value, sessions, transactions and prepared queries need Consul's servers; start the agent with --consul";
   private static final HttpReply REPLY =
       HttpReply.text(501, REASON).withHeader("X-Consul-Index", "1");
-  private static final Duration LOG_INTERVAL = Duration.ofMinutes(10);
 
-  private final Map<String, TokenBucket> warnings = new HashMap<>();
+  private final RepeatFilter warnings = new RepeatFilter();
 
   public void addTo(Router.Builder routes) {
     STORE_PATHS.forEach(api -> routes.any(api, Permission.READ, call -> reject(api, call)));
@@ -58,12 +55,11 @@ public final class MissingStoreApi {
   }
 
   /**
-   * Logs a rate-limited warning. Only the path prefix is logged, because the rest of the path may
-   * contain an ID that grants access.
+   * Logs a warning. Only the path prefix is logged, because the rest of the path may contain an ID
+   * that grants access.
    */
-  private synchronized void warn(String api) {
-    TokenBucket ofApi = warnings.computeIfAbsent(api, key -> TokenBucket.onePer(LOG_INTERVAL));
-    if (ofApi.tryTake(System.nanoTime())) {
+  private void warn(String api) {
+    if (warnings.isNew(api, System.nanoTime())) {
       log.warn(
           "rejected a request to {} with 501, so its client gets no configuration or locks: {}",
           api,
