@@ -4,6 +4,7 @@ import io.paceline.catalog.Subscription;
 import io.paceline.common.internal.concurrent.CoalescedTask;
 import io.paceline.common.internal.concurrent.SharedThreads;
 import io.paceline.common.internal.net.HostAddress;
+import io.paceline.common.internal.ratelimit.RepeatFilter;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.List;
@@ -31,6 +32,7 @@ public final class AddressWatch implements Subscription {
   private final Listener listener;
   private final CoalescedTask check;
   private final AtomicBoolean due = new AtomicBoolean();
+  private final RepeatFilter failures = new RepeatFilter();
 
   // Confined to the driver thread.
   private Subscription probes = () -> {};
@@ -90,7 +92,11 @@ public final class AddressWatch implements Subscription {
           try {
             confirmIfDue();
           } catch (IOException e) {
-            log.warn("could not confirm this host's address; keeping it: {}", e.getMessage());
+            if (failures.isNew(servers.nanoTime())) {
+              log.warn(
+                  "could not confirm this host's address; keeping it; set 'advertise' if it is wrong: {}",
+                  e.getMessage());
+            }
           }
         });
   }

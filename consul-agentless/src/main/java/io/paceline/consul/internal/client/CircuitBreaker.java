@@ -28,6 +28,11 @@ final class CircuitBreaker {
     return failed ? openUntil - nowNanos : 0;
   }
 
+  /** Returns whether there has been a failure since the last success. */
+  boolean hasFailed() {
+    return failed;
+  }
+
   void onSuccess() {
     failed = false;
     backoff.reset();

@@ -95,7 +95,7 @@ public final class DatacenterCheck {
               if (!done) {
                 done = true;
                 log.warn(
-                    "could not verify the datacenter, because /v1/catalog/datacenters is blocked; assuming that the Consul servers are in {}",
+                    "could not verify the datacenter, because /v1/catalog/datacenters is blocked; assuming that the Consul servers are in {}; let the proxy in front of them forward that path",
                     expected);
               }
               return response;

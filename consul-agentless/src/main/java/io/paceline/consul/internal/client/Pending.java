@@ -1,5 +1,6 @@
 package io.paceline.consul.internal.client;
 
+import io.paceline.common.internal.ratelimit.RepeatFilter;
 import io.paceline.consul.ConsulException;
 import io.paceline.consul.ConsulException.Kind;
 import java.util.ArrayList;
@@ -24,6 +25,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Pending<T> {
   private static final Logger log = LoggerFactory.getLogger(Pending.class);
+  private static final RepeatFilter FAILURES = new RepeatFilter();
 
   /** A placeholder result for operations that return no value. */
   public enum Done {
@@ -226,7 +228,9 @@ public final class Pending<T> {
     } catch (ConsulException e) {
       source = failed(e);
     } catch (RuntimeException | OutOfMemoryError e) {
-      log.error("internal error while processing a Consul response", e);
+      if (FAILURES.isNew(e, System.nanoTime())) {
+        log.error("internal error while processing a Consul response; please report it", e);
+      }
       source = failed(new ConsulException(Kind.BAD_RESPONSE, "internal error: " + e, e));
     }
     if (cancelled) { // the step itself canceled the chain

@@ -254,7 +254,7 @@ public final class RegistrySync implements AutoCloseable {
       if (!before.contains(id)) {
         log.warn(
             "could not register service {} in Consul: the ID of another service of this member"
-                + " differs from it only in case",
+                + " differs from it only in case; change one of the two",
             id);
       }
     }
