@@ -19,6 +19,7 @@ module io.paceline.catalog {
 
   // Internal packages, exported only to other Paceline modules.
   exports io.paceline.catalog.internal.eligibility to
+      io.paceline.consul,
       io.paceline.dns,
       io.paceline.http;
   exports io.paceline.catalog.internal.balancer to

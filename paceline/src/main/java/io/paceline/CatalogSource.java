@@ -7,12 +7,15 @@ package io.paceline;
 public enum CatalogSource {
   /** Instances come only from gossip. */
   GOSSIP,
-  /** Other members' instances come only from Consul, so Consul's ACLs protect every answer. */
+  /**
+   * Other members' instances come only from Consul, so Consul's ACLs protect every answer. An
+   * instance that its owner has withdrawn in gossip is used only as a last resort.
+   */
   CONSUL,
   /**
-   * Instances come from Consul. If an outage leaves a service unknown, they come from gossip
-   * instead, and are marked as stale. During an outage, any member of the cluster can therefore
-   * offer an instance that Consul's ACLs would reject.
+   * Like {@link #CONSUL}, but gossip supplies the members' instances while the servers are down,
+   * hung, without a leader or recovering. Answers that this changes are marked as stale. During an
+   * outage, any member can therefore offer an instance that Consul's ACLs would reject.
    */
   CONSUL_THEN_GOSSIP
 }

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
 import io.paceline.catalog.ServiceCatalog;
+import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.balancer.ServiceChooser;
 import io.paceline.catalog.registry.Acknowledgements;
 import io.paceline.catalog.registry.ServiceRegistration;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Shuts down instances that are registered in a real Consul server while callers are using them.
@@ -70,7 +72,7 @@ class ConsulDrainInteropTest {
   /** With 300 polled services, the turn of each one comes only every 10 s. */
   @ParameterizedTest(name = "gossip {0}, {1} watches, {2} other services")
   @CsvSource({"true, 64, 0", "true, 0, 300", "false, 64, 0", "false, 0, 0"})
-  @Promise("A2")
+  @Promise("S3")
   void graceful_shutdown_loses_no_request(boolean gossip, int watches, int otherServices)
       throws Exception {
     Paceline.Builder reader = Paceline.builder().node("caller").consul(c -> c.maxWatches(watches));
@@ -92,24 +94,45 @@ class ConsulDrainInteropTest {
     }
   }
 
+  /** Gossip announces the drain of an instance before Consul's copy has its replacement. */
+  @ParameterizedTest(name = "{0} watches")
+  @ValueSource(ints = {64, 0})
+  @Promise("S3")
+  void replacing_the_only_instance_loses_no_request(int watches) throws Exception {
+    Paceline caller =
+        start(
+            Paceline.builder()
+                .node("caller")
+                .bind("127.0.0.1:0")
+                .consul(c -> c.maxWatches(watches)));
+    Instance old = startInstance("web-0", caller);
+    startCalls(caller.service("web"));
+
+    for (int i = 1; i <= 3; i++) {
+      awaitRequests(old);
+      Instance replacement = startInstance("web-" + i, caller);
+      old.member().close();
+      stopGracefully(old.server());
+      old = replacement;
+    }
+    awaitRequests(old);
+  }
+
   @Test
-  @Promise("A2")
-  void member_does_not_acknowledge_a_drain_that_it_cannot_read_from_consul() throws Exception {
+  @Promise("S3")
+  void member_applies_and_acknowledges_a_drain_while_consul_hangs() throws Exception {
     Paceline caller = start(Paceline.builder().node("caller").bind("127.0.0.1:0"));
-    Paceline bystander = start(joining(caller).node("bystander"));
     Paceline owner = startInstance("web-0", caller).member();
-    caller.service("web").await(PATIENCE);
-    awaitMember(owner, bystander);
+    startInstance("web-1", caller);
+    await().atMost(PATIENCE).until(() -> caller.catalog().lookup("web").entries().size() == 2);
     consul.pause();
 
     Acknowledgements duringOutage = owner.registry().drain("web", PATIENCE).join();
+    List<ServiceEntry> offered = caller.catalog().lookup("web").entries();
     consul.resume();
 
-    assertThat(duringOutage.missing()).containsExactlyInAnyOrder("caller", "Consul's servers");
-    await().atMost(PATIENCE).until(() -> owner.registry().acknowledged().join().isComplete());
-    assertThat(caller.catalog().lookup("web").entries())
-        .singleElement()
-        .matches(entry -> entry.instance().drainingUntil().isPresent());
+    assertThat(duringOutage.missing()).containsExactly("Consul's servers");
+    assertThat(offered).map(entry -> entry.node().name()).containsExactly("paceline-web-1");
   }
 
   @Test

@@ -10,8 +10,9 @@ public enum Suspicion {
   /** One member suspects the owner. That member may itself be the faulty one. */
   SUSPECTED,
   /**
-   * A second member has independently confirmed the suspicion. The instance is chosen only if there
-   * is no other.
+   * A second member has independently confirmed the suspicion. In an answer from Consul, it can
+   * also mean that gossip has withdrawn the instance. The instance is chosen only if there is no
+   * other.
    */
   CONFIRMED
 }

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -48,8 +49,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>Results are marked stale until one arrives from the leader or from a server that has passed
  *       the {@link CatchUpCheck}.
  *   <li>If the leader confirms a lower index, or confirms that a service disappeared while requests
- *       were failing, data may have been lost. The result is then marked stale until the owners
- *       have had time to re-register.
+ *       were failing, data may have been lost. The query reports this, so that results are stale
+ *       until the owners have had time to re-register.
  *   <li>Freshness is based on the server's state at the last response or probe. The result is stale
  *       if that was more than {@code maxStale} ago or the server had no leader.
  *   <li>Blocking requests always use stale mode, so that they block on the server being probed. In
@@ -69,18 +70,6 @@ final class BlockingQuery {
   private static final int IDLE_RESPONSES_MAX = 10;
   private static final long MINUTE = Duration.ofMinutes(1).toNanos();
 
-  /**
-   * How long owners need to re-register after data loss. An owner notices that its node is gone at
-   * its next session renewal, within 11 s.
-   */
-  private static final long REFILL_NANOS = Duration.ofSeconds(20).toNanos();
-
-  /**
-   * How long an agent needs to repopulate its catalog after a restart. Applications retry their
-   * leases within 2 s, and members reconnect to their seed about every 5 s.
-   */
-  private static final long AGENT_REFILL_NANOS = Duration.ofSeconds(10).toNanos();
-
   private final ServerKind kind;
   private final List<String> path;
   private final ReadConsistency consistency;
@@ -88,6 +77,7 @@ final class BlockingQuery {
   private final LoadedConfig config;
   private final Supplier<Duration> wait;
   private final Backoff backoff;
+  private final LongConsumer onDataLoss;
 
   private final TokenBucket rateLimit;
   private final TokenBucket idleRateLimit;
@@ -113,15 +103,19 @@ final class BlockingQuery {
   private Optional<String> agentReason = Optional.empty();
   // Whether the agent has reported that it doesn't know the answer. Reset by the next result.
   private boolean unknownToAgent;
-  private OptionalLong dataLostAt = OptionalLong.empty();
 
-  /** Creates a query that reads the wait time from the supplier before each blocking request. */
+  /**
+   * Creates a query that reads the wait time from the supplier before each blocking request.
+   *
+   * @param onDataLoss called with the time if a response suggests that the servers have lost data
+   */
   BlockingQuery(
       ServerKind kind,
       List<String> path,
       LoadedConfig config,
       Supplier<Duration> wait,
       Backoff backoff,
+      LongConsumer onDataLoss,
       long nowNanos) {
     this.kind = kind;
     this.path = path;
@@ -130,6 +124,7 @@ final class BlockingQuery {
     this.config = config;
     this.wait = wait;
     this.backoff = backoff;
+    this.onDataLoss = onDataLoss;
     this.rateLimit = kind == ServerKind.AGENT ? new TokenBucket(20, 20) : new TokenBucket(1, 2);
     this.idleRateLimit = new TokenBucket(1 / 15.0, 1);
     this.idleSince = nowNanos;
@@ -230,7 +225,7 @@ final class BlockingQuery {
       return false;
     }
     if ((confirmed && foundIndex < entriesIndex) || hasVanishedUnseen(found)) {
-      dataLostAt = OptionalLong.of(nowNanos);
+      onDataLoss.accept(nowNanos);
     }
     observe(sample);
     unconfirmed &= !confirmed && !serverCaughtUp;
@@ -348,11 +343,6 @@ final class BlockingQuery {
     }
     if (unconfirmed && contact.leaderKnown()) {
       freshness = freshness.and(Cause.LOADING.stale(contact.atNanos(), UNCONFIRMED));
-    }
-    long refillNanos = kind == ServerKind.AGENT ? AGENT_REFILL_NANOS : REFILL_NANOS;
-    if (dataLostAt.isPresent() && nowNanos - dataLostAt.getAsLong() < refillNanos) {
-      String lost = kind.source() + " may have lost data";
-      freshness = freshness.and(Cause.LOADING.stale(dataLostAt.getAsLong(), lost));
     }
     return freshness;
   }

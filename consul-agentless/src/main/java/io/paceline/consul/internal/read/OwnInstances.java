@@ -18,8 +18,8 @@ import java.util.stream.Stream;
 
 /**
  * The desired instances for this process's Consul node. They override or hide the corresponding
- * Consul entries, which lag by a round trip. An instance that is not yet in Consul is never added
- * to Consul's result, because Consul's ACLs may reject it (rule A1).
+ * Consul entries, which lag by a round trip. An instance that is not yet in Consul is not added
+ * here, because Consul's ACLs may reject it (rule A1).
  *
  * @param address the node address
  * @param conflict whether another process with the same name has the node. Its entries are then

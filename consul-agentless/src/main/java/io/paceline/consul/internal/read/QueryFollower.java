@@ -81,14 +81,9 @@ final class QueryFollower {
     return result;
   }
 
-  /**
-   * Returns whether a caller would get no answer: the first result is overdue, or the result is
-   * empty and not current.
-   */
-  boolean isInconclusive() {
-    return result == null
-        ? !patience.isSet()
-        : result.entries().isEmpty() && !freshness().isCurrent();
+  /** Returns whether the first result is taking too long. */
+  boolean isOverdue() {
+    return result == null && !patience.isSet();
   }
 
   Freshness freshness() {
@@ -106,8 +101,8 @@ final class QueryFollower {
   }
 
   /**
-   * Returns whether a server has ever refused this query, for example because of its ACLs. A later
-   * outage does not lift a refusal.
+   * Returns whether a server has refused this query, for example because of its ACLs. Only a result
+   * lifts a refusal; an outage does not.
    */
   boolean wasRefused() {
     return refused;
@@ -182,6 +177,7 @@ final class QueryFollower {
         result = found;
         patience.cancel();
         failures = 0;
+        refused = false;
         warned = false;
       }
     } catch (ConsulException e) {

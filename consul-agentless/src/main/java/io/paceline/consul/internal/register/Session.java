@@ -38,6 +38,10 @@ final class Session {
   private @Nullable String id;
   private long renewedAt;
   private boolean failing;
+
+  /** When the first renewal since the last successful one was sent. */
+  private long dueAt;
+
   private Pending<Boolean> renewal = Pending.none();
 
   /**
@@ -151,6 +155,7 @@ final class Session {
 
   private void renewHeld() {
     if (id != null) {
+      dueAt = failing ? dueAt : servers.nanoTime();
       renewal = renew(id);
       renewal.onResult(this::onRenewal, this::onFailure);
     }
@@ -174,6 +179,7 @@ final class Session {
     backoff.reset();
     failing = false;
     renewedAt = servers.nanoTime();
+    servers.monitor().recovery().onRenewal(renewedAt);
     long interval = ttlNanos * 2 / 5;
     nextRenewal.set(interval - interval / 10 + servers.random().nextLong(interval / 5 + 1));
   }
@@ -186,7 +192,7 @@ final class Session {
     log.debug("could not renew the session of node {}: {}", node.name(), e.getMessage());
     failing = true;
     if (!ServerGroup.isRefusal(e)) {
-      servers.monitor().renewalGrace().onFailedRenewal(servers.nanoTime());
+      servers.monitor().recovery().onFailedRenewal(dueAt, servers.nanoTime());
     }
     boolean overdue = servers.nanoTime() - renewedAt > 2 * ttlNanos;
     long retry = Math.min(backoff.nextNanos(), ttlNanos / 6);

@@ -3,6 +3,7 @@ package io.paceline.consul.internal.read;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.internal.snapshot.InstanceBuilder;
 import io.paceline.consul.internal.cluster.ClusterMember;
 import io.paceline.consul.internal.gossip.VirtualCluster;
 import io.paceline.consul.model.ConsulModel;
@@ -31,7 +32,7 @@ class FailedMemberTest {
     a.start(List.of());
     VirtualCluster cluster = new VirtualCluster(a);
     gossip.watch(cluster);
-    reader.catalog.source().followMembers(cluster, "");
+    reader.catalog.source().followGossip(cluster, "", /* supply= */ false);
     startB();
     ReadingProcess.putOfMember(consul, "b", "web");
     assertThat(reader.current("web").entries()).noneMatch(ServiceEntry::isSuspect);
@@ -49,6 +50,9 @@ class FailedMemberTest {
   private void startB() {
     b.start(List.of("a"));
     b.command(new Command.SetTags(Map.of(ClusterMember.ACCESS_TAG, "dc1")));
+    b.command(
+        new Command.Register(
+            InstanceBuilder.of("web").id("web").node("b").address("10.0.0.1").port(80).build()));
     settle();
   }
 

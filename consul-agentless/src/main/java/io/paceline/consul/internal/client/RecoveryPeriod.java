@@ -1,0 +1,143 @@
+package io.paceline.consul.internal.client;
+
+import io.paceline.catalog.Freshness;
+import io.paceline.catalog.internal.snapshot.Cause;
+import java.time.Duration;
+
+/**
+ * The time that owners get to bring Consul up to date after an outage, which they have probably
+ * shared with this process, or after data loss (rule A2). During this period, a missing session
+ * does not mean that its owner is dead. Results are stale too, unless the outage was shorter than
+ * {@code maxStale}.
+ *
+ * <p>The period keeps dead instances listed, so a flapping server must not extend it indefinitely.
+ * Only proof of a long outage or of data loss restarts it. The caller supplies the time. This class
+ * is confined to the driver thread.
+ */
+public final class RecoveryPeriod {
+  /** An owner retries within 10 s, and needs a few more to claim its node and open a session. */
+  private static final Duration CONSUL_LENGTH = Duration.ofSeconds(20);
+
+  /** Applications retry their leases within 2 s, and members redial their seeds every 5 s. */
+  private static final Duration AGENT_LENGTH = Duration.ofSeconds(10);
+
+  /** No shorter outage can end a session with the smallest default TTL, 10 s. */
+  private static final long LONG_OUTAGE_NANOS = Duration.ofSeconds(15).toNanos();
+
+  /** A gap between two contacts includes up to one probe interval in which all was well. */
+  private static final long PROVEN_OUTAGE_NANOS = Duration.ofSeconds(25).toNanos();
+
+  /** How long renewals with that TTL fail in a long outage, which they notice up to 5 s late. */
+  private static final long FAILED_RENEWALS_NANOS = Duration.ofSeconds(8).toNanos();
+
+  private final ServerKind kind;
+  private final long maxStaleNanos;
+  private final long lengthNanos;
+
+  private boolean hadLeader;
+  private long leaderAtNanos;
+  private long renewedAtNanos;
+  private long interruptedAtNanos;
+  private long endsAtNanos;
+
+  /** The freshness of all results until the period ends. */
+  private Freshness freshness = Freshness.CURRENT;
+
+  /** Creates a period that is not running. */
+  public RecoveryPeriod(ServerKind kind, Duration maxStale, long nowNanos) {
+    this.kind = kind;
+    this.maxStaleNanos = maxStale.toNanos();
+    this.lengthNanos = (kind == ServerKind.AGENT ? AGENT_LENGTH : CONSUL_LENGTH).toNanos();
+    this.leaderAtNanos = nowNanos;
+    this.renewedAtNanos = nowNanos;
+    this.interruptedAtNanos = nowNanos - lengthNanos;
+    this.endsAtNanos = nowNanos - lengthNanos;
+  }
+
+  /** Records that Consul had a leader at the given time, as reported by a probe. */
+  void onLeader(long atNanos) {
+    if (atNanos - leaderAtNanos > 0) {
+      onContact(atNanos);
+      leaderAtNanos = atNanos;
+    }
+    hadLeader = true;
+  }
+
+  /** Records a successful renewal of this process's session. */
+  public void onRenewal(long nowNanos) {
+    onContact(nowNanos);
+    renewedAtNanos = nowNanos;
+  }
+
+  private void onContact(long atNanos) {
+    if (isInLongOutage(atNanos)) {
+      String reason = kind.source() + " is catching up after an outage";
+      restart(
+          atNanos,
+          exceedsMaxStale(atNanos)
+              ? Cause.LOADING.stale(leaderAtNanos, reason)
+              : Freshness.CURRENT);
+    }
+  }
+
+  /** Records a failed renewal, because renewals can fail while probes succeed. */
+  public void onFailedRenewal(long failingSinceNanos, long nowNanos) {
+    if (nowNanos - failingSinceNanos >= FAILED_RENEWALS_NANOS) {
+      restart(nowNanos, Freshness.CURRENT);
+    }
+  }
+
+  /** Records a sign that the servers have lost data. */
+  public void onDataLoss(long nowNanos) {
+    restart(nowNanos, Cause.LOADING.stale(nowNanos, kind.source() + " may have lost data"));
+  }
+
+  /** Records the end of an outage of any length. This does not start the period. */
+  void onInterruption(long nowNanos) {
+    interruptedAtNanos = nowNanos;
+  }
+
+  private void restart(long atNanos, Freshness cause) {
+    freshness = isRunning(atNanos) ? freshness.and(cause) : cause;
+    if (atNanos + lengthNanos - endsAtNanos > 0) {
+      endsAtNanos = atNanos + lengthNanos;
+    }
+  }
+
+  /** Returns how much longer the period lasts at least, or 0 if it is over. */
+  public long remainingNanos(long nowNanos) {
+    return isInLongOutage(nowNanos) ? lengthNanos : Math.max(0, endsAtNanos - nowNanos);
+  }
+
+  /** Returns whether owners may still be writing what even a brief outage has held up. */
+  boolean mayLackChanges(long nowNanos) {
+    return isRunning(nowNanos) || nowNanos - interruptedAtNanos < lengthNanos;
+  }
+
+  /** Downgrades a result from current to stale while Consul may be too far behind. */
+  public Freshness apply(Freshness reported, long nowNanos) {
+    if (!reported.isCurrent()) {
+      return reported;
+    }
+    // A query has succeeded, but no probe has confirmed the recovery yet.
+    if (exceedsMaxStale(nowNanos)) {
+      return Cause.UNAVAILABLE.stale(leaderAtNanos, kind.noResponse());
+    }
+    return isRunning(nowNanos) ? freshness : reported;
+  }
+
+  private boolean isRunning(long nowNanos) {
+    return nowNanos - endsAtNanos < 0;
+  }
+
+  /** An unproven outage counts only if the last period has been over for as long as it lasted. */
+  private boolean isInLongOutage(long nowNanos) {
+    long gapNanos = Math.min(nowNanos - leaderAtNanos, nowNanos - renewedAtNanos);
+    return gapNanos > PROVEN_OUTAGE_NANOS
+        || (gapNanos > LONG_OUTAGE_NANOS && nowNanos - endsAtNanos >= lengthNanos);
+  }
+
+  private boolean exceedsMaxStale(long nowNanos) {
+    return hadLeader && nowNanos - leaderAtNanos > maxStaleNanos;
+  }
+}

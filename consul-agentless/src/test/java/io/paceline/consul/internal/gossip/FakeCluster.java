@@ -1,0 +1,41 @@
+package io.paceline.consul.internal.gossip;
+
+import io.paceline.catalog.Subscription;
+import io.paceline.catalog.internal.front.CatalogFront;
+import io.paceline.catalog.internal.registry.ManagedRegistry;
+import io.paceline.consul.internal.cluster.Cluster;
+import io.paceline.consul.internal.cluster.ClusterMember;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+
+/** A cluster without local services, whose alive members are the nodes of a given catalog. */
+public record FakeCluster(String localName, CatalogFront catalog) implements Cluster {
+  @Override
+  public List<ClusterMember> members() {
+    return catalog.snapshot().nodes().stream()
+        .map(node -> new ClusterMember(node.name(), node.meta(), ClusterMember.Status.ALIVE))
+        .toList();
+  }
+
+  @Override
+  public Optional<ClusterMember> member(String name) {
+    return members().stream().filter(member -> member.name().equals(name)).findFirst();
+  }
+
+  @Override
+  public Subscription listen(Consumer<ClusterMember> listener, Executor executor) {
+    return catalog.watchAll(changed -> members().forEach(listener), executor);
+  }
+
+  @Override
+  public boolean seemsIsolated() {
+    return false;
+  }
+
+  @Override
+  public ManagedRegistry registry() {
+    throw new UnsupportedOperationException();
+  }
+}

@@ -1,0 +1,421 @@
+package io.paceline.consul.internal.read;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.Freshness;
+import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.ServiceView;
+import io.paceline.catalog.internal.snapshot.Cause;
+import io.paceline.catalog.internal.snapshot.InstanceBuilder;
+import io.paceline.catalog.internal.snapshot.MemberNode;
+import io.paceline.catalog.internal.snapshot.Origin;
+import io.paceline.consul.internal.client.ConsulToken;
+import io.paceline.consul.internal.cluster.ClusterMember;
+import io.paceline.consul.internal.gossip.FakeCluster;
+import io.paceline.consul.model.ConsulModel;
+import io.paceline.consul.model.ModelServer;
+import io.paceline.consul.model.VirtualDriver.Link;
+import io.paceline.testing.Promise;
+import io.paceline.testing.fakes.FakeSource;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Consul has web on port 80 of another program's node. Gossip has it on port 81 of member b. */
+class GossipOverlayTest {
+  private enum Outage {
+    DOWN(servers -> servers.forEach(ModelServer::kill)),
+    HUNG(servers -> servers.forEach(server -> server.setFrozen(true))),
+    NO_LEADER(servers -> servers.forEach(server -> server.setIsolated(true)));
+
+    @SuppressWarnings("ImmutableEnumChecker") // the lambdas have no state
+    final Consumer<List<ModelServer>> begin;
+
+    Outage(Consumer<List<ModelServer>> begin) {
+      this.begin = begin;
+    }
+  }
+
+  private final ConsulModel consul = new ConsulModel(ConsulModel.newClock(), 3, 1);
+  private final FakeSource gossip = new FakeSource();
+  private ReadingProcess reader = new ReadingProcess(consul);
+
+  @BeforeEach
+  void registerWeb() {
+    ReadingProcess.put(consul, "web", 80);
+    gossip.node(
+        "b", "10.0.0.2", Map.of(MemberNode.PROTOCOL_TAG, "1", ClusterMember.ACCESS_TAG, "dc1"));
+    gossip.instance(web(81));
+  }
+
+  private static ServiceInstance web(int port) {
+    return InstanceBuilder.of("web").id("web-" + port).node("b").port(port).build();
+  }
+
+  private void start(Link link) {
+    reader.driver.setLink(link);
+    follow(/* supply= */ true);
+  }
+
+  private void follow(boolean supply) {
+    reader.catalog.source().followGossip(new FakeCluster("a", gossip.front()), "", supply);
+  }
+
+  /** Writes an instance to Consul, as member b would. */
+  private void write(int port) {
+    consul.put(
+        "catalog/register",
+        """
+        {"Node":"paceline-b","Address":"10.0.0.2",
+         "NodeMeta":{"agentless":"paceline","gossip":"","member":"b"},
+         "Service":{"ID":"web-%1$s","Service":"web","Port":%1$s}}
+        """
+            .formatted(port));
+  }
+
+  /** Starts with b's instance in both catalogs. */
+  private void watch(boolean supply, boolean wholeCatalog) {
+    write(81);
+    follow(supply);
+    if (wholeCatalog) {
+      reader.catalog.retainAll();
+    }
+    reader.catalog.retain("web");
+    reader.pass(5);
+  }
+
+  private void removeOtherProgram() {
+    consul.put("catalog/deregister", "{Node:ext}");
+  }
+
+  private List<Integer> available() {
+    return reader.shown("web").available().entries().stream().map(ServiceEntry::port).toList();
+  }
+
+  private void passAMoment() {
+    consul.time().runFor(Duration.ofMillis(1));
+  }
+
+  private ServiceView load(String service) {
+    reader.within(60, () -> !reader.catalog.source().request(service));
+    return reader.shown(service);
+  }
+
+  private List<Integer> ports() {
+    return reader.shown("web").entries().stream().map(ServiceEntry::port).toList();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"REFUSED", "SILENT"})
+  @Promise("A1")
+  void gossip_is_the_stale_answer_until_consul_replaces_it_without_a_gap(Link outage) {
+    start(outage);
+
+    assertThat(load("web").freshness().isStale()).isTrue();
+    assertThat(ports()).containsExactly(81);
+
+    reader.driver.setLink(Link.UP);
+    reader.within(90, () -> !ports().equals(List.of(81)));
+    assertThat(ports()).contains(80);
+    reader.within(30, () -> ports().equals(List.of(80)));
+  }
+
+  @Test
+  void
+      process_that_starts_during_an_outage_is_ready_and_resolves_the_nodes_by_their_consul_names() {
+    start(Link.REFUSED);
+
+    assertThat(load("web").entries().get(0).node().name()).isEqualTo("paceline-b");
+    reader.within(1, () -> reader.catalog.snapshot().sourceFreshness().isStale());
+    assertThat(reader.catalog.snapshot().nodeFreshness("paceline-b").isStale()).isTrue();
+  }
+
+  @Test
+  @Promise("A1")
+  void answer_follows_gossip_at_once_but_gossip_never_denies_a_service() {
+    start(Link.REFUSED);
+    load("web");
+
+    gossip.instance(web(82));
+    consul.time().runFor(Duration.ofMillis(1));
+    assertThat(ports()).containsExactly(81, 82);
+
+    gossip.remove(web(81)).remove(web(82));
+    consul.time().runFor(Duration.ofMillis(1));
+    assertThat(reader.shown("web").isInconclusive()).isTrue();
+    assertThat(load("db").isInconclusive()).isTrue();
+  }
+
+  @Test
+  @Promise("A1")
+  void first_lookup_does_not_wait_until_the_probes_find_that_the_servers_hang() {
+    start(Link.UP);
+    reader.current("db");
+    consul.servers().forEach(server -> server.setFrozen(true));
+
+    reader.within(3, () -> !reader.catalog.source().request("web"));
+    assertThat(ports()).containsExactly(81);
+  }
+
+  @Test
+  @Promise("A1")
+  void service_that_was_registered_without_a_quorum_is_found_until_consul_denies_it() {
+    start(Link.UP);
+    reader.current("db");
+    consul.servers().subList(1, 3).forEach(ModelServer::kill);
+    reader.pass(60);
+    gossip.instance(InstanceBuilder.of("new").node("b").port(1).build());
+
+    assertThat(load("new").entries()).hasSize(1);
+
+    consul.servers().subList(1, 3).forEach(ModelServer::start);
+    reader.within(90, () -> reader.shown("new").isAbsent());
+  }
+
+  @Test
+  void first_lookup_waits_while_gossip_is_loading() {
+    gossip.remove(web(81)).freshness(Cause.LOADING.unknown("joining")).pending(true);
+    start(Link.REFUSED);
+    reader.catalog.source().request("web");
+    reader.pass(5);
+    assertThat(reader.catalog.source().request("web")).isTrue();
+    assertThat(reader.catalog.snapshot().sourceFreshness().isUnknown()).isTrue();
+
+    gossip.instance(web(81)).freshness(Freshness.CURRENT).pending(false);
+    load("web");
+    assertThat(ports()).containsExactly(81);
+  }
+
+  static Stream<ServiceInstance> withdrawnInstances() {
+    CheckReport failed = CheckReport.builder("http", HealthStatus.CRITICAL).build();
+    return Stream.of(
+        InstanceBuilder.from(web(81)).putCheckReport(failed).build(),
+        InstanceBuilder.from(web(81)).drainingUntil(Instant.EPOCH).build(),
+        web(81).toBuilder().port(82).build());
+  }
+
+  @ParameterizedTest
+  @MethodSource("withdrawnInstances")
+  @Promise("A1")
+  void owner_withdraws_an_instance_and_takes_it_back_without_consul(ServiceInstance withdrawn) {
+    watch(/* supply= */ false, /* wholeCatalog= */ false);
+
+    gossip.instance(withdrawn);
+    passAMoment();
+    assertThat(available()).containsExactly(80);
+
+    gossip.instance(web(81));
+    passAMoment();
+    assertThat(available()).containsExactly(80, 81);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+  @Promise("A1")
+  void removed_instance_is_the_last_resort(boolean supply, boolean wholeCatalog) {
+    removeOtherProgram();
+    write(82);
+    gossip.instance(web(82));
+    watch(supply, wholeCatalog);
+    reader.driver.setLink(Link.REFUSED);
+    reader.pass(60);
+
+    gossip.remove(web(81));
+    passAMoment();
+    assertThat(available()).containsExactly(82);
+
+    gossip.remove(web(82));
+    passAMoment();
+    assertThat(available()).containsExactly(81, 82);
+  }
+
+  @Test
+  void instance_that_gossip_has_not_loaded_is_not_withdrawn() {
+    gossip.remove(web(81)).freshness(Cause.LOADING.unknown("joining"));
+    watch(/* supply= */ true, /* wholeCatalog= */ false);
+    reader.driver.setLink(Link.REFUSED);
+    reader.pass(60);
+    assertThat(available()).containsExactly(80, 81);
+
+    gossip.freshness(Freshness.CURRENT);
+    passAMoment();
+    assertThat(available()).containsExactly(80);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  @Promise("C1")
+  void gossip_adds_nothing_while_consul_is_healthy(boolean wholeCatalog) {
+    removeOtherProgram();
+    watch(/* supply= */ true, wholeCatalog);
+    gossip.instance(web(82)).remove(web(81));
+
+    assertThat(consul.time().runUntil(() -> ports().contains(82), Duration.ofMinutes(1))).isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"DOWN, false", "HUNG, false", "NO_LEADER, false", "DOWN, true", "NO_LEADER, true"})
+  @Promise("A1")
+  void deployment_during_an_outage_shows_beside_the_other_nodes(Outage outage, boolean whole) {
+    watch(/* supply= */ true, whole);
+    List<ServiceEntry> before = reader.shown("web").entries();
+    outage.begin.accept(consul.servers());
+    reader.pass(14);
+    assertThat(reader.shown("web").entries()).isEqualTo(before);
+
+    gossip.instance(web(82)).remove(web(81));
+    passAMoment();
+
+    assertThat(ports()).containsExactly(80, 82);
+    assertThat(reader.shown("web").freshness().isStale()).isTrue();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void caller_whose_last_instance_is_replaced_does_not_wait_for_the_next_probe(Outage outage) {
+    removeOtherProgram();
+    watch(/* supply= */ true, /* wholeCatalog= */ false);
+    reader.pass(6); // the last probe has just returned
+    outage.begin.accept(consul.servers());
+    gossip.instance(web(82)).remove(web(81));
+
+    // A follower reports its leader for another 5 s.
+    reader.within(8, () -> available().equals(List.of(82)));
+  }
+
+  @Test
+  @Promise("A1")
+  void after_a_brief_outage_gossip_answers_until_the_owners_could_write() {
+    watch(/* supply= */ true, /* wholeCatalog= */ false);
+    Outage.DOWN.begin.accept(consul.servers());
+    gossip.instance(web(82)).remove(web(81));
+    reader.pass(3);
+    consul.servers().forEach(ModelServer::start);
+
+    assertThat(consul.time().runUntil(() -> !ports().contains(82), Duration.ofSeconds(19)))
+        .isFalse();
+    reader.within(15, () -> reader.shown("web").freshness().isCurrent());
+    assertThat(available()).containsExactly(80);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  @Promise("A1")
+  void first_owner_to_return_after_data_loss_does_not_replace_the_others(boolean wholeCatalog) {
+    write(82);
+    gossip.instance(web(82));
+    watch(/* supply= */ true, wholeCatalog);
+    consul.loseEverything();
+    write(82);
+
+    assertThat(consul.time().runUntil(() -> !ports().contains(81), Duration.ofSeconds(19)))
+        .isFalse();
+    assertThat(ports()).containsExactly(81, 82);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  @Promise("A1")
+  void whole_catalog_lists_a_service_that_is_new_in_an_outage(boolean readBefore) {
+    start(readBefore ? Link.UP : Link.REFUSED);
+    reader.catalog.retainAll();
+    reader.pass(5);
+    reader.driver.setLink(Link.REFUSED);
+    reader.pass(15);
+
+    gossip.instance(InstanceBuilder.of("new").node("b").port(1).build());
+    passAMoment();
+    CatalogSnapshot shown = reader.catalog.snapshot();
+    assertThat(shown.services()).map(ServiceView::service).contains("new", "web");
+    assertThat(shown.freshness().isUnknown()).isFalse();
+    assertThat(shown.service("db").freshness().isUnknown()).isEqualTo(!readBefore);
+    assertThat(shown.node("paceline-b")).isPresent();
+
+    reader.driver.setLink(Link.UP);
+    reader.within(60, () -> reader.shown("new").isAbsent());
+    assertThat(reader.catalog.snapshot().node("paceline-b")).isEmpty();
+  }
+
+  @Test
+  @Promise("C1")
+  void service_that_acls_hide_from_the_whole_catalog_stays_hidden_in_an_outage() {
+    ReadingProcess.put(consul, "db", 1);
+    consul.setToken(
+        "db", "node_prefix \"\" { policy = \"read\" } service \"db\" { policy = \"read\" }");
+    reader = new ReadingProcess(consul, ConsulToken.of("db"));
+    start(Link.UP);
+    reader.catalog.retainAll();
+    reader.pass(5);
+
+    reader.driver.setLink(Link.REFUSED);
+    assertThat(consul.time().runUntil(() -> !ports().isEmpty(), Duration.ofMinutes(1))).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  @Promise("C1")
+  void process_with_a_token_adds_nothing_in_an_outage_and_names_the_setting_once(boolean whole) {
+    removeOtherProgram();
+    consul.setToken(
+        "all", "node_prefix \"\" { policy = \"read\" } service_prefix \"\" { policy = \"read\" }");
+    reader = new ReadingProcess(consul, ConsulToken.of("all"));
+    watch(/* supply= */ false, whole);
+    PrintStream console = System.err;
+    ByteArrayOutputStream log = new ByteArrayOutputStream();
+    System.setErr(new PrintStream(log, true, UTF_8));
+    try {
+      reader.driver.setLink(Link.REFUSED);
+      reader.pass(60);
+      assertThat(log.toString(UTF_8)).doesNotContain("consul-then-gossip");
+
+      gossip.instance(web(82)).remove(web(81));
+      reader.pass(60);
+
+      assertThat(ports()).containsExactly(81);
+      assertThat(log.toString(UTF_8)).containsOnlyOnce("consul-then-gossip");
+    } finally {
+      System.setErr(console);
+    }
+  }
+
+  @Test
+  void multicast_dns_import_is_not_an_answer() {
+    gossip.instance(Origin.Kind.MDNS.mark(web(82)));
+    start(Link.REFUSED);
+
+    load("web");
+    assertThat(ports()).containsExactly(81);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"reads-nothing", "deleted"})
+  @Promise("C1")
+  void refusal_is_not_an_outage_and_outlasts_one(String token) {
+    consul.setToken("reads-nothing", "");
+    reader = new ReadingProcess(consul, ConsulToken.of(token));
+    start(Link.UP);
+    reader.catalog.retain("web");
+
+    for (Link link : List.of(Link.UP, Link.REFUSED)) {
+      reader.driver.setLink(link);
+      assertThat(consul.time().runUntil(() -> !ports().isEmpty(), Duration.ofMinutes(1))).isFalse();
+    }
+  }
+}
