@@ -73,7 +73,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -596,15 +595,6 @@ public final class DefaultGossipNode implements GossipNode {
         .drainAll()
         .thenCompose(drained -> driver.command(new Command.Leave(), events::left))
         .thenCompose(left -> left);
-  }
-
-  /**
-   * Withholds the acknowledgment of a peer's changes while the condition is false for that peer's
-   * name. Use this if lookups are answered from another catalog, which receives the changes later.
-   * The condition is tested on the event loop for each request of the peer, and must not block.
-   */
-  public void acknowledgeOnlyIf(Predicate<String> condition) {
-    catalog.acknowledgeOnlyIf(condition);
   }
 
   /**

@@ -10,7 +10,6 @@ import io.paceline.gossip.internal.swim.StreamId;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 /**
  * A request from a node's owner to its engine. An invalid command is rejected with an {@link
@@ -112,12 +111,8 @@ public sealed interface Command {
    */
   record AwaitAcks(long token) implements Command {}
 
-  /**
-   * The response to {@link EngineEvent.DeliveryAwaited}.
-   *
-   * @param owners the peers to acknowledge. The others will repeat their requests
-   */
-  record Delivered(Set<String> owners) implements Command {}
+  /** The response to {@link EngineEvent.DeliveryAwaited}. */
+  record Delivered() implements Command {}
 
   /**
    * Queues a user event for all members. {@link EngineEvent.Sent} reports when it has been sent.

@@ -2,8 +2,6 @@ package io.paceline.gossip.internal.engine;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * Defers acks until the node's listeners have received the current catalog. Only one delivery is in
@@ -17,41 +15,37 @@ final class DeliveryGate {
    */
   private static final int STEPS_MAX = 16_384;
 
-  private record Step(String owner, Runnable ack) {}
-
   private final Outbox out;
-  private List<Step> current = List.of();
-  private List<Step> next = new ArrayList<>();
+  private List<Runnable> current = List.of();
+  private List<Runnable> next = new ArrayList<>();
 
   DeliveryGate(Outbox out) {
     this.out = out;
   }
 
-  /** Defers an ack to an owner. Returns false if it was dropped because the queue is full. */
-  boolean add(String owner, Runnable ack) {
+  /** Defers an ack. Returns false if it was dropped because the queue is full. */
+  boolean add(Runnable ack) {
     if (next.size() == STEPS_MAX) {
       return false;
     }
-    next.add(new Step(owner, ack));
+    next.add(ack);
     awaitNext();
     return true;
   }
 
-  /** Sends the deferred acks to the given owners, and drops the others. */
-  void onDelivered(Set<String> owners) {
-    List<Step> due = current;
+  /** Sends the deferred acks. */
+  void onDelivered() {
+    List<Runnable> due = current;
     current = List.of();
     awaitNext();
-    due.stream().filter(step -> owners.contains(step.owner())).forEach(step -> step.ack().run());
+    due.forEach(Runnable::run);
   }
 
   private void awaitNext() {
     if (current.isEmpty() && !next.isEmpty()) {
       current = next;
       next = new ArrayList<>();
-      out.event(
-          new EngineEvent.DeliveryAwaited(
-              current.stream().map(Step::owner).collect(Collectors.toSet())));
+      out.event(new EngineEvent.DeliveryAwaited());
     }
   }
 }

@@ -12,7 +12,6 @@ import io.paceline.gossip.internal.serf.SerfMemberEvent;
 import io.paceline.gossip.internal.swim.StreamId;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /** An event that the engine reports to its owner. Events are reported in order. */
 public sealed interface EngineEvent {
@@ -85,11 +84,11 @@ public sealed interface EngineEvent {
   record Acknowledged(long token, Acknowledgements outcome) implements EngineEvent {}
 
   /**
-   * The engine is holding back acks to the given peers. The node must release them with {@link
+   * The engine is holding back acks to peers. The node must release them with {@link
    * Command.Delivered} once its listeners have received the catalog published with this event. The
    * event is not fired again until then.
    */
-  record DeliveryAwaited(Set<String> owners) implements EngineEvent {}
+  record DeliveryAwaited() implements EngineEvent {}
 
   /** The local catalog log has started a new epoch, which should be persisted. */
   record EpochChosen(long epoch) implements EngineEvent {}

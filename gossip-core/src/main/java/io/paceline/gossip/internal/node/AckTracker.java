@@ -8,12 +8,9 @@ import io.paceline.gossip.internal.engine.Command;
 import io.paceline.gossip.internal.transport.NettyDriver;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Predicate;
-import java.util.stream.Collectors;
 
 /**
  * Tracks callers that are waiting for peer acks, and notifies the engine once changes have reached
@@ -31,7 +28,6 @@ final class AckTracker {
   private final MemorySource catalog;
   private final AtomicLong tokens = new AtomicLong();
   private final Map<Long, CompletableFuture<Acknowledgements>> waiting = new ConcurrentHashMap<>();
-  private volatile Predicate<String> mayAcknowledge = owner -> true;
 
   AckTracker(NettyDriver driver, MemorySource catalog) {
     this.driver = driver;
@@ -61,15 +57,9 @@ final class AckTracker {
     }
   }
 
-  void acknowledgeOnlyIf(Predicate<String> condition) {
-    mayAcknowledge = condition;
-  }
-
-  void onDeliveryAwaited(Set<String> owners) {
-    // Test the condition first, so that the delivery includes the change that has satisfied it.
-    Set<String> ready = owners.stream().filter(mayAcknowledge).collect(Collectors.toSet());
+  void onDeliveryAwaited() {
     Futures.logFailure(
-        catalog.delivered().thenRun(() -> driver.commands(List.of(new Command.Delivered(ready)))));
+        catalog.delivered().thenRun(() -> driver.commands(List.of(new Command.Delivered()))));
   }
 
   void close() {

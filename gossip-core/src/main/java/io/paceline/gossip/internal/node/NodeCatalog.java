@@ -63,11 +63,6 @@ public final class NodeCatalog implements AutoCloseable {
     return roundTrips.from(member);
   }
 
-  /** See {@code DefaultGossipNode.acknowledgeOnlyIf}. */
-  public void acknowledgeOnlyIf(Predicate<String> condition) {
-    acks.acknowledgeOnlyIf(condition);
-  }
-
   public ManagedRegistry registry() {
     return registry;
   }

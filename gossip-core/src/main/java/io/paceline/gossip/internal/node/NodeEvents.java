@@ -123,8 +123,8 @@ public final class NodeEvents implements EngineOwner {
       queries.onKeysOperated(operated.token(), operated.report());
     } else if (event instanceof EngineEvent.Acknowledged acknowledged) {
       requireNonNull(acks).onAcknowledged(acknowledged.token(), acknowledged.outcome());
-    } else if (event instanceof EngineEvent.DeliveryAwaited awaited) {
-      requireNonNull(acks).onDeliveryAwaited(awaited.owners());
+    } else if (event instanceof EngineEvent.DeliveryAwaited) {
+      requireNonNull(acks).onDeliveryAwaited();
     } else {
       onLifecycleEvent(event);
     }

@@ -120,7 +120,7 @@ final class AckResponder {
     }
     awaited.remove(owner);
     Ack ack = new Ack(localName, List.of(seen));
-    outbox.afterDelivery(owner, () -> send(owner, ack));
+    outbox.afterDelivery(() -> send(owner, ack));
     return true;
   }
 

@@ -52,7 +52,7 @@ public interface CatalogOutbox {
    * readers. If there are no readers, it may run immediately. If it is dropped, the owner repeats
    * its request.
    */
-  default void afterDelivery(String owner, Runnable ack) {
+  default void afterDelivery(Runnable ack) {
     ack.run();
   }
 

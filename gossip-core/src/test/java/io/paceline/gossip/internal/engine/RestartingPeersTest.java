@@ -10,7 +10,6 @@ import io.paceline.gossip.internal.replication.CatalogProtocol;
 import io.paceline.testing.Promise;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -60,8 +59,8 @@ class RestartingPeersTest {
     stopWith("30");
     a.command(new Command.Register(InstanceBuilder.of("web").node("a").port(80).build()));
     a.command(new Command.AwaitAcks(1));
-    net.until(() -> b.emitted.contains(new EngineEvent.DeliveryAwaited(Set.of("a"))), 2);
-    b.command(new Command.Delivered(Set.of("a")));
+    net.until(() -> b.emitted.contains(new EngineEvent.DeliveryAwaited()), 2);
+    b.command(new Command.Delivered());
 
     net.run(1);
     assertThat(a.emitted)

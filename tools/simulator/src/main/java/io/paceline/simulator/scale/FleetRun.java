@@ -188,12 +188,12 @@ public final class FleetRun {
   private final class Deliveries implements Checker {
     @Override
     public void onEvent(VirtualNode node, EngineEvent event) {
-      if (event instanceof EngineEvent.DeliveryAwaited awaited) {
+      if (event instanceof EngineEvent.DeliveryAwaited) {
         simulation.schedule(
             Duration.ZERO,
             () -> {
               if (node.isUp()) {
-                node.command(new Command.Delivered(awaited.owners()));
+                node.command(new Command.Delivered());
               }
             });
       }
