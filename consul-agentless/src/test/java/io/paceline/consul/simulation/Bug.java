@@ -2,6 +2,8 @@ package io.paceline.consul.simulation;
 
 import io.paceline.consul.ConsulException;
 import io.paceline.consul.internal.client.ConsulResponse;
+import io.paceline.consul.internal.cluster.Cluster;
+import io.paceline.consul.internal.read.ConsulSource;
 import io.paceline.consul.model.VirtualDriver;
 import io.paceline.consul.simulation.ConsulFaults.Kind;
 import io.paceline.consul.simulation.Guarantees.Guarantee;
@@ -13,7 +15,7 @@ import java.util.OptionalLong;
 
 /**
  * A deliberately injected bug and the guarantee it violates. Each bug is injected between the
- * engines and the network, where it mimics the engine defect that it is named after.
+ * engines and the network or gossip, where it mimics the engine defect that it is named after.
  */
 enum Bug {
   NONE(Guarantee.MEMBERS_SURVIVE, Kind.values()),
@@ -34,7 +36,10 @@ enum Bug {
   THROWS_AT_LOST_SESSION(Guarantee.MEMBERS_SURVIVE, Kind.DATA_LOST),
 
   /** Never retries a rejected read. */
-  GIVES_UP_AFTER_A_REFUSAL(Guarantee.ALWAYS_AN_ANSWER, Kind.TOKEN_DELETED);
+  GIVES_UP_AFTER_A_REFUSAL(Guarantee.ALWAYS_AN_ANSWER, Kind.TOKEN_DELETED),
+
+  /** Answers from an old copy of Consul's catalog, although gossip knows newer instances. */
+  PREFERS_AN_OLD_COPY(Guarantee.NO_WORSE_THAN_GOSSIP, Kind.ALL_SERVERS_KILLED);
 
   private static final ConsulResponse.Headers HEALTHY =
       ConsulResponse.Headers.parse(
@@ -54,9 +59,17 @@ enum Bug {
     this.faults = List.of(faults);
   }
 
+  boolean needsGossip() {
+    return this == PREFERS_AN_OLD_COPY;
+  }
+
+  void followGossip(ConsulSource source, Cluster cluster, boolean supply) {
+    source.followGossip(cluster, "", supply && this != PREFERS_AN_OLD_COPY);
+  }
+
   void putInto(VirtualDriver driver) {
     switch (this) {
-      case NONE -> {}
+      case NONE, PREFERS_AN_OLD_COPY -> {}
       case ERROR_IS_EMPTY ->
           driver.answer =
               response ->

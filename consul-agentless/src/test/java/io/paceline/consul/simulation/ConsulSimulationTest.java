@@ -13,9 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Checks the six guarantees for members that use Consul, with one {@link SimulatedRun} per seed.
- */
+/** Checks the guarantees for members that use Consul, with one {@link SimulatedRun} per seed. */
 final class ConsulSimulationTest {
   @Randomized(firstSeed = 2, budgetSeconds = 75)
   void the_guarantees_hold_under_overlapping_faults(long seed) {

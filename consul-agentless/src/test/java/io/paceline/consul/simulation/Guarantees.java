@@ -7,11 +7,14 @@ import static io.paceline.consul.LenientJson.text;
 import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceView;
+import io.paceline.catalog.internal.eligibility.Availability;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -21,9 +24,8 @@ import java.util.stream.Stream;
  * Checks the members' answers against the ground truth, following the rules in
  * docs/specification.md.
  *
- * <p>A guarantee's time bound is reset only by the outages listed for that guarantee. Instances
- * reach the answering member only through Consul. Gossip shortens the time until a dead owner is
- * marked there, and makes callers skip its instances even while Consul is down.
+ * <p>A guarantee's time bound is reset only by the outages listed for that guarantee. Gossip
+ * shortens the time until a dead owner is marked in Consul, and corrects the answers (rule A1).
  */
 final class Guarantees {
   enum Guarantee {
@@ -32,7 +34,8 @@ final class Guarantees {
     VIEWS_BECOME_EQUAL,
     NOTHING_GROWS,
     MEMBERS_SURVIVE,
-    ALWAYS_AN_ANSWER
+    ALWAYS_AN_ANSWER,
+    NO_WORSE_THAN_GOSSIP
   }
 
   /** Thrown when a run violates a guarantee. */
@@ -72,7 +75,21 @@ final class Guarantees {
   /** How long a change may take to propagate when there are no faults. */
   private static final Duration IN_FLIGHT = Duration.ofSeconds(10);
 
+  /**
+   * How long a member may take to notice an outage. The servers miss their leader after 5 s, the
+   * next probe is due within 3.4 s and may hang for 2 s, and the engine ticks once a second.
+   */
+  private static final Duration OUTAGE_NOTICED = Duration.ofSeconds(12);
+
+  /** A member's view of a service. */
+  private record Lookup(Host viewer, String service) {}
+
   private final World world;
+  private final Set<Host> refused = new HashSet<>();
+
+  /** What gossip alone answered at the previous check. */
+  private final Map<Lookup, ServiceView> gossipBefore = new HashMap<>();
+
   private final Set<Guarantee> examined = EnumSet.noneOf(Guarantee.class);
 
   Guarantees(World world) {
@@ -83,10 +100,60 @@ final class Guarantees {
   void checkAnswers() {
     world.recordOutages();
     world.hosts.forEach(Host::recordMeetings);
+    world.hosts.forEach(this::recordRefusal);
     for (Host viewer : world.hosts) {
       if (viewer.isRunning()) {
         World.SERVICES.forEach(service -> check(viewer, viewer.view(service)));
+        World.SERVICES.forEach(service -> compareWithGossip(viewer, viewer.view(service)));
       }
+    }
+  }
+
+  /**
+   * Checks the members' instances against gossip's own answer, once that has been stable for a
+   * second. Unlike the other checks, this one does not excuse an answer for being stale.
+   */
+  private void compareWithGossip(Host viewer, ServiceView view) {
+    ServiceView gossip = viewer.gossipView(view.service()).orElse(null);
+    if (gossip == null
+        || !gossip.equals(gossipBefore.put(new Lookup(viewer, view.service()), gossip))
+        || !viewer.paused.isOverFor(IN_FLIGHT)
+        || !viewer.down.isOverFor(IN_FLIGHT)) {
+      return;
+    }
+    List<String> ofGossip = preferred(gossip);
+    List<String> answered = preferred(view);
+    if (world.gossipSupplies && cannotTrustConsul(viewer, view) && !refused.contains(viewer)) {
+      require(
+          Guarantee.NO_WORSE_THAN_GOSSIP, answered.containsAll(ofGossip), viewer, view, ofGossip);
+    }
+    // In every mode, gossip withdraws the instances of the members that it knows.
+    for (Endpoint endpoint : endpointsOf(view.service())) {
+      if (gossip.freshness().isCurrent()
+          && endpoint.dead.isOngoing()
+          && endpoint.owner.filter(viewer::knows).isPresent()
+          && !ofGossip.contains(endpoint.toString())) {
+        boolean trusted = answered.contains(endpoint.toString());
+        require(Guarantee.NO_WORSE_THAN_GOSSIP, !trusted, viewer, view, ofGossip);
+      }
+    }
+  }
+
+  private boolean cannotTrustConsul(Host viewer, ServiceView view) {
+    return view.freshness().isStale()
+        || Stream.of(world.consulDown, viewer.partitionedFromConsul)
+            .anyMatch(outage -> outage.isOngoing() && outage.isUnchangedFor(OUTAGE_NOTICED));
+  }
+
+  /** A refusal lasts until the member has read from Consul again, even through an outage. */
+  private void recordRefusal(Host host) {
+    if (!host.refused.isOverFor(IN_FLIGHT)) {
+      refused.add(host);
+    } else if (host.isRunning()
+        && World.SERVICES.stream().allMatch(name -> host.view(name).freshness().isCurrent())
+        && host.isSoundFor(IN_FLIGHT)
+        && world.consulDown.isOverFor(IN_FLIGHT)) {
+      refused.remove(host);
     }
   }
 
@@ -304,6 +371,13 @@ final class Guarantees {
         .map(entry -> Endpoint.key(entry.instance().id(), entry.port()))
         .sorted()
         .toList();
+  }
+
+  /** Returns the instances that are more than a last resort. */
+  private static List<String> preferred(ServiceView view) {
+    List<ServiceEntry> entries =
+        view.select(entry -> Availability.of(entry) == Availability.NORMAL);
+    return offered(ServiceView.of(view.service(), entries, view.freshness()));
   }
 
   private static List<String> unsuspected(ServiceView view) {

@@ -51,6 +51,9 @@ final class Host {
   final ConsulOutage partitionedFromPeers;
   final ConsulOutage partitionedFromConsul;
 
+  /** Tracks when Consul refuses this host's requests. */
+  final ConsulOutage refused;
+
   /** Records when a write that this host had already aborted last changed the catalog. */
   final ConsulOutage lateWrite;
 
@@ -76,6 +79,7 @@ final class Host {
     this.paused = new ConsulOutage(world.time);
     this.partitionedFromPeers = new ConsulOutage(world.time);
     this.partitionedFromConsul = new ConsulOutage(world.time);
+    this.refused = new ConsulOutage(world.time);
     this.lateWrite = new ConsulOutage(world.time);
     down.set(true);
     world.consul.setToken(name, RULES.formatted(name));
@@ -118,6 +122,11 @@ final class Host {
     return meeting != null && meeting.precedes(event);
   }
 
+  /** Returns whether gossip shows the other member as alive. */
+  boolean knows(Host other) {
+    return process().gossipSnapshot().flatMap(gossip -> gossip.node(other.name)).isPresent();
+  }
+
   void onLateWrite(ModelRequest write) {
     if (!write.token().equals(name)) {
       return;
@@ -139,6 +148,11 @@ final class Host {
 
   ServiceView view(String service) {
     return process().snapshot().service(service);
+  }
+
+  /** Returns what the member would answer with gossip alone, if it gossips. */
+  Optional<ServiceView> gossipView(String service) {
+    return process().gossipSnapshot().map(snapshot -> snapshot.service(service));
   }
 
   void lookUpOnce(String service) {
@@ -184,11 +198,15 @@ final class Host {
 
   /**
    * Returns the member's resource usage. A name counts as cached if the member can report that it
-   * doesn't exist without querying a server.
+   * doesn't exist without querying a server, which the whole catalog can do for any name.
    */
   Resources resources() {
     long names =
-        namesUsedOnce.stream().filter(service -> view(service).freshness().isCurrent()).count();
+        world.watchesWholeCatalog
+            ? 0
+            : namesUsedOnce.stream()
+                .filter(service -> view(service).freshness().isCurrent())
+                .count();
     return new Resources(
         process().driver.openRequests(), process().driver.openTimers(), (int) names);
   }
@@ -235,6 +253,7 @@ final class Host {
 
   void setTokenDeleted(boolean deleted) {
     partitionedFromConsul.set(deleted);
+    refused.set(deleted);
     if (deleted) {
       world.consul.deleteToken(name);
     } else {

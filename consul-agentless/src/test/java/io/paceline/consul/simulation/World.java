@@ -16,7 +16,7 @@ import java.util.random.RandomGenerator;
 /**
  * A simulated datacenter with three model servers, five hosts running one member each, and the
  * ground truth for their instances. The seed determines the Consul version, the read consistency
- * mode, and whether the members gossip.
+ * mode, whether the members gossip, and their catalog source.
  */
 final class World {
   static final List<String> SERVICES = List.of("api", "cart", "db", "mail", "web");
@@ -36,6 +36,13 @@ final class World {
   final Bug bug;
   final ReadConsistency consistency;
   final boolean hasSessionChecks;
+
+  /** Whether the catalog source is the default, {@code consul-then-gossip}. */
+  final boolean gossipSupplies;
+
+  /** Whether the members watch the whole catalog, as the status page does. */
+  final boolean watchesWholeCatalog;
+
   final List<Host> hosts = new ArrayList<>();
 
   /** All endpoints created so far, including dead ones. */
@@ -55,11 +62,14 @@ final class World {
   World(long seed, Bug bug) {
     this.random = new SplittableRandom(seed);
     this.bug = bug;
+    this.watchesWholeCatalog = seed % 5 == 3 && bug == Bug.NONE;
+    this.gossipSupplies = seed % 2 != 0 || bug.needsGossip();
     this.consistency = seed % 4 == 2 ? ReadConsistency.CONSISTENT : ReadConsistency.STALE;
     this.consul = new ConsulModel(time, 3, random.nextLong());
 
     this.gossip =
-        random.nextInt(3) == 0 || bug != Bug.NONE // gossip would mask some of the bugs
+        // Gossip would mask the bugs that do not concern it.
+        (random.nextInt(3) == 0 || bug != Bug.NONE) && !bug.needsGossip()
             ? Optional.empty()
             : Optional.of(new Simulation(random.nextLong(), SimulationOptions.lan()));
     consul.writeLog = write -> note("    Consul: " + write);
@@ -72,8 +82,9 @@ final class World {
         "Consul "
             + (hasSessionChecks ? "1.21" : "1.14")
             + (gossip.isPresent() ? ", with gossip" : ", without gossip")
-            + ", "
-            + consistency);
+            + (gossip.isPresent() && gossipSupplies ? ", consul-then-gossip, " : ", ")
+            + consistency
+            + (watchesWholeCatalog ? ", whole catalog" : ""));
     for (int i = 1; i <= HOSTS; i++) {
       hosts.add(new Host(this, "m" + i));
     }
