@@ -43,6 +43,8 @@ class AllTogetherTutorialIT {
       terminal.run(page.next("kill -9 $app3"));
       terminal.repeat(page.next("-p 8601"));
       terminal.run(page.next("AllTogether.java 4"));
+      terminal.repeat(page.next("-p 8601"));
+      terminal.repeat(page.next("-p 8602"));
       terminal.repeat(page.next("-p 8604"));
 
       terminal.run(page.next("consul agent"));

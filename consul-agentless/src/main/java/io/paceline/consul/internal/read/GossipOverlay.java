@@ -252,7 +252,8 @@ final class GossipOverlay {
     }
     NodeIdentity identity = NodeIdentity.of(member.name());
     Map<String, String> meta = new TreeMap<>(MemberNode.userMeta(member));
-    meta.putAll(NodeIdentity.meta(member.name(), cluster, /* generation= */ 0, /* incarnation= */ 0));
+    meta.putAll(
+        NodeIdentity.meta(member.name(), cluster, /* generation= */ 0, /* incarnation= */ 0));
     return NodeEntry.builder(identity.name(), member.address(), member.dc())
         .id(identity.id())
         .meta(meta)
