@@ -1,6 +1,7 @@
 package io.paceline.gossip.internal.embedded;
 
 import io.paceline.catalog.Bytes;
+import io.paceline.common.internal.ratelimit.RepeatFilter;
 import io.paceline.common.internal.validation.Arguments;
 import io.paceline.gossip.internal.engine.LayeredEngine;
 import io.paceline.gossip.internal.replication.CatalogProtocol;
@@ -34,6 +35,7 @@ final class AnnouncedTags {
 
   private final UnaryOperator<Map<String, String>> withFixedTags;
   private final Function<Map<String, String>, CompletableFuture<Void>> announcer;
+  private final RepeatFilter omissions = new RepeatFilter();
   private Map<String, String> own;
   private Set<String> incomplete = Set.of();
   private Map<String, String> reserved = new TreeMap<>();
@@ -101,10 +103,10 @@ final class AnnouncedTags {
         omitted.add(service);
       }
     }
-    if (!omitted.isEmpty()) {
-      LOG.error(
+    if (!omitted.isEmpty() && omissions.isNew(omitted, System.nanoTime())) {
+      LOG.warn(
           "could not tell the cluster that instances of {} may be missing: the names do not fit in the"
-              + " member's tags",
+              + " member's tags; use fewer tags, or import fewer service types",
           omitted);
     }
     return all;

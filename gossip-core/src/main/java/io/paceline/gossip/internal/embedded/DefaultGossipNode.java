@@ -664,7 +664,7 @@ public final class DefaultGossipNode implements GossipNode {
 
   private void onNameLost(PeerAddress winner) {
     String reason = "the name \"" + config.node() + "\" belongs to the process at " + winner;
-    LOG.error("{}: closing this node", reason);
+    LOG.error("{}: closing this node; give each process its own name", reason);
     driver.stop(reason);
     nameWinner = Optional.of(winner.toSocketAddress());
     offLoop(
@@ -680,7 +680,7 @@ public final class DefaultGossipNode implements GossipNode {
       driver.command(new Command.Leave(), () -> null);
       if (!events.awaitLeftOrClosed(config.leaveTimeout())) {
         LOG.warn(
-            "{} did not finish its leave within {} ms; stopping, so peers may declare it dead",
+            "{} did not finish its leave within {} ms; stopping, so peers may declare it dead; if this recurs, check the network, or raise the leave timeout",
             config.node(),
             config.leaveTimeout().toMillis());
       }

@@ -292,13 +292,18 @@ final class SeedDialer {
   /** Adds the likely cause and the remedy to a failure whose own text gives neither. */
   private String explain(PeerAddress address, StreamFailure failure) {
     return switch (failure.reason()) {
+      case REFUSED -> failure.text() + "; start that member, or correct the address";
       case CONNECT_FAILED -> "connection failed; check that host, and the firewalls for TCP";
       // The connection was accepted, which the operating system does even for a stopped process.
       case TIMED_OUT -> "it does not respond; its process may be paused or at a breakpoint";
-      case MALFORMED, CLOSED_BY_PEER, IO_ERROR ->
+      case MALFORMED ->
           hasTakenOurPort(address) && !failure.isFromPeer()
               ? portConflict(address)
               : failure.text();
+      case CLOSED_BY_PEER, IO_ERROR ->
+          hasTakenOurPort(address)
+              ? portConflict(address)
+              : failure.text() + "; check that it is a member, and that its 'allow' has this host";
       default -> failure.text();
     };
   }

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.paceline.common.internal.concurrent.LoggingScheduler;
 import io.paceline.common.internal.concurrent.OwnedThreads;
 import io.paceline.common.internal.net.HostAddress;
+import io.paceline.common.internal.ratelimit.RepeatFilter;
 import io.paceline.common.internal.validation.DisplayText;
 import io.paceline.gossip.internal.engine.Command;
 import io.paceline.gossip.internal.engine.SeedKind;
@@ -45,6 +46,7 @@ public final class AddressMonitor implements AutoCloseable {
   // guarded by this
   private final AdvertisedAddress automatic = new AdvertisedAddress();
   private @Nullable PeerAddress current;
+  private final RepeatFilter failures = new RepeatFilter();
   private boolean warned;
 
   /**
@@ -146,17 +148,20 @@ public final class AddressMonitor implements AutoCloseable {
       Optional<InetAddress> next = find(watched);
       if (next.isEmpty() && !warned) {
         LOG.warn(
-            "this host has lost the address {}; waiting for another one", DisplayText.of(watched));
+            "this host has lost the address {}; waiting for another one; check its network",
+            DisplayText.of(watched));
       }
       warned = next.isEmpty();
       if (next.isPresent() && !next.get().equals(watched)) {
         move(watched, next.get(), advertised);
       }
     } catch (IOException | RuntimeException e) {
-      LOG.warn(
-          "could not follow this host's address; retrying in {} s: {}",
-          INTERVAL_SECONDS,
-          e.toString());
+      if (failures.isNew(e, System.nanoTime())) {
+        LOG.warn(
+            "could not follow this host's address; retrying every {} s: {}; if peers lose this member, restart it",
+            INTERVAL_SECONDS,
+            e.toString());
+      }
     }
   }
 

@@ -13,12 +13,8 @@ final class FreshnessLog {
 
   void onPublished(Freshness next) {
     if (next.isStale() && hasNewReason(next) && !Cause.STOPPED.explains(next)) {
-      // Loading is normal, as for a cluster's first member. A seed that fails logs its own warning.
-      if (Cause.LOADING.explains(next)) {
-        LOG.info("the catalog is stale: {}", next.reason());
-      } else {
-        LOG.warn("the catalog is stale: {}", next.reason());
-      }
+      // Staleness is a symptom. Its cause, such as a failing seed or a limit, logs the warning.
+      LOG.info("the catalog is stale: {}", next.reason());
     } else if (next.isCurrent() && freshness.isStale()) {
       LOG.info("the catalog is current again");
     }
@@ -30,8 +26,6 @@ final class FreshnessLog {
    * errors, are ignored because they change with every retry.
    */
   private boolean hasNewReason(Freshness next) {
-    return !freshness.isStale()
-        || Cause.LOADING.explains(freshness) != Cause.LOADING.explains(next)
-        || !freshness.reason().startsWith(next.reason().split(";", 2)[0]);
+    return !freshness.isStale() || !freshness.reason().startsWith(next.reason().split(";", 2)[0]);
   }
 }

@@ -84,7 +84,7 @@ public record GossipSecurity(List<Bytes> keys, Encryption encryption, boolean al
     if (!hasKeys) {
       risk =
           "IS NOT ENCRYPTED: any host that reaches this port can read all gossip, join,"
-              + " and impersonate members";
+              + " and impersonate members; give all members a key";
     } else if (encryption == Encryption.SEND) {
       risk =
           "ACCEPTS UNENCRYPTED MESSAGES: any host that reaches this port can join and impersonate"

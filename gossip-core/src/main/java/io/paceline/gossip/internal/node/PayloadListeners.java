@@ -84,7 +84,7 @@ public final class PayloadListeners<T> {
       } else if (!warned) {
         warned = true;
         LOG.warn(
-            "{} is {} MiB behind; dropping whatever does not fit in its queue",
+            "{} is {} MiB behind; dropping whatever does not fit in its queue; make it return sooner, or send less",
             description,
             QUEUED_BYTES_MAX >> 20);
       }

@@ -104,7 +104,10 @@ public final class SeedLog {
   }
 
   void onUnresolved(String seed) {
-    onError(seed, "could not resolve seed " + DisplayText.excerpt(seed), "no address found");
+    onError(
+        seed,
+        "could not resolve seed " + DisplayText.excerpt(seed),
+        "no address found; check the name and its DNS records");
   }
 
   void onLocal(String seed) {

@@ -155,7 +155,7 @@ final class RefusedLogs {
     String name = owner.name();
     outbox.limitReached(
         owner,
-        "rejected services of %s; %s stale until they fit"
+        "rejected services of %s; %s stale until they fit; give this process a larger heap, or register fewer"
             .formatted(name, unnamed.contains(name) ? "the catalog is" : "they are"));
   }
 

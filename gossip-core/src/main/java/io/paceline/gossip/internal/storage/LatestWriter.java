@@ -1,5 +1,6 @@
 package io.paceline.gossip.internal.storage;
 
+import io.paceline.common.internal.ratelimit.RepeatFilter;
 import java.io.IOException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -28,6 +29,7 @@ final class LatestWriter {
   private final Write write;
 
   private final AtomicBoolean due = new AtomicBoolean();
+  private final RepeatFilter failures = new RepeatFilter();
 
   LatestWriter(
       ScheduledExecutorService executor, String what, LongSupplier delayMillis, Write write) {
@@ -54,8 +56,14 @@ final class LatestWriter {
     if (due.compareAndSet(true, false)) {
       try {
         write.run();
+        failures.clear();
       } catch (IOException | RuntimeException e) {
-        LOG.error("could not store {} in the data directory", what, e);
+        if (failures.isNew(e, System.nanoTime())) {
+          LOG.error(
+              "could not store {} in the data directory; check its free space and permissions",
+              what,
+              e);
+        }
       }
     }
   }

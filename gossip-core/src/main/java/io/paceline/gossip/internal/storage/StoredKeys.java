@@ -150,7 +150,9 @@ public final class StoredKeys implements KeyManager {
   }
 
   private static IllegalArgumentException notStored(IOException e) {
-    LOG.error("could not store the keyring; rejecting the change: {}", e.toString());
+    LOG.error(
+        "could not store the keyring; rejecting the change: {}; check the data directory's free space and permissions",
+        e.toString());
     return new IllegalArgumentException(
         "could not store the keyring; nothing was changed: " + e.getMessage(), e);
   }
@@ -190,7 +192,9 @@ public final class StoredKeys implements KeyManager {
       directory.writeKeyring(ring, configuredHash);
     } catch (IOException e) {
       hashIsStale = true;
-      LOG.error("could not store the keyring; a restart will use the one stored before", e);
+      LOG.error(
+          "could not store the keyring; a restart will use the one stored before; check the data directory's free space and permissions",
+          e);
     }
   }
 }

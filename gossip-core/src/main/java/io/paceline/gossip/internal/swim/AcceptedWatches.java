@@ -60,7 +60,7 @@ final class AcceptedWatches {
             .findFirst()
             .orElse(oldest));
     core.counters.increment(SwimCounter.WATCHES_EVICTED);
-    core.warn(
+    core.logLimit(
         nowNanos,
         "more than "
             + SwimLimits.WATCHES_MAX

@@ -126,7 +126,7 @@ final class CrashReports {
       return true;
     }
     core.counters.increment(SwimCounter.CRASH_REPORTS_REFUSED);
-    core.warn(
+    core.logLimit(
         nowNanos, "too many crash reports at once; only the regular probes detect further crashes");
     return false;
   }

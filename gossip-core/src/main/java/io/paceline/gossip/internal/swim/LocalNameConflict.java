@@ -1,5 +1,6 @@
 package io.paceline.gossip.internal.swim;
 
+import io.paceline.common.internal.ratelimit.RepeatFilter;
 import io.paceline.gossip.internal.message.Message.Ack;
 import io.paceline.gossip.internal.message.Message.Alive;
 import io.paceline.gossip.internal.message.Message.PushPull;
@@ -58,6 +59,7 @@ final class LocalNameConflict {
 
   private static final Logger LOG = LoggerFactory.getLogger(LocalNameConflict.class);
 
+  private final RepeatFilter rivals = new RepeatFilter();
   private final SwimCore core;
   private final LocalMember local;
   private final AddressChallenges challenges;
@@ -216,13 +218,15 @@ final class LocalNameConflict {
   }
 
   private void keep(long nowNanos, Round vote) {
-    LOG.warn(
-        "the process at {} also has the name \"{}\"; this node keeps the name because {}",
-        vote.other,
-        vote.otherName,
-        vote.isUndecided()
-            ? "that process is not known to be older"
-            : "the other members have this node's address for that name");
+    if (rivals.isNew(vote.other, nowNanos)) {
+      LOG.warn(
+          "the process at {} also has the name \"{}\"; this node keeps the name because {}; give that process another name",
+          vote.other,
+          vote.otherName,
+          vote.isUndecided()
+              ? "that process is not known to be older"
+              : "the other members have this node's address for that name");
+    }
     end(nowNanos);
   }
 

@@ -1,10 +1,9 @@
 package io.paceline.gossip.internal.swim;
 
 import io.paceline.common.internal.memory.HeapAccount;
-import io.paceline.common.internal.ratelimit.TokenBucket;
+import io.paceline.common.internal.ratelimit.RepeatFilter;
 import io.paceline.gossip.internal.message.PeerAddress;
 import io.paceline.gossip.internal.swim.SuspicionEvent.Kind;
-import java.time.Duration;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,7 +32,7 @@ final class SwimCore {
   final SuspicionHistory suspicionHistory;
   final DeadlineQueue timers = new DeadlineQueue();
   final Counters<SwimCounter> counters = new Counters<>(SwimCounter.class);
-  private final TokenBucket warnings = TokenBucket.onePer(Duration.ofSeconds(10));
+  private final RepeatFilter limits = new RepeatFilter();
 
   SwimCore(
       String localName,
@@ -57,10 +56,10 @@ final class SwimCore {
     this.suspicionHistory = new SuspicionHistory(table::isUp);
   }
 
-  /** Logs a warning that a limit was reached. Rate-limited to one message every ten seconds. */
-  void warn(long nowNanos, String message) {
-    if (warnings.tryTake(nowNanos)) {
-      LOG.warn(message);
+  /** Logs that a limit of crash detection was reached. It needs no action, as probes take over. */
+  void logLimit(long nowNanos, String message) {
+    if (limits.isNew(message, nowNanos)) {
+      LOG.info(message);
     }
   }
 

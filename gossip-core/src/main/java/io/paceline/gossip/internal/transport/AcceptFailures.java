@@ -2,9 +2,8 @@ package io.paceline.gossip.internal.transport;
 
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.paceline.common.internal.ratelimit.TokenBucket;
+import io.paceline.common.internal.ratelimit.RepeatFilter;
 import io.paceline.common.internal.validation.DisplayText;
-import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -15,13 +14,16 @@ import org.slf4j.LoggerFactory;
 public final class AcceptFailures extends ChannelInboundHandlerAdapter {
   private static final Logger LOG = LoggerFactory.getLogger(AcceptFailures.class);
 
-  private final TokenBucket logs = TokenBucket.onePer(Duration.ofMinutes(1));
+  private final RepeatFilter failures = new RepeatFilter();
 
   @Override
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-    if (logs.tryTake(System.nanoTime())) {
+    if (failures.isNew(System.nanoTime())) {
       String address = DisplayText.of(ctx.channel().localAddress());
-      LOG.warn("could not accept a connection on {}; retrying: {}", address, cause.getMessage());
+      LOG.warn(
+          "could not accept a connection on {}; retrying: {}; check this process's limit of open files",
+          address,
+          cause.getMessage());
     }
   }
 }

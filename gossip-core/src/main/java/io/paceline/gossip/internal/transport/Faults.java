@@ -1,6 +1,10 @@
 package io.paceline.gossip.internal.transport;
 
+import io.paceline.common.internal.ratelimit.RepeatFilter;
 import io.paceline.common.internal.validation.DisplayText;
+import io.paceline.gossip.internal.message.PeerAddress;
+import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -13,9 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Counts peer and client faults by kind, along with any bugs that they trigger. Each kind is logged
- * on its first occurrence and then at most once every ten seconds, so that a remote party cannot
- * fill the disk. Thread-safe.
+ * Counts peer and client faults by kind, along with any bugs that they trigger. A fault that a host
+ * keeps causing is logged once ({@link RepeatFilter}), and each kind at most once every ten
+ * seconds, so that a remote party cannot fill the disk. Thread-safe.
  *
  * <p>Kind names are built only from constants, never from received text, so the number of kinds is
  * bounded.
@@ -44,34 +48,49 @@ public final class Faults {
   /** The counter and log throttling state for one kind of fault. */
   static final class Kind {
     private final LongAdder count = new LongAdder();
+    private final RepeatFilter repeats = new RepeatFilter();
     private long loggedCount;
     private long loggedAtNanos;
-    private @Nullable String loggedPeer;
+    private @Nullable Object lastPeer;
+    private long lastPeerAtNanos;
 
     void increment() {
       count.increment();
     }
 
-    /** Returns the count since this kind was last logged, or 0 if it should not be logged now. */
-    synchronized long toReport(long nowNanos) {
-      long total = count.sum();
-      if (loggedCount > 0 && nowNanos - loggedAtNanos < LOG_EVERY_NANOS) {
+    /**
+     * Returns the count since this kind was last logged, or 0 if it should not be logged now.
+     *
+     * @param problem what tells this fault from others of its kind; see {@link RepeatFilter}
+     */
+    synchronized long toReport(Object problem, long nowNanos) {
+      // The rate limit comes first, so that the filter does not take a dropped line for logged.
+      if ((loggedCount > 0 && nowNanos - loggedAtNanos < LOG_EVERY_NANOS)
+          || !repeats.isNew(problem, nowNanos)) {
         return 0;
       }
+      long total = count.sum();
       long since = total - loggedCount;
       loggedCount = total;
       loggedAtNanos = nowNanos;
       return since;
     }
 
-    synchronized void setLoggedPeer(String peer) {
-      loggedPeer = peer;
+    synchronized void setLastPeer(Object peer, long nowNanos) {
+      lastPeer = peer;
+      lastPeerAtNanos = nowNanos;
     }
 
     synchronized Optional<String> recentPeer(long nowNanos) {
-      return Optional.ofNullable(loggedPeer)
-          .filter(peer -> nowNanos - loggedAtNanos < RECENT_NANOS);
+      return Optional.ofNullable(lastPeer)
+          .filter(peer -> nowNanos - lastPeerAtNanos < RECENT_NANOS)
+          .map(DisplayText::of);
     }
+  }
+
+  /** Counts and logs a fault whose kind or detail already says what to do. */
+  public void count(String kind, Object peer, String detail) {
+    count(kind, peer, detail, "");
   }
 
   /**
@@ -80,16 +99,24 @@ public final class Faults {
    * @param kind a constant string
    * @param peer the peer involved
    * @param detail may contain text from the peer
+   * @param remedy what an operator can do about it
    */
-  public void count(String kind, Object peer, String detail) {
+  public void count(String kind, Object peer, String detail, String remedy) {
     Kind counted = countOnly(kind);
-    long since = expected.contains(kind) ? 0 : counted.toReport(System.nanoTime());
+    if (expected.contains(kind)) {
+      return;
+    }
+    long nowNanos = System.nanoTime();
+    counted.setLastPeer(peer, nowNanos);
+    // Only the hash is kept, because a peer chooses the size of the detail.
+    long since = counted.toReport(List.of(host(peer), detail.hashCode()), nowNanos);
     if (since == 0) {
       return;
     }
     String name = DisplayText.of(peer);
-    counted.setLoggedPeer(name);
-    String suffix = detail.isBlank() ? "" : ": " + DisplayText.excerpt(detail);
+    String suffix =
+        (detail.isBlank() ? "" : ": " + DisplayText.excerpt(detail))
+            + (remedy.isEmpty() ? "" : "; " + remedy);
     if (since == 1) {
       log.warn("{}, peer {}{}", kind, name, suffix);
     } else {
@@ -97,9 +124,16 @@ public final class Faults {
     }
   }
 
+  /** Omits the port, which differs for each connection. */
+  private static Object host(@Nullable Object peer) {
+    if (peer instanceof PeerAddress address) {
+      return address.ip();
+    }
+    return peer instanceof InetSocketAddress socket ? socket.getHostString() : String.valueOf(peer);
+  }
+
   /**
-   * Returns the peer involved in the last logged fault of this kind, if that fault was logged in
-   * the last two minutes.
+   * Returns the peer involved in the last fault of this kind, if that was in the last two minutes.
    */
   Optional<String> recentPeer(String kind, long nowNanos) {
     return Optional.ofNullable(kinds.get(kind)).flatMap(counted -> counted.recentPeer(nowNanos));
@@ -124,10 +158,10 @@ public final class Faults {
    * @param where the name of the failing component; must be a constant
    */
   public void bug(String where, Throwable thrown) {
-    long since = countOnly("bug: " + where).toReport(System.nanoTime());
+    long since = countOnly("bug: " + where).toReport(thrown, System.nanoTime());
     if (since > 0 || thrown instanceof OutOfMemoryError) {
       log.error(
-          "internal error in the {} ({} times); dropping the input and continuing",
+          "internal error in the {} ({} times); dropping the input and continuing; please report this bug",
           where,
           since,
           thrown instanceof OutOfMemoryError ? thrown : EscapedThrowable.of(thrown));

@@ -71,7 +71,7 @@ final class PacketHandler extends ChannelInboundHandlerAdapter {
 
   private void count(WireFormatException problem, PeerAddress from) {
     String text = String.valueOf(problem.getMessage());
-    faults.count(malformed(problem.reason()), from, text);
+    faults.count(malformed(problem.reason()), from, text, problem.reason().remedy());
   }
 
   /** Returns the fault kind for a packet that is malformed for the given reason. */
@@ -87,7 +87,11 @@ final class PacketHandler extends ChannelInboundHandlerAdapter {
   @Override
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
     if (cause instanceof IOException) {
-      faults.count("receiving a packet failed", ctx.channel(), String.valueOf(cause));
+      faults.count(
+          "receiving a packet failed",
+          ctx.channel(),
+          String.valueOf(cause),
+          "check this host's network");
     } else {
       faults.bug("handling of packets", cause);
     }

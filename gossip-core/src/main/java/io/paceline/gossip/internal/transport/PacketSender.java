@@ -32,7 +32,11 @@ final class PacketSender {
   void send(PeerAddress to, List<Message> parts, boolean checksum) {
     if (!channel.isWritable()) {
       // The send queue is full. Drop the datagram to keep memory bounded.
-      faults.count("packet dropped: send queue full", to, parts.size() + " messages");
+      faults.count(
+          "packet dropped: send queue full",
+          to,
+          "",
+          "check whether this host's network is overloaded");
       return;
     }
     ByteBuf encoded = Unpooled.wrappedBuffer(codec.encode(parts, checksum));
@@ -47,7 +51,11 @@ final class PacketSender {
   private void onWritten(ChannelFuture written, PeerAddress to) {
     Throwable cause = written.cause();
     if (cause != null && channel.isOpen()) {
-      faults.count("sending a packet failed", to, String.valueOf(cause));
+      faults.count(
+          "sending a packet failed",
+          to,
+          String.valueOf(cause),
+          "check this host's routes and firewall");
     }
   }
 

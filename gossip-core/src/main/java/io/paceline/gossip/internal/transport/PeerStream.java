@@ -37,6 +37,8 @@ import org.slf4j.LoggerFactory;
 final class PeerStream extends ChannelInboundHandlerAdapter {
   private static final Logger LOG = LoggerFactory.getLogger(PeerStream.class);
 
+  private static final String MORE_HEAP = "if this recurs, give this process a larger heap";
+
   /**
    * The timeout for the first byte. Peers send immediately after connecting, and an idle connection
    * would waste a slot.
@@ -115,7 +117,13 @@ final class PeerStream extends ChannelInboundHandlerAdapter {
    */
   private void onMemberSkipped(WireFormatException problem) {
     String kind = "invalid member skipped in a push/pull: " + problem.reason();
-    shared.faults().count(kind, peer, String.valueOf(problem.getMessage()));
+    shared
+        .faults()
+        .count(
+            kind,
+            peer,
+            String.valueOf(problem.getMessage()),
+            "correct the name, address or tags of that member");
   }
 
   static PeerStream outgoing(
@@ -171,7 +179,13 @@ final class PeerStream extends ChannelInboundHandlerAdapter {
     LOG.debug("could not open a stream to {}", peer, cause);
     CloseReason failure = connectFailure(cause);
     if (failure == CloseReason.NO_SOCKET) {
-      shared.faults().count("stream not opened: no socket", peer, failure.text());
+      shared
+          .faults()
+          .count(
+              "stream not opened: no socket",
+              peer,
+              failure.text(),
+              "raise its limit of open files");
     }
     listener.onClosed(this, failure);
   }
@@ -229,7 +243,7 @@ final class PeerStream extends ChannelInboundHandlerAdapter {
   private boolean holdOrClose(ChannelHandlerContext ctx, long bytes) {
     boolean held = hold(bytes);
     if (!held) {
-      shared.faults().count("stream closed: too little memory to receive it", peer, "");
+      shared.faults().count("stream closed: too little memory to receive it", peer, "", MORE_HEAP);
       closeFor(ctx, CloseReason.TOO_LARGE);
     }
     return held;
@@ -260,7 +274,7 @@ final class PeerStream extends ChannelInboundHandlerAdapter {
     boolean isTooLarge = problem.reason() == WireFormatException.Reason.TOO_LARGE;
     reason = isTooLarge ? CloseReason.TOO_LARGE : CloseReason.MALFORMED;
     String text = String.valueOf(problem.getMessage());
-    shared.faults().count(malformed(problem.reason()), peer, text);
+    shared.faults().count(malformed(problem.reason()), peer, text, problem.reason().remedy());
     if (id.outgoing()) {
       ctx.close();
     } else if (problem.reason() == WireFormatException.Reason.BAD_LABEL) {
@@ -319,7 +333,7 @@ final class PeerStream extends ChannelInboundHandlerAdapter {
 
   private ChannelFuture write(ChannelHandlerContext ctx, byte[] encoded) {
     if (!shared.limits().takeBytes(peer, encoded.length)) {
-      shared.faults().count("stream closed: too little memory to send", peer, "");
+      shared.faults().count("stream closed: too little memory to send", peer, "", MORE_HEAP);
       reason = CloseReason.IO_ERROR;
       return ctx.newFailedFuture(new IOException("too little memory"));
     }
@@ -351,9 +365,15 @@ final class PeerStream extends ChannelInboundHandlerAdapter {
 
   private void onTimeout(ChannelHandlerContext ctx) {
     if (!id.outgoing() && !complete) {
-      shared.faults().count("stream closed: its message took too long", peer, "");
+      countAborted("stream closed: its message took too long");
     }
     closeFor(ctx, CloseReason.TIMED_OUT);
+  }
+
+  /** Not worth a warning: a paused or killed peer causes this, and so does a port scan. */
+  private void countAborted(String kind) {
+    shared.faults().countOnly(kind);
+    LOG.debug("{}, peer {}", kind, peer);
   }
 
   private void cancelDeadline() {
@@ -369,7 +389,7 @@ final class PeerStream extends ChannelInboundHandlerAdapter {
     if (!complete) {
       release();
       if (begun && reason == null) {
-        shared.faults().count("stream ended in the middle of a message", peer, "");
+        countAborted("stream ended in the middle of a message");
       }
     }
     listener.onClosed(this, reason == null ? CloseReason.CLOSED_BY_PEER : reason);

@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.paceline.catalog.HostAndPort;
 import io.paceline.common.internal.concurrent.OwnedThreads;
 import io.paceline.common.internal.concurrent.SharedThreads;
-import io.paceline.common.internal.ratelimit.TokenBucket;
+import io.paceline.common.internal.ratelimit.RepeatFilter;
 import io.paceline.common.internal.validation.DisplayText;
 import io.paceline.gossip.cluster.SeedProvider;
 import io.paceline.gossip.internal.message.PeerAddress;
@@ -85,7 +85,7 @@ final class SeedResolver implements AutoCloseable {
 
   // guarded by this
   private final Map<String, Lookup> running = new HashMap<>();
-  private final Map<String, TokenBucket> logsByProvider = new HashMap<>();
+  private final RepeatFilter problems = new RepeatFilter();
 
   /**
    * Creates a resolver. {@code bound} supplies the address that this process listens on, which may
@@ -148,7 +148,11 @@ final class SeedResolver implements AutoCloseable {
         SharedThreads.handOver(threads, lookup);
       } catch (RejectedExecutionException e) {
         if (!threads.isShutdown()) {
-          faults.count("too many pending seed lookups", DisplayText.excerpt(seed), "");
+          faults.count(
+              "too many pending seed lookups",
+              DisplayText.excerpt(seed),
+              "",
+              "check whether DNS or a seed provider hangs");
         }
         return CompletableFuture.completedFuture(Found.NOTHING);
       }
@@ -229,7 +233,7 @@ final class SeedResolver implements AutoCloseable {
     if (all.size() <= ADDRESSES_MAX) {
       return all;
     }
-    report(seed, "too many seeds", "using " + ADDRESSES_MAX + " of " + all.size());
+    report(seed, "too many seeds", "using " + ADDRESSES_MAX + " of " + all.size() + "; list fewer");
     List<T> shuffled = new ArrayList<>(all);
     Collections.shuffle(shuffled);
     return new ArrayList<>(shuffled.subList(0, ADDRESSES_MAX));
@@ -248,7 +252,7 @@ final class SeedResolver implements AutoCloseable {
         addresses.add(new PeerAddress(ip, parsed.port()));
       }
     } catch (IllegalArgumentException e) {
-      report(seed, "malformed seed", "skipping an entry that is not HOST or HOST:PORT");
+      report(seed, "malformed seed", "skipping an entry; each must be HOST or HOST:PORT");
     } catch (UnknownHostException e) {
       LOG.debug("could not resolve a host of seed \"{}\"", DisplayText.excerpt(seed));
     }
@@ -298,20 +302,14 @@ final class SeedResolver implements AutoCloseable {
     if (!threads.isShutdown()) {
       boolean late = failure instanceof TimeoutException && failure.getMessage() == null;
       String cause = late ? "no result within " + timeLimit.toSeconds() + " s" : failure.toString();
-      report(seed, "seed provider failed", "retrying: " + cause);
+      report(seed, "seed provider failed", "check that provider; retrying: " + cause);
     }
   }
 
-  /**
-   * Counts and logs a problem. Logging is limited to once a minute per provider, with all plain
-   * host seeds sharing one limit.
-   */
-  private synchronized void report(String seed, String kind, String detail) {
+  /** Counts a problem, and logs it unless it is known. */
+  private void report(String seed, String kind, String detail) {
     faults.countOnly(kind);
-    String source = providers.byName().containsKey(seed) ? seed : "";
-    if (logsByProvider
-        .computeIfAbsent(source, unused -> TokenBucket.onePer(Duration.ofMinutes(1)))
-        .tryTake(System.nanoTime())) {
+    if (problems.isNew(List.of(seed, kind), System.nanoTime())) {
       LOG.warn("{} ({}); {}", kind, DisplayText.excerpt(seed), DisplayText.excerpt(detail));
     }
   }

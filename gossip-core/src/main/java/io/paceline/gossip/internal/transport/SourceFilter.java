@@ -15,7 +15,11 @@ record SourceFilter(Predicate<InetAddress> allowed, Faults faults) {
   boolean allows(String traffic, InetSocketAddress source) {
     boolean allows = allowed.test(source.getAddress());
     if (!allows) {
-      faults.count(traffic + " refused: source not allowed", source, NOT_ALLOWED);
+      faults.count(
+          traffic + " refused: source not allowed",
+          source,
+          NOT_ALLOWED,
+          "if it belongs to this cluster, add it to 'allow'");
     }
     return allows;
   }

@@ -49,6 +49,17 @@ public final class WireFormatException extends Exception {
     /** The message is unencrypted, but this node requires encryption. */
     NOT_ENCRYPTED,
     /** The message is encrypted, but this node has no keyring. */
-    UNEXPECTED_ENCRYPTION
+    UNEXPECTED_ENCRYPTION;
+
+    /** Says what an operator can do about a host that sends such input. */
+    public String remedy() {
+      return switch (this) {
+        case UNDECRYPTABLE, NOT_ENCRYPTED, UNEXPECTED_ENCRYPTION ->
+            "if it belongs to this cluster, give both the same gossip key";
+        case BAD_LABEL -> "if it belongs to this cluster, give both the same cluster name";
+        case TOO_LARGE -> "if it belongs to this cluster, check the documented limits";
+        default -> "find out which program sends this, and keep it away from the gossip port";
+      };
+    }
   }
 }

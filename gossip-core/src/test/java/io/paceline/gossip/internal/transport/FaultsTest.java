@@ -65,13 +65,26 @@ final class FaultsTest {
 
   @Test
   @Promise({"T7", "L1", "L7"})
-  void a_fault_kind_is_logged_immediately_and_then_summarized_every_ten_seconds() {
+  void new_faults_of_a_kind_are_logged_immediately_and_then_every_ten_seconds() {
     Faults.Kind kind = new Faults.Kind();
     long start = Long.MAX_VALUE - 1;
 
     assertThat(reported(kind, 1, start)).isEqualTo(1);
     assertThat(reported(kind, 5, start + 9_999_999_999L)).isZero();
     assertThat(reported(kind, 1, start + 10_000_000_000L)).isEqualTo(6);
+  }
+
+  @Test
+  void a_fault_that_lasts_is_logged_once_and_does_not_hide_that_of_another_host() {
+    Faults.Kind kind = new Faults.Kind();
+    int lines = 0;
+    for (int second = 0; second < 3_600; second++) {
+      kind.increment();
+      lines += kind.toReport("a", TimeUnit.SECONDS.toNanos(second)) > 0 ? 1 : 0;
+    }
+
+    assertThat(lines).isOne();
+    assertThat(kind.toReport("b", TimeUnit.HOURS.toNanos(1))).isPositive();
   }
 
   /**
@@ -82,6 +95,6 @@ final class FaultsTest {
     for (int i = 0; i < more; i++) {
       kind.increment();
     }
-    return kind.toReport(nowNanos);
+    return kind.toReport(/* problem= */ nowNanos, nowNanos);
   }
 }

@@ -126,12 +126,10 @@ class BlockedTransportTest {
   @ParameterizedTest
   @EnumSource(Transport.class)
   @Promise("L3")
-  void both_sides_name_the_peer_and_the_protocol_once_in_ten_minutes(Transport blocked) {
-    Scenario scenario = cluster(2, 1).drop(blocked, "b").hold(Duration.ofMinutes(9));
+  void both_sides_name_the_peer_and_the_protocol_once(Transport blocked) {
+    cluster(2, 1).drop(blocked, "b").hold(Duration.ofMinutes(30));
     assertThat(reports.warnings)
         .containsExactlyInAnyOrder("a of " + blocked + " with b", "b of " + blocked + " with a");
-    scenario.hold(Duration.ofMinutes(11));
-    assertThat(reports.warnings).hasSizeBetween(4, 6);
   }
 
   @Test
