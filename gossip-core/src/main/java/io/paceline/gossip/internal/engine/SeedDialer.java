@@ -295,7 +295,11 @@ final class SeedDialer {
       case REFUSED -> failure.text() + "; start that member, or correct the address";
       case CONNECT_FAILED -> "connection failed; check that host, and the firewalls for TCP";
       // The connection was accepted, which the operating system does even for a stopped process.
-      case TIMED_OUT -> "it does not respond; its process may be paused or at a breakpoint";
+      case TIMED_OUT ->
+          "it does not respond; its process may be paused or at a breakpoint"
+              + (hasTakenOurPort(address)
+                  ? "; if that is no member, choose another port in 'join'"
+                  : "");
       case MALFORMED ->
           hasTakenOurPort(address) && !failure.isFromPeer()
               ? portConflict(address)
@@ -303,7 +307,7 @@ final class SeedDialer {
       case CLOSED_BY_PEER, IO_ERROR ->
           hasTakenOurPort(address)
               ? portConflict(address)
-              : failure.text() + "; check that it is a member, and that its 'allow' has this host";
+              : "it closed the connection; check that it is a member, and that its 'allow' has this host";
       default -> failure.text();
     };
   }
