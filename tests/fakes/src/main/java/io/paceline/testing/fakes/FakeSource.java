@@ -88,6 +88,12 @@ public final class FakeSource implements SnapshotSource {
     return publish();
   }
 
+  /** Sets the problem that the catalog reports although it is current. */
+  public synchronized FakeSource problem(String text) {
+    builder.problem(Optional.of(text));
+    return publish();
+  }
+
   /** Sets whether the source is still loading. While it is, all loads wait. */
   public void pending(boolean value) {
     pending = value;
