@@ -7,8 +7,11 @@ import io.paceline.faults.check.GroundTruth;
 import io.paceline.faults.check.Verdict;
 import io.paceline.faults.check.WorkSubsides;
 import io.paceline.faults.history.Fact;
+import io.paceline.gossip.internal.swim.Tuning;
+import io.paceline.simulator.SeededRandom;
 import io.paceline.testing.Extended;
 import io.paceline.testing.Randomized;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -32,6 +35,18 @@ class SimulatedGuaranteesTest {
   @Randomized(rounds = 5, firstSeed = 100_000, budgetSeconds = 100)
   void the_guarantees_hold_for_2_to_100_members(long seed) {
     assertGuarantees(seed);
+  }
+
+  /** Shorter probe intervals must not weaken any bound, also in a cluster that mixes them. */
+  @Randomized(rounds = 3, firstSeed = 100_000, budgetSeconds = 30)
+  void the_guarantees_hold_with_faster_probes(long seed) {
+    SeededRandom random = new SeededRandom(seed);
+    List<Tuning> tunings =
+        Stream.generate(() -> Duration.ofMillis(random.pick(List.of(100, 250, 1_000))))
+            .map(Tuning.NONE::withProbeInterval)
+            .limit(3)
+            .toList();
+    assertGuarantees(seed, tunings);
   }
 
   @ParameterizedTest(name = "{1}")
@@ -76,9 +91,13 @@ class SimulatedGuaranteesTest {
   }
 
   private static void assertGuarantees(long seed) {
+    assertGuarantees(seed, List.of(Tuning.NONE));
+  }
+
+  private static void assertGuarantees(long seed, List<Tuning> tunings) {
     int members = SIZES.get(Math.floorMod(seed, SIZES.size()));
     Distances distances = Distances.values()[Math.floorMod(seed, Distances.values().length)];
-    List<Fact> history = new SimulatedHistory(seed, members, distances).facts();
+    List<Fact> history = new SimulatedHistory(seed, members, distances, tunings).facts();
     Verdict answers = Verdict.ofAnswers(history);
     // Count only actual violations. If a seed restarts every member, the leak check is
     // inconclusive, which shouldn't fail the test.

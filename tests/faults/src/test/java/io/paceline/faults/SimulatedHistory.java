@@ -24,6 +24,7 @@ import io.paceline.faults.history.Recorder.OpenOutage;
 import io.paceline.faults.history.Reply;
 import io.paceline.faults.history.Reply.Endpoint;
 import io.paceline.gossip.internal.engine.Command;
+import io.paceline.gossip.internal.swim.Tuning;
 import io.paceline.simulator.InvariantViolation;
 import io.paceline.simulator.NetworkOptions;
 import io.paceline.simulator.SeededRandom;
@@ -99,6 +100,7 @@ final class SimulatedHistory {
   private final SeededRandom random;
   private final Simulation simulation;
   private final Recorder recorder;
+  private final List<Tuning> tunings;
   private final List<VirtualNode> nodes = new ArrayList<>();
   private final List<String> services = new ArrayList<>(List.of(SHARED_SERVICE, "nothing"));
 
@@ -122,6 +124,12 @@ final class SimulatedHistory {
   private boolean hasClients = true;
 
   SimulatedHistory(long seed, int members, Distances distances) {
+    this(seed, members, distances, List.of(Tuning.NONE));
+  }
+
+  /** Creates a cluster whose members take the given tunings in turn. */
+  SimulatedHistory(long seed, int members, Distances distances, List<Tuning> tunings) {
+    this.tunings = tunings;
     sampling = new SeededRandom(seed);
     random = new SeededRandom(SeededRandom.mix(seed));
     simulation =
@@ -353,7 +361,7 @@ final class SimulatedHistory {
   }
 
   private void start(VirtualNode node) {
-    node.start(names(seeds()));
+    node.start(names(seeds()), tunings.get(node.index() % tunings.size()));
     instances.forEach(
         (instance, owner) -> {
           if (owner.equals(node)) {

@@ -1,6 +1,9 @@
 package io.paceline.faults.check;
 
-/** The bounds from docs/specification.md. They apply to the {@code lan} profile. */
+/**
+ * The bounds from docs/specification.md. They apply to the {@code lan} profile, also with faster
+ * probes.
+ */
 public final class Bounds {
   /** The time to declare an unreachable peer dead. */
   static final long DETECTION_MILLIS = 15_000;
