@@ -173,7 +173,7 @@ final class PingResponder {
    * The nack is sent at 80 % of the probe timeout, as in Lifeguard. The requester's round ends one
    * timeout after its request. memberlist waits the full timeout, so its nacks arrive too late and
    * every failed probe degrades the requester's local health. An ack that arrives after the nack is
-   * still forwarded. The probe timeout is the requester's, which may differ from this member's.
+   * still forwarded. If the requester has its own probe interval, the nack keeps the same lead on the end of its round, because the way back is no shorter.
    */
 
   private record Task(
@@ -190,9 +190,10 @@ final class PingResponder {
     }
     Tuning tuning = core.tuningOf(core.table.at(requester));
     long requesterNanos = pings.roundTrips().probeTimeoutNanos(request.node(), tuning);
-    long nackNanos = requesterNanos * NACK_PERCENT / 100;
-    long timeoutNanos =
-        Math.max(requesterNanos, pings.roundTrips().probeTimeoutNanos(request.node()));
+    long profileNanos = pings.roundTrips().probeTimeoutNanos(request.node());
+    long wayBackNanos = profileNanos - profileNanos * NACK_PERCENT / 100;
+    long nackNanos = Math.max(0, requesterNanos - wayBackNanos);
+    long timeoutNanos = Math.max(requesterNanos, profileNanos);
     Task task = new Task(request, requester, amongMembers, pings.add(request.node(), target));
     indirectPingsRunning++;
     task.ping.whenAcked((now, sender, ack) -> onAck(now, task));

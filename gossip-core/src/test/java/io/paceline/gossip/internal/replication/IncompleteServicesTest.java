@@ -50,6 +50,16 @@ class IncompleteServicesTest {
 
   @Test
   @Promise("F4")
+  void a_service_is_absent_at_once_if_its_owner_was_suspect_for_the_whole_minute() {
+    owner("a", "web");
+    long suspectedNanos = cluster.now();
+    cluster.runFor(IncompleteServices.SILENT_FOR.plusSeconds(30));
+    reader.catalog.onMemberFailed(cluster.now(), "a", suspectedNanos, false);
+    assertThat(reader.snapshot().service("web").isAbsent()).isTrue();
+  }
+
+  @Test
+  @Promise("F4")
   void a_new_instance_makes_the_service_of_a_silent_owner_current_again() {
     owner("a", "web", "db");
     fail("a");

@@ -13,6 +13,7 @@ final class RecordingDelegate implements SwimDelegate {
   final List<String> callbacks = new ArrayList<>();
   final List<String> rememberedDead = new ArrayList<>();
   @Nullable SwimMember remembered;
+  Tuning tuning = Tuning.NONE;
   MemberKind kind = MemberKind.MEMBERLIST;
   Bytes state = Bytes.EMPTY;
   Bytes ackPayload = Bytes.utf8("payload");
@@ -68,6 +69,11 @@ final class RecordingDelegate implements SwimDelegate {
   @Override
   public @Nullable SwimMember remembered(String name) {
     return remembered != null && remembered.name().equals(name) ? remembered : null;
+  }
+
+  @Override
+  public Tuning tuningOf(Bytes meta) {
+    return tuning;
   }
 
   @Override

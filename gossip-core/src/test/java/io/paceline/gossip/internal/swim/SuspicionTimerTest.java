@@ -35,6 +35,16 @@ class SuspicionTimerTest {
   }
 
   @Test
+  void a_timeout_that_is_shorter_than_its_reminders_is_not_mistaken_for_a_stall() {
+    a.delegate.tuning = Tuning.NONE.withSuspicionTimeout(Tuning.MIN_SUSPICION_TIMEOUT);
+    a.knows("b", "c");
+    a.receive(C, new Suspect(1, "b", "c"));
+    a.passAcking(1_100);
+    assertThat(a.stateOf("b")).isEqualTo(SwimState.DEAD);
+    assertThat(a.swim.counters().count(SwimCounter.STALLS)).isZero();
+  }
+
+  @Test
   @Promise("M1")
   void each_independent_confirmation_shortens_the_time() {
     a.knows("b", "c", "d", "e");
