@@ -1,5 +1,6 @@
 package io.paceline.gossip.internal.swim;
 
+import io.paceline.gossip.internal.swim.SuspicionEvent.Kind;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashMap;
@@ -33,10 +34,23 @@ final class SuspicionHistory {
     }
     // Reinsert the member at the end of the map, so that it is evicted last.
     byMember.put(member, lines);
-    if (lines.size() == PER_MEMBER_MAX) {
+    if (continuesFailedProbes(lines, entry)) {
+      // Keep only the first and the latest. A long suspicion has hundreds, which would evict the
+      // rest.
+      lines.removeLast();
+    } else if (lines.size() == PER_MEMBER_MAX) {
       lines.removeFirst();
     }
     lines.addLast(entry);
+  }
+
+  private static boolean continuesFailedProbes(
+      Deque<SuspicionRecord> lines, SuspicionRecord entry) {
+    Predicate<SuspicionRecord> isFailedProbe =
+        line -> line.kind() == Kind.PROBE_FAILED && line.incarnation() == entry.incarnation();
+    return isFailedProbe.test(entry)
+        && lines.size() >= 2
+        && lines.stream().skip(lines.size() - 2L).allMatch(isFailedProbe);
   }
 
   private void dropOldestMember() {

@@ -17,6 +17,15 @@ class SuspicionHistoryTest {
   }
 
   @Test
+  void the_failed_probes_of_a_long_suspicion_do_not_evict_its_beginning() {
+    log.add("b", suspected(1));
+    for (long nanos = 1; nanos <= 300; nanos++) {
+      log.add("b", new SuspicionRecord(nanos, SuspicionEvent.Kind.PROBE_FAILED, 1, "", ""));
+    }
+    assertThat(log.of("b")).extracting(SuspicionRecord::atNanos).containsExactly(0L, 1L, 300L);
+  }
+
+  @Test
   void the_least_recently_suspected_members_are_evicted_first() {
     log.add("first", suspected(1));
     log.add("second", suspected(1));
