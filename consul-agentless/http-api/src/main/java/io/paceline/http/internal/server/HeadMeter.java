@@ -23,7 +23,11 @@ final class HeadMeter extends ChannelInboundHandlerAdapter {
     int bytes = ((ByteBuf) message).readableBytes();
     ctx.fireChannelRead(message);
     if (ctx.channel().isActive() && !reader.chargeHeads(bytes)) {
-      faults.count("connection closed: too little memory", ctx.channel().remoteAddress(), "");
+      faults.count(
+          "connection closed: too little memory",
+          ctx.channel().remoteAddress(),
+          "",
+          "look for a client that sends many large headers, or raise the heap size");
       ctx.close();
     }
   }

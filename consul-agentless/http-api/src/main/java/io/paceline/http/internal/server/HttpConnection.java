@@ -317,7 +317,11 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     if (cause instanceof DecoderException && cause.getCause() != null) {
       // Only the class is logged, because the message may contain request data, such as a token.
       String reason = cause.getCause().getClass().getSimpleName();
-      faults.count("connection closed: TLS or HTTP error", ctx.channel().remoteAddress(), reason);
+      faults.count(
+          "connection closed: TLS or HTTP error",
+          ctx.channel().remoteAddress(),
+          reason,
+          "check that the client uses the right scheme, and trusts the certificate");
     } else if (cause instanceof IOException || cause.getCause() instanceof IOException) {
       log.debug("{} closed: {}", DisplayText.of(ctx.channel().remoteAddress()), cause.getMessage());
     } else {

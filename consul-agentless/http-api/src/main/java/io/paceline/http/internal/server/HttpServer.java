@@ -256,7 +256,11 @@ public final class HttpServer implements AutoCloseable {
       }
       ReadDeadline deadline = new ReadDeadline(channel, readDeadline, idle, faults);
       if (!slots.take(client.getAddress(), deadline)) {
-        faults.count("connection rejected: too many connections", client, "");
+        faults.count(
+            "connection rejected: too many connections",
+            client,
+            "",
+            "look for a client that floods the server");
         channel.close();
         return;
       }

@@ -44,7 +44,11 @@ final class ReadDeadline extends ChannelInboundHandlerAdapter
 
   @Override
   public void evict() {
-    faults.count("idle connection closed: too many connections", channel.remoteAddress(), "");
+    faults.count(
+        "idle connection closed: too many connections",
+        channel.remoteAddress(),
+        "",
+        "look for a client that does not close its connections");
     channel.close();
   }
 
@@ -102,7 +106,10 @@ final class ReadDeadline extends ChannelInboundHandlerAdapter
   private void close(ChannelHandlerContext ctx) {
     if (insideRequest && !rejected) {
       faults.count(
-          "connection closed: its request took too long", ctx.channel().remoteAddress(), "");
+          "connection closed: its request took too long",
+          ctx.channel().remoteAddress(),
+          "",
+          "check whether that client hangs");
     }
     ctx.close();
   }

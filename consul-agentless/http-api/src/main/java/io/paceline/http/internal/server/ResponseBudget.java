@@ -78,7 +78,11 @@ final class ResponseBudget {
       }
       refund(body);
     }
-    faults.count("response dropped: too little memory", client, "");
+    faults.count(
+        "response dropped: too little memory",
+        client,
+        "",
+        "look for a client that does not read its responses, or raise the heap size");
     return false;
   }
 
@@ -136,7 +140,11 @@ final class ResponseBudget {
             .map(Map.Entry::getKey)
             .toList();
     for (Channel channel : stalled) {
-      faults.count("connection closed: its response is not read", channel.remoteAddress(), "");
+      faults.count(
+          "connection closed: its response is not read",
+          channel.remoteAddress(),
+          "",
+          "check whether that client hangs");
       release(channel);
       channel.close();
     }
