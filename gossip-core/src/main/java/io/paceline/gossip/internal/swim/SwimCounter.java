@@ -38,7 +38,7 @@ public enum SwimCounter {
   INDIRECT_PINGS_REFUSED(
       "Indirect ping requests that were rejected because the target address was invalid or"
           + " because too many requests arrived."),
-  STALLS("Process pauses that lasted at least as long as the probe timeout.");
+  STALLS("Process pauses that lasted at least as long as the profile's probe timeout.");
 
   private final String description;
 
