@@ -22,7 +22,7 @@ class FaultInjectionIT {
         FaultInjection.run(
             "--seed=" + seed,
             "--seconds=360",
-            "--modes=delay",
+            seed % 2 == 0 ? "--modes=delay" : "--modes=delay,consul-then-gossip",
             "--jar=../../sidecar/target/paceline.jar",
             "--output=target/runs");
 

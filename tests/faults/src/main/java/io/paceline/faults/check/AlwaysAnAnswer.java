@@ -103,12 +103,12 @@ final class AlwaysAnAnswer implements Guarantee {
     }
 
     void judge(Answered answer, AnswerTally tally) {
-      if (!areOver(ofMember, answer)) {
+      if (!GroundTruth.areOver(ofMember, answer)) {
         return;
       }
       List<Span> due = due(answer);
       boolean mustBeCurrent =
-          ofOwners.values().stream().allMatch(outages -> areOver(outages, answer));
+          ofOwners.values().stream().allMatch(outages -> GroundTruth.areOver(outages, answer));
       if (mustBeCurrent) {
         tally.count(answer);
       }
@@ -125,7 +125,9 @@ final class AlwaysAnAnswer implements Guarantee {
       return established.stream()
           .filter(span -> span.covers(answer))
           .filter(
-              span -> areOver(ofOwners.getOrDefault(span.instance().owner(), List.of()), answer))
+              span ->
+                  GroundTruth.areOver(
+                      ofOwners.getOrDefault(span.instance().owner(), List.of()), answer))
           .toList();
     }
 
@@ -139,14 +141,6 @@ final class AlwaysAnAnswer implements Guarantee {
 
     private static boolean shows(Answered answer, Instance instance) {
       return answer.reply().endpoints().stream().anyMatch(one -> one.port() == instance.port());
-    }
-
-    private static boolean areOver(List<Outage> outages, Answered answer) {
-      return outages.stream()
-          .noneMatch(
-              outage ->
-                  outage.atMillis() <= answer.untilMillis()
-                      && answer.atMillis() < outage.untilMillis() + Bounds.RECOVERY_MILLIS);
     }
   }
 }

@@ -45,6 +45,9 @@ public final class Bounds {
   /** The time for every member to reflect an owner's change, or to mark its answer as stale. */
   static final long SPREAD_MILLIS = 20_000;
 
+  /** The time for gossip to spread a change between two members that have had no outage. */
+  static final long GOSSIP_MILLIS = 8_000;
+
   /** The time for a change to appear in the owner's own answers. */
   static final long OWNER_MILLIS = 2_000;
 

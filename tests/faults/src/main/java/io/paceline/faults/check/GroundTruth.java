@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.toList;
 
 import io.paceline.faults.history.Fact;
 import io.paceline.faults.history.Fact.Addressed;
+import io.paceline.faults.history.Fact.Answered;
 import io.paceline.faults.history.Fact.Changed;
 import io.paceline.faults.history.Fact.Delayed;
 import io.paceline.faults.history.Fact.Outage;
@@ -199,6 +200,15 @@ public final class GroundTruth {
    */
   List<Outage> disruptions(String... hosts) {
     return outages(hosts).stream().filter(outage -> !isShortPause(outage)).toList();
+  }
+
+  /** Returns whether the outages had ended long enough before the answer for a full recovery. */
+  static boolean areOver(List<Outage> outages, Answered answer) {
+    return outages.stream()
+        .noneMatch(
+            outage ->
+                outage.atMillis() <= answer.untilMillis()
+                    && answer.atMillis() < outage.untilMillis() + Bounds.RECOVERY_MILLIS);
   }
 
   static boolean isShortPause(Outage outage) {

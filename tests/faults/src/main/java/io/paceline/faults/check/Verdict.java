@@ -18,7 +18,8 @@ public final class Verdict {
           new NoDeadInstance(),
           new CrashIsHidden(),
           new ViewsConverge(),
-          new AlwaysAnAnswer());
+          new AlwaysAnAnswer(),
+          new NoWorseThanGossip());
 
   private static final List<Guarantee> OF_PROCESSES =
       List.of(new NoResourceLeaks(), new WorkSubsides(), new MembersSurvive());

@@ -96,6 +96,22 @@ public sealed interface Fact {
     }
   }
 
+  /** A member answers from Consul, and from gossip while it cannot trust Consul's answer. */
+  record FallsBackToGossip(long atMillis, String host) implements Fact {
+    @Override
+    public String describe() {
+      return host + " falls back to gossip";
+    }
+  }
+
+  /** The members' Consul token was deleted. */
+  record TokenRevoked(long atMillis) implements Fact {
+    @Override
+    public String describe() {
+      return "the members' token is deleted";
+    }
+  }
+
   /** All Consul servers lost their data. */
   record ConsulErased(long atMillis) implements Fact {
     @Override

@@ -2,6 +2,7 @@ package io.paceline.faults.testbed;
 
 import io.paceline.faults.history.Fact.ConsulErased;
 import io.paceline.faults.history.Fact.Outage;
+import io.paceline.faults.history.Fact.TokenRevoked;
 import io.paceline.faults.history.Recorder;
 import io.paceline.faults.history.Recorder.OpenOutage;
 import io.paceline.faults.history.Reply;
@@ -224,6 +225,7 @@ public final class ConsulCluster implements Registrar, Lookup {
    * again.
    */
   public void revokeToken() throws IOException {
+    recorder.add(new TokenRevoked(recorder.nowMillis()));
     Retry.untilDone(
         "the members' token is deleted",
         () -> {

@@ -105,6 +105,9 @@ record MemberOptions(Set<Mode> modes, ConsulCluster consul, Path directory) {
     if (modes.contains(Mode.SOURCE_GOSSIP)) {
       options.add("--catalog-source=gossip");
     }
+    if (modes.contains(Mode.CONSUL_THEN_GOSSIP)) {
+      options.add("--catalog-source=consul-then-gossip");
+    }
     if (modes.contains(Mode.CONSUL_CONSISTENT)) {
       options.add("--consul-consistency=consistent");
     }

@@ -35,6 +35,8 @@ public enum Mode {
   CONSUL_CONSISTENT,
   /** Paris members read from Consul but don't register with it. */
   CONSUL_READ_ONLY,
+  /** Paris members use the catalog source that is the default for a member without a token. */
+  CONSUL_THEN_GOSSIP,
   /** Paris members register with Consul but answer queries using only gossip data. */
   SOURCE_GOSSIP;
 
@@ -45,7 +47,7 @@ public enum Mode {
           Set.of(CONSUL_TLS, UNENCRYPTED, STRICT_DNS),
           Set.of(IPV6, SOURCE_GOSSIP, CONTAINER),
           Set.of(FAKE_CLOCKS, DEAD_ADDRESSES, CONSUL_CONSISTENT, CONSUL_READ_ONLY),
-          Set.of(MDNS_SEED, DELAY),
+          Set.of(MDNS_SEED, DELAY, CONSUL_THEN_GOSSIP),
           Set.of(ONE_DATACENTER));
 
   /** Returns the modes for a seed. Any six consecutive seeds cover all modes. */

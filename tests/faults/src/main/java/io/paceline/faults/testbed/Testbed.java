@@ -2,6 +2,7 @@ package io.paceline.faults.testbed;
 
 import static java.util.Objects.requireNonNull;
 
+import io.paceline.faults.history.Fact.FallsBackToGossip;
 import io.paceline.faults.history.Fact.Outage;
 import io.paceline.faults.history.Fact.ReadsConsul;
 import io.paceline.faults.history.Observer;
@@ -156,6 +157,9 @@ public final class Testbed implements AutoCloseable {
     }
     if (pool == paris && !modes.contains(Mode.SOURCE_GOSSIP)) {
       recorder.add(new ReadsConsul(recorder.nowMillis(), name));
+    }
+    if (pool == paris && modes.contains(Mode.CONSUL_THEN_GOSSIP)) {
+      recorder.add(new FallsBackToGossip(recorder.nowMillis(), name));
     }
 
     Registrar ofDatabase = role == Role.SEED ? ServiceFiles.of(machine, directory) : daemon;
