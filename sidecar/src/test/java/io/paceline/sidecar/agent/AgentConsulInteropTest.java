@@ -263,12 +263,15 @@ class AgentConsulInteropTest {
     assertThat(consul.get("/v1/catalog/node/paceline-shown")).isEqualToIgnoringWhitespace("null");
   }
 
-  @Test
-  void change_of_an_own_instance_is_shown_when_the_call_returns() throws Exception {
+  @ParameterizedTest
+  @CsvSource({"consul, false", "consul-then-gossip, true"})
+  void change_of_an_own_instance_is_shown_when_the_call_returns(String source, boolean addsInOutage)
+      throws Exception {
     String web =
         "{'Name':'web','Port':85,'Check':{'CheckID':'ttl','TTL':'1h','Status':'passing'}%s}";
     try (ConsulProcess server = ConsulProcess.startDev();
-        Agent agent = Agents.start("own", "--consul " + server.http())) {
+        Agent agent =
+            Agents.start("own", "--consul " + server.http() + " --catalog-source " + source)) {
       put(agent, "service/register", web.formatted(""));
       awaitTrue(() -> server.get("/v1/health/service/web?passing").contains("\"Port\": 85"));
       awaitTrue(() -> dig(agent, "web").contains(" 85 "));
@@ -285,9 +288,13 @@ class AgentConsulInteropTest {
       assertThat(view(agent, "web")).isEqualTo("[]");
 
       put(agent, "service/register", "{'ID':'web','Name':'later','Port':666}");
-      assertThat(view(agent, "later") + view(agent, "web"))
-          .as("Consul has not authorized it")
-          .doesNotContain("\"Port\":666");
+      if (addsInOutage) {
+        awaitTrue(() -> view(agent, "later").contains("\"Port\":666"));
+      } else {
+        assertThat(view(agent, "later") + view(agent, "web"))
+            .as("Consul has not authorized it")
+            .doesNotContain("\"Port\":666");
+      }
     }
   }
 
