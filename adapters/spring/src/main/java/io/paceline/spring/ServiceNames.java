@@ -17,7 +17,8 @@ import java.util.stream.Stream;
 
 /**
  * Lists the names of all services. Consul is asked for just the names, because a watch of its whole
- * catalog is expensive. The last names are kept during an outage. Thread-safe.
+ * catalog is expensive. The last names are kept during an outage, and gossip may add to them.
+ * Thread-safe.
  */
 final class ServiceNames {
   /** The longest wait for the names. A heartbeat event announces a later answer. */
@@ -43,17 +44,26 @@ final class ServiceNames {
   CompletableFuture<List<String>> list() {
     boolean isFirst = !inUse.getAndSet(true);
     if (consul.isPresent()) {
-      CompletableFuture<List<String>> read =
-          consul.get().serviceNames().thenApply(names -> last = names);
-      boolean isOutage = catalog.snapshot().sourceFreshness().isStale() && !last.isEmpty();
-      return isOutage
-          ? CompletableFuture.completedFuture(last)
-          : SharedThreads.completeAfter(TIMEOUT, read.exceptionally(failure -> last), last);
+      ConsulIntegration servers = consul.get();
+      return readFrom(servers)
+          .thenCompose(read -> servers.suppliedServiceNames().thenApply(more -> union(read, more)));
     }
     if (isFirst) {
       catalog.retainAll(); // an agent sends its catalog only on demand
     }
     return catalog.loadAll(TIMEOUT).thenApply(done -> loaded());
+  }
+
+  private CompletableFuture<List<String>> readFrom(ConsulIntegration servers) {
+    CompletableFuture<List<String>> read = servers.serviceNames().thenApply(names -> last = names);
+    boolean isOutage = catalog.snapshot().sourceFreshness().isStale() && !last.isEmpty();
+    return isOutage
+        ? CompletableFuture.completedFuture(last)
+        : SharedThreads.completeAfter(TIMEOUT, read.exceptionally(failure -> last), last);
+  }
+
+  private static List<String> union(List<String> first, List<String> second) {
+    return Stream.concat(first.stream(), second.stream()).distinct().toList();
   }
 
   /** Returns whether the application lists names that can change without a new snapshot. */
@@ -63,11 +73,10 @@ final class ServiceNames {
 
   private synchronized List<String> loaded() {
     CatalogSnapshot snapshot = catalog.snapshot();
-    Stream<String> shown = snapshot.services().stream().map(ServiceView::service);
+    List<String> shown = snapshot.services().stream().map(ServiceView::service).toList();
     if (snapshot.freshness().isCurrent()) {
-      last = shown.toList();
-      return last;
+      last = shown;
     }
-    return Stream.concat(shown, last.stream()).distinct().toList();
+    return union(shown, last);
   }
 }

@@ -7,6 +7,7 @@ import io.paceline.Paceline;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.testing.ConsulProcess;
 import io.paceline.testing.Interop;
+import io.paceline.testing.Ports;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -84,6 +85,23 @@ class AgentlessApplicationTest {
       awaitPort(shop, "legacy", 70);
       assertThat(peer.service("shop").await(TIMEOUT).instance().port()).isEqualTo(9090);
       assertThat(shop.getBean(DiscoveryClient.class).getInstances("stock")).isEmpty();
+    }
+  }
+
+  @Test
+  void while_consul_is_down_it_lists_and_finds_the_services_of_its_peers() throws Exception {
+    try (Paceline peer = Paceline.builder().bind("127.0.0.1:0").start();
+        ConfigurableApplicationContext shop =
+            start(
+                "shop",
+                "paceline.consul=127.0.0.1:" + Ports.free(),
+                "paceline.registration.enabled=false",
+                "paceline.bind=127.0.0.1:0",
+                "paceline.join=127.0.0.1:" + peer.gossip().orElseThrow().address().getPort())) {
+      peer.register("stock", 71);
+
+      await().until(() -> shop.getBean(DiscoveryClient.class).getServices().contains("stock"));
+      awaitPort(shop, "stock", 71);
     }
   }
 

@@ -106,9 +106,9 @@ final class GossipOverlay {
     return gossip.freshness();
   }
 
-  /** Returns the services that have an instance in gossip. */
+  /** Returns the services that have an instance in gossip, spelled as their owners do. */
   List<String> services() {
-    return gossip.services().stream().map(view -> Names.lowerCase(view.service())).toList();
+    return gossip.services().stream().map(ServiceView::service).toList();
   }
 
   /** Returns whether gossip supplies instances, and has loaded its catalog or stopped waiting. */

@@ -28,6 +28,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -393,6 +394,23 @@ class GossipOverlayTest {
     } finally {
       System.setErr(console);
     }
+  }
+
+  @Test
+  void gossip_adds_service_names_only_during_an_outage() {
+    start(Link.UP);
+    reader.pass(5);
+    assertThat(suppliedServices()).isEmpty();
+
+    reader.driver.setLink(Link.REFUSED);
+    reader.pass(15);
+    assertThat(suppliedServices()).containsExactly("web");
+  }
+
+  private List<String> suppliedServices() {
+    CompletableFuture<List<String>> names = reader.catalog.source().suppliedServices();
+    passAMoment();
+    return names.join();
   }
 
   @Test
