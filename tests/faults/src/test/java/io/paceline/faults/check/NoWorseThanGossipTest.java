@@ -61,7 +61,7 @@ class NoWorseThanGossipTest {
 
   @Test
   void restarted_server_may_refuse_the_token_for_a_few_seconds() {
-    history.outage(90, 91, "consul-1", Outage.Kind.STARTING).answers(PEER, STALE, 89, 100, 102);
+    history.outage(90, 91, "consul-1", Outage.Kind.STARTING).answers(PEER, UNKNOWN, 89, 100, 102);
 
     assertThat(history.violations(guarantee)).containsExactly(89, 102);
   }
