@@ -1,12 +1,14 @@
 package io.paceline.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.netty.util.Version;
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.gossip.cluster.MemberStatus;
+import io.paceline.testing.Extended;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,6 +26,7 @@ import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
 import org.springframework.cloud.client.discovery.event.HeartbeatEvent;
+import org.springframework.cloud.client.loadbalancer.LoadBalancerInterceptor;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -195,6 +198,23 @@ class SpringApplicationTest {
             () ->
                 assertThat(health(alone))
                     .contains("UNKNOWN", "this member is alone: could not join 127.0.0.1:1"));
+  }
+
+  @Test
+  @Extended // waits 28 s for the search to end
+  void a_failed_call_names_the_seed_of_a_cluster_of_one() {
+    var alone = start("orders", "paceline.join=127.0.0.1:1");
+    RestClient client =
+        RestClient.builder()
+            .requestInterceptor(alone.getBean(LoadBalancerInterceptor.class))
+            .build();
+    await()
+        .untilAsserted(
+            () ->
+                assertThatThrownBy(
+                        () -> client.get().uri("http://billing/").retrieve().toBodilessEntity())
+                    .hasMessageContaining(
+                        "no service billing; this member is alone: could not join 127.0.0.1:1"));
   }
 
   private static @Nullable String health(ConfigurableApplicationContext context) {
