@@ -111,8 +111,9 @@ class ConsulDrainInteropTest {
     for (int i = 1; i <= 3; i++) {
       awaitRequests(old);
       Instance replacement = startInstance("web-" + i, caller);
-      old.member().close();
+      old.member().registry().drain("web", PATIENCE).join();
       stopGracefully(old.server());
+      old.member().close();
       old = replacement;
     }
     awaitRequests(old);
