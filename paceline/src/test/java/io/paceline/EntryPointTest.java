@@ -18,7 +18,7 @@ import io.paceline.gossip.cluster.GossipProfile;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.cluster.QueryRequest;
-import io.paceline.gossip.internal.embedded.GossipConfig;
+import io.paceline.gossip.internal.node.GossipConfig;
 import io.paceline.internal.wiring.PacelineInternals;
 import io.paceline.testing.ConsulProcess;
 import io.paceline.testing.Interop;

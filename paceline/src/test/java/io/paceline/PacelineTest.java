@@ -13,7 +13,7 @@ import io.paceline.consul.ConsulException;
 import io.paceline.consul.internal.cluster.ClusterMember;
 import io.paceline.consul.internal.reap.DeadPeerReaper;
 import io.paceline.gossip.cluster.MemberStatus;
-import io.paceline.gossip.internal.embedded.GossipConfig;
+import io.paceline.gossip.internal.node.GossipConfig;
 import io.paceline.internal.wiring.ConsulIntegration;
 import io.paceline.internal.wiring.PacelineInternals;
 import io.paceline.testing.ConsulProcess;

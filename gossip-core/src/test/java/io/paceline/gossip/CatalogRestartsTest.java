@@ -5,8 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.gossip.internal.embedded.DefaultGossipNode;
-import io.paceline.gossip.internal.embedded.GossipConfig;
+import io.paceline.gossip.internal.node.DefaultGossipNode;
+import io.paceline.gossip.internal.node.GossipConfig;
 import io.paceline.testing.Ports;
 import io.paceline.testing.Randomized;
 import java.io.IOException;

@@ -9,7 +9,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.cluster.MemberStatus;
-import io.paceline.gossip.internal.embedded.DefaultGossipNode;
+import io.paceline.gossip.internal.node.DefaultGossipNode;
 import io.paceline.gossip.internal.swim.SuspicionEvent;
 import io.paceline.testing.Extended;
 import java.io.IOException;

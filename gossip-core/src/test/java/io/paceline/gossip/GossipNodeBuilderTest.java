@@ -10,7 +10,7 @@ import static org.awaitility.Awaitility.await;
 import io.paceline.gossip.cluster.Encryption;
 import io.paceline.gossip.cluster.GossipProfile;
 import io.paceline.gossip.cluster.MemberStatus;
-import io.paceline.gossip.internal.embedded.DefaultGossipNode;
+import io.paceline.gossip.internal.node.DefaultGossipNode;
 import io.paceline.testing.Interop;
 import io.paceline.testing.Ports;
 import io.paceline.testing.Secrets;

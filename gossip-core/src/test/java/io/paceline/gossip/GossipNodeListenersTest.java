@@ -16,7 +16,7 @@ import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.cluster.MembershipEvent;
 import io.paceline.gossip.cluster.UserEvent;
-import io.paceline.gossip.internal.embedded.DefaultGossipNode;
+import io.paceline.gossip.internal.node.DefaultGossipNode;
 import io.paceline.gossip.internal.serf.SerfMemberEvent;
 import java.io.IOException;
 import java.time.Duration;

@@ -14,7 +14,7 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
-import io.paceline.gossip.internal.embedded.GossipConfig;
+import io.paceline.gossip.internal.node.GossipConfig;
 import java.io.IOException;
 import java.net.BindException;
 import java.util.List;

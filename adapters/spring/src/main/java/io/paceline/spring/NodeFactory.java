@@ -3,7 +3,7 @@ package io.paceline.spring;
 import io.paceline.Paceline;
 import io.paceline.common.ListenException;
 import io.paceline.gossip.DataDirectoryException;
-import io.paceline.gossip.internal.embedded.GossipConfig;
+import io.paceline.gossip.internal.node.GossipConfig;
 import io.paceline.internal.settings.Setting;
 import io.paceline.internal.settings.SettingValues;
 import io.paceline.internal.settings.Settings;

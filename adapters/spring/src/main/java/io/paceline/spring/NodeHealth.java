@@ -5,7 +5,7 @@ import io.paceline.common.internal.concurrent.SharedThreads;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
-import io.paceline.gossip.internal.embedded.DefaultGossipNode;
+import io.paceline.gossip.internal.node.DefaultGossipNode;
 import io.paceline.internal.wiring.PacelineInternals;
 import java.time.Duration;
 import java.util.LinkedHashMap;

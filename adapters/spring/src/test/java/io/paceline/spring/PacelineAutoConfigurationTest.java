@@ -9,7 +9,7 @@ import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceFilter;
 import io.paceline.gossip.GossipNode;
-import io.paceline.gossip.internal.embedded.GossipConfig;
+import io.paceline.gossip.internal.node.GossipConfig;
 import io.paceline.testing.Interop;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.Paceline;
-import io.paceline.gossip.internal.embedded.GossipConfig;
+import io.paceline.gossip.internal.node.GossipConfig;
 import io.paceline.internal.wiring.PacelineInternals;
 import java.io.IOException;
 import org.junit.jupiter.api.AfterAll;

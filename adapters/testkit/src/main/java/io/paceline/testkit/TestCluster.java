@@ -7,7 +7,7 @@ import io.paceline.Paceline;
 import io.paceline.common.internal.concurrent.Interrupts;
 import io.paceline.common.internal.concurrent.SharedThreads;
 import io.paceline.gossip.cluster.Member;
-import io.paceline.gossip.internal.embedded.GossipConfig;
+import io.paceline.gossip.internal.node.GossipConfig;
 import io.paceline.gossip.internal.swim.SwimConfig;
 import io.paceline.gossip.internal.swim.Tuning;
 import io.paceline.internal.wiring.PacelineInternals;

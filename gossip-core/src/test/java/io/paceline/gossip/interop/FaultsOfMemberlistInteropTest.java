@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
-import io.paceline.gossip.internal.embedded.DefaultGossipNode;
 import io.paceline.gossip.internal.message.Message;
 import io.paceline.gossip.internal.message.Message.Ack;
 import io.paceline.gossip.internal.message.Message.Alive;
@@ -15,6 +14,7 @@ import io.paceline.gossip.internal.message.Message.Nack;
 import io.paceline.gossip.internal.message.Message.Ping;
 import io.paceline.gossip.internal.message.PeerAddress;
 import io.paceline.gossip.internal.message.Versions;
+import io.paceline.gossip.internal.node.DefaultGossipNode;
 import io.paceline.gossip.internal.wire.PacketCodec;
 import io.paceline.gossip.internal.wire.SerfCodec;
 import io.paceline.gossip.internal.wire.WireOptions;

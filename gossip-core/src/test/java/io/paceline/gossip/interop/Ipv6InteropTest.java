@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.gossip.cluster.MemberStatus;
-import io.paceline.gossip.internal.embedded.DefaultGossipNode;
-import io.paceline.gossip.internal.embedded.GossipConfig;
 import io.paceline.gossip.internal.message.PeerAddress;
+import io.paceline.gossip.internal.node.DefaultGossipNode;
+import io.paceline.gossip.internal.node.GossipConfig;
 import io.paceline.testing.Interop;
 import io.paceline.testing.Ports;
 import io.paceline.testing.Promise;

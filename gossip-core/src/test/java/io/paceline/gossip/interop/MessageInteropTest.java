@@ -5,8 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.gossip.cluster.MemberStatus;
-import io.paceline.gossip.internal.embedded.DefaultGossipNode;
-import io.paceline.gossip.internal.embedded.GossipConfig;
+import io.paceline.gossip.internal.node.DefaultGossipNode;
+import io.paceline.gossip.internal.node.GossipConfig;
 import io.paceline.testing.Interop;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -3,8 +3,8 @@ package io.paceline.gossip.interop;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.gossip.GossipNode;
-import io.paceline.gossip.internal.embedded.DefaultGossipNode;
-import io.paceline.gossip.internal.embedded.GossipConfig;
+import io.paceline.gossip.internal.node.DefaultGossipNode;
+import io.paceline.gossip.internal.node.GossipConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

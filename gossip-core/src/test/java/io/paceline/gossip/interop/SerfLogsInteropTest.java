@@ -7,7 +7,7 @@ import io.paceline.catalog.Bytes;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.GossipProfile;
-import io.paceline.gossip.internal.embedded.GossipConfig;
+import io.paceline.gossip.internal.node.GossipConfig;
 import io.paceline.testing.Extended;
 import io.paceline.testing.RealProgram;
 import java.io.IOException;

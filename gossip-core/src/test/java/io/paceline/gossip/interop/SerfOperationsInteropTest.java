@@ -15,7 +15,7 @@ import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.cluster.QueryRequest;
 import io.paceline.gossip.cluster.QueryResult;
 import io.paceline.gossip.cluster.UserEvent;
-import io.paceline.gossip.internal.embedded.DefaultGossipNode;
+import io.paceline.gossip.internal.node.DefaultGossipNode;
 import io.paceline.testing.Interop;
 import io.paceline.testing.RealProgram;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package io.paceline.internal.seeds;
 
 import io.paceline.catalog.HostAndPort;
 import io.paceline.gossip.GossipNode;
-import io.paceline.gossip.internal.embedded.GossipConfig;
+import io.paceline.gossip.internal.node.GossipConfig;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

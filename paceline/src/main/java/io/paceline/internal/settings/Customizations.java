@@ -5,7 +5,7 @@ import io.paceline.consul.internal.client.LoadedConfig;
 import io.paceline.dns.DnsConfig;
 import io.paceline.dns.MdnsConfig;
 import io.paceline.gossip.GossipNode;
-import io.paceline.gossip.internal.embedded.GossipConfig;
+import io.paceline.gossip.internal.node.GossipConfig;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;

@@ -3,7 +3,7 @@ package io.paceline.internal.settings;
 import io.paceline.consul.internal.client.LoadedConfig;
 import io.paceline.dns.DnsConfig;
 import io.paceline.dns.MdnsConfig;
-import io.paceline.gossip.internal.embedded.GossipConfig;
+import io.paceline.gossip.internal.node.GossipConfig;
 import java.util.Optional;
 
 /**

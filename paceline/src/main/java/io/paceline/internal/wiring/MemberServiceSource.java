@@ -18,7 +18,7 @@ import io.paceline.catalog.internal.source.SnapshotSource;
 import io.paceline.catalog.internal.source.SourceListener;
 import io.paceline.common.internal.validation.Names;
 import io.paceline.gossip.cluster.Member;
-import io.paceline.gossip.internal.embedded.DefaultGossipNode;
+import io.paceline.gossip.internal.node.DefaultGossipNode;
 import io.paceline.gossip.internal.replication.CatalogProtocol;
 import io.paceline.gossip.internal.serf.Members;
 import java.util.Collection;

@@ -3,7 +3,7 @@ package io.paceline.internal.wiring;
 import static java.util.Objects.requireNonNull;
 
 import io.paceline.Paceline;
-import io.paceline.gossip.internal.embedded.GossipConfig;
+import io.paceline.gossip.internal.node.GossipConfig;
 import io.paceline.internal.settings.Customizations;
 import io.paceline.internal.settings.SettingValues;
 import java.util.function.BiConsumer;

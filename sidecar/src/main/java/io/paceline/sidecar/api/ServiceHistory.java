@@ -9,7 +9,7 @@ import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.internal.snapshot.Difference;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
-import io.paceline.gossip.internal.embedded.DefaultGossipNode;
+import io.paceline.gossip.internal.node.DefaultGossipNode;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

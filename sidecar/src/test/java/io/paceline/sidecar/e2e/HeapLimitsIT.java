@@ -6,13 +6,13 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.gossip.internal.embedded.DefaultGossipNode;
-import io.paceline.gossip.internal.embedded.GossipConfig;
 import io.paceline.gossip.internal.message.Message.Ack;
 import io.paceline.gossip.internal.message.Message.Alive;
 import io.paceline.gossip.internal.message.Message.Ping;
 import io.paceline.gossip.internal.message.PeerAddress;
 import io.paceline.gossip.internal.message.Versions;
+import io.paceline.gossip.internal.node.DefaultGossipNode;
+import io.paceline.gossip.internal.node.GossipConfig;
 import io.paceline.gossip.internal.wire.Keyring;
 import io.paceline.gossip.internal.wire.PacketCodec;
 import io.paceline.gossip.internal.wire.SerfCodec;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import io.paceline.dns.MdnsConfig;
 import io.paceline.gossip.cluster.Encryption;
-import io.paceline.gossip.internal.embedded.GossipConfig;
 import io.paceline.gossip.internal.message.PeerAddress;
+import io.paceline.gossip.internal.node.GossipConfig;
 import io.paceline.gossip.internal.swim.SwimConfig;
 import io.paceline.internal.settings.ConsulRole;
 import io.paceline.internal.settings.MemberConfig;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.paceline.consul.internal.client.ConsulToken;
-import io.paceline.gossip.internal.embedded.GossipConfig;
+import io.paceline.gossip.internal.node.GossipConfig;
 import io.paceline.gossip.internal.swim.SwimConfig;
 import io.paceline.internal.settings.Settings;
 import io.paceline.internal.settings.Variables;

@@ -70,7 +70,7 @@ final class EngineArchitectureTest {
         .that()
         .resideInAPackage("io.paceline.gossip.*..")
         .and()
-        .resideOutsideOfPackage("io.paceline.gossip.internal.embedded")
+        .resideOutsideOfPackage("io.paceline.gossip.internal.node")
         .should()
         .dependOnClassesThat()
         .haveFullyQualifiedName("io.paceline.gossip.GossipNode")

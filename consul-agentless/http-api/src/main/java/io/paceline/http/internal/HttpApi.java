@@ -6,7 +6,7 @@ import static java.util.Objects.requireNonNullElse;
 import io.paceline.catalog.internal.front.CatalogFront;
 import io.paceline.catalog.internal.registry.ManagedRegistry;
 import io.paceline.catalog.internal.source.RoundTrips;
-import io.paceline.gossip.internal.embedded.DefaultGossipNode;
+import io.paceline.gossip.internal.node.DefaultGossipNode;
 import io.paceline.http.internal.access.Permission;
 import io.paceline.http.internal.agent.AgentServiceApi;
 import io.paceline.http.internal.agent.LeaseApi;

@@ -7,7 +7,7 @@ import io.paceline.consul.internal.cluster.Cluster;
 import io.paceline.consul.internal.cluster.ClusterMember;
 import io.paceline.consul.internal.cluster.ClusterMember.Status;
 import io.paceline.gossip.cluster.Member;
-import io.paceline.gossip.internal.embedded.DefaultGossipNode;
+import io.paceline.gossip.internal.node.DefaultGossipNode;
 import io.paceline.gossip.internal.serf.SerfMemberEvent;
 import java.util.List;
 import java.util.Optional;

@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * interface's address moves when the host loses that address. Explicitly configured addresses never
  * change. Thread-safe.
  */
-public final class AddressMonitor implements AutoCloseable {
+final class AddressMonitor implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(AddressMonitor.class);
   private static final long INTERVAL_SECONDS = 5;
 
@@ -56,7 +56,7 @@ public final class AddressMonitor implements AutoCloseable {
    * @param network the interface or CIDR block to monitor
    * @param allowed tests whether an address is on the allow-list
    */
-  public AddressMonitor(
+  AddressMonitor(
       String nodeName,
       Optional<InetSocketAddress> advertise,
       Optional<String> network,
@@ -77,8 +77,7 @@ public final class AddressMonitor implements AutoCloseable {
    * @param others the hosts whose routes count if no seed has one
    * @throws IOException if this host has no usable address
    */
-  public synchronized PeerAddress choose(List<String> seeds, List<InetAddress> others)
-      throws IOException {
+  synchronized PeerAddress choose(List<String> seeds, List<InetAddress> others) throws IOException {
     int port = driver.address().getPort();
     if (isAutomatic()) {
       HostAddress host = host();
@@ -94,7 +93,7 @@ public final class AddressMonitor implements AutoCloseable {
   }
 
   /** Takes the routes to these seeds into account, if they are known to belong to this cluster. */
-  public synchronized void follow(Map<String, SeedKind> seeds) {
+  synchronized void follow(Map<String, SeedKind> seeds) {
     seeds.forEach(
         (seed, kind) -> {
           if (kind != SeedKind.ONCE && kind != SeedKind.SHARED_LIST) {
@@ -104,7 +103,7 @@ public final class AddressMonitor implements AutoCloseable {
   }
 
   /** Replaces the hosts whose routes count if no seed has one. */
-  public synchronized void setOtherHosts(List<InetAddress> others) {
+  synchronized void setOtherHosts(List<InetAddress> others) {
     if (isAutomatic()) {
       automatic.setOtherHosts(others);
       check();
@@ -112,7 +111,7 @@ public final class AddressMonitor implements AutoCloseable {
   }
 
   /** Starts monitoring if the address can change. */
-  public void start() {
+  void start() {
     if (isAutomatic()) {
       driver.beforeDialing(this::onResolved);
     }

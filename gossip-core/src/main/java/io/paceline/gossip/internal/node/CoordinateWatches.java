@@ -9,7 +9,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /** Tells listeners which members have a network coordinate. Thread-safe. */
-public final class CoordinateWatches {
+final class CoordinateWatches {
   private final List<Watch> watches = new CopyOnWriteArrayList<>();
   private volatile Set<String> members = Set.of();
 
@@ -21,7 +21,7 @@ public final class CoordinateWatches {
     }
   }
 
-  public Subscription watch(Consumer<? super Set<String>> listener, Executor executor) {
+  Subscription watch(Consumer<? super Set<String>> listener, Executor executor) {
     Watch watch = new Watch(listener, executor);
     watches.add(watch);
     watch.task.wake();

@@ -20,17 +20,17 @@ import org.slf4j.LoggerFactory;
  * @param allowUnencrypted allows gossip on non-loopback addresses without keys, or while encryption
  *     is not required
  */
-public record GossipSecurity(List<Bytes> keys, Encryption encryption, boolean allowUnencrypted) {
+record GossipSecurity(List<Bytes> keys, Encryption encryption, boolean allowUnencrypted) {
 
   private static final Logger LOG = LoggerFactory.getLogger(GossipSecurity.class);
 
-  public GossipSecurity {
+  GossipSecurity {
     keys = List.copyOf(keys);
     keys.forEach(GossipSecurity::requireKey);
   }
 
   /** Throws {@link IllegalArgumentException} unless the key has a valid length for AES. */
-  public static void requireKey(Bytes key) {
+  static void requireKey(Bytes key) {
     if (key.size() != 16 && key.size() != 24 && key.size() != 32) {
       throw new IllegalArgumentException(
           "a gossip key must have 16, 24 or 32 bytes, has " + key.size());
@@ -46,7 +46,7 @@ public record GossipSecurity(List<Bytes> keys, Encryption encryption, boolean al
    * Throws if remote hosts could read gossip or join without a key, unless unencrypted gossip is
    * explicitly allowed.
    */
-  public void requireEncryption(InetSocketAddress bind, OptionNames names) {
+  void requireEncryption(InetSocketAddress bind, OptionNames names) {
     boolean hasKeys = !keys.isEmpty();
     boolean open = isOpen(hasKeys) && !allowUnencrypted;
     if (open && !bind.getAddress().isLoopbackAddress()) {
@@ -62,14 +62,14 @@ public record GossipSecurity(List<Bytes> keys, Encryption encryption, boolean al
   }
 
   /** Returns the advice for a user who has not configured a key. */
-  public static String keyRemedy(OptionNames names) {
+  static String keyRemedy(OptionNames names) {
     return "set "
         + names.of("key-file")
         + " to the cluster's key file ('paceline keygen' or 'openssl rand -base64 32' prints a new key)";
   }
 
   /** Warns if hosts without a key can read gossip or join. */
-  public void warnIfOpen(InetSocketAddress bound, boolean hasKeys) {
+  void warnIfOpen(InetSocketAddress bound, boolean hasKeys) {
     if (!bound.getAddress().isLoopbackAddress()) {
       risk(hasKeys).ifPresent(risk -> LOG.warn("GOSSIP ON {} {}", DisplayText.of(bound), risk));
     }

@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
  * Tracks pending joins. A seed counts as reached once any of its addresses responds, and as failed
  * once all of them have failed. Confined to the engine's thread.
  */
-public final class JoinTracker {
+final class JoinTracker {
   private final List<Join> joins = new ArrayList<>();
 
   private static final class Join {
@@ -59,7 +59,7 @@ public final class JoinTracker {
   }
 
   /** Starts tracking a join. {@code result} completes once the engine has tried the given seeds. */
-  public void add(CompletableFuture<Integer> result, List<String> seeds) {
+  void add(CompletableFuture<Integer> result, List<String> seeds) {
     joins.add(new Join(result, seeds));
     joins.removeIf(Join::finishIfSettled);
   }

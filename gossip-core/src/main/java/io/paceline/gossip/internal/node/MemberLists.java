@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /** The Serf member list, and the two lists that applications see instead. Immutable. */
-public record MemberLists(List<Member> all, List<Member> current, List<Member> former) {
-  public static MemberLists of(List<Member> all) {
+record MemberLists(List<Member> all, List<Member> current, List<Member> former) {
+  static MemberLists of(List<Member> all) {
     return new MemberLists(
         all, select(all, Members::isCurrent), select(all, Predicate.not(Members::isCurrent)));
   }

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * <p>Joining a large cluster produces one event for each member, so events beyond a limit are
  * logged at debug level. Each kind of event has its own limit, so that joins cannot hide a failure.
  */
-public final class MemberLog implements Consumer<SerfMemberEvent> {
+final class MemberLog implements Consumer<SerfMemberEvent> {
   private static final Logger log = LoggerFactory.getLogger(MemberLog.class);
 
   static final int BURST_LINES = 50;
@@ -48,7 +48,7 @@ public final class MemberLog implements Consumer<SerfMemberEvent> {
    *
    * @param histories returns the suspicion history of a member
    */
-  public MemberLog(
+  MemberLog(
       Function<String, CompletableFuture<List<SuspicionEvent>>> histories, LongSupplier nanoTime) {
     this.histories = histories;
     this.nanoTime = nanoTime;

@@ -17,11 +17,11 @@ import java.util.function.Consumer;
  * compares the member in each Serf event with what the listener was last told, so the result is
  * consistent even if Serf events were coalesced. Not thread-safe.
  */
-public final class MembershipChanges implements Consumer<SerfMemberEvent> {
+final class MembershipChanges implements Consumer<SerfMemberEvent> {
   private final Consumer<? super MembershipEvent> listener;
   private final Map<String, Member> listed = new HashMap<>();
 
-  public MembershipChanges(Consumer<? super MembershipEvent> listener) {
+  MembershipChanges(Consumer<? super MembershipEvent> listener) {
     this.listener = requireNonNull(listener, "listener");
   }
 

@@ -20,7 +20,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Holds a node's view of the catalog and the registry for its own services. */
-public final class NodeCatalog implements AutoCloseable {
+final class NodeCatalog implements AutoCloseable {
   private final NettyDriver driver;
   private final CatalogFront front;
   private final NodeStore store;
@@ -33,7 +33,7 @@ public final class NodeCatalog implements AutoCloseable {
   /**
    * Creates the catalog. {@code checkTargets} decides which addresses health checks may connect to.
    */
-  public NodeCatalog(
+  NodeCatalog(
       String nodeName,
       NettyDriver driver,
       NodeEvents events,
@@ -55,15 +55,15 @@ public final class NodeCatalog implements AutoCloseable {
     front.setCaller(nodeName, roundTrips::from);
   }
 
-  public CatalogFront front() {
+  CatalogFront front() {
     return front;
   }
 
-  public RoundTrips roundTrips(String member) {
+  RoundTrips roundTrips(String member) {
     return roundTrips.from(member);
   }
 
-  public ManagedRegistry registry() {
+  ManagedRegistry registry() {
     return registry;
   }
 
@@ -79,7 +79,7 @@ public final class NodeCatalog implements AutoCloseable {
    * Restores the persisted services. The returned future completes once they are visible to
    * readers.
    */
-  public CompletableFuture<Void> restore(Map<String, StoredService> kept) {
+  CompletableFuture<Void> restore(Map<String, StoredService> kept) {
     return kept.isEmpty() ? CompletableFuture.completedFuture(null) : registry.restore(kept);
   }
 

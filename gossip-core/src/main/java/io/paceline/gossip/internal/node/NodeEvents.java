@@ -37,11 +37,11 @@ import org.slf4j.LoggerFactory;
  * #state}, {@link #catalog}, {@link #coordinates}, the payload listeners and the query handlers is
  * confined to the engine's thread.
  */
-public final class NodeEvents implements EngineOwner {
+final class NodeEvents implements EngineOwner {
   private static final Logger LOG = LoggerFactory.getLogger(NodeEvents.class);
 
   /** An application's message to this member. */
-  public record DirectMessage(String from, Bytes payload) {}
+  record DirectMessage(String from, Bytes payload) {}
 
   private final MemorySource catalog = new MemorySource();
   private final CoordinateWatches coordinates = new CoordinateWatches();
@@ -77,7 +77,7 @@ public final class NodeEvents implements EngineOwner {
    * engine thread with the winner's address. {@code answers} passes a command to the engine without
    * blocking.
    */
-  public NodeEvents(
+  NodeEvents(
       NodeStore store, Consumer<PeerAddress> onNameLost, Consumer<Command.AnswerMessage> answers) {
     this.answers = answers;
     this.store = store;
@@ -181,7 +181,7 @@ public final class NodeEvents implements EngineOwner {
   }
 
   /** Returns the latest state. Any thread may call this once the driver has started. */
-  public NodeState state() {
+  NodeState state() {
     NodeState current = state;
     if (current == null) {
       throw new IllegalStateException("the node has not started");
@@ -193,27 +193,27 @@ public final class NodeEvents implements EngineOwner {
     return catalog;
   }
 
-  public CoordinateWatches coordinates() {
+  CoordinateWatches coordinates() {
     return coordinates;
   }
 
-  public JoinTracker joins() {
+  JoinTracker joins() {
     return joins;
   }
 
-  public SeedLog seeds() {
+  SeedLog seeds() {
     return seeds;
   }
 
-  public SendTracker sends() {
+  SendTracker sends() {
     return sends;
   }
 
-  public PayloadListeners<UserEvent> userEvents() {
+  PayloadListeners<UserEvent> userEvents() {
     return userEvents;
   }
 
-  public PayloadListeners<DirectMessage> messages() {
+  PayloadListeners<DirectMessage> messages() {
     return messages;
   }
 
@@ -222,17 +222,17 @@ public final class NodeEvents implements EngineOwner {
   }
 
   /** Returns a future that completes when the leave has been broadcast. */
-  public CompletableFuture<Void> left() {
+  CompletableFuture<Void> left() {
     return left;
   }
 
   /** Waits until the leave has been broadcast or the node is closed. Returns false on timeout. */
-  public boolean awaitLeftOrClosed(Duration timeout) throws InterruptedException {
+  boolean awaitLeftOrClosed(Duration timeout) throws InterruptedException {
     return leftOrClosed.await(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
   }
 
   /** Adds a listener. Thread-safe. */
-  public Subscription listen(
+  Subscription listen(
       Consumer<? super SerfMemberEvent> listener, Executor executor, NettyDriver driver) {
     ListenerFeed feed =
         new ListenerFeed(
@@ -256,7 +256,7 @@ public final class NodeEvents implements EngineOwner {
     feeds.add(feed);
   }
 
-  public void close() {
+  void close() {
     Optional.ofNullable(acks).ifPresent(AckTracker::close);
     synchronized (this) { // close() may be called concurrently
       joins.close();

@@ -24,7 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Declares and collects a node's metrics. Not thread-safe. */
-public final class NodeMetrics {
+final class NodeMetrics {
   private static final MetricFamily MEMBERS =
       gauge("paceline.gossip.members", "Members in each status, including this node.")
           .tag("status", MemberStatus.values());
@@ -120,7 +120,7 @@ public final class NodeMetrics {
 
   private final List<Metric> metrics = new ArrayList<>();
 
-  public static List<Metric> of(
+  static List<Metric> of(
       EngineMetrics engine, NettyDriver driver, List<Member> members, NodeCatalog catalog) {
     NodeMetrics gathered = new NodeMetrics();
     gathered.addEngine(engine);

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Describes a node's connectivity problems and any limits that it is close to reaching. */
-public final class NodeProblems {
+final class NodeProblems {
   /** The maximum number of seeds to report. They usually all fail for the same reason. */
   private static final int EXAMPLES_MAX = 3;
 
@@ -28,7 +28,7 @@ public final class NodeProblems {
   private NodeProblems() {}
 
   /** Returns one message for each problem. Call this method on the engine's thread. */
-  public static List<String> of(GossipEngine engine, HeapBudget heap) {
+  static List<String> of(GossipEngine engine, HeapBudget heap) {
     List<String> problems = new ArrayList<>(engine.problems());
     for (HeapUsage usage : heap.usage()) {
       if (usage.utilizationPercent() > ALMOST_FULL_PERCENT) {
@@ -44,7 +44,7 @@ public final class NodeProblems {
    * Returns a warning for each failing seed, and for each kind of configuration mismatch that
    * recently caused this node to reject gossip. Call this method on the engine's thread.
    */
-  public static List<String> warnings(SeedLog seeds, NettyDriver driver) {
+  static List<String> warnings(SeedLog seeds, NettyDriver driver) {
     List<String> warnings = new ArrayList<>();
     seeds.failures().stream().limit(EXAMPLES_MAX).forEach(warnings::add);
     for (Map.Entry<Reason, String> mismatch : MISMATCHES) {

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Sends a node's outgoing queries and dispatches incoming queries to their handlers. Thread-safe.
  */
-public final class NodeQueries {
+final class NodeQueries {
   private static final Logger LOG = LoggerFactory.getLogger(NodeQueries.class);
 
   /** The maximum number of pending calls per handler. Further queries are dropped. */
@@ -39,19 +39,19 @@ public final class NodeQueries {
   private final RequestRules rules;
   private final AtomicLong tokens = new AtomicLong();
 
-  public NodeQueries(NettyDriver driver, NodeEvents events, RequestRules rules) {
+  NodeQueries(NettyDriver driver, NodeEvents events, RequestRules rules) {
     this.rules = rules;
     this.driver = driver;
     this.events = events;
   }
 
-  public CompletableFuture<QueryResult> send(QueryRequest request) {
+  CompletableFuture<QueryResult> send(QueryRequest request) {
     rules.requireQuery(request, PeerAddress.of(events.state().localMember().address()));
     long token = tokens.incrementAndGet();
     return run(new Command.Ask(token, request), result -> events.queries().addQuery(token, result));
   }
 
-  public CompletableFuture<KeyringReport> operateKeys(KeyOperation operation, Bytes key) {
+  CompletableFuture<KeyringReport> operateKeys(KeyOperation operation, Bytes key) {
     long token = tokens.incrementAndGet();
     return run(
         new Command.OperateKeys(token, operation, key),
@@ -74,7 +74,7 @@ public final class NodeQueries {
         .thenCompose(tracked -> tracked);
   }
 
-  public Subscription handle(String name, Consumer<? super Query> handler) {
+  Subscription handle(String name, Consumer<? super Query> handler) {
     RequestRules.requireUnreserved(name);
     requireNonNull(handler, "handler");
     Dispatcher dispatcher = new Dispatcher(name, handler);

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * a slow one delays neither the engine nor the others. Thread-safe, but only the engine thread may
  * call {@link #offer}.
  */
-public final class PayloadListeners<T> {
+final class PayloadListeners<T> {
   private static final Logger LOG = LoggerFactory.getLogger(PayloadListeners.class);
 
   static final int QUEUED_BYTES_MAX = 8 << 20;
@@ -45,7 +45,7 @@ public final class PayloadListeners<T> {
   }
 
   /** Adds a listener, which receives every item that is offered from now on. */
-  public Subscription add(Consumer<? super T> listener) {
+  Subscription add(Consumer<? super T> listener) {
     Feed feed = new Feed(requireNonNull(listener, "listener"));
     feeds.add(feed);
     return feed;

@@ -14,7 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Logs the state of each seed when it changes. Confined to the engine's thread. */
-public final class SeedLog {
+final class SeedLog {
   /**
    * How long a seed may keep failing before a warning is logged. Brief failures are normal, because
    * members start at the same time and stale or negative DNS answers are cached for 30 s in
@@ -62,7 +62,7 @@ public final class SeedLog {
   }
 
   /** Starts tracking the seeds that the engine is using to join. */
-  public void add(Map<String, SeedKind> kinds) {
+  void add(Map<String, SeedKind> kinds) {
     kinds.forEach(
         (name, kind) -> {
           if (kind != SeedKind.ONCE) {

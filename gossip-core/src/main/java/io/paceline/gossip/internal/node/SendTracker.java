@@ -15,12 +15,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
 
 /** Holds the futures of the user events and messages that the engine has queued. Thread-safe. */
-public final class SendTracker {
+final class SendTracker {
   private final AtomicLong tokens = new AtomicLong();
   private final Map<Long, CompletableFuture<Void>> pending = new ConcurrentHashMap<>();
 
   /** Submits the command for a new token. The future completes with {@link EngineEvent.Sent}. */
-  public CompletableFuture<Void> start(NettyDriver driver, LongFunction<Command> command) {
+  CompletableFuture<Void> start(NettyDriver driver, LongFunction<Command> command) {
     long token = tokens.incrementAndGet();
     CompletableFuture<Void> result = new CompletableFuture<>();
     pending.put(token, result);
@@ -36,7 +36,7 @@ public final class SendTracker {
   }
 
   /** Returns the number of events and messages whose futures have not completed. */
-  public int unfinished() {
+  int unfinished() {
     return pending.size();
   }
 

@@ -1,6 +1,8 @@
 /**
- * Node internals that connect the engine thread to the application. They manage listeners, joins,
- * queries, the catalog and the advertised address.
+ * The {@code GossipNode} implementation, which connects the engine thread to the application. Start
+ * with {@link io.paceline.gossip.internal.node.DefaultGossipNode}. It also has the settings and
+ * operations that only other Paceline modules use. Its helpers manage listeners, joins, the catalog
+ * and the advertised address.
  */
 @NullMarked
 package io.paceline.gossip.internal.node;

@@ -7,8 +7,6 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.balancer.ServiceChooser;
 import io.paceline.catalog.internal.source.RoundTrips;
-import io.paceline.gossip.internal.embedded.DefaultGossipNode;
-import io.paceline.gossip.internal.embedded.GossipConfig;
 import io.paceline.gossip.internal.message.Coordinate;
 import io.paceline.gossip.internal.message.Vector;
 import io.paceline.gossip.internal.node.EstimatedRoundTrips.Distances;

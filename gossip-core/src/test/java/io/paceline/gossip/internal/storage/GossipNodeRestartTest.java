@@ -11,7 +11,7 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.LoopbackNodes;
 import io.paceline.gossip.cluster.MemberStatus;
-import io.paceline.gossip.internal.embedded.GossipConfig;
+import io.paceline.gossip.internal.node.GossipConfig;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -5,7 +5,7 @@ import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.internal.front.CatalogFront;
 import io.paceline.gossip.cluster.Member;
-import io.paceline.gossip.internal.embedded.DefaultGossipNode;
+import io.paceline.gossip.internal.node.DefaultGossipNode;
 import io.paceline.http.internal.access.Permission;
 import io.paceline.http.internal.routing.HttpCall;
 import io.paceline.http.internal.routing.HttpProblem;

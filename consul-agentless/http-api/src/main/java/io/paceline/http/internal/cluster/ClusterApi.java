@@ -5,7 +5,7 @@ import io.paceline.consul.internal.json.GoDuration;
 import io.paceline.consul.internal.json.Ignored;
 import io.paceline.gossip.cluster.QueryRequest;
 import io.paceline.gossip.cluster.QueryResult;
-import io.paceline.gossip.internal.embedded.DefaultGossipNode;
+import io.paceline.gossip.internal.node.DefaultGossipNode;
 import io.paceline.gossip.internal.swim.SuspicionEvent;
 import io.paceline.http.internal.access.Permission;
 import io.paceline.http.internal.blocking.BlockingQueries;

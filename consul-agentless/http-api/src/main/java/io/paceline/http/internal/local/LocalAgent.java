@@ -7,7 +7,7 @@ import io.paceline.catalog.internal.registry.ManagedRegistry;
 import io.paceline.catalog.internal.source.RoundTrips;
 import io.paceline.common.internal.concurrent.SharedThreads;
 import io.paceline.gossip.cluster.Member;
-import io.paceline.gossip.internal.embedded.DefaultGossipNode;
+import io.paceline.gossip.internal.node.DefaultGossipNode;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;

@@ -3,8 +3,8 @@ package io.paceline.http.internal.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.gossip.GossipNode;
-import io.paceline.gossip.internal.embedded.DefaultGossipNode;
-import io.paceline.gossip.internal.embedded.GossipConfig;
+import io.paceline.gossip.internal.node.DefaultGossipNode;
+import io.paceline.gossip.internal.node.GossipConfig;
 import io.paceline.http.internal.TestAgent;
 import io.paceline.testing.Interop;
 import java.io.IOException;

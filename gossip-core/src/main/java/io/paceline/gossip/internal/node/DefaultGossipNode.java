@@ -1,4 +1,4 @@
-package io.paceline.gossip.internal.embedded;
+package io.paceline.gossip.internal.node;
 
 import static java.util.Objects.requireNonNull;
 
@@ -33,16 +33,6 @@ import io.paceline.gossip.internal.engine.PreviousRun;
 import io.paceline.gossip.internal.engine.RestartingPeers;
 import io.paceline.gossip.internal.message.Coordinate;
 import io.paceline.gossip.internal.message.PeerAddress;
-import io.paceline.gossip.internal.node.AddressMonitor;
-import io.paceline.gossip.internal.node.GossipSecurity;
-import io.paceline.gossip.internal.node.MemberLists;
-import io.paceline.gossip.internal.node.MemberLog;
-import io.paceline.gossip.internal.node.MembershipChanges;
-import io.paceline.gossip.internal.node.NodeCatalog;
-import io.paceline.gossip.internal.node.NodeEvents;
-import io.paceline.gossip.internal.node.NodeMetrics;
-import io.paceline.gossip.internal.node.NodeProblems;
-import io.paceline.gossip.internal.node.NodeQueries;
 import io.paceline.gossip.internal.serf.KeyManager;
 import io.paceline.gossip.internal.serf.KeyOperation;
 import io.paceline.gossip.internal.serf.Members;

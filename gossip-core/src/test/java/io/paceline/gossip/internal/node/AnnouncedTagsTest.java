@@ -1,4 +1,4 @@
-package io.paceline.gossip.internal.embedded;
+package io.paceline.gossip.internal.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;

@@ -1,4 +1,4 @@
-package io.paceline.gossip.internal.embedded;
+package io.paceline.gossip.internal.node;
 
 import static java.util.Objects.requireNonNull;
 

@@ -1,4 +1,4 @@
-package io.paceline.gossip.internal.embedded;
+package io.paceline.gossip.internal.node;
 
 /** A task that runs when the JVM exits, if it is installed at that time. Thread-safe. */
 public final class ShutdownHook {

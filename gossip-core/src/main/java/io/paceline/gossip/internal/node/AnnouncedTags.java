@@ -1,4 +1,4 @@
-package io.paceline.gossip.internal.embedded;
+package io.paceline.gossip.internal.node;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.common.internal.ratelimit.RepeatFilter;

@@ -1,4 +1,4 @@
-package io.paceline.gossip.internal.embedded;
+package io.paceline.gossip.internal.node;
 
 import com.google.auto.value.AutoValue;
 import io.paceline.catalog.Bytes;
@@ -18,7 +18,6 @@ import io.paceline.gossip.internal.engine.RestartingPeers;
 import io.paceline.gossip.internal.host.Cidr;
 import io.paceline.gossip.internal.host.OptionNames;
 import io.paceline.gossip.internal.message.PeerAddress;
-import io.paceline.gossip.internal.node.GossipSecurity;
 import io.paceline.gossip.internal.replication.CatalogProtocol;
 import io.paceline.gossip.internal.serf.SerfConfig;
 import io.paceline.gossip.internal.swim.SwimConfig;
