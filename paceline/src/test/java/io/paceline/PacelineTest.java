@@ -241,7 +241,7 @@ class PacelineTest {
                     .orElseThrow()
                     .ownNode()
                     .orElseThrow()
-                    .register())
+                    .registerNode())
             .succeedsWithin(PATIENCE)
             .isEqualTo(true);
       }

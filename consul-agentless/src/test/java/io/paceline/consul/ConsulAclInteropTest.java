@@ -9,8 +9,8 @@ import io.paceline.consul.internal.client.ConsulConnection;
 import io.paceline.consul.internal.client.ConsulToken;
 import io.paceline.consul.internal.client.LoadedConfig;
 import io.paceline.consul.internal.reap.FencedWrites;
-import io.paceline.consul.internal.register.NodeDescription;
-import io.paceline.consul.internal.register.NodeRegistration;
+import io.paceline.consul.internal.register.NodeConfig;
+import io.paceline.consul.internal.register.TestRegistration;
 import io.paceline.testing.ConsulOverHttp;
 import io.paceline.testing.ConsulProcess;
 import java.time.Duration;
@@ -93,12 +93,12 @@ final class ConsulAclInteropTest {
             .build());
   }
 
-  private static NodeRegistration start(ConsulConnection servers, String member) {
-    return NodeRegistration.start(
-        servers, NodeDescription.builder(member, "127.0.0.1").expectedProcesses(1).build());
+  private static TestRegistration start(ConsulConnection servers, String member) {
+    return TestRegistration.start(
+        servers, NodeConfig.builder(member, "127.0.0.1").expectedProcesses(1).build());
   }
 
-  private static void register(NodeRegistration registration, String id) throws Exception {
+  private static void register(TestRegistration registration, String id) throws Exception {
     String service = registration.node().replace("paceline", "shop");
     registration
         .register(ServiceInstance.builder(service).id(id).port(80).build())
@@ -113,7 +113,7 @@ final class ConsulAclInteropTest {
   void documented_rules_are_enough_to_register_read_and_leave() throws Exception {
     allow("own-a", String.format(OWN, "a"));
     try (ConsulConnection servers = servers("own-a");
-        NodeRegistration registration = start(servers, "a");
+        TestRegistration registration = start(servers, "a");
         CatalogFront catalog = servers.startCatalog()) {
       catalog.retainAll();
       register(registration, "a1");
@@ -131,7 +131,7 @@ final class ConsulAclInteropTest {
     allow("own-dead", String.format(OWN, "dead"));
     allow("peer", MAY_READ + " node_prefix \"paceline-\" {policy=\"write\"}");
     try (ConsulConnection own = servers("own-dead");
-        NodeRegistration registration = start(own, "dead")) {
+        TestRegistration registration = start(own, "dead")) {
       register(registration, "d1");
       registration.abort();
     }
@@ -163,7 +163,7 @@ final class ConsulAclInteropTest {
   void token_that_loses_its_permissions_loses_no_cached_data() throws Exception {
     allow("own-b", String.format(OWN, "b"));
     try (ConsulConnection servers = servers("own-b", settings().maxStale(Duration.ofSeconds(1)));
-        NodeRegistration registration = start(servers, "b");
+        TestRegistration registration = start(servers, "b");
         CatalogFront catalog = servers.startCatalog()) {
       register(registration, "b1");
       eventually(() -> !catalog.lookup("shop-b").isEmpty());

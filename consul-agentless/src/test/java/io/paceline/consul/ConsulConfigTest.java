@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.consul.internal.client.ConsulToken;
 import io.paceline.consul.internal.client.LoadedConfig;
-import io.paceline.consul.internal.register.NodeDescription;
+import io.paceline.consul.internal.register.NodeConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +20,7 @@ final class ConsulConfigTest {
   @Test
   void wrong_setting_is_rejected_by_name() {
 
-    rejects("wildcard", () -> NodeDescription.of("a", "::"));
+    rejects("wildcard", () -> NodeConfig.of("a", "::"));
     rejects("sessionTtl (0 s)", () -> ConsulConfig.builder("a").sessionTtl(Duration.ZERO));
     rejects("maxStale (0 s)", () -> ConsulConfig.builder("a").maxStale(Duration.ZERO));
     rejects("maxWatches (65)", () -> ConsulConfig.builder("a").maxWatches(65));

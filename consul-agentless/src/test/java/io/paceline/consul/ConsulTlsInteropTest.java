@@ -12,8 +12,8 @@ import io.paceline.consul.internal.client.BlockingCalls;
 import io.paceline.consul.internal.client.ConsulConnection;
 import io.paceline.consul.internal.client.ConsulRequest;
 import io.paceline.consul.internal.client.LoadedConfig;
-import io.paceline.consul.internal.register.NodeDescription;
-import io.paceline.consul.internal.register.NodeRegistration;
+import io.paceline.consul.internal.register.NodeConfig;
+import io.paceline.consul.internal.register.TestRegistration;
 import io.paceline.testing.ConsulProcess;
 import io.paceline.testing.Interop;
 import io.paceline.testing.Ports;
@@ -197,10 +197,9 @@ final class ConsulTlsInteropTest {
 
   @Test
   void services_are_registered_and_read_over_tls() throws Exception {
-    NodeDescription config =
-        NodeDescription.builder("tls-1", "127.0.0.1").expectedProcesses(1).build();
+    NodeConfig config = NodeConfig.builder("tls-1", "127.0.0.1").expectedProcesses(1).build();
     try (ConsulConnection servers = servers(withCertificate("localhost"));
-        NodeRegistration registration = NodeRegistration.start(servers, config);
+        TestRegistration registration = TestRegistration.start(servers, config);
         CatalogFront catalog = servers.startCatalog()) {
       registration
           .register(io.paceline.catalog.ServiceInstance.builder("tls-web").port(1).build())

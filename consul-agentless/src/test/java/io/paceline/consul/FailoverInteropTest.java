@@ -9,8 +9,8 @@ import io.paceline.consul.internal.client.ConsulConnection;
 import io.paceline.consul.internal.client.HttpTransport;
 import io.paceline.consul.internal.client.LoadedConfig;
 import io.paceline.consul.internal.client.ServerGroup;
-import io.paceline.consul.internal.register.NodeDescription;
-import io.paceline.consul.internal.register.NodeRegistration;
+import io.paceline.consul.internal.register.NodeConfig;
+import io.paceline.consul.internal.register.TestRegistration;
 import io.paceline.testing.ConsulOverHttp;
 import io.paceline.testing.ConsulProcess;
 import java.time.Duration;
@@ -64,7 +64,7 @@ final class FailoverInteropTest {
     return ServiceInstance.builder("s" + number).id("i" + number).port(port).build();
   }
 
-  private static void registerAll(NodeRegistration registration, int port) throws Exception {
+  private static void registerAll(TestRegistration registration, int port) throws Exception {
     List<CompletableFuture<Void>> all = new ArrayList<>();
     for (int i = 0; i < WATCHES; i++) {
       all.add(registration.register(service(i, port)));
@@ -105,9 +105,8 @@ final class FailoverInteropTest {
 
   @Test
   void servers_killed_one_by_one_under_50_watches_leave_no_gap_and_lose_nothing() throws Exception {
-    NodeDescription own =
-        NodeDescription.builder("failover", "127.0.0.1").expectedProcesses(1).build();
-    try (NodeRegistration registration = NodeRegistration.start(servers, own);
+    NodeConfig own = NodeConfig.builder("failover", "127.0.0.1").expectedProcesses(1).build();
+    try (TestRegistration registration = TestRegistration.start(servers, own);
         CatalogFront catalog = servers.startCatalog();
         CatalogFront single = servers.startCatalog()) {
       registerAll(registration, 1);

@@ -9,8 +9,8 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.consul.internal.client.ConsulConnection;
 import io.paceline.consul.internal.client.ScriptedServer;
 import io.paceline.consul.internal.gossip.GossipCluster;
-import io.paceline.consul.internal.register.NodeDescription;
-import io.paceline.consul.internal.register.NodeRegistration;
+import io.paceline.consul.internal.register.NodeConfig;
+import io.paceline.consul.internal.register.TestRegistration;
 import java.io.IOException;
 import java.io.InputStream;
 import org.junit.jupiter.api.Test;
@@ -64,10 +64,9 @@ final class WithoutGossipTest {
     @Override
     public void execute() throws Exception {
       BackgroundDriver driver = new BackgroundDriver();
-      NodeDescription config =
-          NodeDescription.builder("a", "10.0.0.1").expectedProcesses(1).build();
+      NodeConfig config = NodeConfig.builder("a", "10.0.0.1").expectedProcesses(1).build();
       try (ConsulConnection servers = new ConsulConnection(driver.start());
-          NodeRegistration registration = NodeRegistration.start(servers, config)) {
+          TestRegistration registration = TestRegistration.start(servers, config)) {
         registration.register(ServiceInstance.builder("web").port(0).build()).get(60, SECONDS);
         assertThat(driver.get(() -> driver.consul.services(config.node()))).containsExactly("web");
       }

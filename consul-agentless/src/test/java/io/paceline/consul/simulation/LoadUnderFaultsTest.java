@@ -4,13 +4,15 @@ import static io.paceline.consul.internal.read.ReadingProcess.put;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.internal.snapshot.InstanceBuilder;
 import io.paceline.consul.internal.client.ConsulRequest;
 import io.paceline.consul.internal.client.LoadedConfig;
 import io.paceline.consul.internal.client.Pending;
 import io.paceline.consul.internal.read.ConsulSource;
 import io.paceline.consul.internal.reap.DeadPeerReaper;
-import io.paceline.consul.internal.register.NodeDescription;
+import io.paceline.consul.internal.register.DesiredState;
+import io.paceline.consul.internal.register.NodeConfig;
 import io.paceline.consul.internal.register.RegistrationEngine;
 import io.paceline.consul.model.ConsulModel;
 import io.paceline.consul.model.ModelServer;
@@ -20,7 +22,6 @@ import io.paceline.testing.Promise;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
 import org.junit.jupiter.api.Test;
@@ -61,7 +62,7 @@ final class LoadUnderFaultsTest {
   private final ConsulModel consul = new ConsulModel(ConsulModel.newClock(), 3, 1);
   private final List<ModelServer> servers = consul.servers();
   private final List<VirtualDriver> drivers = new ArrayList<>();
-  private final List<RegistrationEngine> registrations = new ArrayList<>();
+  private final List<Consumer<ServiceInstance>> registrations = new ArrayList<>();
   private int second;
 
   LoadUnderFaultsTest() {
@@ -76,9 +77,11 @@ final class LoadUnderFaultsTest {
   private void start(int number) {
     String[] addresses = servers.stream().map(ModelServer::address).toArray(String[]::new);
     VirtualDriver driver = new VirtualDriver(consul, LoadedConfig.of(addresses), number);
-    NodeDescription node = NodeDescription.of("p" + number, "10.0.0.1");
+    NodeConfig node = NodeConfig.of("p" + number, "10.0.0.1");
     drivers.add(driver);
-    registrations.add(new RegistrationEngine(driver.servers(), node, () -> {}));
+    var engine = new RegistrationEngine(driver.servers(), node, () -> {});
+    engine.start();
+    registrations.add(instance -> engine.setDesired(DesiredState.of(node, List.of(instance))));
     new DeadPeerReaper(driver.servers(), node);
     ConsulSource catalog = new ConsulSource(driver.servers());
     catalog.retain("app");
@@ -156,8 +159,7 @@ final class LoadUnderFaultsTest {
       if (second % 10 == 0) {
         registrations
             .get(second / 10 % PROCESSES)
-            .want(
-                Map.of("app", InstanceBuilder.of("app").id("app").port(second).build()), Map.of());
+            .accept(InstanceBuilder.of("app").id("app").port(second).build());
       }
       consul.time().runFor(Duration.ofSeconds(1));
       connections = Math.max(connections, sum(ModelServer::connections));

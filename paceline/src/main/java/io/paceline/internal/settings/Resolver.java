@@ -12,8 +12,8 @@ import io.paceline.consul.internal.client.ConsulAddress;
 import io.paceline.consul.internal.client.ConsulToken;
 import io.paceline.consul.internal.client.LoadedConfig;
 import io.paceline.consul.internal.cluster.ClusterMember;
-import io.paceline.consul.internal.register.NodeDescription;
-import io.paceline.consul.internal.sync.RegistrySync;
+import io.paceline.consul.internal.register.NodeConfig;
+import io.paceline.consul.internal.register.NodeRegistrar;
 import io.paceline.dns.DnsConfig;
 import io.paceline.dns.MdnsConfig;
 import io.paceline.gossip.internal.host.LocalAddress;
@@ -303,7 +303,7 @@ public final class Resolver {
     GossipConfig.Builder complete = gossip.toBuilder().tag(DATACENTER_TAG, datacenter);
     if (consul.filter(ConsulRole::register).isPresent()) {
       complete.tag(ClusterMember.ACCESS_TAG, datacenter);
-      complete.serviceValidator(gossip.serviceValidator().andThen(RegistrySync::requireValid));
+      complete.serviceValidator(gossip.serviceValidator().andThen(NodeRegistrar::requireValid));
     }
     return complete.build();
   }
@@ -386,7 +386,7 @@ public final class Resolver {
             .build();
     Map<String, String> nodeMeta =
         values.naming(
-            Settings.CONSUL_NODE_META, () -> NodeDescription.requireValidMeta(settings.nodeMeta()));
+            Settings.CONSUL_NODE_META, () -> NodeConfig.requireValidMeta(settings.nodeMeta()));
     return Optional.of(
         new ConsulRole(
             servers,

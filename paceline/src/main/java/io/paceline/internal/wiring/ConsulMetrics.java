@@ -45,7 +45,7 @@ final class ConsulMetrics {
     metrics.add(REQUESTS.of(consul.servers().group().requests()));
     consul
         .registration()
-        .ifPresent(own -> metrics.add(REGISTERED.of(own.state().registered() ? 1 : 0)));
+        .ifPresent(status -> metrics.add(REGISTERED.of(status.registered() ? 1 : 0)));
     consul
         .catalog()
         .map(read -> read.snapshot())

@@ -27,8 +27,9 @@ import io.paceline.consul.internal.json.ServiceDefinitionJson;
 import io.paceline.consul.internal.json.ServiceJson;
 import io.paceline.consul.internal.json.ServiceNodeJson;
 import io.paceline.consul.internal.mapping.HealthResponse;
-import io.paceline.consul.internal.register.NodeDescription;
-import io.paceline.consul.internal.register.OwnNode;
+import io.paceline.consul.internal.register.DesiredState;
+import io.paceline.consul.internal.register.NodeConfig;
+import io.paceline.consul.internal.register.NodeJsonFactory;
 import io.paceline.gossip.internal.replication.RecordCodec;
 import io.paceline.gossip.internal.storage.NodeStore;
 import io.paceline.http.internal.catalog.InstanceJson;
@@ -195,12 +196,15 @@ final class InstancePropertiesTest {
 
   /** Reads back what a member writes to the servers, which return a service as they received it. */
   private static ServiceInstance throughConsul(ServiceInstance instance) throws Exception {
-    OwnNode node = new OwnNode(NodeDescription.of("member", "10.0.0.1"));
+    NodeConfig node = NodeConfig.of("member", "10.0.0.1");
     ServiceInstance written =
-        List.copyOf(node.entries(List.of(instance)).services().values()).get(0);
+        List.copyOf(DesiredState.of(node, List.of(instance)).services().values()).get(0);
     var json =
         new HealthEntryJson(
-            NodeJson.of(entry(instance).node()), node.service(written), node.checks(written), null);
+            NodeJson.of(entry(instance).node()),
+            NodeJsonFactory.service(written),
+            NodeJsonFactory.checks(node.node(), written),
+            null);
     return HealthResponse.parse(ConsulJson.write(List.of(json))).get(0).instance();
   }
 

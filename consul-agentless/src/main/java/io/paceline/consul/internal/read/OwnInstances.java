@@ -9,8 +9,8 @@ import io.paceline.catalog.internal.snapshot.DrainCheck;
 import io.paceline.catalog.internal.snapshot.InstanceBuilder;
 import io.paceline.common.internal.validation.Names;
 import io.paceline.consul.internal.mapping.ServiceMeta;
-import io.paceline.consul.internal.register.NodeEntries;
-import io.paceline.consul.internal.register.OwnNode;
+import io.paceline.consul.internal.register.DesiredState;
+import io.paceline.consul.internal.register.NodeJsonFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -21,27 +21,29 @@ import java.util.stream.Stream;
  * Consul entries, which lag by a round trip. An instance that is not yet in Consul is not added
  * here, because Consul's ACLs may reject it (rule A1).
  *
- * @param address the node address
  * @param conflict whether another process with the same name has the node. Its entries are then
  *     shown as they are
  */
-public record OwnInstances(
-    OwnNode node, String address, String datacenter, NodeEntries wanted, boolean conflict) {
+public record OwnInstances(DesiredState desired, String datacenter, boolean conflict) {
+  String address() {
+    return desired.node().address();
+  }
+
   /** Returns the instances of one service. */
   List<ServiceEntry> of(String service) {
-    return wanted.services().values().stream()
+    return desired.services().values().stream()
         .filter(instance -> Names.equal(instance.service(), service))
-        .map(instance -> ServiceEntry.of(instance, update(node.toEntry(datacenter))))
+        .map(instance -> ServiceEntry.of(instance, desired.nodeEntry(datacenter)))
         .toList();
   }
 
   /** Returns the given Consul node with this process's pending writes applied. */
   NodeEntry update(NodeEntry copy) {
-    return isOurs(copy) ? copy.toBuilder().address(address).build() : copy;
+    return isOurs(copy) ? copy.toBuilder().address(address()).build() : copy;
   }
 
   private boolean isOurs(NodeEntry copy) {
-    return !conflict && node.isOurs(copy.id().orElse(""), copy.meta());
+    return !conflict && desired.node().isOurs(copy.id().orElse(""), copy.meta());
   }
 
   /**
@@ -52,17 +54,18 @@ public record OwnInstances(
     if (!isOurs(copy.node())) {
       return Optional.of(copy);
     }
-    ServiceInstance local = wanted.services().get(copy.instance().id());
+    ServiceInstance local = desired.services().get(copy.instance().id());
     if (local == null || !Names.equal(local.service(), copy.instance().service())) {
       return Optional.empty();
     }
     List<CheckReport> checks = new ArrayList<>();
     copy.instance().checks().stream()
-        .filter(check -> check.id().equals(node.livenessId()))
+        .filter(check -> check.id().equals(desired.node().livenessCheck()))
         .map(OwnInstances::alive)
         .forEach(checks::add);
-    node.nodeChecks(wanted).forEach(check -> checks.add(check.toReport()));
-    node.checks(local).forEach(check -> checks.add(check.toReport()));
+    NodeJsonFactory.nodeChecks(desired).forEach(check -> checks.add(check.toReport()));
+    NodeJsonFactory.checks(desired.node().node(), local)
+        .forEach(check -> checks.add(check.toReport()));
     return Optional.of(
         ServiceEntry.of(
             DrainCheck.removedFrom(describe(local, copy).checkReports(checks).build()),
@@ -79,12 +82,11 @@ public record OwnInstances(
 
   private InstanceBuilder describe(ServiceInstance local, ServiceEntry copy) {
     try {
-      return ServiceMeta.toInstance(node.service(local))
+      return ServiceMeta.toInstance(NodeJsonFactory.service(local))
           .replacing()
           .tags(local.enableTagOverride() ? copy.instance().tags() : local.tags());
     } catch (IllegalArgumentException e) {
-      // The local instance is not valid in Consul, so keep Consul's version. RegistrySync logs the
-      // error.
+      // The local instance is not valid in Consul, so keep Consul's version.
       return InstanceBuilder.from(copy.instance());
     }
   }
@@ -96,9 +98,10 @@ public record OwnInstances(
 
   private Stream<String> missingIn(OwnInstances other) {
     boolean all =
-        !address.equals(other.address) || !wanted.nodeChecks().equals(other.wanted.nodeChecks());
-    return wanted.services().values().stream()
-        .filter(instance -> all || !instance.equals(other.wanted.services().get(instance.id())))
+        !address().equals(other.address())
+            || !desired.nodeChecks().equals(other.desired.nodeChecks());
+    return desired.services().values().stream()
+        .filter(instance -> all || !instance.equals(other.desired.services().get(instance.id())))
         .map(ServiceInstance::service);
   }
 }

@@ -16,7 +16,7 @@ import io.paceline.consul.internal.json.NodeServicesJson;
 import io.paceline.consul.internal.json.SessionJson;
 import io.paceline.consul.internal.json.TxnOpJson;
 import io.paceline.consul.internal.mapping.NodeIdentity;
-import io.paceline.consul.internal.register.NodeDescription;
+import io.paceline.consul.internal.register.NodeConfig;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -70,12 +70,12 @@ final class PeerNodes {
   }
 
   private final ServerGroup servers;
-  private final NodeDescription own;
+  private final NodeConfig own;
 
   /**
    * Creates a view of the nodes that have the same prefix and cluster as the given registration.
    */
-  PeerNodes(ServerGroup servers, NodeDescription own) {
+  PeerNodes(ServerGroup servers, NodeConfig own) {
     this.servers = servers;
     this.own = own;
   }
@@ -111,8 +111,7 @@ final class PeerNodes {
                   .filter(
                       member ->
                           !critical.contains(
-                              List.of(
-                                  NodeDescription.nodeOf(member), NodeIdentity.livenessId(member))))
+                              List.of(NodeConfig.nodeOf(member), NodeIdentity.livenessId(member))))
                   .toList();
             });
   }
@@ -137,7 +136,7 @@ final class PeerNodes {
     String member = session.name().substring(0, Math.max(0, session.name().lastIndexOf(':')));
     return Optional.of(member)
         .filter(name -> session.name().equals(NodeIdentity.sessionName(name)))
-        .filter(name -> session.node().equals(NodeDescription.nodeOf(name)));
+        .filter(name -> session.node().equals(NodeConfig.nodeOf(name)));
   }
 
   private ConsulRequest staleRead(String... path) {
@@ -148,7 +147,7 @@ final class PeerNodes {
   private Optional<String> memberOf(NodeJson node) {
     return Optional.ofNullable(node.meta().get("member"))
         .filter(member -> own.cluster().equals(node.meta().get("gossip")))
-        .filter(member -> node.node().equals(NodeDescription.nodeOf(member)));
+        .filter(member -> node.node().equals(NodeConfig.nodeOf(member)));
   }
 
   Pending<SessionState> sessionOf(String member) {
@@ -186,7 +185,7 @@ final class PeerNodes {
    */
   private static CheckJson livenessOf(String member, List<CheckJson> checks) {
     String id = NodeIdentity.livenessId(member);
-    String node = NodeDescription.nodeOf(member);
+    String node = NodeConfig.nodeOf(member);
     return checks.stream()
         .filter(check -> check.checkId().equals(id))
         .findFirst()
@@ -195,7 +194,7 @@ final class PeerNodes {
 
   private Pending<ConsulResponse> fromLeader(String api, String member) {
     return servers.send(
-        ConsulRequest.get(DEADLINE, api, "node", NodeDescription.nodeOf(member))
+        ConsulRequest.get(DEADLINE, api, "node", NodeConfig.nodeOf(member))
             .with(ReadConsistency.CONSISTENT));
   }
 

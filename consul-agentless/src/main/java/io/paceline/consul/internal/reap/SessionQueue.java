@@ -6,7 +6,7 @@ import io.paceline.consul.ConsulException;
 import io.paceline.consul.internal.client.ChangeWatch;
 import io.paceline.consul.internal.client.ConsulResponse;
 import io.paceline.consul.internal.client.ServerGroup;
-import io.paceline.consul.internal.register.NodeDescription;
+import io.paceline.consul.internal.register.NodeConfig;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -67,7 +67,7 @@ final class SessionQueue implements AutoCloseable {
     watched = Set.copyOf(sessions.values());
     if (own != 0 && !holders.isEmpty()) {
       String before = holders.get(Math.max(0, own - 1));
-      next = List.of("session", "node", NodeDescription.nodeOf(before));
+      next = List.of("session", "node", NodeConfig.nodeOf(before));
       watched = Set.of(requireNonNull(sessions.get(before)));
     }
     watch(next);

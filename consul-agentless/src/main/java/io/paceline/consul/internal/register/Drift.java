@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.consul.internal.json.CheckJson;
-import io.paceline.consul.internal.json.NodeJson;
 import io.paceline.consul.internal.json.NodeServicesJson;
 import io.paceline.consul.internal.json.ServiceAddressJson;
 import io.paceline.consul.internal.json.ServiceJson;
@@ -19,8 +18,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How the catalog differs from this process's desired state. The comparison uses contents instead
- * of indexes, because a check's index does not change when session expiry turns it critical.
+ * How the catalog differs from what this process wrote. The comparison uses contents instead of
+ * indexes, because a check's index does not change when session expiry turns it critical.
  *
  * @param nodeLost whether the node is missing, or was changed externally
  * @param livenessLost whether the liveness check is missing or not passing, if this process
@@ -49,8 +48,8 @@ record Drift(
 
   /** Compares the node, services and checks in the catalog with the ones this process wrote. */
   static Drift between(
-      OwnNode own,
-      long incarnation,
+      NodeClaim node,
+      LivenessCheck liveness,
       Collection<ServiceInstance> writtenServices,
       Collection<CheckJson> writtenChecks,
       NodeServicesJson found,
@@ -59,11 +58,11 @@ record Drift(
     Map<String, ServiceJson> services = new LinkedHashMap<>(found.services());
     Map<String, CheckJson> checks = new LinkedHashMap<>();
     foundChecks.forEach(check -> checks.put(check.checkId(), check));
-    checks.remove(own.livenessId());
+    checks.remove(liveness.id());
 
     Set<String> changedServices = new LinkedHashSet<>();
     for (ServiceInstance instance : writtenServices) {
-      if (!sameService(own.service(instance), services.remove(instance.id()))) {
+      if (!sameService(NodeJsonFactory.service(instance), services.remove(instance.id()))) {
         changedServices.add(instance.id());
       }
     }
@@ -77,8 +76,8 @@ record Drift(
       }
     }
     return new Drift(
-        !sameNode(own, incarnation, found.node()),
-        own.isLivenessLost(foundChecks),
+        !node.matches(found.node()),
+        liveness.isLostIn(foundChecks),
         changedServices,
         changedChecks,
         List.copyOf(services.keySet()),
@@ -132,10 +131,6 @@ record Drift(
     return theirs != null
         && theirs.status().equals(ours.status())
         && theirs.serviceId().equals(ours.serviceId());
-  }
-
-  private static boolean sameNode(OwnNode own, long incarnation, NodeJson node) {
-    return node.id().equals(own.id()) && own.matches(node, incarnation);
   }
 
   private static boolean sameService(ServiceJson ours, @Nullable ServiceJson theirs) {

@@ -5,25 +5,19 @@ import static io.paceline.consul.internal.client.ServerGroup.isRefusal;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Subscription;
 import io.paceline.common.internal.ratelimit.Backoff;
-import io.paceline.common.internal.validation.DisplayText;
 import io.paceline.consul.ConsulException;
-import io.paceline.consul.ConsulException.Kind;
 import io.paceline.consul.ReadConsistency;
 import io.paceline.consul.internal.client.Alarm;
 import io.paceline.consul.internal.client.ChangeWatch;
 import io.paceline.consul.internal.client.ConsulResponse;
-import io.paceline.consul.internal.client.ConsulToken;
 import io.paceline.consul.internal.client.Pending;
 import io.paceline.consul.internal.client.Pending.Done;
 import io.paceline.consul.internal.client.ServerGroup;
 import io.paceline.consul.internal.json.CheckJson;
 import io.paceline.consul.internal.json.NodeJson;
 import io.paceline.consul.internal.json.NodeServicesJson;
-import io.paceline.consul.internal.mapping.NodeIdentity;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -32,8 +26,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps this process's node in the Consul catalog in sync with the desired state (Consul:
- * anti-entropy). This class is confined to the driver thread.
+ * Keeps this process's node in the Consul catalog in sync with the {@link DesiredState}. It decides
+ * when to write, like Consul's {@code ae.StateSyncer}, and the {@link ServiceSyncer} works out
+ * what. This class is confined to the driver thread.
  *
  * <p>The node moves through several {@linkplain Stage stages}. Initially no node is needed, so
  * nothing is written until something is registered. When the first service is registered, the
@@ -42,12 +37,7 @@ import org.slf4j.LoggerFactory;
  * session belongs to a stopped process. If the node is lost or a peer marks it, the engine claims
  * and writes it again.
  *
- * <p>Consul cannot tell a restart from a second process with the same name, and a restart must not
- * wait for the old session to expire. So the process that was the last to need the node takes it at
- * once, under a higher {@linkplain NodeIdentity#meta generation}. The other one reports the
- * conflict, and writes nothing until the node is gone or dead (rule A10). A process without
- * services claims a node only to clear it, so it uses generation 0, which a running owner overrides
- * before any of its services are removed.
+ * <p>If another process has the same name, the claim may fail. {@link NodeClaim} has the rules.
  *
  * <p>Work is done in sequential rounds so that writes reach Consul in order. Each round picks up
  * the latest desired state and runs the {@linkplain Task tasks} that are due. Tasks fail
@@ -68,6 +58,8 @@ public final class RegistrationEngine implements AutoCloseable {
   private static final Duration BACKOFF_FIRST = Duration.ofMillis(250);
   private static final Duration BACKOFF_LONGEST = Duration.ofSeconds(30);
   private static final long VERIFY_NANOS = 30 * SECOND;
+
+  /** The grace period after a restart, in which a previous run's services may be re-registered. */
   private static final long LEFTOVER_NANOS = 10 * SECOND;
 
   /** How often to check on another process that has the node. No watch sees its session end. */
@@ -88,9 +80,9 @@ public final class RegistrationEngine implements AutoCloseable {
   /** Restoring a lost node takes at least two writes: the registration and the session. */
   private static final int WRITES_PER_REPAIR = 2;
 
-  private static final long SPREAD_PER_WRITE_NANOS = SECOND / 100;
-  private static final long SPREAD_MAX_NANOS = 30 * SECOND;
-  private static final long START_SPREAD_MAX_NANOS = 5 * SECOND;
+  private static final long JITTER_PER_WRITE_NANOS = SECOND / 100;
+  private static final long JITTER_MAX_NANOS = 30 * SECOND;
+  private static final long START_JITTER_MAX_NANOS = 5 * SECOND;
 
   /**
    * How long to wait for an in-flight write when leaving. If the write were aborted, it could still
@@ -103,7 +95,7 @@ public final class RegistrationEngine implements AutoCloseable {
 
   private enum Stage {
     /** No node is needed, but a previous run may have left one that must be reclaimed. */
-    UNWANTED,
+    UNKNOWN,
     /** No node is needed, and none exists. */
     ABSENT,
     /**
@@ -145,14 +137,14 @@ public final class RegistrationEngine implements AutoCloseable {
   }
 
   private final ServerGroup servers;
-  private final NodeDescription config;
+  private final NodeConfig config;
   private final Runnable onRound;
-  private final OwnNode node;
-  private final NodeWriter writer;
-  private final NodeContent content;
+  private final NodeClaim claim;
+  private final LivenessCheck liveness;
+  private final NodeClient client;
+  private final ServiceSyncer syncer;
   private final Session session;
   private final Alarm nextRound;
-  private final Subscription recoveries;
 
   private final Task verify;
   private final Task write;
@@ -160,95 +152,71 @@ public final class RegistrationEngine implements AutoCloseable {
   private final List<Task> tasks;
 
   // The desired state and pending events for the next round.
-  private Map<String, ServiceInstance> wanted = Map.of();
-  private Map<String, ConsulToken> tokens = Map.of();
-  private String address;
-  private Map<String, String> meta;
-  private boolean nodeWanted;
+  private DesiredState desired;
+  private boolean nodeNeeded; // stays set after the last service is deregistered
   private boolean nodeLost;
   private boolean hasUpdates;
 
-  private Stage stage = Stage.UNWANTED;
+  private Stage stage = Stage.UNKNOWN;
   private long graceStartedAt;
-  // Whether another process had the node when it was last read.
-  private boolean conflict;
   // Whether a warning has been logged for the current run of failures.
   private boolean hasWarned;
-  private long incarnation;
   private Pending<Done> round = Pending.done();
   private Runnable afterRound = () -> {};
   // Set if the servers refused the node in the last round.
   private @Nullable ConsulException nodeRefusal;
   private List<ChangeWatch> watches = List.of();
+  private Subscription recoveries = () -> {};
 
   private boolean closed;
 
   /**
-   * Starts the engine. The constructor may be called on any thread.
+   * Creates an engine that sends nothing until {@link #start}. May be called on any thread.
    *
    * @param onRound called after each round, when the state may have changed
    */
-  public RegistrationEngine(ServerGroup servers, NodeDescription config, Runnable onRound) {
+  public RegistrationEngine(ServerGroup servers, NodeConfig config, Runnable onRound) {
     this.servers = servers;
     this.config = config;
     this.onRound = onRound;
-    this.address = config.address();
-    this.meta = config.meta();
-    this.node = new OwnNode(config);
-    this.writer = new NodeWriter(servers, node, servers.requestDeadline());
-    this.content = new NodeContent(node, writer, servers.driver());
-    this.session = new Session(servers, node, this::onNodeLost);
+    this.desired = DesiredState.of(config, List.of());
+    this.claim = new NodeClaim(config);
+    this.liveness = new LivenessCheck(config);
+    this.client = new NodeClient(servers, claim, servers.requestDeadline());
+    this.syncer = new ServiceSyncer(desired, claim, liveness, client, servers.driver());
+    this.session = new Session(servers, config, this::onNodeLost);
     this.nextRound = new Alarm(servers.driver(), this::startRound);
     this.verify = new Task(() -> isWritten() || stage == Stage.ABSENT, this::verify);
     this.write = new Task(this::hasSomethingToWrite, this::write);
     this.openSession = new Task(() -> stage == Stage.WRITTEN, this::openSession);
     this.tasks = List.of(verify, write, openSession);
-    this.recoveries = servers.onRecovery(() -> servers.driver().execute(this::onRecovery));
-    servers.driver().execute(this::start);
   }
 
-  private void start() {
+  /** Schedules the first round. Call it once, before {@link #setDesired}. */
+  public void start() {
+    if (closed) {
+      return;
+    }
+    recoveries = servers.onRecovery(() -> servers.driver().execute(this::onRecovery));
     graceStartedAt = servers.nanoTime();
-    write.dueIn(spread(1, START_SPREAD_MAX_NANOS));
+    write.dueIn(jitter(1, START_JITTER_MAX_NANOS));
     scheduleRound();
   }
 
   // Desired state and events.
 
   /**
-   * Sets the desired instances.
-   *
-   * @param instances the instances, keyed by ID
-   * @param ownTokens the tokens used to write and remove the instances, keyed by instance ID
+   * Sets what Consul should have, and starts a round. If the address or the metadata has changed,
+   * the node is claimed and written again, but keeps its session and its services.
    */
-  public void want(Map<String, ServiceInstance> instances, Map<String, ConsulToken> ownTokens) {
-    wanted = new LinkedHashMap<>(instances);
-    tokens = new LinkedHashMap<>(ownTokens);
-    nodeWanted |= !instances.isEmpty();
+  public void setDesired(DesiredState state) {
+    desired = state;
+    nodeNeeded |= state.needsNode();
     onUpdate();
   }
 
-  /** Registers the node even if it has no service. */
-  public void wantNode() {
-    nodeWanted = true;
-    onUpdate();
-  }
-
-  /**
-   * Sets the node's desired address. The node is then claimed and written again, but keeps its
-   * session and its services.
-   */
-  public void wantAddress(String value) {
-    address = value;
-    onUpdate();
-  }
-
-  /**
-   * Sets the node's desired metadata. The change is applied in the same way as an address change.
-   */
-  public void wantMeta(Map<String, String> value) {
-    meta = value;
-    onUpdate();
+  DesiredState desired() {
+    return desired;
   }
 
   private void onNodeLost() {
@@ -261,10 +229,10 @@ public final class RegistrationEngine implements AutoCloseable {
    * or lost data during the outage, and readers are about to trust it again.
    */
   private void onRecovery() {
-    long soon = spread(1, SPREAD_MAX_NANOS);
+    long soon = jitter(1, JITTER_MAX_NANOS);
     tasks.forEach(task -> task.dueNoLaterThan(soon));
     session.retryWithin(soon);
-    content.retryAt(servers.nanoTime() + soon);
+    syncer.retryAt(servers.nanoTime() + soon);
     scheduleRound();
   }
 
@@ -275,7 +243,7 @@ public final class RegistrationEngine implements AutoCloseable {
   private void onChecks(ConsulResponse response) throws ConsulException {
     if (stage == Stage.ALIVE
         && verify.problem == null
-        && node.isLivenessLost(response.asList(CheckJson.class))) {
+        && liveness.isLostIn(response.asList(CheckJson.class))) {
       verify.dueIn(0);
     }
     onNodeChanged();
@@ -283,11 +251,11 @@ public final class RegistrationEngine implements AutoCloseable {
 
   /** Detects when another process takes the node, or gives it up. */
   private void onNode(ConsulResponse response) throws ConsulException {
-    if (conflict) {
+    if (claim.hasConflict()) {
       write.dueIn(0);
       scheduleRound();
     } else if (isWritten()
-        && node.isOfOtherGeneration(response.as(NodeServicesJson.class).node())) {
+        && claim.isOfOtherGeneration(response.as(NodeServicesJson.class).node())) {
       onNodeLost();
     }
     onNodeChanged();
@@ -313,7 +281,7 @@ public final class RegistrationEngine implements AutoCloseable {
     }
     long wait = hasUpdates ? 0 : Math.min(verify.waitNanos(), openSession.waitNanos());
     if (wait > 0 && write.needed.getAsBoolean()) {
-      long itemWait = isWritten() ? content.waitNanos() : 0;
+      long itemWait = isWritten() ? syncer.waitNanos() : 0;
       wait = Math.min(wait, Math.max(write.waitNanos(), itemWait));
     }
     if (wait != Long.MAX_VALUE) {
@@ -337,28 +305,41 @@ public final class RegistrationEngine implements AutoCloseable {
     hasUpdates = false;
     nodeRefusal = null;
     takeInstances();
-    if (nodeWanted && (stage == Stage.UNWANTED || stage == Stage.ABSENT)) {
+    if (nodeNeeded && (stage == Stage.UNKNOWN || stage == Stage.ABSENT)) {
       stage = Stage.UNCLAIMED;
       write.problem = null;
     }
-    boolean moved = !address.equals(node.address()) && (nodeWanted || graceNanos() <= 0);
-    if (moved || !meta.equals(node.userMeta()) || (nodeWanted && node.generation() == 0)) {
-      node.moveTo(address);
-      node.setUserMeta(meta);
-      stage = isWritten() ? Stage.UNCLAIMED : stage;
-    }
+    takeNodeChanges();
     if (nodeLost) {
       loseNode();
     }
   }
 
   /**
-   * Picks up the latest desired instances. Called again after the node is read, so that a service
-   * registered during the read is not removed by mistake.
+   * Makes the node due for another claim if its address or metadata has changed, or if it still
+   * lacks a generation. A process without services does not move the node during the grace period,
+   * because a previous run's services may still be serving at the old address.
+   */
+  private void takeNodeChanges() {
+    NodeConfig node = desired.node();
+    boolean moved = !node.address().equals(claim.address()) && (nodeNeeded || graceNanos() <= 0);
+    if (moved || !node.meta().equals(claim.userMeta()) || needsGeneration()) {
+      claim.setAddress(node.address());
+      claim.setUserMeta(node.meta());
+      stage = isWritten() ? Stage.UNCLAIMED : stage;
+    }
+  }
+
+  private boolean needsGeneration() {
+    return nodeNeeded && !claim.hasGeneration();
+  }
+
+  /**
+   * Hands the latest desired state to the syncer. We do this again in mid-round, after reading the
+   * node. Otherwise a service that was registered during the read would be removed as a leftover.
    */
   private void takeInstances() {
-    content.want(wanted.values());
-    tokens.forEach(content::useToken);
+    syncer.setDesired(desired);
   }
 
   private Pending<Done> run(Task task) {
@@ -380,14 +361,14 @@ public final class RegistrationEngine implements AutoCloseable {
    * an operator intervenes.
    */
   private void onFailure(Task task, ConsulException e) {
-    hasWarned &= tasks.stream().anyMatch(one -> one.problem != null);
-    if (stage != Stage.UNWANTED && !hasWarned) {
+    hasWarned &= tasks.stream().anyMatch(other -> other.problem != null);
+    if (stage != Stage.UNKNOWN && !hasWarned) {
       hasWarned = true;
-      log.warn("could not register node {}; retrying: {}", node.name(), e.getMessage());
+      log.warn("could not register node {}; retrying: {}", claim.name(), e.getMessage());
     }
     task.problem = e;
     task.dueIn(isRefusal(e) ? verifyInterval() : Math.max(1, task.backoff.nextNanos()));
-    if (conflict) {
+    if (claim.hasConflict()) {
       task.dueNoLaterThan(CONFLICT_RETRY_NANOS);
     }
     if (isRefusal(e) && stage != Stage.ALIVE) {
@@ -396,7 +377,7 @@ public final class RegistrationEngine implements AutoCloseable {
   }
 
   private void endRound() {
-    content.forgetObsolete();
+    syncer.forgetObsolete();
     for (Task task : tasks) {
       if (task.problem != null && !task.needed.getAsBoolean()) {
         task.problem = null;
@@ -414,14 +395,14 @@ public final class RegistrationEngine implements AutoCloseable {
   // Writing.
 
   private boolean hasSomethingToWrite() {
-    return isWritten() ? content.waitNanos() != Long.MAX_VALUE : stage != Stage.ABSENT;
+    return isWritten() ? syncer.waitNanos() != Long.MAX_VALUE : stage != Stage.ABSENT;
   }
 
   private Pending<Done> write() {
     return switch (stage) {
-      case UNWANTED, ABSENT -> lookForEarlierNode();
-      case UNCLAIMED -> writeNode().then(done -> content.write());
-      case WRITTEN, ALIVE -> content.write();
+      case UNKNOWN, ABSENT -> lookForEarlierNode();
+      case UNCLAIMED -> writeNode().then(done -> syncer.write());
+      case WRITTEN, ALIVE -> syncer.write();
     };
   }
 
@@ -442,92 +423,60 @@ public final class RegistrationEngine implements AutoCloseable {
   }
 
   private Pending<Boolean> nodeExists(ReadConsistency consistency) {
-    return writer
+    return client
         .readNode(consistency)
-        .map(stored -> node.isOurs(stored.node().id(), stored.node().meta()));
+        .map(stored -> config.isOurs(stored.node().id(), stored.node().meta()));
   }
 
   private Pending<Done> writeNode() {
     verify.dueIn(verifyInterval());
     openSession.dueIn(0); // it may have been failing only because the node was missing
-    return writer
+    return client
         .readNode(ReadConsistency.CONSISTENT)
-        .then(stored -> claim(stored.node()).then(done -> dropLeftovers(stored)))
-        .then(done -> content.writeNode(incarnation))
+        .then(stored -> claimNode(stored.node()).then(done -> dropLeftovers(stored)))
+        .then(done -> syncer.writeNode())
         .thenRun(() -> stage = Stage.WRITTEN);
   }
 
-  /** Prepares to overwrite the node, or fails if another process is entitled to it. */
-  private Pending<Done> claim(NodeJson found) throws ConsulException {
-    requireOurs(found);
-    if (nodeWanted && node.generation() == 0) {
-      node.setGeneration(generationAfter(found));
+  /** Prepares to overwrite the node, or fails if another process is entitled to it (rule A10). */
+  private Pending<Done> claimNode(NodeJson found) throws ConsulException {
+    if (claim.isForeign(found)) {
+      throw giveWay(found);
     }
-    return (found.node().isEmpty() ? Pending.of(false) : readLiveness().map(node::isAlive))
+    if (needsGeneration()) {
+      claim.chooseGeneration(found, servers.driver());
+    }
+    return (found.node().isEmpty() ? Pending.of(false) : readLiveness().map(liveness::isAliveIn))
         .then(
             passing -> {
-              node.setPassing(passing);
-              return isOutrankedBy(found) ? hasStayedAlive() : Pending.of(false);
+              liveness.setPassing(passing);
+              // A process that outranks us keeps the node only while it is running.
+              return claim.isOutrankedBy(found) ? hasStayedAlive() : Pending.of(false);
             })
         .map(
-            taken -> {
-              if (taken) {
+            keptByOther -> {
+              if (keptByOther) {
                 throw giveWay(found);
               }
-              if (conflict) {
-                log.info("the other process no longer has node {}; taking it over", node.name());
+              if (claim.hasConflict()) {
+                log.info("the other process no longer has node {}; taking it over", claim.name());
               }
-              conflict = false;
-              incarnation = Math.max(incarnation, NodeIdentity.incarnation(found.meta())) + 1;
+              claim.onWon(found);
               return Done.DONE;
             });
   }
 
-  /**
-   * Returns the time in microseconds, but more than the node's generation, so that a restart wins
-   * even if its clock is behind. The random part separates processes that start together.
-   */
-  private long generationAfter(NodeJson found) {
-    long nowMicros = servers.driver().currentTimeMillis() * 1_000;
-    return Math.max(nowMicros, NodeIdentity.generation(found.meta()))
-        + servers.random().nextLong(1, 1_000);
-  }
-
-  /**
-   * Returns whether the process that wrote the node keeps it for as long as it runs. A process that
-   * does not need the node gives way to any that has claimed it in reply.
-   */
-  private boolean isOutrankedBy(NodeJson found) {
-    return node.generation() > 0
-        ? NodeIdentity.generation(found.meta()) > node.generation()
-        : incarnation > 0 && NodeIdentity.incarnation(found.meta()) > incarnation;
-  }
-
   /** Returns whether the node that has just been read is not critical, and has its session. */
   private Pending<Boolean> hasStayedAlive() {
-    return node.isPassing() ? session.find().map(Optional::isPresent) : Pending.of(false);
-  }
-
-  private void requireOurs(NodeJson found) throws ConsulException {
-    if (!found.node().isEmpty() && !node.isOurs(found.id(), found.meta())) {
-      throw giveWay(found);
-    }
+    return liveness.isPassing() ? session.find().map(Optional::isPresent) : Pending.of(false);
   }
 
   /** Leaves the node and its session to another process, and returns the error to report. */
   private ConsulException giveWay(NodeJson found) {
-    hasWarned &= conflict; // a warning about an outage must not hide this one
-    conflict = true;
+    hasWarned &= claim.hasConflict(); // a warning about an outage must not hide this one
     session.forget();
-    content.onNodeTaken();
-    String cluster = found.meta().getOrDefault("gossip", "");
-    String owner =
-        DisplayText.excerpt(found.address())
-            + (cluster.isEmpty() ? "" : " in the cluster \"" + DisplayText.excerpt(cluster) + "\"");
-    return new ConsulException(
-        Kind.DENIED,
-        "node %s belongs to another process with the same name, at %s; give each its own node name"
-            .formatted(node.name(), owner));
+    syncer.onNodeTaken();
+    return claim.onLost(found);
   }
 
   /**
@@ -537,7 +486,10 @@ public final class RegistrationEngine implements AutoCloseable {
    */
   private Pending<Done> dropLeftovers(NodeServicesJson found) {
     List<String> leftovers =
-        found.services().keySet().stream().filter(id -> !content.isWanted(id)).sorted().toList();
+        found.services().keySet().stream()
+            .filter(id -> !syncer.desired().instances().containsKey(id))
+            .sorted()
+            .toList();
     if (leftovers.isEmpty()) {
       return Pending.done();
     }
@@ -546,10 +498,11 @@ public final class RegistrationEngine implements AutoCloseable {
             alive -> {
               takeInstances();
               if (!alive || graceNanos() <= 0) {
-                return content.remove(leftovers);
+                return syncer.remove(leftovers);
               }
-              if (!nodeWanted) {
-                node.moveTo(found.node().address()); // their process may still be serving there
+              if (!nodeNeeded) {
+                claim.setAddress(
+                    found.node().address()); // the leftovers' process may still be serving there
               }
               verify.dueIn(graceNanos());
               return Pending.done();
@@ -577,31 +530,31 @@ public final class RegistrationEngine implements AutoCloseable {
    * are too old for session checks, and this process writes the status itself.
    */
   private Pending<Done> turnPassing(boolean sessionIsNew) {
-    if (node.isSessionBacked() && !sessionIsNew) {
+    if (liveness.isSessionBacked() && !sessionIsNew) {
       return session
           .destroy()
           .then(done -> session.open())
           .then(isNew -> isLivenessPassing())
           .then(passing -> passing ? Pending.done() : turnPassing(true));
     }
-    node.onSessionCheckIgnored();
-    node.setPassing(true);
-    return writer.writeNode(incarnation, null);
+    liveness.onSessionCheckIgnored();
+    liveness.setPassing(true);
+    return client.writeNode(liveness, null);
   }
 
   private Pending<Boolean> isLivenessPassing() {
-    return readLiveness().map(found -> !node.isLivenessLost(found));
+    return readLiveness().map(found -> !liveness.isLostIn(found));
   }
 
   private Pending<List<CheckJson>> readLiveness() {
-    return writer
+    return client
         .readChecks(ReadConsistency.CONSISTENT)
         .map(
             found -> {
               // Stop writing "session" checks: these servers ignore them, but readers would trust
               // them.
-              if (node.isPassingWithoutSession(found)) {
-                node.onSessionCheckIgnored();
+              if (liveness.isPassingWithoutSessionIn(found)) {
+                liveness.onSessionCheckIgnored();
               }
               return found;
             });
@@ -615,7 +568,7 @@ public final class RegistrationEngine implements AutoCloseable {
   }
 
   private ChangeWatch watch(String api, ChangeWatch.Listener listener) {
-    return new ChangeWatch(servers, List.of(api, "node", node.name()), VERIFY_WATCHED, listener);
+    return new ChangeWatch(servers, List.of(api, "node", claim.name()), VERIFY_WATCHED, listener);
   }
 
   // Drift detection.
@@ -635,8 +588,8 @@ public final class RegistrationEngine implements AutoCloseable {
         .map(
             seen -> {
               if (seen) {
-                stage = Stage.UNWANTED;
-                graceStartedAt = servers.nanoTime(); // for a running owner to object
+                stage = Stage.UNKNOWN;
+                graceStartedAt = servers.nanoTime(); // a running owner gets time to claim it back
               }
               return Done.DONE;
             });
@@ -662,8 +615,8 @@ public final class RegistrationEngine implements AutoCloseable {
    * still being opened.
    */
   private Pending<Drift> drift(ReadConsistency consistency) {
-    return content
-        .drift(incarnation, consistency)
+    return syncer
+        .drift(consistency)
         .map(drift -> stage == Stage.ALIVE ? drift : drift.withoutLiveness());
   }
 
@@ -671,13 +624,13 @@ public final class RegistrationEngine implements AutoCloseable {
     if (drift.isNone()) {
       return;
     }
-    log.info("node {} is out of sync with the catalog; repairing it: {}", node.name(), drift);
+    log.info("node {} is out of sync with the catalog; repairing it: {}", claim.name(), drift);
     if (drift.nodeLost() || drift.livenessLost()) {
       loseNode();
     }
     takeInstances();
     // This only schedules the repairs, so nothing is removed until the node has been reclaimed.
-    content.onDrift(drift);
+    syncer.onDrift(drift);
   }
 
   /** Schedules a full rewrite, using a higher incarnation to refute the failure. */
@@ -685,13 +638,13 @@ public final class RegistrationEngine implements AutoCloseable {
     stage = Stage.UNCLAIMED;
     nodeLost = false;
     session.forget();
-    content.onNodeLost();
-    write.dueIn(spread(WRITES_PER_REPAIR, SPREAD_MAX_NANOS));
+    syncer.onNodeLost();
+    write.dueIn(jitter(WRITES_PER_REPAIR, JITTER_MAX_NANOS));
   }
 
   /** Returns a random delay, up to the time needed for every process to make this many writes. */
-  private long spread(int writes, long maxNanos) {
-    long needed = SPREAD_PER_WRITE_NANOS * writes * config.expectedProcesses();
+  private long jitter(int writes, long maxNanos) {
+    long needed = JITTER_PER_WRITE_NANOS * writes * config.expectedProcesses();
     return servers.random().nextLong(Math.min(needed, maxNanos) + 1);
   }
 
@@ -717,27 +670,27 @@ public final class RegistrationEngine implements AutoCloseable {
     return quiet.thenRun(this::close).then(done -> remove());
   }
 
+  /** Asks the leader whether the node has sessions besides the one that shows its liveness. */
   Pending<Boolean> hasApplicationSessions() {
     return session.hasOthers();
   }
 
   private Pending<Done> remove() {
-    if (stage == Stage.UNWANTED || stage == Stage.ABSENT) {
+    if (stage == Stage.UNKNOWN || stage == Stage.ABSENT) {
       return Pending.done();
     }
-    NodeWriter last = new NodeWriter(servers, node, LEAVE_REQUEST_MAX);
+    NodeClient last = new NodeClient(servers, claim, LEAVE_REQUEST_MAX);
     // The first read is stale, so that a process can leave during an election.
     return last.readNode(ReadConsistency.STALE)
         .then(
             seen ->
-                node.isOfOtherGeneration(seen.node())
+                claim.isOfOtherGeneration(seen.node())
                     ? last.readNode(ReadConsistency.CONSISTENT)
                     : Pending.of(seen))
         .then(
             stored -> {
               NodeJson found = stored.node();
-              requireOurs(found);
-              if (node.isOfOtherGeneration(found) && NodeIdentity.generation(found.meta()) > 0) {
+              if (claim.isForeign(found) || claim.isNeededByOther(found)) {
                 throw giveWay(found);
               }
               return last.removeNode();
@@ -761,9 +714,13 @@ public final class RegistrationEngine implements AutoCloseable {
 
   // Status as of the last round.
 
+  RegistrationStatus status() {
+    return new RegistrationStatus(isComplete(), hasNode(), problem(), hasConflict(), incarnation());
+  }
+
   /** Returns whether the catalog contains this exact instance and its node is alive. */
   public boolean has(ServiceInstance instance) {
-    return hasNode() && content.has(instance);
+    return hasNode() && syncer.has(instance);
   }
 
   /** Returns whether the node is alive in the catalog. */
@@ -773,13 +730,13 @@ public final class RegistrationEngine implements AutoCloseable {
 
   /** Returns whether the entire desired state, if any, has been written to the catalog. */
   public boolean isComplete() {
-    return (!nodeWanted && stage == Stage.ABSENT)
-        || (hasNode() && wanted.values().stream().allMatch(this::has));
+    return (!nodeNeeded && stage == Stage.ABSENT)
+        || (hasNode() && desired.instances().values().stream().allMatch(this::has));
   }
 
   /** Returns whether the instance with this ID is known to be absent from the catalog. */
-  public boolean hasNothingOf(String id) {
-    return !content.isPresent(id);
+  public boolean isAbsent(String id) {
+    return !syncer.isPresent(id);
   }
 
   /**
@@ -787,29 +744,29 @@ public final class RegistrationEngine implements AutoCloseable {
    * retried regardless.
    */
   public Optional<ConsulException> refusal(ServiceInstance instance) {
-    return content
+    return syncer
         .refusal(instance.id())
         .or(() -> Optional.ofNullable(nodeRefusal))
         // Don't report a refusal while updates are pending, because they may include a new token.
-        .filter(refusal -> !hasUpdates && content.isWanted(instance));
+        .filter(refusal -> !hasUpdates && syncer.desired().contains(instance));
   }
 
   /** Returns the error that keeps the catalog from reaching the desired state, if there is one. */
   public Optional<FailedWrite> problem() {
     return tasks.stream()
         .flatMap(task -> Optional.ofNullable(task.problem).stream())
-        .map(e -> new FailedWrite("register node " + node.name(), String.valueOf(e.getMessage())))
+        .map(e -> new FailedWrite("register node " + claim.name(), String.valueOf(e.getMessage())))
         .findFirst()
-        .or(content::problem);
+        .or(syncer::problem);
   }
 
   /** Returns whether another process with this name has the node. */
   public boolean hasConflict() {
-    return conflict;
+    return claim.hasConflict();
   }
 
   /** Returns how many times the node has been claimed. */
   public long incarnation() {
-    return incarnation;
+    return claim.incarnation();
   }
 }

@@ -29,7 +29,7 @@ final class Session {
   private static final Duration RETRY_LONGEST = Duration.ofSeconds(4);
 
   private final ServerGroup servers;
-  private final OwnNode node;
+  private final NodeConfig config;
   private final long ttlNanos;
   private final Runnable onEnded;
   private final Alarm nextRenewal;
@@ -48,9 +48,9 @@ final class Session {
    * Creates a session without opening it. {@code onEnded} runs if a renewal finds that Consul has
    * invalidated the session.
    */
-  Session(ServerGroup servers, OwnNode node, Runnable onEnded) {
+  Session(ServerGroup servers, NodeConfig config, Runnable onEnded) {
     this.servers = servers;
-    this.node = node;
+    this.config = config;
     this.ttlNanos = servers.config().settings().sessionTtl().toNanos();
     this.onEnded = onEnded;
     this.nextRenewal = new Alarm(servers.driver(), this::renewHeld);
@@ -114,13 +114,13 @@ final class Session {
 
   private Pending<List<SessionJson>> list() {
     ConsulRequest request =
-        ConsulRequest.get(servers.requestDeadline(), "session", "node", node.name())
+        ConsulRequest.get(servers.requestDeadline(), "session", "node", config.node())
             .with(ReadConsistency.CONSISTENT);
     return servers.send(request).map(response -> response.asList(SessionJson.class));
   }
 
   private boolean isOwn(SessionJson session) {
-    return session.name().equals(node.sessionName());
+    return session.name().equals(config.sessionName());
   }
 
   private Pending<String> reuse(String found) {
@@ -128,15 +128,16 @@ final class Session {
   }
 
   private Pending<String> create() {
+    SessionJson.Create body = NodeJsonFactory.createSession(config, Duration.ofNanos(ttlNanos));
     return servers
-        .send(put(ConsulJson.write(node.session(Duration.ofNanos(ttlNanos))), "session", "create"))
+        .send(put(ConsulJson.write(body), "session", "create"))
         .map(
             response -> {
               String created = response.as(SessionJson.class).id();
               if (created.isEmpty()) {
                 throw new ConsulException(Kind.BAD_RESPONSE, "the response has no session ID");
               }
-              log.debug("session {} keeps node {} alive", created, node.name());
+              log.debug("session {} keeps node {} alive", created, config.node());
               return created;
             });
   }
@@ -165,7 +166,7 @@ final class Session {
     if (valid) {
       onRenewed();
     } else {
-      log.info("Consul has ended the session of node {}; creating a new one", node.name());
+      log.info("Consul has ended the session of node {}; creating a new one", config.node());
       forget();
       onEnded.run();
     }
@@ -189,7 +190,7 @@ final class Session {
    * A session survives a server outage, because a new leader restarts the session's TTL.
    */
   private void onFailure(ConsulException e) {
-    log.debug("could not renew the session of node {}: {}", node.name(), e.getMessage());
+    log.debug("could not renew the session of node {}: {}", config.node(), e.getMessage());
     failing = true;
     if (!ServerGroup.isRefusal(e)) {
       servers.monitor().recovery().onFailedRenewal(dueAt, servers.nanoTime());

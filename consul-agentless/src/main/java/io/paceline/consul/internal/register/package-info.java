@@ -1,4 +1,24 @@
-/** Keeps this process's node, session and services in Consul's catalog (Consul: anti-entropy). */
+/**
+ * Keeps this process's node, session and services in Consul's catalog (Consul: anti-entropy).
+ *
+ * <p>An application registers a service in the local registry, and its call returns. The rest
+ * happens on the driver thread, in this order:
+ *
+ * <ol>
+ *   <li>{@code NodeRegistrar} watches the registry. After each change, {@code RegistryReader} reads
+ *       it into a {@code DesiredState}: everything that Consul should have, as one immutable value.
+ *   <li>{@code RegistrationEngine} takes that value, and decides when to write. It first claims the
+ *       node's name ({@code NodeClaim}), and writes the node with a critical {@code LivenessCheck}.
+ *   <li>{@code ServiceSyncer} remembers what Consul has, and writes the services and checks that
+ *       differ. {@code NodeClient} sends the requests, and {@code NodeJsonFactory} builds their
+ *       bodies.
+ *   <li>The engine opens the {@code Session}, which turns the liveness check passing.
+ *   <li>{@code RegistrationFutures} completes the futures of the callers that wait for Consul.
+ *   <li>Later, {@code Drift} compares Consul with what we wrote, and the engine repairs it.
+ * </ol>
+ *
+ * <p>The rules that comments cite, such as A10, are in {@code docs/specification.md}.
+ */
 @NullMarked
 package io.paceline.consul.internal.register;
 

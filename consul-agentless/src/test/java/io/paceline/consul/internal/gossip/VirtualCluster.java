@@ -102,6 +102,7 @@ public final class VirtualCluster implements Cluster, Checker {
                 switch (method.getName()) {
                   case "registrations" -> isUp() ? List.copyOf(node.services()) : List.of();
                   case "service" -> Optional.empty();
+                  case "addAcknowledger" -> null;
                   default -> throw new AssertionError("the simulated registry lacks " + method);
                 });
   }

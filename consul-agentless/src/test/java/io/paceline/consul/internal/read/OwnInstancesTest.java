@@ -10,8 +10,8 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.internal.snapshot.InstanceBuilder;
 import io.paceline.catalog.internal.snapshot.NodeChecks;
-import io.paceline.consul.internal.register.NodeDescription;
-import io.paceline.consul.internal.register.OwnNode;
+import io.paceline.consul.internal.register.DesiredState;
+import io.paceline.consul.internal.register.NodeConfig;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 final class OwnInstancesTest {
   private static final ServiceInstance WEB = ServiceInstance.builder("web").port(0).build();
 
-  private final OwnNode node = new OwnNode(NodeDescription.of("a", "10.0.0.1"));
+  private final NodeConfig node = NodeConfig.of("a", "10.0.0.1");
 
   private ServiceInstance shown(ServiceInstance local, ServiceInstance inConsul) {
     return shown(local, inConsul, "");
@@ -28,10 +28,10 @@ final class OwnInstancesTest {
   private ServiceInstance shown(ServiceInstance local, ServiceInstance inConsul, String cluster) {
     NodeEntry at =
         NodeEntry.builder("paceline-a", "10.0.0.1", "dc1")
-            .id(node.id())
+            .id(node.nodeId())
             .meta(Map.of("member", "a", "gossip", cluster))
             .build();
-    return new OwnInstances(node, "10.0.0.1", "dc1", node.entries(List.of(local)), false)
+    return new OwnInstances(DesiredState.of(node, List.of(local)), "dc1", false)
         .update(ServiceEntry.of(inConsul, at))
         .orElseThrow()
         .instance();
@@ -45,7 +45,7 @@ final class OwnInstancesTest {
 
   @Test
   void own_liveness_passes_and_other_node_checks_come_from_the_registry() {
-    assertThat(shown(WEB, withCriticalNodeCheck(node.livenessId())).health()).isEqualTo(PASSING);
+    assertThat(shown(WEB, withCriticalNodeCheck(node.livenessCheck())).health()).isEqualTo(PASSING);
     assertThat(shown(WEB, withCriticalNodeCheck("disk")).health()).isEqualTo(PASSING);
     assertThat(shown(withCriticalNodeCheck("disk"), WEB).health()).isEqualTo(CRITICAL);
   }
@@ -54,11 +54,12 @@ final class OwnInstancesTest {
   void own_instance_has_the_new_address_before_consul_does() {
     NodeEntry old =
         NodeEntry.builder("paceline-a", "10.0.0.1", "dc1")
-            .id(node.id())
+            .id(node.nodeId())
             .meta(Map.of("member", "a", "gossip", ""))
             .build();
     OwnInstances moved =
-        new OwnInstances(node, "10.0.0.2", "dc1", node.entries(List.of(WEB)), false);
+        new OwnInstances(
+            DesiredState.of(NodeConfig.of("a", "10.0.0.2"), List.of(WEB)), "dc1", false);
     assertThat(moved.update(ServiceEntry.of(WEB, old)).orElseThrow().address())
         .isEqualTo("10.0.0.2");
   }

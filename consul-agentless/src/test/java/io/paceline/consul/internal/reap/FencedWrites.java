@@ -5,7 +5,7 @@ import io.paceline.consul.ConsulException;
 import io.paceline.consul.internal.client.BlockingCalls;
 import io.paceline.consul.internal.client.ServerGroup;
 import io.paceline.consul.internal.reap.PeerNodes.PeerRecord;
-import io.paceline.consul.internal.register.NodeDescription;
+import io.paceline.consul.internal.register.NodeConfig;
 
 /**
  * Performs a reaper's writes based on an earlier read of a peer's node. Used in tests against a
@@ -18,7 +18,7 @@ public final class FencedWrites {
 
   public FencedWrites(ServerGroup servers, String member) throws ConsulException {
     this.servers = servers;
-    this.peers = new PeerNodes(servers, NodeDescription.of("reaper", "10.0.0.1"));
+    this.peers = new PeerNodes(servers, NodeConfig.of("reaper", "10.0.0.1"));
     this.record = BlockingCalls.run(servers, () -> peers.read(member)).orElseThrow();
   }
 

@@ -37,18 +37,19 @@ final class NameConflictTest {
 
     Twin(int number) {
       driver = new VirtualDriver(consul, number);
-      NodeDescription node = NodeDescription.of("app", "10.0.0." + number);
+      NodeConfig node = NodeConfig.of("app", "10.0.0." + number);
       engine = new RegistrationEngine(driver.servers(), node, () -> {});
+      engine.start();
       web = InstanceBuilder.of("web").id("web").node(NODE).port(number).build();
     }
 
     Twin register() {
-      engine.want(Map.of("web", web), Map.of());
+      engine.setDesired(DesiredState.of(engine.desired().node(), List.of(web)));
       return this;
     }
 
     void deregister() {
-      engine.want(Map.of(), Map.of());
+      engine.setDesired(DesiredState.of(engine.desired().node(), List.of()));
     }
 
     long writes() {
@@ -137,7 +138,7 @@ final class NameConflictTest {
 
     blue.deregister();
     run(Duration.ofSeconds(2));
-    assertThat(blue.engine.hasNothingOf("web")).as("so that its shutdown does not wait").isTrue();
+    assertThat(blue.engine.isAbsent("web")).as("so that its shutdown does not wait").isTrue();
     blue.engine.leave();
     run(Duration.ofMinutes(2));
 
@@ -224,7 +225,9 @@ final class NameConflictTest {
   @Test
   void previous_run_that_a_backup_restores_is_not_a_conflict() {
     startBlue();
-    blue.engine.wantMeta(Map.of("rack", "1")); // leaves a higher incarnation than green will have
+    // This claim leaves a higher incarnation than green will have.
+    NodeConfig changed = blue.engine.desired().node().toBuilder().meta(Map.of("rack", "1")).build();
+    blue.engine.setDesired(DesiredState.of(changed, List.of(blue.web)));
     run(Duration.ofSeconds(1));
     ConsulModel.Backup backup = consul.backup();
     blue.engine.leave();

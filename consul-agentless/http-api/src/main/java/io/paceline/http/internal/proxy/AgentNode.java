@@ -8,8 +8,8 @@ import io.paceline.catalog.Bytes;
 import io.paceline.common.internal.validation.Names;
 import io.paceline.consul.internal.json.ConsulJson;
 import io.paceline.consul.internal.json.Ignored;
-import io.paceline.consul.internal.register.NodeDescription;
-import io.paceline.consul.internal.sync.ConsulNode;
+import io.paceline.consul.internal.register.NodeConfig;
+import io.paceline.consul.internal.register.NodeRegistrar;
 import io.paceline.http.internal.routing.HttpCall;
 import io.paceline.http.internal.routing.HttpProblem;
 import java.util.List;
@@ -28,12 +28,12 @@ final class AgentNode {
 
   private static final String SERF_HEALTH = "serfHealth";
 
-  private final ConsulNode node;
-  private final NodeDescription config;
+  private final NodeRegistrar node;
+  private final NodeConfig config;
 
-  AgentNode(ConsulNode node) {
+  AgentNode(NodeRegistrar node) {
     this.node = node;
-    this.config = node.description();
+    this.config = node.config();
   }
 
   /** Replaces {@code ?near=_agent}, and the agent's name in a path, with the name of this node. */
@@ -65,7 +65,7 @@ final class AgentNode {
     replace(session, "Node", new JsonPrimitive(config.node()));
     replaceSerfHealth(session, fields);
     Bytes assigned = Bytes.utf8(session.toString());
-    return node.register()
+    return node.registerNode()
         .thenApply(
             registered -> {
               if (!registered) {

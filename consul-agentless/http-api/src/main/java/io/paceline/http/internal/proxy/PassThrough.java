@@ -11,7 +11,7 @@ import io.paceline.consul.internal.client.RelayedResponse.BodyStream;
 import io.paceline.consul.internal.client.ServerGroup;
 import io.paceline.consul.internal.proxy.ConsulProxy;
 import io.paceline.consul.internal.proxy.ForwardedRequest;
-import io.paceline.consul.internal.sync.ConsulNode;
+import io.paceline.consul.internal.register.NodeRegistrar;
 import io.paceline.http.internal.access.Permission;
 import io.paceline.http.internal.blocking.BlockingQueries;
 import io.paceline.http.internal.routing.HttpCall;
@@ -42,7 +42,7 @@ public final class PassThrough {
   private final ServerGroup servers;
   private final ConsulProxy proxy;
   private final ConsulToken defaultToken;
-  private final Supplier<Optional<ConsulNode>> node;
+  private final Supplier<Optional<NodeRegistrar>> node;
 
   /**
    * Creates a pass-through to the given servers. Closing them ends all of its requests.
@@ -54,7 +54,7 @@ public final class PassThrough {
   public PassThrough(
       ConsulConnection servers,
       ConsulToken defaultToken,
-      Supplier<Optional<ConsulNode>> node,
+      Supplier<Optional<NodeRegistrar>> node,
       Duration maxStale) {
     this.servers = servers.group();
     this.proxy = new ConsulProxy(this.servers, maxStale);

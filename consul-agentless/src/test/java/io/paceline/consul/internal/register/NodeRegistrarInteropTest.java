@@ -1,4 +1,4 @@
-package io.paceline.consul.internal.sync;
+package io.paceline.consul.internal.register;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,7 +9,6 @@ import io.paceline.catalog.internal.snapshot.Origin;
 import io.paceline.consul.BackgroundDriver;
 import io.paceline.consul.internal.client.ConsulConnection;
 import io.paceline.consul.internal.cluster.LocalServices;
-import io.paceline.consul.internal.register.NodeDescription;
 import io.paceline.testing.Interop;
 import java.time.Duration;
 import java.util.Optional;
@@ -17,18 +16,18 @@ import org.junit.jupiter.api.Test;
 
 /** Tests how a node leaves. Its drain takes two seconds of real time. */
 @Interop
-final class ConsulNodeTest {
+final class NodeRegistrarInteropTest {
   private final BackgroundDriver driver = new BackgroundDriver();
 
   @Test
   void keeps_the_node_but_not_its_services_if_consul_does_not_list_its_sessions() throws Exception {
-    var description = NodeDescription.builder("a", "10.0.0.1").expectedProcesses(1).build();
+    var config = NodeConfig.builder("a", "10.0.0.1").expectedProcesses(1).build();
     NodeEntry self = NodeEntry.builder("a", "10.0.0.1", "dc1").build();
     try (var servers = new ConsulConnection(driver.start());
         var services = new LocalServices(self, servers::startCatalog, instance -> {});
-        var node = new ConsulNode(servers, description, services, Optional.empty())) {
+        var node = new NodeRegistrar(servers, config, services, Optional.empty())) {
       node.start();
-      assertThat(node.register().get()).isTrue();
+      assertThat(node.registerNode().get()).isTrue();
       new OriginRegistry(services.registry(), Origin.Kind.HTTP)
           .register(ServiceInstance.builder("web").id("web").port(80).build())
           .get();
@@ -40,8 +39,8 @@ final class ConsulNodeTest {
 
       node.leaveKeepingSessions();
 
-      assertThat(driver.get(() -> driver.consul.hasNode(description.node()))).isTrue();
-      assertThat(driver.get(() -> driver.consul.services(description.node()))).isEmpty();
+      assertThat(driver.get(() -> driver.consul.hasNode(config.node()))).isTrue();
+      assertThat(driver.get(() -> driver.consul.services(config.node()))).isEmpty();
     }
   }
 }

@@ -6,21 +6,22 @@ import io.paceline.common.internal.validation.Hosts;
 import io.paceline.consul.internal.mapping.NodeIdentity;
 import io.paceline.consul.internal.mapping.ServiceMeta;
 import java.util.Map;
+import java.util.TreeMap;
 
 /** The node that represents this process in Consul's catalog. Immutable. */
 @AutoValue
-public abstract class NodeDescription {
+public abstract class NodeConfig {
 
-  NodeDescription() {}
+  NodeConfig() {}
 
   /** Returns the default configuration for the given member and address. See {@link #builder}. */
-  public static NodeDescription of(String member, String address) {
+  public static NodeConfig of(String member, String address) {
     return builder(member, address).build();
   }
 
   /** Returns a builder with the given {@link #member()} and {@link #address()}. */
   public static Builder builder(String member, String address) {
-    return new AutoValue_NodeDescription.Builder()
+    return new AutoValue_NodeConfig.Builder()
         .member(member)
         .address(address)
         .cluster("")
@@ -78,6 +79,25 @@ public abstract class NodeDescription {
     return NodeIdentity.sessionName(member());
   }
 
+  /**
+   * Returns whether a catalog node belongs to this process, or to another with its name and
+   * cluster, such as a previous run. The ID alone is not enough, because members with the same name
+   * in different clusters derive the same ID.
+   */
+  public boolean isOurs(String id, Map<String, String> nodeMeta) {
+    return member().equals(nodeMeta.get("member"))
+        && cluster().equals(nodeMeta.get("gossip"))
+        && nodeId().equals(id);
+  }
+
+  /** Returns the user's metadata together with the keys that identify the node's owner. */
+  Map<String, String> withOwnerKeys(
+      Map<String, String> userMeta, long generation, long incarnation) {
+    Map<String, String> all = new TreeMap<>(userMeta);
+    all.putAll(NodeIdentity.meta(member(), cluster(), generation, incarnation));
+    return all;
+  }
+
   /** Validates and returns node metadata. May be called before the node is known. */
   public static Map<String, String> requireValidMeta(Map<String, String> meta) {
     ServiceMeta.check(meta);
@@ -90,14 +110,14 @@ public abstract class NodeDescription {
     return meta;
   }
 
-  /** A builder for {@link NodeDescription}. Not thread-safe. */
+  /** A builder for {@link NodeConfig}. Not thread-safe. */
   @AutoValue.Builder
   public abstract static class Builder {
     Builder() {}
 
     abstract Builder member(String value);
 
-    /** Sets the node's initial address. Use {@code NodeRegistration.moveTo} to change it later. */
+    /** Sets the node's address. Use {@link NodeRegistrar#moveTo} to move a running node. */
     public abstract Builder address(String value);
 
     /**
@@ -121,15 +141,15 @@ public abstract class NodeDescription {
      */
     public abstract Builder taggedAddresses(Map<String, String> value);
 
-    abstract NodeDescription autoBuild();
+    abstract NodeConfig autoBuild();
 
     /**
      * Builds the configuration.
      *
      * @throws IllegalArgumentException if a setting is invalid
      */
-    public NodeDescription build() {
-      NodeDescription config = autoBuild();
+    public NodeConfig build() {
+      NodeConfig config = autoBuild();
       String address = config.address();
       if (config.member().isEmpty() || address.isEmpty()) {
         throw new IllegalArgumentException("a registration needs a member name and an address");

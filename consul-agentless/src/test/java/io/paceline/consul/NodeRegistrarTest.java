@@ -4,33 +4,36 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.internal.registry.ServiceToken;
 import io.paceline.consul.internal.client.ConsulConnection;
-import io.paceline.consul.internal.register.NodeDescription;
-import io.paceline.consul.internal.register.NodeRegistration;
+import io.paceline.consul.internal.register.NodeConfig;
+import io.paceline.consul.internal.register.TestRegistration;
 import io.paceline.consul.model.ConsulModel;
 import io.paceline.consul.model.VirtualDriver;
 import io.paceline.consul.model.VirtualDriver.Link;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the futures and blocking methods that wrap the engine. */
-final class NodeRegistrationTest {
+final class NodeRegistrarTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final String NODE = "paceline-web-1";
 
   private final BackgroundDriver driver = new BackgroundDriver();
   private final ConsulModel consul = driver.consul;
   private final ConsulConnection servers = new ConsulConnection(driver.start());
-  private final NodeRegistration registration = start("web-1");
+  private final TestRegistration registration = start("web-1");
 
-  private NodeRegistration start(String node) {
-    return NodeRegistration.start(
-        servers, NodeDescription.builder(node, "10.0.0.1").expectedProcesses(1).build());
+  private TestRegistration start(String node) {
+    return TestRegistration.start(
+        servers, NodeConfig.builder(node, "10.0.0.1").expectedProcesses(1).build());
   }
 
   @AfterEach
@@ -74,7 +77,7 @@ final class NodeRegistrationTest {
         driver.get(
             () ->
                 CompletableFuture.allOf(
-                    registration.registerNode().thenRun(() -> register("a")),
+                    registration.registrar().registerNode().thenRun(() -> register("a")),
                     registration.register(web("b")).thenRun(() -> register("c"))));
     assertThat(chained).succeedsWithin(PATIENCE);
     assertThat(driver.get(() -> consul.services(NODE))).containsExactly("a", "b", "c");
@@ -98,6 +101,86 @@ final class NodeRegistrationTest {
     }
   }
 
+  /** Makes the servers fail each request that contains the text, without rejecting it for good. */
+  private void stall(String text) {
+    driver.run(
+        () ->
+            driver.process.refusal =
+                request ->
+                    Optional.of(VirtualDriver.error(500, "try again"))
+                        .filter(failure -> request.body().contains(text)));
+  }
+
+  private void awaitRounds() {
+    driver.run(() -> consul.time().runFor(Duration.ofMinutes(1)));
+    register("other");
+  }
+
+  @Test
+  void caller_whose_change_is_superseded_waits_for_the_replacement() {
+    register("other");
+    stall("\"slow\"");
+    CompletableFuture<Void> accepted = registration.register(web("slow"));
+    CompletableFuture<Void> written = registration.registrar().written();
+    awaitRounds();
+
+    registration.registry().registerAsync(web("slow").toBuilder().tags("v2").build()).join();
+    awaitRounds();
+    assertThat(accepted).isNotDone();
+    assertThat(written).isNotDone();
+
+    stall("nothing");
+    assertThat(accepted).succeedsWithin(PATIENCE);
+    assertThat(written).succeedsWithin(PATIENCE);
+    assertThat(driver.get(() -> consul.tags(NODE, "slow"))).contains("v2");
+  }
+
+  @Test
+  void caller_stops_waiting_when_its_instance_is_deregistered() {
+    register("other");
+    stall("\"slow\"");
+    CompletableFuture<Void> accepted = registration.register(web("slow"));
+    awaitRounds();
+
+    registration.registry().deregister("slow").join();
+
+    assertThat(accepted)
+        .failsWithin(PATIENCE)
+        .withThrowableThat()
+        .withMessageContaining("not registered");
+  }
+
+  @Test
+  void token_outlives_its_service_until_consul_has_removed_it() {
+    List<String> removalTokens = new CopyOnWriteArrayList<>();
+    driver.run(
+        () ->
+            driver.process.refusal =
+                request -> {
+                  if (!request.target().endsWith("deregister")) {
+                    return Optional.empty();
+                  }
+                  removalTokens.add(request.token().secret());
+                  return Optional.of(VirtualDriver.error(500, "try again"))
+                      .filter(failure -> removalTokens.size() == 1);
+                });
+    registration
+        .registry()
+        .change(
+            draft -> {
+              draft.register(web("job"), List.of());
+              draft.setToken("job", ServiceToken.of("s3cret"));
+              return null;
+            })
+        .join();
+    assertThat(registration.registrar().accepted("job")).succeedsWithin(PATIENCE);
+
+    assertThat(registration.deregister("job")).succeedsWithin(PATIENCE);
+
+    assertThat(removalTokens).containsExactly("s3cret", "s3cret");
+    assertThat(driver.get(() -> consul.services(NODE))).isEmpty();
+  }
+
   @Test
   void close_removes_the_node() {
     try (registration) {
@@ -118,7 +201,7 @@ final class NodeRegistrationTest {
 
   @Test
   void registration_alone_marks_a_killed_peer_critical() {
-    NodeRegistration peer = start("web-2");
+    TestRegistration peer = start("web-2");
     assertThat(peer.register(web("p"))).succeedsWithin(PATIENCE);
     register("a");
     peer.abort();

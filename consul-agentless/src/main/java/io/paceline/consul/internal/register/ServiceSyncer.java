@@ -15,7 +15,6 @@ import io.paceline.consul.internal.client.Pending.Done;
 import io.paceline.consul.internal.json.CheckJson;
 import io.paceline.consul.internal.json.ServiceJson;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -31,14 +30,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reconciles the services and checks on this process's node with their desired state.
+ * Remembers which services and checks Consul has on this process's node, and writes those that
+ * differ from the {@link DesiredState}. The {@link RegistrationEngine} decides when. Confined to
+ * the driver thread.
  *
  * <p>Each item (a service or a check) succeeds or fails independently. A failed item is retried
  * with its own backoff, or immediately if it changes. The write as a whole fails only on a server
  * failure.
  */
-final class NodeContent {
-  private static final Logger log = LoggerFactory.getLogger(NodeContent.class);
+final class ServiceSyncer {
+  private static final Logger log = LoggerFactory.getLogger(ServiceSyncer.class);
 
   private static final Duration RETRY_FIRST = Duration.ofSeconds(1);
   private static final Duration RETRY_LONGEST = Duration.ofSeconds(30);
@@ -54,14 +55,20 @@ final class NodeContent {
 
   private record Failure(Object content, ConsulException reason, Backoff backoff, long retryAt) {}
 
-  private final OwnNode node;
-  private final NodeWriter writer;
+  private final NodeClaim node;
+  private final LivenessCheck liveness;
+  private final NodeClient client;
   private final ConsulDriver driver;
 
-  private Map<String, ServiceInstance> registered = Map.of(); // as registered by the application
-  private NodeEntries wanted = NodeEntries.EMPTY;
-  // A token is kept until its service has been removed from Consul.
+  /** The state that the current round works toward. The engine may already have a newer one. */
+  private DesiredState desired;
+
+  /**
+   * The services' tokens, keyed by ID. A token outlives its service in the desired state, because
+   * we still need it to remove the service from Consul.
+   */
   private final Map<String, ConsulToken> tokens = new HashMap<>();
+
   private final Map<String, Failure> failures = new LinkedHashMap<>(); // keyed by action
 
   // The services and checks currently in the catalog, keyed by ID.
@@ -74,46 +81,43 @@ final class NodeContent {
    */
   private final Set<String> present = new LinkedHashSet<>();
 
-  NodeContent(OwnNode node, NodeWriter writer, ConsulDriver driver) {
+  ServiceSyncer(
+      DesiredState initial,
+      NodeClaim node,
+      LivenessCheck liveness,
+      NodeClient client,
+      ConsulDriver driver) {
+    this.desired = initial;
     this.node = node;
-    this.writer = writer;
+    this.liveness = liveness;
+    this.client = client;
     this.driver = driver;
   }
 
-  void want(Collection<ServiceInstance> instances) {
-    Map<String, ServiceInstance> byId = new LinkedHashMap<>();
-    instances.forEach(instance -> byId.put(instance.id(), instance));
-    if (!byId.equals(registered)) {
-      registered = byId;
-      wanted = node.entries(instances);
-    }
+  void setDesired(DesiredState state) {
+    desired = state;
+    tokens.putAll(state.tokens());
   }
 
-  boolean isWanted(String id) {
-    return registered.containsKey(id);
-  }
-
-  boolean isWanted(ServiceInstance instance) {
-    return instance.equals(registered.get(instance.id()));
-  }
-
-  void useToken(String id, ConsulToken token) {
-    tokens.put(id, token);
+  DesiredState desired() {
+    return desired;
   }
 
   private ConsulToken token(String id) {
     return tokens.getOrDefault(id, ConsulToken.NONE);
   }
 
-  // Pending changes.
+  // The difference between the desired state and what Consul has.
 
   private List<ServiceInstance> unwritten() {
-    return wanted.services().values().stream().filter(service -> !isWritten(service.id())).toList();
+    return desired.services().values().stream()
+        .filter(service -> !isWritten(service.id()))
+        .toList();
   }
 
   private List<Change> serviceRemovals() {
     return present.stream()
-        .filter(id -> !wanted.services().containsKey(id) || isRenamed(id))
+        .filter(id -> !desired.services().containsKey(id) || isRenamed(id))
         .map(id -> new Change("deregister service " + id, id, () -> removeService(id)))
         .toList();
   }
@@ -124,12 +128,12 @@ final class NodeContent {
    */
   private boolean isRenamed(String id) {
     ServiceInstance before = written.get(id);
-    ServiceInstance after = wanted.services().get(id);
+    ServiceInstance after = desired.services().get(id);
     return before != null && after != null && !Names.equal(before.service(), after.service());
   }
 
   private List<Change> nodeCheckWrites() {
-    return node.nodeChecks(wanted).stream()
+    return NodeJsonFactory.nodeChecks(desired).stream()
         .filter(check -> !check.equals(checks.get(check.checkId())))
         .map(check -> new Change("register check " + check.checkId(), check, () -> write(check)))
         .toList();
@@ -152,18 +156,12 @@ final class NodeContent {
    * been written, because the replacement check may also be critical.
    */
   private List<Change> checkRemovals() {
-    Set<String> kept = wantedCheckIds();
+    Set<String> kept = desired.checkIds();
     return checks.values().stream()
         .filter(check -> !kept.contains(check.checkId()))
         .filter(check -> check.isOfNode() || isWritten(check.serviceId()))
         .map(c -> new Change("deregister check " + c.checkId(), c, () -> removeCheck(c)))
         .toList();
-  }
-
-  private Set<String> wantedCheckIds() {
-    Set<String> ids = new HashSet<>(wanted.nodeChecks().keySet());
-    wanted.services().values().forEach(one -> one.checks().forEach(check -> ids.add(check.id())));
-    return ids;
   }
 
   private List<Change> pending() {
@@ -190,20 +188,20 @@ final class NodeContent {
   // Writing.
 
   /** Writes the node and its liveness check, together with the first service if possible. */
-  Pending<Done> writeNode(long incarnation) {
+  Pending<Done> writeNode() {
     Optional<ServiceInstance> first =
         unwritten().stream()
             .filter(service -> !token(service.id()).isPresent())
             .filter(service -> !failures.containsKey(serviceWrite(service).action()))
             .findFirst();
     if (first.isEmpty() || !nodeCheckWrites().isEmpty()) {
-      return writer.writeNode(incarnation, null);
+      return client.writeNode(liveness, null);
     }
     present.add(first.get().id());
     return withCatalogTags(first.get())
-        .then(tagged -> writer.writeNode(incarnation, tagged))
+        .then(tagged -> client.writeNode(liveness, tagged))
         .thenRun(() -> onWritten(first.get()))
-        .recover(e -> requireItemsFault(e).then(done -> writer.writeNode(incarnation, null)));
+        .recover(e -> requireCausedByItem(e).then(done -> client.writeNode(liveness, null)));
   }
 
   /**
@@ -217,7 +215,7 @@ final class NodeContent {
         .then(done -> apply(checkRemovals()));
   }
 
-  /** Removes services left over from a previous run, unless they are still wanted. */
+  /** Removes services left over from a previous run, unless they are still desired. */
   Pending<Done> remove(List<String> leftovers) {
     present.addAll(leftovers);
     return apply(serviceRemovals());
@@ -233,7 +231,7 @@ final class NodeContent {
         .write()
         .get()
         .thenRun(() -> failures.remove(change.action()))
-        .recover(e -> requireItemsFault(e).thenRun(() -> onFailure(change, e)));
+        .recover(e -> requireCausedByItem(e).thenRun(() -> onFailure(change, e)));
   }
 
   /**
@@ -241,10 +239,10 @@ final class NodeContent {
    * for an invalid item and when it has no leader, so this method issues a read to tell the two
    * apart.
    */
-  private Pending<Done> requireItemsFault(ConsulException e) {
+  private Pending<Done> requireCausedByItem(ConsulException e) {
     return switch (e.kind()) {
       case DENIED, REJECTED, CONFLICT -> Pending.done();
-      case SERVER_ERROR -> writer.readChecks(ReadConsistency.CONSISTENT).map(read -> Done.DONE);
+      case SERVER_ERROR -> client.readChecks(ReadConsistency.CONSISTENT).map(read -> Done.DONE);
       default -> Pending.failed(e);
     };
   }
@@ -264,7 +262,7 @@ final class NodeContent {
 
   /** Discards tokens and recorded failures for writes that are no longer needed. */
   void forgetObsolete() {
-    tokens.keySet().removeIf(id -> !wanted.services().containsKey(id) && !present.contains(id));
+    tokens.keySet().removeIf(id -> !desired.services().containsKey(id) && !present.contains(id));
     if (!failures.isEmpty()) {
       failures.keySet().retainAll(new HashSet<>(pending().stream().map(Change::action).toList()));
     }
@@ -292,7 +290,7 @@ final class NodeContent {
     ServiceInstance last = written.get(id);
     Pending<Boolean> maySeemHealthy =
         last == null
-            ? writer.readNode(ReadConsistency.CONSISTENT).map(n -> n.services().containsKey(id))
+            ? client.readNode(ReadConsistency.CONSISTENT).map(n -> n.services().containsKey(id))
             : Pending.of(!isCritical(last));
     return maySeemHealthy.then(healthy -> healthy ? removeService(id) : Pending.done());
   }
@@ -304,7 +302,7 @@ final class NodeContent {
   private Pending<Done> write(ServiceInstance service, ConsulToken token) {
     present.add(service.id());
     return withCatalogTags(service)
-        .then(writer.with(token)::writeService)
+        .then(client.with(token)::writeService)
         .thenRun(() -> onWritten(service));
   }
 
@@ -317,7 +315,7 @@ final class NodeContent {
     if (!service.enableTagOverride() || retagged) {
       return Pending.of(service);
     }
-    return writer
+    return client
         .readNode(ReadConsistency.CONSISTENT)
         .map(
             stored -> {
@@ -340,15 +338,16 @@ final class NodeContent {
 
   private void onWritten(ServiceInstance service) {
     written.put(service.id(), service);
-    node.checks(service).forEach(check -> checks.put(check.checkId(), check));
+    NodeJsonFactory.checks(node.name(), service)
+        .forEach(check -> checks.put(check.checkId(), check));
   }
 
   private Pending<Done> write(CheckJson check) {
-    return writer.writeCheck(check).thenRun(() -> checks.put(check.checkId(), check));
+    return client.writeCheck(check).thenRun(() -> checks.put(check.checkId(), check));
   }
 
   private Pending<Done> removeService(String id) {
-    return writer
+    return client
         .with(token(id))
         .removeService(id)
         .thenRun(
@@ -360,7 +359,7 @@ final class NodeContent {
   }
 
   private Pending<Done> removeCheck(CheckJson check) {
-    return writer
+    return client
         .with(token(check.serviceId()))
         .removeCheck(check.checkId())
         .thenRun(() -> checks.remove(check.checkId()));
@@ -375,23 +374,18 @@ final class NodeContent {
   // Drift detection.
 
   /** Reads the node and compares it with what this process wrote. */
-  Pending<Drift> drift(long incarnation, ReadConsistency consistency) {
-    return writer
+  Pending<Drift> drift(ReadConsistency consistency) {
+    return client
         .readNode(consistency)
         .then(
             stored ->
-                writer
+                client
                     .readChecks(consistency)
                     .map(
                         found ->
                             Drift.between(
-                                node,
-                                incarnation,
-                                written.values(),
-                                checks.values(),
-                                stored,
-                                found)))
-        .map(all -> all.withoutForeign(wanted.services().keySet(), wantedCheckIds()));
+                                node, liveness, written.values(), checks.values(), stored, found)))
+        .map(all -> all.withoutForeign(desired.services().keySet(), desired.checkIds()));
   }
 
   /** Schedules the writes that undo the drift. */
@@ -421,12 +415,12 @@ final class NodeContent {
 
   /** Returns whether the catalog contains the desired version of the service. */
   private boolean isWritten(String id) {
-    return written.containsKey(id) && Objects.equals(written.get(id), wanted.services().get(id));
+    return written.containsKey(id) && Objects.equals(written.get(id), desired.services().get(id));
   }
 
   /** Returns whether the catalog contains this exact service or node record. */
   boolean has(ServiceInstance instance) {
-    return isWanted(instance)
+    return desired.contains(instance)
         && (NodeRecord.isOfMember(instance)
             ? nodeCheckWrites().isEmpty()
             : isWritten(instance.id()));
@@ -440,7 +434,7 @@ final class NodeContent {
    * Returns the error, if the servers have denied or rejected the desired version of the service.
    */
   Optional<ConsulException> refusal(String id) {
-    return Optional.ofNullable(wanted.services().get(id))
+    return Optional.ofNullable(desired.services().get(id))
         .flatMap(service -> failure(serviceWrite(service)))
         .map(Failure::reason)
         .filter(reason -> reason.kind() != Kind.SERVER_ERROR);
@@ -450,8 +444,8 @@ final class NodeContent {
     return failures.entrySet().stream()
         .findFirst()
         .map(
-            one ->
+            entry ->
                 new FailedWrite(
-                    one.getKey(), String.valueOf(one.getValue().reason().getMessage())));
+                    entry.getKey(), String.valueOf(entry.getValue().reason().getMessage())));
   }
 }

@@ -1,4 +1,4 @@
-package io.paceline.consul.internal.sync;
+package io.paceline.consul.internal.register;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -48,7 +48,7 @@ final class RegistryContractTest {
           DefaultGossipNode.start(
               GossipConfig.local("a")
                   .bind("127.0.0.1", 0)
-                  .serviceValidator(RegistrySync::requireValid)
+                  .serviceValidator(NodeRegistrar::requireValid)
                   .build());
       registry = node.registry();
       stop = node::abort;
@@ -59,7 +59,7 @@ final class RegistryContractTest {
               () -> {
                 throw new AssertionError("no check is an alias of another node");
               },
-              RegistrySync::requireValid);
+              NodeRegistrar::requireValid);
       registry = local.registry();
       stop = local::close;
     }

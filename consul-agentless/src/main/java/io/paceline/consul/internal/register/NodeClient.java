@@ -17,19 +17,19 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reads and writes this process's node. Immutable. */
-final class NodeWriter {
+/** Sends the HTTP requests that read and write this process's node. */
+final class NodeClient {
   private final ServerGroup servers;
-  private final OwnNode node;
+  private final NodeClaim node;
   private final Duration deadline;
   private final ConsulToken token;
 
-  /** Creates a writer. The deadline applies per request and per server. */
-  NodeWriter(ServerGroup servers, OwnNode node, Duration deadline) {
+  /** Creates a client. The deadline applies per request and per server. */
+  NodeClient(ServerGroup servers, NodeClaim node, Duration deadline) {
     this(servers, node, deadline, ConsulToken.NONE);
   }
 
-  private NodeWriter(ServerGroup servers, OwnNode node, Duration deadline, ConsulToken token) {
+  private NodeClient(ServerGroup servers, NodeClaim node, Duration deadline, ConsulToken token) {
     this.servers = servers;
     this.node = node;
     this.deadline = deadline;
@@ -37,10 +37,10 @@ final class NodeWriter {
   }
 
   /**
-   * Returns a writer that uses a service's token, or this process's token if the service has none.
+   * Returns a client that uses a service's token, or this process's token if the service has none.
    */
-  NodeWriter with(ConsulToken ofService) {
-    return new NodeWriter(servers, node, deadline, ofService);
+  NodeClient with(ConsulToken serviceToken) {
+    return new NodeClient(servers, node, deadline, serviceToken);
   }
 
   /**
@@ -66,12 +66,12 @@ final class NodeWriter {
   }
 
   /** Writes the node, its liveness check and an optional service in a single Raft entry. */
-  Pending<Done> writeNode(long incarnation, @Nullable ServiceInstance service) {
-    return put(node.registration(incarnation, service), "catalog", "register");
+  Pending<Done> writeNode(LivenessCheck liveness, @Nullable ServiceInstance service) {
+    return put(NodeJsonFactory.registerNode(node, liveness, service), "catalog", "register");
   }
 
   Pending<Done> writeCheck(CheckJson check) {
-    return put(node.update(check), "catalog", "register");
+    return put(NodeJsonFactory.registerCheck(node, check), "catalog", "register");
   }
 
   /**
@@ -79,7 +79,7 @@ final class NodeWriter {
    * tagged addresses, check types and check intervals.
    */
   Pending<Done> writeService(ServiceInstance service) {
-    return put(node.update(service), "catalog", "register");
+    return put(NodeJsonFactory.registerService(node, service), "catalog", "register");
   }
 
   Pending<Done> removeService(String id) {

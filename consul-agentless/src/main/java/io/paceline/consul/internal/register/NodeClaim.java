@@ -1,0 +1,167 @@
+package io.paceline.consul.internal.register;
+
+import io.paceline.common.internal.validation.DisplayText;
+import io.paceline.consul.ConsulException;
+import io.paceline.consul.ConsulException.Kind;
+import io.paceline.consul.internal.client.ConsulDriver;
+import io.paceline.consul.internal.json.NodeJson;
+import io.paceline.consul.internal.mapping.NodeIdentity;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * This process's claim to its node in Consul: the node entry that it writes, and the rules for who
+ * keeps the node if two processes have the same name. It sends no requests, and is confined to the
+ * driver thread.
+ *
+ * <p>Consul cannot tell a restart from a second process with the same name, and a restart must not
+ * wait for the old session to expire. So the process that was the last to need the node takes it at
+ * once. The other one reports a conflict, and writes nothing until the node is gone or dead (rule
+ * A10). Two numbers in the node's metadata decide this:
+ *
+ * <ul>
+ *   <li>The <b>generation</b> identifies a process. It is chosen once, when the process first needs
+ *       the node, and is higher than the one that the node has then. The higher generation wins.
+ *   <li>The <b>incarnation</b> counts the claims. It goes up each time a process writes the node.
+ * </ul>
+ *
+ * <p>A process without services has no generation, and writes 0. It claims a node only to remove a
+ * previous run's services. If their owner is still running, it claims the node back before any of
+ * them are removed, and we see that from the higher incarnation.
+ */
+final class NodeClaim {
+  private final NodeConfig config;
+
+  // What we write. After a restart, the engine delays the move to the desired address.
+  private String address;
+  private Map<String, String> userMeta;
+
+  private long generation;
+  private long incarnation;
+  private boolean conflict;
+
+  NodeClaim(NodeConfig config) {
+    this.config = config;
+    this.address = config.address();
+    this.userMeta = config.meta();
+  }
+
+  // The node entry.
+
+  String name() {
+    return config.node();
+  }
+
+  String id() {
+    return config.nodeId();
+  }
+
+  String address() {
+    return address;
+  }
+
+  void setAddress(String value) {
+    address = value;
+  }
+
+  Map<String, String> taggedAddresses() {
+    return NodeJson.taggedAddresses(address, config.taggedAddresses());
+  }
+
+  Map<String, String> userMeta() {
+    return userMeta;
+  }
+
+  void setUserMeta(Map<String, String> value) {
+    userMeta = value;
+  }
+
+  /** Returns the user's metadata, and the keys that identify this process. */
+  Map<String, String> meta(long withIncarnation) {
+    return config.withOwnerKeys(userMeta, generation, withIncarnation);
+  }
+
+  long incarnation() {
+    return incarnation;
+  }
+
+  /** Returns whether a node in the catalog is exactly as we write it. */
+  boolean matches(NodeJson found) {
+    Map<String, String> meta = new HashMap<>(found.meta());
+    meta.remove("consul-version"); // added by newer servers
+    return found.id().equals(id())
+        && found.address().equals(address)
+        && meta.equals(meta(incarnation))
+        && taggedAddresses().equals(found.taggedAddresses());
+  }
+
+  // Who has the node.
+
+  boolean hasGeneration() {
+    return generation > 0;
+  }
+
+  /**
+   * Chooses the time in microseconds, but more than the node's generation, so that a restart wins
+   * even if its clock is behind. The random part separates processes that start together.
+   */
+  void chooseGeneration(NodeJson found, ConsulDriver driver) {
+    long nowMicros = driver.currentTimeMillis() * 1_000;
+    generation =
+        Math.max(nowMicros, NodeIdentity.generation(found.meta()))
+            + driver.random().nextLong(1, 1_000);
+  }
+
+  /**
+   * Returns whether the node exists, and was written by a Consul agent or by another cluster. We
+   * never overwrite such a node, even if it is dead.
+   */
+  boolean isForeign(NodeJson found) {
+    return !found.node().isEmpty() && !config.isOurs(found.id(), found.meta());
+  }
+
+  /** Returns whether the node exists, and another generation has written it. */
+  boolean isOfOtherGeneration(NodeJson found) {
+    return !found.node().isEmpty()
+        && !Long.toString(generation).equals(found.meta().get("generation"));
+  }
+
+  /** Returns whether another process that needs the node has written it. */
+  boolean isNeededByOther(NodeJson found) {
+    return isOfOtherGeneration(found) && NodeIdentity.generation(found.meta()) > 0;
+  }
+
+  /**
+   * Returns whether the process that wrote the node may keep it for as long as it runs. Without a
+   * generation, we lose to any process that has claimed the node after we did.
+   */
+  boolean isOutrankedBy(NodeJson found) {
+    return hasGeneration()
+        ? NodeIdentity.generation(found.meta()) > generation
+        : incarnation > 0 && NodeIdentity.incarnation(found.meta()) > incarnation;
+  }
+
+  /** Records that we are about to overwrite the node. */
+  void onWon(NodeJson found) {
+    conflict = false;
+    incarnation = Math.max(incarnation, NodeIdentity.incarnation(found.meta())) + 1;
+  }
+
+  /** Records that another process keeps the node, and returns the error to report. */
+  ConsulException onLost(NodeJson found) {
+    conflict = true;
+    String cluster = found.meta().getOrDefault("gossip", "");
+    String owner =
+        DisplayText.excerpt(found.address())
+            + (cluster.isEmpty() ? "" : " in the cluster \"" + DisplayText.excerpt(cluster) + "\"");
+    return new ConsulException(
+        Kind.DENIED,
+        "node %s belongs to another process with the same name, at %s; give each its own node name"
+            .formatted(name(), owner));
+  }
+
+  /** Returns whether another process had the node when we last tried to claim it. */
+  boolean hasConflict() {
+    return conflict;
+  }
+}

@@ -1,0 +1,150 @@
+package io.paceline.consul.internal.register;
+
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.common.internal.concurrent.SharedThreads;
+import io.paceline.consul.ConsulException;
+import io.paceline.consul.internal.client.Pending;
+import io.paceline.consul.internal.client.ServerGroup;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Lets other threads wait for the {@link RegistrationEngine}. This is the only place in the package
+ * where the two future types meet: the engine works with {@link Pending} on the driver thread, and
+ * callers get a {@link CompletableFuture}.
+ *
+ * <p>A future waits for an instance ID, not for one version of the instance. If the instance
+ * changes again before it is written, the future therefore waits for the replacement.
+ *
+ * <p>Thread-safe. Futures that wait for a write complete on shared threads, so their callbacks may
+ * block.
+ */
+final class RegistrationFutures {
+  private final ServerGroup servers;
+  private final RegistrationEngine engine;
+  private final CompletableFuture<Void> nodeAlive = new CompletableFuture<>();
+
+  // Guarded by this, and keyed by instance ID.
+  private final Map<String, CompletableFuture<Void>> unwritten = new LinkedHashMap<>();
+  private final Map<String, CompletableFuture<Void>> unaccepted = new LinkedHashMap<>();
+  private boolean closed;
+
+  RegistrationFutures(ServerGroup servers, RegistrationEngine engine) {
+    this.servers = servers;
+    this.engine = engine;
+  }
+
+  // Requests from any thread.
+
+  /** Runs a task on the driver thread. The future fails if the Consul client is closed first. */
+  CompletableFuture<Void> runOnDriver(Runnable task) {
+    return servers.submit(() -> Pending.done().thenRun(task::run)).thenApply(done -> null);
+  }
+
+  /** Completes when the catalog first shows the node as alive. Never fails. */
+  CompletableFuture<Void> nodeAlive() {
+    return nodeAlive;
+  }
+
+  /**
+   * Completes when Consul has the desired version of an instance. Fails with {@link
+   * ConsulException} if the servers reject it, or with {@link IllegalStateException} if the
+   * instance is not, or no longer, part of the desired state.
+   *
+   * @param update brings the engine's desired state up to date, on the driver thread
+   */
+  CompletableFuture<Void> accepted(String id, Runnable update) {
+    return servers
+        .submit(() -> Pending.done().thenRun(update::run).map(done -> awaitAcceptance(id)))
+        .thenCompose(accepted -> accepted);
+  }
+
+  private synchronized CompletableFuture<Void> awaitAcceptance(String id) {
+    if (closed) {
+      return CompletableFuture.failedFuture(closedError());
+    }
+    return isDesired(id)
+        ? unaccepted.computeIfAbsent(id, key -> new CompletableFuture<>())
+        : CompletableFuture.failedFuture(notRegistered(id));
+  }
+
+  /**
+   * Completes when the changes that are now unwritten have been written. Fails if the servers
+   * reject one of them.
+   */
+  synchronized CompletableFuture<Void> written() {
+    return CompletableFuture.allOf(unwritten.values().toArray(CompletableFuture<?>[]::new));
+  }
+
+  /** See {@link RegistrationEngine#hasApplicationSessions}. */
+  CompletableFuture<Boolean> hasApplicationSessions() {
+    return servers.submit(engine::hasApplicationSessions);
+  }
+
+  /** See {@link RegistrationEngine#leave}. */
+  CompletableFuture<Boolean> leave() {
+    return servers.submit(() -> engine.leave().map(done -> true));
+  }
+
+  /** Fails the futures that wait for a write, and all later ones. */
+  synchronized void close() {
+    closed = true;
+    unwritten.values().forEach(future -> SharedThreads.fail(future, closedError()));
+    unaccepted.values().forEach(future -> SharedThreads.fail(future, closedError()));
+    unwritten.clear();
+    unaccepted.clear();
+  }
+
+  // Events on the driver thread.
+
+  /** Records that these instances were added to, changed in or removed from the desired state. */
+  synchronized void onChanged(Collection<String> ids) {
+    if (!closed) {
+      ids.forEach(id -> unwritten.computeIfAbsent(id, key -> new CompletableFuture<>()));
+    }
+  }
+
+  /** Completes the futures whose outcome the engine now knows. */
+  synchronized void onRound() {
+    unwritten.entrySet().removeIf(entry -> trySettle(entry.getKey(), entry.getValue()));
+    unaccepted.entrySet().removeIf(entry -> trySettleAcceptance(entry.getKey(), entry.getValue()));
+    if (!closed && engine.hasNode() && !nodeAlive.isDone()) {
+      SharedThreads.complete(nodeAlive, null);
+    }
+  }
+
+  private boolean trySettleAcceptance(String id, CompletableFuture<Void> future) {
+    if (isDesired(id)) {
+      return trySettle(id, future);
+    }
+    SharedThreads.fail(future, notRegistered(id));
+    return true;
+  }
+
+  /** Settles the future if Consul has stored or rejected the ID's latest change. */
+  private boolean trySettle(String id, CompletableFuture<Void> future) {
+    ServiceInstance instance = engine.desired().instances().get(id);
+    if (instance == null ? engine.isAbsent(id) : engine.has(instance)) {
+      SharedThreads.complete(future, null);
+      return true;
+    }
+    Optional<ConsulException> refusal = Optional.ofNullable(instance).flatMap(engine::refusal);
+    refusal.ifPresent(reason -> SharedThreads.fail(future, reason));
+    return refusal.isPresent();
+  }
+
+  private boolean isDesired(String id) {
+    return engine.desired().instances().containsKey(id);
+  }
+
+  private static IllegalStateException notRegistered(String id) {
+    return new IllegalStateException("instance " + id + " is not registered for Consul");
+  }
+
+  private static IllegalStateException closedError() {
+    return new IllegalStateException("closed");
+  }
+}

@@ -1,0 +1,176 @@
+package io.paceline.consul.internal.register;
+
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.internal.registry.RegisteredService;
+import io.paceline.catalog.internal.snapshot.InstanceBuilder;
+import io.paceline.catalog.internal.snapshot.NodeRecord;
+import io.paceline.catalog.internal.snapshot.Origin;
+import io.paceline.consul.internal.client.ConsulToken;
+import io.paceline.consul.internal.cluster.Cluster;
+import io.paceline.consul.internal.json.AddressFamily;
+import io.paceline.consul.internal.json.CheckJson;
+import io.paceline.consul.internal.mapping.ServiceMeta;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads the local registry into a {@link DesiredState}, leaving out the instances that Consul must
+ * not or cannot have. Confined to the driver thread.
+ */
+final class RegistryReader {
+  private static final Logger log = LoggerFactory.getLogger(RegistryReader.class);
+
+  private static final String SAME_ID =
+      "the ID of another service of this member differs from it only in case; change one of the two";
+
+  private final Cluster cluster;
+
+  // The instances that the last read skipped, so that each is logged only once.
+  private Set<String> skippedIds = Set.of();
+
+  RegistryReader(Cluster cluster) {
+    this.cluster = cluster;
+  }
+
+  /**
+   * Returns what Consul should have now.
+   *
+   * @param published the local catalog, which has the node's checks and the published check outputs
+   */
+  DesiredState read(NodeConfig node, CatalogSnapshot published) {
+    String member = cluster.localName();
+    List<ServiceInstance> instances = new ArrayList<>();
+    for (ServiceInstance instance : select(cluster.registry().registrations())) {
+      instances.add(withPublishedOutputs(instance, published, member));
+    }
+    // A placeholder instance carries the node's checks, because the node may have no service.
+    published
+        .node(member)
+        .flatMap(self -> NodeRecord.ofMember(self.checks()))
+        .ifPresent(instances::add);
+    instances.replaceAll(this::withCheckTimes);
+    return DesiredState.of(node, instances).withTokens(tokens(instances));
+  }
+
+  /**
+   * Returns the instances to write to Consul. Consul IDs are case-insensitive, so if two IDs differ
+   * only in case, only the first is kept. Otherwise they would overwrite each other on every
+   * repair.
+   */
+  List<ServiceInstance> select(List<ServiceInstance> registrations) {
+    List<ServiceInstance> selected = new ArrayList<>();
+    Set<String> taken = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+    Map<String, String> skipped = new LinkedHashMap<>();
+    for (ServiceInstance instance : registrations) {
+      if (belongsInConsul(instance)) {
+        Optional<String> problem =
+            taken.add(instance.id()) ? violation(instance) : Optional.of(SAME_ID);
+        problem.ifPresentOrElse(
+            reason -> skipped.put(instance.id(), reason), () -> selected.add(instance));
+      }
+    }
+    skipped.forEach(
+        (id, reason) -> {
+          if (!skippedIds.contains(id)) {
+            log.warn("could not register service {} in Consul: {}", id, reason);
+          }
+        });
+    skippedIds = skipped.keySet();
+    return selected;
+  }
+
+  private static Optional<String> violation(ServiceInstance instance) {
+    try {
+      requireValid(instance);
+      return Optional.empty();
+    } catch (IllegalArgumentException e) {
+      return Optional.of(String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** See {@link NodeRegistrar#requireValid}. */
+  static void requireValid(ServiceInstance instance) {
+    if (belongsInConsul(instance)) {
+      ServiceMeta.write(instance);
+      if (instance.address().filter(AddressFamily::isUnspecified).isPresent()) {
+        throw new IllegalArgumentException("Consul rejects a wildcard as the address of a service");
+      }
+    }
+  }
+
+  /**
+   * Returns whether an instance should be synced to Consul. Multicast DNS imports are excluded,
+   * because any device on the link could otherwise bypass Consul's ACLs by announcing a service.
+   * External nodes are excluded because they are registered in Consul directly.
+   */
+  private static boolean belongsInConsul(ServiceInstance instance) {
+    return !Origin.Kind.MDNS.marks(instance) && instance.externalNode().isEmpty();
+  }
+
+  private Map<String, ConsulToken> tokens(List<ServiceInstance> instances) {
+    Map<String, ConsulToken> tokens = new HashMap<>();
+    for (ServiceInstance instance : instances) {
+      ConsulToken token = ConsulToken.ofService(cluster.registry(), instance.id());
+      // If the service has just been deregistered, this token is empty. It must not replace the one
+      // that the syncer needs for the removal.
+      if (cluster.registry().service(instance.id()).isPresent()) {
+        tokens.put(instance.id(), token);
+      }
+    }
+    return tokens;
+  }
+
+  /**
+   * Replaces the instance's check outputs with the ones last published through gossip. The registry
+   * delays output-only changes, and this applies the same delay to Consul, where every write wakes
+   * all of the service's watchers.
+   */
+  private static ServiceInstance withPublishedOutputs(
+      ServiceInstance instance, CatalogSnapshot snapshot, String member) {
+    Optional<ServiceInstance> published =
+        snapshot.service(instance.service()).entries().stream()
+            .filter(entry -> entry.node().name().equals(member))
+            .map(ServiceEntry::instance)
+            .filter(candidate -> candidate.id().equals(instance.id()))
+            .findFirst();
+    List<CheckReport> checks = new ArrayList<>();
+    for (CheckReport check : instance.checks()) {
+      checks.add(
+          published
+              .flatMap(report -> report.check(check.id()))
+              .filter(report -> report.status() == check.status())
+              .map(report -> check.toBuilder().output(report.output()).build())
+              .orElse(check));
+    }
+    return InstanceBuilder.from(instance).checkReports(checks).build();
+  }
+
+  /** Adds check intervals and timeouts, which Consul stores but gossip does not carry. */
+  private ServiceInstance withCheckTimes(ServiceInstance instance) {
+    List<CheckReport> checks = new ArrayList<>();
+    for (CheckReport report : instance.checks()) {
+      String owner = report.isNodeCheck() ? RegisteredService.NODE : instance.id();
+      checks.add(
+          cluster.registry().service(owner).stream()
+              .flatMap(service -> service.checks().stream())
+              .filter(check -> check.id().equals(report.id()))
+              .findFirst()
+              .map(
+                  check ->
+                      report.toBuilder().definition(CheckJson.timesAsDefinition(check)).build())
+              .orElse(report));
+    }
+    return InstanceBuilder.from(instance).checkReports(checks).build();
+  }
+}

@@ -1,0 +1,48 @@
+package io.paceline.consul.internal.register;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.internal.front.CatalogFront;
+import io.paceline.catalog.internal.snapshot.Origin;
+import io.paceline.catalog.internal.source.MemorySource;
+import io.paceline.consul.internal.gossip.FakeCluster;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+final class RegistryReaderTest {
+  private static List<String> selectedIds(ServiceInstance... registered) {
+    try (CatalogFront catalog = CatalogFront.open(new MemorySource())) {
+      RegistryReader reader = new RegistryReader(new FakeCluster("a", catalog));
+      return reader.select(List.of(registered)).stream().map(ServiceInstance::id).toList();
+    }
+  }
+
+  @Test
+  void instance_that_consul_forbids_does_not_keep_the_others_from_being_written() {
+    ServiceInstance invalid =
+        ServiceInstance.builder("db").port(0).meta(Map.of("consul-role", "")).build();
+    ServiceInstance valid = ServiceInstance.builder("web").port(80).build();
+
+    assertThat(selectedIds(invalid, valid)).containsExactly("web");
+  }
+
+  @Test
+  void own_services_reach_consul_but_not_what_was_found_on_the_link() {
+    ServiceInstance own = ServiceInstance.builder("web").port(80).build();
+    ServiceInstance found =
+        ServiceInstance.builder("db").port(0).meta(Map.of(Origin.META, "mdns")).build();
+
+    assertThat(selectedIds(own, found)).containsExactly("web");
+  }
+
+  @Test
+  void of_two_ids_that_consul_cannot_tell_apart_only_the_first_is_written() {
+    ServiceInstance first = ServiceInstance.builder("web").id("a").port(80).build();
+    ServiceInstance second = ServiceInstance.builder("db").id("A").port(81).build();
+
+    assertThat(selectedIds(first, second)).containsExactly("a");
+    assertThat(selectedIds(second)).containsExactly("A");
+  }
+}
