@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.internal.registry.ServiceToken;
+import io.paceline.catalog.registry.Acknowledgements;
 import io.paceline.consul.internal.client.ConsulConnection;
 import io.paceline.consul.internal.register.NodeConfig;
 import io.paceline.consul.internal.register.TestRegistration;
@@ -179,6 +180,21 @@ final class NodeRegistrarTest {
 
     assertThat(removalTokens).containsExactly("s3cret", "s3cret");
     assertThat(driver.get(() -> consul.services(NODE))).isEmpty();
+  }
+
+  @Test
+  void loser_of_a_name_conflict_leaves_without_an_error_or_a_missing_acknowledgement() {
+    register("a");
+    try (TestRegistration winner = start("web-1")) {
+      assertThat(winner.register(web("b"))).succeedsWithin(PATIENCE);
+      await().until(() -> registration.status().conflict());
+
+      assertThat(registration.registry().drainAll())
+          .succeedsWithin(PATIENCE)
+          .matches(Acknowledgements::isComplete);
+      assertThat(registration.registrar().removeNode()).succeedsWithin(PATIENCE).isEqualTo(false);
+      assertThat(driver.get(() -> consul.services(NODE))).contains("b");
+    }
   }
 
   @Test

@@ -340,7 +340,8 @@ public final class NodeRegistrar implements AutoCloseable {
 
   /** Tells the registry, within its time limit, whether Consul has stored a drain. Never fails. */
   private CompletableFuture<Acknowledgements> acknowledged() {
-    if (!isRunning()) {
+    // While another process has the node, Consul has none of our services, so nothing is missing.
+    if (!isRunning() || status.conflict()) {
       return CompletableFuture.completedFuture(Acknowledgements.NONE);
     }
     Acknowledgements missing = Acknowledgements.of(0, List.of("Consul's servers"));
@@ -403,7 +404,8 @@ public final class NodeRegistrar implements AutoCloseable {
   /**
    * Stops, and removes the node without draining or blocking.
    *
-   * @return whether the node was removed, which it is not if this object has already stopped
+   * @return whether the node was removed, which it is not if another process has it, or if this
+   *     object has already stopped
    */
   public CompletableFuture<Boolean> removeNode() {
     // Stop first, so that nothing writes to the node after it is removed.

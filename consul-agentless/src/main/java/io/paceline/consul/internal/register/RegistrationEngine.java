@@ -656,9 +656,10 @@ public final class RegistrationEngine implements AutoCloseable {
 
   /**
    * Stops the engine and removes the node and its session from the catalog in a single Raft entry.
-   * Fails if the node belongs to another process.
+   *
+   * @return false if the node was left alone, because it belongs to another process
    */
-  public Pending<Done> leave() {
+  public Pending<Boolean> leave() {
     stop();
     Pending<Done> quiet = new Pending<>();
     if (round.isOpen()) {
@@ -675,9 +676,9 @@ public final class RegistrationEngine implements AutoCloseable {
     return session.hasOthers();
   }
 
-  private Pending<Done> remove() {
+  private Pending<Boolean> remove() {
     if (stage == Stage.UNKNOWN || stage == Stage.ABSENT) {
-      return Pending.done();
+      return Pending.of(true);
     }
     NodeClient last = new NodeClient(servers, claim, LEAVE_REQUEST_MAX);
     // The first read is stale, so that a process can leave during an election.
@@ -691,9 +692,10 @@ public final class RegistrationEngine implements AutoCloseable {
             stored -> {
               NodeJson found = stored.node();
               if (claim.isForeign(found) || claim.isNeededByOther(found)) {
-                throw giveWay(found);
+                log.info("not deregistering node {}, because another process has it", claim.name());
+                return Pending.of(false);
               }
-              return last.removeNode();
+              return last.removeNode().map(done -> true);
             });
   }
 

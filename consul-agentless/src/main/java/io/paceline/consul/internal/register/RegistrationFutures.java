@@ -86,7 +86,7 @@ final class RegistrationFutures {
 
   /** See {@link RegistrationEngine#leave}. */
   CompletableFuture<Boolean> leave() {
-    return servers.submit(() -> engine.leave().map(done -> true));
+    return servers.submit(engine::leave);
   }
 
   /** Fails the futures that wait for a write, and all later ones. */
