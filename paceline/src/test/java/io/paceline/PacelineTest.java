@@ -239,7 +239,7 @@ class PacelineTest {
                 PacelineInternals.runtime(a)
                     .consul()
                     .orElseThrow()
-                    .ownNode()
+                    .registrar()
                     .orElseThrow()
                     .registerNode())
             .succeedsWithin(PATIENCE)

@@ -151,7 +151,7 @@ final class AgentFiles implements AutoCloseable {
       AgentOptions.Changes changes = options.apply(next);
       if (wanted.isPresent() && changes.applied().contains(Settings.CONSUL_NODE_META.name())) {
         consul
-            .flatMap(ConsulIntegration::ownNode)
+            .flatMap(ConsulIntegration::registrar)
             .ifPresent(node -> node.setMeta(wanted.get().nodeMeta()));
       }
       configErrors = List.of();
