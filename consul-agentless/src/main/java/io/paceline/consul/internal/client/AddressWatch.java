@@ -15,9 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Repeats the choice of {@link NodeAddress} when the servers or agents first respond, when they
- * respond after a failure, and when this host's addresses have changed. At startup, their names may
- * not have resolved, and the route to them can change later.
+ * Chooses this process's {@link NodeAddress} again, because the servers' names may not have
+ * resolved at startup, and the route to them can change later. It does so when the servers or
+ * agents first respond, when they respond after a failure, and when this host's addresses change.
  *
  * <p>Thread-safe. The choice blocks, so it runs on a shared thread, as does the listener.
  */

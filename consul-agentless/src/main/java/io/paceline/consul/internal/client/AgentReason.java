@@ -6,9 +6,9 @@ import java.io.IOException;
 import java.util.Optional;
 
 /**
- * An agent's own explanation of why its catalog lacks an answer, as the cause of a failed read. The
- * agent sends it in a header, because a body could also come from a proxy, and an application must
- * not show that to its own DNS and HTTP clients (promise H1).
+ * An agent's explanation of why it could not answer a read. An application passes this text on to
+ * its own DNS and HTTP clients, so the agent sends it in a header. We can't use the error's body,
+ * which might come from a proxy and reveal anything (promise H1).
  */
 public final class AgentReason {
   public static final String HEADER = "X-Paceline-Reason";

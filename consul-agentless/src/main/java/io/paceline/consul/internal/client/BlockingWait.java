@@ -11,11 +11,12 @@ import java.util.OptionalLong;
  * proxy's timeout is recognized when two consecutive queries are terminated after a similar time.
  * The wait then becomes 80 % of that time, but at least 10 s. Queries that fail simultaneously do
  * not count, because their server may have gone down. Two outages can look like a proxy's timeout,
- * so the configured wait is tried again after 10 minutes, and then ever less often.
+ * so the configured wait is tried again after 10 minutes, and then at growing intervals.
  *
  * <p>A server counts an abandoned query against its connection limit until the wait is over. If
  * more than a few are abandoned, the wait is therefore limited to the time since the last one, but
- * at least 30 s. However often that recurs, each watch occupies only a few connections.
+ * at least 30 s. That way, each watch ties up only a few connections, even if its queries keep
+ * being abandoned.
  *
  * <p>The caller supplies the time. This class is confined to the driver thread.
  */

@@ -4,8 +4,9 @@ import io.paceline.common.internal.ratelimit.Backoff;
 import java.time.Duration;
 
 /**
- * A penalty that starts short, and doubles while failures recur (rule A3). It starts over after a
- * success, or when its longest duration has passed without a failure. Not thread-safe.
+ * A circuit breaker that opens after each failure. It stays open briefly at first, and twice as
+ * long each time that the failure recurs (rule A3). The duration is reset by a success, or once the
+ * breaker has been closed for its longest duration. Not thread-safe.
  */
 final class CircuitBreaker {
   private final Backoff backoff;
@@ -18,7 +19,7 @@ final class CircuitBreaker {
     this.longestNanos = longest.toNanos();
   }
 
-  /** Returns whether the penalty is over. */
+  /** Returns true unless the breaker is open. */
   boolean allows(long nowNanos) {
     return !failed || nowNanos - openUntil >= 0;
   }

@@ -56,7 +56,7 @@ final class ConnectionPool {
   void send(Exchange exchange) {
     boolean full = connections.size() >= exchange.request.pool().connections();
     Optional<ServerConnection> usable =
-        connections.stream().filter(one -> one.canCarry(exchange)).findFirst();
+        connections.stream().filter(candidate -> candidate.canCarry(exchange)).findFirst();
     if (usable.isPresent() && (full || exchange.request.reuse() != Reuse.NEVER)) {
       usable.get().send(exchange);
     } else if (full) {
@@ -69,12 +69,12 @@ final class ConnectionPool {
   }
 
   private void enqueue(Exchange exchange) {
-    Duration patience = config.connectTimeout();
+    Duration maxWait = config.connectTimeout();
     if (exchange.request.pool().isForwarded()) {
       exchange.stopDeadline();
-      patience = FORWARDED_QUEUE_MAX;
+      maxWait = FORWARDED_QUEUE_MAX;
     }
-    Future<?> timeout = exchange.after(patience, () -> failQueued(exchange));
+    Future<?> timeout = exchange.after(maxWait, () -> failQueued(exchange));
     Waiting place = new Waiting(exchange, timeout);
     waiting.add(place);
     exchange.onAbort(
@@ -124,8 +124,9 @@ final class ConnectionPool {
   }
 
   /**
-   * Closes the idle connections after any request has timed out, and releases the forwarded
-   * requests that are queued for its server, so that they can fail over.
+   * Called when any request has timed out. Closes the idle connections, which may be dead too.
+   * Forwarded requests that are queued for the same server are released, so that they can fail
+   * over.
    */
   void onTimeout(Exchange late) {
     waiting.stream()

@@ -112,7 +112,7 @@ public record ConsulRequest(
     return query.containsKey("index");
   }
 
-  /** Returns whether the request waits for the servers' disks, as any write but a renewal does. */
+  /** Returns whether the request needs a Raft commit. All writes do, except session renewals. */
   boolean commits() {
     return method == Method.PUT && !target().startsWith("/v1/session/renew/");
   }

@@ -56,17 +56,17 @@ public final class DatacenterCheck {
   public static String parse(ConsulResponse response) throws ConsulException {
     if (response.json() instanceof JsonArray all
         && all.size() > 0
-        && all.get(0) instanceof JsonPrimitive own
-        && own.getAsString().matches("[A-Za-z0-9_-]{1,63}")) {
-      return own.getAsString();
+        && all.get(0) instanceof JsonPrimitive first
+        && first.getAsString().matches("[A-Za-z0-9_-]{1,63}")) {
+      return first.getAsString();
     }
     throw new ConsulException(Kind.BAD_RESPONSE, "the response is not a list of datacenters");
   }
 
   /** Returns the error message for a mismatch. */
-  public static String mismatch(String own, String ofServers) {
+  public static String mismatch(String expected, String actual) {
     return "this member's datacenter is %s, but the Consul servers are in %s"
-        .formatted(own, ofServers);
+        .formatted(expected, actual);
   }
 
   boolean isDone() {

@@ -112,7 +112,7 @@ final class Exchange {
   /** Fails the exchange because its connection broke or could not be opened. */
   void failUnreachable(Throwable cause) {
     String what = SocketErrors.describe(cause);
-    // A ConnectException says that no byte of the request was sent.
+    // Callers take a ConnectException to mean that nothing was sent, so a retry is safe.
     Throwable marked = connection == null ? new ConnectException(what).initCause(cause) : cause;
     fail(new ConsulException(Kind.UNREACHABLE, server + ": " + what, marked));
   }

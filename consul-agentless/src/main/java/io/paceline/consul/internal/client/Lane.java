@@ -11,7 +11,7 @@ public final class Lane {
   private final ConsulDriver driver;
   private final int runningMax;
 
-  /** The running requests, followed by the queued ones. Completing a turn starts its request. */
+  /** One future per request, running ones first. Completing the future starts its request. */
   private final Set<Pending<Pending.Done>> turns = new LinkedHashSet<>();
 
   public Lane(ConsulDriver driver, int runningMax) {

@@ -85,8 +85,9 @@ public final class NodeAddress {
   }
 
   /**
-   * Returns whether a loopback address has led to {@link #servers} on a secondary network of this
-   * host. That may be a container bridge, which a process cannot tell from a private network.
+   * Returns whether Consul is configured at a loopback address, but its {@link #servers} are on a
+   * secondary network of this host. That may be a container bridge that other hosts can't reach, or
+   * a private network that they can. We can't tell which.
    */
   static boolean mayBeInternal(LoadedConfig consul, List<InetAddress> servers) throws IOException {
     if (!consul.servers().stream().allMatch(ConsulAddress::isLoopback)) {

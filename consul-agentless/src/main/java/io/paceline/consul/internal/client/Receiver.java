@@ -51,7 +51,7 @@ final class Receiver implements RelayedResponse.BodyStream {
   // These fields are set only once the body is streamed.
   private @Nullable Exchange streaming;
   private @Nullable Future<?> stall;
-  private @Nullable CompletableFuture<Bytes> wanted;
+  private @Nullable CompletableFuture<Bytes> nextPart;
 
   /**
    * Creates a receiver.
@@ -119,8 +119,8 @@ final class Receiver implements RelayedResponse.BodyStream {
     failure = cause;
     discardParts();
     response.completeExceptionally(cause);
-    if (wanted != null) {
-      wanted.completeExceptionally(cause);
+    if (nextPart != null) {
+      nextPart.completeExceptionally(cause);
     }
   }
 
@@ -129,7 +129,7 @@ final class Receiver implements RelayedResponse.BodyStream {
     CompletableFuture<Bytes> part = new CompletableFuture<>();
     Runnable request =
         () -> {
-          wanted = part;
+          nextPart = part;
           restartStallTimer();
           deliver();
         };
@@ -138,15 +138,15 @@ final class Receiver implements RelayedResponse.BodyStream {
         : CompletableFuture.failedFuture(new ConsulException(Kind.CANCELLED, "closed"));
   }
 
-  /** Gives the consumer the part that it is waiting for, and reads on only if none is queued. */
+  /** Hands the next part to a waiting consumer. Stops reading the socket while parts are queued. */
   private void deliver() {
     if (failure != null) {
       onFailure(failure);
-    } else if (wanted != null && (ended || !parts.isEmpty())) {
+    } else if (nextPart != null && (ended || !parts.isEmpty())) {
       byte[] part = parts.isEmpty() ? new byte[0] : parts.remove();
       charge(-part.length);
-      wanted.complete(Bytes.wrap(part));
-      wanted = null;
+      nextPart.complete(Bytes.wrap(part));
+      nextPart = null;
     }
     requireNonNull(streaming).setReading(parts.isEmpty());
   }

@@ -5,10 +5,10 @@ import io.paceline.catalog.internal.snapshot.Cause;
 import java.time.Duration;
 
 /**
- * The time that owners get to bring Consul up to date after an outage, which they have probably
- * shared with this process, or after data loss (rule A2). During this period, a missing session
- * does not mean that its owner is dead. Results are stale too, unless the outage was shorter than
- * {@code maxStale}.
+ * A grace period after a Consul outage or data loss (rule A2). Other processes were probably cut
+ * off too, and need time to register again. During this period, a missing session therefore does
+ * not mean that its owner is dead. Results are stale too, unless the outage was shorter than {@code
+ * maxStale}.
  *
  * <p>The period keeps dead instances listed, so a flapping server must not extend it indefinitely.
  * Only proof of a long outage or of data loss restarts it. The caller supplies the time. This class
@@ -21,13 +21,19 @@ public final class RecoveryPeriod {
   /** Applications retry their leases within 2 s, and members redial their seeds every 5 s. */
   private static final Duration AGENT_LENGTH = Duration.ofSeconds(10);
 
-  /** No shorter outage can end a session with the smallest default TTL, 10 s. */
+  /** The shortest outage that can end a session, given the smallest default TTL of 10 s. */
   private static final long LONG_OUTAGE_NANOS = Duration.ofSeconds(15).toNanos();
 
-  /** A gap between two contacts includes up to one probe interval in which all was well. */
+  /**
+   * A gap between two contacts that proves a long outage. It is longer than such an outage, because
+   * Consul may have been healthy for up to one probe interval of the gap.
+   */
   private static final long PROVEN_OUTAGE_NANOS = Duration.ofSeconds(25).toNanos();
 
-  /** How long renewals with that TTL fail in a long outage, which they notice up to 5 s late. */
+  /**
+   * How long our renewals must keep failing to count as a long outage. It is shorter than such an
+   * outage, because the first renewal may come up to 5 s after the outage began.
+   */
   private static final long FAILED_RENEWALS_NANOS = Duration.ofSeconds(8).toNanos();
 
   private final ServerKind kind;
@@ -109,7 +115,7 @@ public final class RecoveryPeriod {
     return isInLongOutage(nowNanos) ? lengthNanos : Math.max(0, endsAtNanos - nowNanos);
   }
 
-  /** Returns whether owners may still be writing what even a brief outage has held up. */
+  /** Returns whether owners may still be retrying writes after a recent outage, however brief. */
   boolean mayLackChanges(long nowNanos) {
     return isRunning(nowNanos) || nowNanos - interruptedAtNanos < lengthNanos;
   }
@@ -130,7 +136,11 @@ public final class RecoveryPeriod {
     return nowNanos - endsAtNanos < 0;
   }
 
-  /** An unproven outage counts only if the last period has been over for as long as it lasted. */
+  /**
+   * Returns whether we have been out of contact for long enough that sessions may have expired. If
+   * the gap only suggests that, we ignore it for a while after the last period. Otherwise a
+   * flapping server could keep dead instances listed indefinitely.
+   */
   private boolean isInLongOutage(long nowNanos) {
     long gapNanos = Math.min(nowNanos - leaderAtNanos, nowNanos - renewedAtNanos);
     return gapNanos > PROVEN_OUTAGE_NANOS

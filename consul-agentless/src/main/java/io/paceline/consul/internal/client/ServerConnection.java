@@ -282,7 +282,8 @@ final class ServerConnection extends SimpleChannelInboundHandler<HttpObject> {
       return;
     }
     closed = true;
-    List<Exchange> unanswered = exchanges.stream().filter(one -> !one.hasEnded()).toList();
+    List<Exchange> unanswered =
+        exchanges.stream().filter(exchange -> !exchange.hasEnded()).toList();
     exchanges.clear();
     cancelExpiry();
     dialing.cancel(false);

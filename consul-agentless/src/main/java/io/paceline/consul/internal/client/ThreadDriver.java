@@ -39,7 +39,7 @@ final class ThreadDriver implements ConsulDriver {
     thread.setRemoveOnCancelPolicy(true);
     thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     thread.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
-    thread.prestartCoreThread(); // later, the process may be unable to start it
+    thread.prestartCoreThread(); // now, because the process may later run out of threads
   }
 
   @Override
@@ -69,7 +69,8 @@ final class ThreadDriver implements ConsulDriver {
   }
 
   /**
-   * Each task of an engine schedules the next one, so an aborted task would end its work silently.
+   * Runs a task, and reports if it runs out of memory. Each task of an engine schedules the next
+   * one, so the engine would otherwise stop silently.
    */
   private void run(Runnable task) {
     try {

@@ -161,8 +161,8 @@ public record CheckJson(
   }
 
   /** Returns whether the check has exactly this status. */
-  public boolean is(HealthStatus wanted) {
-    return status.equals(wanted.text());
+  public boolean is(HealthStatus expected) {
+    return status.equals(expected.text());
   }
 
   /** Returns whether this is a node check rather than a service check. */

@@ -110,7 +110,7 @@ final class LenientAdapters implements TypeAdapterFactory {
       this.gson = gson;
       this.binding = binding;
       this.accessors = components.stream().map(RecordComponent::getAccessor).toList();
-      this.shapes = components.stream().map(one -> Shape.of(one.getAnnotatedType())).toList();
+      this.shapes = components.stream().map(item -> Shape.of(item.getAnnotatedType())).toList();
       try {
         this.constructor =
             type.getConstructor(shapes.stream().map(Shape::type).toArray(Class<?>[]::new));
@@ -140,10 +140,10 @@ final class LenientAdapters implements TypeAdapterFactory {
         return shape.nullable() ? null : gson.fromJson(Normalizer.zero(shape.type()), shape.type());
       }
       if (shape.type() == List.class) {
-        ((List<@Nullable Object>) value).replaceAll(one -> completed(one, shape.element()));
+        ((List<@Nullable Object>) value).replaceAll(item -> completed(item, shape.element()));
       } else if (shape.type() == Map.class) {
         ((Map<?, @Nullable Object>) value)
-            .replaceAll((key, one) -> completed(one, shape.element()));
+            .replaceAll((key, item) -> completed(item, shape.element()));
       }
       return value;
     }

@@ -50,10 +50,10 @@ public record NodeJson(
       String address, Map<String, String> configured) {
     Map<String, String> addresses = new TreeMap<>(configured);
     for (String network : List.of("lan", "wan")) {
-      String own = addresses.computeIfAbsent(network, absent -> address);
-      String family = AddressFamily.of(own);
+      String tagged = addresses.computeIfAbsent(network, absent -> address);
+      String family = AddressFamily.of(tagged);
       if (!family.isEmpty()) {
-        addresses.putIfAbsent(network + "_" + family, own);
+        addresses.putIfAbsent(network + "_" + family, tagged);
       }
     }
     return addresses;

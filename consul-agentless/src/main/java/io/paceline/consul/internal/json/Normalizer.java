@@ -44,7 +44,7 @@ final class Normalizer {
     Schema schema = SCHEMAS.get(type);
     JsonObject normal = new JsonObject();
     if (json instanceof JsonObject object) {
-      object.entrySet().forEach(one -> addField(schema, one.getKey(), one.getValue(), normal));
+      object.entrySet().forEach(item -> addField(schema, item.getKey(), item.getValue(), normal));
     }
     for (Field field : schema.required) {
       if (!normal.has(field.name)) {
@@ -84,13 +84,13 @@ final class Normalizer {
     } else if (type == List.class) {
       require(value.isJsonArray(), name, "an array");
       JsonArray list = new JsonArray();
-      value.getAsJsonArray().forEach(one -> list.add(value(name, one, shape.element())));
+      value.getAsJsonArray().forEach(item -> list.add(value(name, item, shape.element())));
       return list;
     } else if (type == Map.class) {
       JsonObject map = new JsonObject();
       object(name, value)
           .entrySet()
-          .forEach(one -> map.add(one.getKey(), value(name, one.getValue(), shape.element())));
+          .forEach(item -> map.add(item.getKey(), value(name, item.getValue(), shape.element())));
       return map;
     } else if (type == JsonObject.class) {
       return object(name, value);

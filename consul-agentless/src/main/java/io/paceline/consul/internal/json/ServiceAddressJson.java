@@ -30,9 +30,9 @@ public record ServiceAddressJson(String address, int port) {
     String address = instance.address().orElse("");
     String family = AddressFamily.of(address);
     if (!family.isEmpty() && instance.externalNode().isEmpty()) {
-      ServiceAddressJson own = new ServiceAddressJson(address, instance.port());
-      all.putIfAbsent("lan_" + family, own);
-      all.putIfAbsent("wan_" + family, own);
+      ServiceAddressJson primary = new ServiceAddressJson(address, instance.port());
+      all.putIfAbsent("lan_" + family, primary);
+      all.putIfAbsent("wan_" + family, primary);
     }
     return all.isEmpty() ? null : all;
   }

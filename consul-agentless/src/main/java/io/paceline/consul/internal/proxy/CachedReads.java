@@ -26,9 +26,9 @@ final class CachedReads {
           "/v1/(catalog/(datacenters|services)|(catalog|health)/(service|connect)/.+|health/ingress/.+)");
 
   /**
-   * The {@code Cache-Control} directives that only a server can answer: those that forbid a stored
-   * response, and those with a value that Consul may reject. An entry meets any other {@code
-   * max-age}, because that counts whole seconds.
+   * The {@code Cache-Control} directives that bypass our cache: those that forbid a stored
+   * response, and those with a value that Consul may reject. Any other {@code max-age} is at least
+   * a second, and we only serve entries that are younger than that.
    */
   private static final Pattern NEEDS_SERVER =
       Pattern.compile(
@@ -98,7 +98,10 @@ final class CachedReads {
     return relay.apply(read).map(CachedReads::labeled);
   }
 
-  /** As in Consul, a stored response that replaces an error is a hit, and has its age. */
+  /**
+   * Adds the cache headers. As in Consul, a stored response that is served in place of an error
+   * counts as a hit, and reports its age.
+   */
   private static RelayedResponse labeled(RelayedResponse response) {
     boolean stored = response.headers().containsKey(ConsulProxy.STALE_HEADER);
     return response.status() == 200

@@ -70,14 +70,14 @@ final class PeerNodes {
   }
 
   private final ServerGroup servers;
-  private final NodeConfig own;
+  private final NodeConfig config;
 
   /**
    * Creates a view of the nodes that have the same prefix and cluster as the given registration.
    */
-  PeerNodes(ServerGroup servers, NodeConfig own) {
+  PeerNodes(ServerGroup servers, NodeConfig config) {
     this.servers = servers;
-    this.own = own;
+    this.config = config;
   }
 
   /** Lists the members that have a node, with each node's version. Uses a stale read. */
@@ -146,7 +146,7 @@ final class PeerNodes {
   /** Returns the node's member, or empty if the node does not belong to this cluster. */
   private Optional<String> memberOf(NodeJson node) {
     return Optional.ofNullable(node.meta().get("member"))
-        .filter(member -> own.cluster().equals(node.meta().get("gossip")))
+        .filter(member -> config.cluster().equals(node.meta().get("gossip")))
         .filter(member -> node.node().equals(NodeConfig.nodeOf(member)));
   }
 

@@ -61,12 +61,12 @@ final class SessionQueue implements AutoCloseable {
    */
   void lineUp(Map<String, String> sessions) {
     List<String> holders = List.copyOf(sessions.keySet());
-    int own = holders.indexOf(self);
-    position = own >= 0 ? own : Math.max(1, holders.size());
+    int index = holders.indexOf(self);
+    position = index >= 0 ? index : Math.max(1, holders.size());
     List<String> next = ALL_SESSIONS;
     watched = Set.copyOf(sessions.values());
-    if (own != 0 && !holders.isEmpty()) {
-      String before = holders.get(Math.max(0, own - 1));
+    if (index != 0 && !holders.isEmpty()) {
+      String before = holders.get(Math.max(0, index - 1));
       next = List.of("session", "node", NodeConfig.nodeOf(before));
       watched = Set.of(requireNonNull(sessions.get(before)));
     }

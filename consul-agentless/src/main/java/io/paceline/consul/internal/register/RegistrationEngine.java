@@ -62,7 +62,10 @@ public final class RegistrationEngine implements AutoCloseable {
   /** The grace period after a restart, in which a previous run's services may be re-registered. */
   private static final long LEFTOVER_NANOS = 10 * SECOND;
 
-  /** How often to check on another process that has the node. No watch sees its session end. */
+  /**
+   * How often we check whether another process that has the node is still running. We must poll,
+   * because our watches don't fire when its session ends.
+   */
   private static final long CONFLICT_RETRY_NANOS = 5 * SECOND;
 
   /** The interval between drift checks of a process that has no node, and so no watch. */
@@ -430,7 +433,7 @@ public final class RegistrationEngine implements AutoCloseable {
 
   private Pending<Done> writeNode() {
     verify.dueIn(verifyInterval());
-    openSession.dueIn(0); // it may have been failing only because the node was missing
+    openSession.dueIn(0); // skip its backoff: it may have failed only for lack of a node
     return client
         .readNode(ReadConsistency.CONSISTENT)
         .then(stored -> claimNode(stored.node()).then(done -> dropLeftovers(stored)))
