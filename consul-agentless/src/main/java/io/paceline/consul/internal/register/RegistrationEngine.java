@@ -149,6 +149,7 @@ public final class RegistrationEngine implements AutoCloseable {
   private final Session session;
   private final Alarm nextRound;
 
+  // A round runs these in this order: check for drift, write what differs, open the session.
   private final Task verify;
   private final Task write;
   private final Task openSession;
@@ -307,7 +308,7 @@ public final class RegistrationEngine implements AutoCloseable {
     }
     hasUpdates = false;
     nodeRefusal = null;
-    takeInstances();
+    takeDesired();
     if (nodeNeeded && (stage == Stage.UNKNOWN || stage == Stage.ABSENT)) {
       stage = Stage.UNCLAIMED;
       write.problem = null;
@@ -341,7 +342,7 @@ public final class RegistrationEngine implements AutoCloseable {
    * Hands the latest desired state to the syncer. We do this again in mid-round, after reading the
    * node. Otherwise a service that was registered during the read would be removed as a leftover.
    */
-  private void takeInstances() {
+  private void takeDesired() {
     syncer.setDesired(desired);
   }
 
@@ -499,13 +500,13 @@ public final class RegistrationEngine implements AutoCloseable {
     return hasStayedAlive()
         .then(
             alive -> {
-              takeInstances();
+              takeDesired();
               if (!alive || graceNanos() <= 0) {
                 return syncer.remove(leftovers);
               }
               if (!nodeNeeded) {
-                claim.setAddress(
-                    found.node().address()); // the leftovers' process may still be serving there
+                // Keep the old address, because the leftovers' process may still be serving there.
+                claim.setAddress(found.node().address());
               }
               verify.dueIn(graceNanos());
               return Pending.done();
@@ -631,7 +632,7 @@ public final class RegistrationEngine implements AutoCloseable {
     if (drift.nodeLost() || drift.livenessLost()) {
       loseNode();
     }
-    takeInstances();
+    takeDesired();
     // This only schedules the repairs, so nothing is removed until the node has been reclaimed.
     syncer.onDrift(drift);
   }
