@@ -71,8 +71,8 @@ final class PreloadedMembers {
   }
 
   private void loadSwim(Internals swim) {
-    swim.get("watches").set("ring", watchRing);
-    Internals table = swim.get("core").get("table");
+    swim.get("outboundWatches").set("ring", watchRing);
+    Internals table = swim.get("context").get("table");
     table.set("index", index);
     table.set("heapBytes", heapBytes);
     table.call("grow", bySlot.length);

@@ -84,7 +84,7 @@ final class LeaveSequence {
   private void leaveSwim(long nowNanos) {
     intents.rebroadcastLeave();
     swim.leave(nowNanos);
-    await(nowNanos, swim::isLeaveSpread, nowNanos + BROADCAST_NANOS, this::linger);
+    await(nowNanos, swim::isLeaveBroadcastDone, nowNanos + BROADCAST_NANOS, this::linger);
   }
 
   private void linger(long nowNanos) {

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class Dissemination {
   private static final int INTERVALS_TO_THE_DEAD = 10;
 
-  private final SwimCore core;
+  private final SwimContext context;
   private final BroadcastQueue queue;
   private final long intervalNanos;
 
@@ -35,11 +35,11 @@ final class Dissemination {
   private boolean delegateStarved;
   private boolean backlogged;
 
-  Dissemination(SwimCore core) {
-    this.core = core;
-    int lengthMax = SwimLimits.BROADCASTS_PER_MEMBER_MAX * core.config.membersMax();
-    this.queue = new BroadcastQueue(core.sizer, lengthMax);
-    this.intervalNanos = core.config.gossip().interval().toNanos();
+  Dissemination(SwimContext context) {
+    this.context = context;
+    int lengthMax = SwimLimits.BROADCASTS_PER_MEMBER_MAX * context.config.membersMax();
+    this.queue = new BroadcastQueue(context.sizer, lengthMax);
+    this.intervalNanos = context.config.gossip().interval().toNanos();
   }
 
   void start(long nowNanos) {
@@ -58,20 +58,20 @@ final class Dissemination {
 
   /** Sends a message, piggybacking broadcasts on it if the recipient is an alive member. */
   void sendWithBroadcasts(long nowNanos, PeerAddress to, Message message) {
-    SwimMember member = core.table.at(to);
+    SwimMember member = context.table.at(to);
     if (member != null && getsBroadcasts(member)) {
       sendWithBroadcasts(nowNanos, member, message);
     } else {
-      core.out.packet(to, List.of(message), false);
+      context.out.packet(to, List.of(message), false);
     }
   }
 
   /** Sends a message to an alive member, piggybacking as many broadcasts as fit. */
   void sendWithBroadcasts(long nowNanos, SwimMember to, Message message) {
-    PacketBuilder packet = new PacketBuilder(to, to.address(), core.sizer);
+    PacketBuilder packet = new PacketBuilder(to, to.address(), context.sizer);
     packet.begin(message);
     fill(nowNanos, packet);
-    core.out.packet(packet.to(), packet.parts(), false);
+    context.out.packet(packet.to(), packet.parts(), false);
   }
 
   /**
@@ -82,24 +82,24 @@ final class Dissemination {
   private void fill(long nowNanos, PacketBuilder packet) {
     boolean delegateFirst = delegateStarved;
     if (delegateFirst) {
-      core.delegate.fill(nowNanos, packet);
+      context.delegate.fill(nowNanos, packet);
     }
     if (!queue.isEmpty()) {
       queue.fill(packet, transmitsMax());
     }
     int parts = packet.parts().size();
     if (!delegateFirst) {
-      core.delegate.fill(nowNanos, packet);
+      context.delegate.fill(nowNanos, packet);
     }
     delegateStarved =
         !delegateFirst
-            && core.delegate.hasBroadcasts()
+            && context.delegate.hasBroadcasts()
             && packet.parts().size() <= parts + 1
             && isFull(packet);
   }
 
   private boolean isFull(PacketBuilder packet) {
-    return packet.remaining() < core.sizer.packetBytesMax() / 4;
+    return packet.remaining() < context.sizer.packetBytesMax() / 4;
   }
 
   /** Returns whether the last gossip round filled its packets. */
@@ -109,7 +109,7 @@ final class Dissemination {
 
   private int transmitsMax() {
     return SwimMath.retransmitLimit(
-        core.config.gossip().retransmitMultiplier(), core.clusterSize());
+        context.config.gossip().retransmitMultiplier(), context.clusterSize());
   }
 
   int queued() {
@@ -120,9 +120,9 @@ final class Dissemination {
    * Schedules a gossip round if any broadcasts are queued. Called after every input. Does nothing
    * while there are no peers, because a wasted round would delay the first broadcast to a seed.
    */
-  void arm(long nowNanos) {
-    if (hasBroadcasts() && (tick == null || !tick.isPending()) && core.table.size() > 1) {
-      tick = core.timers.at(dueNanos(nowNanos), this::onTick);
+  void scheduleIfNeeded(long nowNanos) {
+    if (hasBroadcasts() && (tick == null || !tick.isPending()) && context.table.size() > 1) {
+      tick = context.timers.at(dueNanos(nowNanos), this::onTick);
     }
   }
 
@@ -138,9 +138,9 @@ final class Dissemination {
     nextTickNanos = nowNanos + nextIntervalNanos();
     gossipToPeers(nowNanos);
     if (!hasBroadcasts()) {
-      core.table.restartTurns(this::isPeerUp);
+      context.table.randomizeGossipCursor(this::isPeerUp);
     }
-    arm(nowNanos);
+    scheduleIfNeeded(nowNanos);
   }
 
   private void gossipToPeers(long nowNanos) {
@@ -149,8 +149,8 @@ final class Dissemination {
     // positive. It doesn't count toward the fan-out; otherwise alive members would receive little
     // gossip after a mass failure.
     long recentNanos = INTERVALS_TO_THE_DEAD * intervalNanos;
-    SwimMember dead = core.table.randomDead(nowNanos - recentNanos);
-    if (dead != null && core.drawsRetry()) {
+    SwimMember dead = context.table.randomDead(nowNanos - recentNanos);
+    if (dead != null && context.shouldRetry()) {
       gossip(nowNanos, dead);
     }
   }
@@ -159,10 +159,11 @@ final class Dissemination {
     int rounds =
         Math.min(
             SwimLimits.GOSSIP_ROUNDS_MAX,
-            1 + (core.clusterSize() - 1) / SwimLimits.SMALL_CLUSTER_MAX);
+            1 + (context.clusterSize() - 1) / SwimLimits.SMALL_CLUSTER_MAX);
     do {
       boolean full = false;
-      for (SwimMember member : core.table.inTurn(core.config.gossip().nodes(), filter)) {
+      for (SwimMember member :
+          context.table.nextGossipTargets(context.config.gossip().nodes(), filter)) {
         full |= isFull(gossip(nowNanos, member));
       }
       backlogged = full && hasBroadcasts();
@@ -170,7 +171,7 @@ final class Dissemination {
   }
 
   private boolean hasBroadcasts() {
-    return !queue.isEmpty() || core.delegate.hasBroadcasts();
+    return !queue.isEmpty() || context.delegate.hasBroadcasts();
   }
 
   /**
@@ -179,15 +180,15 @@ final class Dissemination {
    * that node about other members would merge the two clusters.
    */
   private PacketBuilder gossip(long nowNanos, SwimMember member) {
-    PacketBuilder packet = new PacketBuilder(member, member.address(), core.sizer);
+    PacketBuilder packet = new PacketBuilder(member, member.address(), context.sizer);
     if (getsBroadcasts(member)) {
       fill(nowNanos, packet);
     } else {
-      packet.begin(member.suspectOrDeadMessage(core.localName));
+      packet.begin(member.suspectOrDeadMessage(context.localName));
     }
     if (!packet.parts().isEmpty()) {
       boolean checksum = member.versions().protocolMax() >= Versions.CRC;
-      core.out.packet(member.address(), packet.parts(), checksum);
+      context.out.packet(member.address(), packet.parts(), checksum);
     }
     return packet;
   }
@@ -198,7 +199,7 @@ final class Dissemination {
    * its retransmissions on its own members before learning about the other side.
    */
   private long nextIntervalNanos() {
-    return intervalNanos / 2 + core.random.nextLong(intervalNanos);
+    return intervalNanos / 2 + context.random.nextLong(intervalNanos);
   }
 
   private boolean getsBroadcasts(SwimMember member) {
@@ -206,6 +207,6 @@ final class Dissemination {
   }
 
   private boolean isPeerUp(SwimMember member) {
-    return member.state().isUp() && !core.isLocal(member.name());
+    return member.state().isUp() && !context.isLocal(member.name());
   }
 }

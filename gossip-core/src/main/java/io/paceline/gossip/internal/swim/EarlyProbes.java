@@ -17,43 +17,43 @@ import org.jspecify.annotations.Nullable;
 final class EarlyProbes {
   private static final int PROBERS_PER_CONFIRMATION = 3;
 
-  private final SwimCore core;
-  private @Nullable String wanted;
-  private boolean justTaken;
+  private final SwimContext context;
+  private @Nullable String nextTarget;
+  private boolean lastWasEarly;
   private boolean requested;
 
-  EarlyProbes(SwimCore core) {
-    this.core = core;
+  EarlyProbes(SwimContext context) {
+    this.context = context;
   }
 
   /** Records that a peer has begun to suspect a member. */
   void onSuspected(String member) {
-    int n = core.clusterSize();
-    int confirmations = SwimMath.confirmationsExpected(core.config.suspicion().multiplier(), n);
-    if (core.random.nextInt(n) < PROBERS_PER_CONFIRMATION * confirmations) {
+    int n = context.clusterSize();
+    int confirmations = SwimMath.confirmationsExpected(context.config.suspicion().multiplier(), n);
+    if (context.random.nextInt(n) < PROBERS_PER_CONFIRMATION * confirmations) {
       // Overwrite any earlier suspect; tracking one at a time is enough.
-      wanted = member;
+      nextTarget = member;
       requested = false;
     }
   }
 
   /** Queues a probe that the upper layer requested while another probe was in progress. */
   void onRequested(String member) {
-    wanted = member;
+    nextTarget = member;
     requested = true;
   }
 
   /** Returns the member to probe now, or null if a regular probe is due. */
   @Nullable SwimMember take() {
-    String name = wanted;
-    if (name == null || justTaken) {
-      justTaken = false;
+    String name = nextTarget;
+    if (name == null || lastWasEarly) {
+      lastWasEarly = false;
       return null;
     }
-    wanted = null;
-    SwimMember member = core.table.get(name);
-    justTaken =
+    nextTarget = null;
+    SwimMember member = context.table.get(name);
+    lastWasEarly =
         member != null && (requested ? member.state().isUp() : member.state() == SwimState.SUSPECT);
-    return justTaken ? member : null;
+    return lastWasEarly ? member : null;
   }
 }

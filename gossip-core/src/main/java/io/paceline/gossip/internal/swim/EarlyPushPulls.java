@@ -31,7 +31,7 @@ final class EarlyPushPulls {
    */
   private static final int MEMBERS_PER_JOIN = 25;
 
-  private final SwimCore core;
+  private final SwimContext context;
   private final Dissemination gossip;
   private final DeadlineQueue.Action pushPull;
   private final long graceNanos;
@@ -47,13 +47,13 @@ final class EarlyPushPulls {
   private long lastPushPullNanos;
 
   /** The current backoff between early push/pulls, or 0 for no delay. */
-  private long pauseNanos;
+  private long backoffNanos;
 
-  EarlyPushPulls(SwimCore core, Dissemination gossip, DeadlineQueue.Action pushPull) {
-    this.core = core;
+  EarlyPushPulls(SwimContext context, Dissemination gossip, DeadlineQueue.Action pushPull) {
+    this.context = context;
     this.gossip = gossip;
     this.pushPull = pushPull;
-    long intervalNanos = core.config.gossip().interval().toNanos();
+    long intervalNanos = context.config.gossip().interval().toNanos();
     this.graceNanos = GRACE_GOSSIP_INTERVALS * intervalNanos;
     this.burstNanos = BURST_GOSSIP_INTERVALS * intervalNanos;
   }
@@ -68,7 +68,7 @@ final class EarlyPushPulls {
   void onJoined(long nowNanos) {
     joins = nowNanos - lastJoinNanos > burstNanos ? 1 : joins + 1;
     lastJoinNanos = nowNanos;
-    if (joins >= Math.max(2, core.clusterSize() / MEMBERS_PER_JOIN)) {
+    if (joins >= Math.max(2, context.clusterSize() / MEMBERS_PER_JOIN)) {
       onBroadcastsLost(nowNanos);
     }
   }
@@ -78,17 +78,17 @@ final class EarlyPushPulls {
     unknownMember = null;
     // Add jitter, because the other members notice the same event.
     if (!scheduled) {
-      schedule(nowNanos, burstNanos / 2 + core.random.nextLong(burstNanos));
+      schedule(nowNanos, burstNanos / 2 + context.random.nextLong(burstNanos));
     }
   }
 
   private void schedule(long nowNanos, long waitNanos) {
-    long restNanos = pauseNanos == 0 ? 0 : lastPushPullNanos + pauseNanos - nowNanos;
-    if (restNanos <= 0 && !isStillUnknown()) {
-      pauseNanos = 0;
+    long backoffLeftNanos = backoffNanos == 0 ? 0 : lastPushPullNanos + backoffNanos - nowNanos;
+    if (backoffLeftNanos <= 0 && !isStillUnknown()) {
+      backoffNanos = 0;
     }
     scheduled = true;
-    core.timers.at(nowNanos + Math.max(waitNanos, restNanos), this::onDue);
+    context.timers.at(nowNanos + Math.max(waitNanos, backoffLeftNanos), this::onDue);
   }
 
   /**
@@ -98,12 +98,12 @@ final class EarlyPushPulls {
    * cluster. It must be new or recovering from a partition, so it was never sent those broadcasts.
    */
   private boolean awaitsBroadcasts() {
-    return gossip.isBacklogged() && !core.isSmallCluster() && joins < core.clusterSize() / 4;
+    return gossip.isBacklogged() && !context.isSmallCluster() && joins < context.clusterSize() / 4;
   }
 
   private void onDue(long nowNanos) {
     if (awaitsBroadcasts()) {
-      core.timers.at(nowNanos + graceNanos, this::onDue);
+      context.timers.at(nowNanos + graceNanos, this::onDue);
       return;
     }
     scheduled = false;
@@ -114,14 +114,14 @@ final class EarlyPushPulls {
       // No push/pull is needed, because the member's join broadcast has since arrived.
       return;
     }
-    long intervalNanos = core.config.pushPull().interval().toNanos();
-    long regularNanos = SwimMath.pushPullIntervalNanos(intervalNanos, core.clusterSize());
-    pauseNanos = Math.min(regularNanos, 2 * Math.max(graceNanos, pauseNanos));
+    long intervalNanos = context.config.pushPull().interval().toNanos();
+    long regularNanos = SwimMath.pushPullIntervalNanos(intervalNanos, context.clusterSize());
+    backoffNanos = Math.min(regularNanos, 2 * Math.max(graceNanos, backoffNanos));
     lastPushPullNanos = nowNanos;
     pushPull.run(nowNanos);
   }
 
   private boolean isStillUnknown() {
-    return unknownMember != null && !core.table.isUp(unknownMember);
+    return unknownMember != null && !context.table.isUp(unknownMember);
   }
 }

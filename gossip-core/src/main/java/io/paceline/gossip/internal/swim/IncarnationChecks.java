@@ -22,13 +22,13 @@ final class IncarnationChecks {
    */
   private static final int ATTEMPTS_MAX = 60;
 
-  private final SwimCore core;
+  private final SwimContext context;
 
   /** The number of remaining attempts, keyed by member name. */
   private final Map<String, Integer> attempts = new HashMap<>();
 
-  IncarnationChecks(SwimCore core) {
-    this.core = core;
+  IncarnationChecks(SwimContext context) {
+    this.context = context;
   }
 
   /**
@@ -39,7 +39,7 @@ final class IncarnationChecks {
   boolean begin(long nowNanos, String member) {
     boolean isFirst = attempts.put(member, ATTEMPTS_MAX) == null;
     if (isFirst) {
-      core.counters.increment(SwimCounter.INCARNATIONS_CHECKED);
+      context.counters.increment(SwimCounter.INCARNATIONS_CHECKED);
       ask(nowNanos, member);
     }
     return isFirst;
@@ -51,14 +51,15 @@ final class IncarnationChecks {
   }
 
   private void ask(long nowNanos, String name) {
-    SwimMember member = core.table.get(name);
+    SwimMember member = context.table.get(name);
     int left = attempts.getOrDefault(name, 0);
     if (member == null || left == 0) {
       attempts.remove(name);
       return;
     }
     attempts.put(name, left - 1);
-    core.out.packet(member.address(), List.of(new Suspect(0, name, core.localName)), false);
-    core.timers.at(nowNanos + core.config.probe().interval().toNanos(), now -> ask(now, name));
+    context.out.packet(member.address(), List.of(new Suspect(0, name, context.localName)), false);
+    context.timers.at(
+        nowNanos + context.config.probe().interval().toNanos(), now -> ask(now, name));
   }
 }

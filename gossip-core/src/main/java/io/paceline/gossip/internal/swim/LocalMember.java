@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * leave.
  */
 final class LocalMember {
-  private final SwimCore core;
+  private final SwimContext context;
   private final Dissemination gossip;
   private final PeerAddress firstAddress;
 
@@ -22,8 +22,8 @@ final class LocalMember {
   private BroadcastQueue.@Nullable Broadcast leaveBroadcast;
 
   /** Creates the local member, which initially advertises the given address. */
-  LocalMember(SwimCore core, Dissemination gossip, PeerAddress address) {
-    this.core = core;
+  LocalMember(SwimContext context, Dissemination gossip, PeerAddress address) {
+    this.context = context;
     this.gossip = gossip;
     this.firstAddress = address;
   }
@@ -32,17 +32,17 @@ final class LocalMember {
     startNanos = nowNanos;
     SwimMember local =
         new SwimMember(
-            core.localName, firstAddress, meta, Versions.SERF, 1, SwimState.ALIVE, nowNanos);
-    core.table.put(local);
+            context.localName, firstAddress, meta, Versions.SERF, 1, SwimState.ALIVE, nowNanos);
+    context.table.put(local);
     gossip.broadcast(local.name(), local.aliveMessage());
-    core.delegate.onJoined(nowNanos, local);
+    context.delegate.onJoined(nowNanos, local);
   }
 
   /** Updates the local member's encoded tags and broadcasts the change. */
   void updateMeta(long nowNanos, Bytes meta) {
-    SwimMember before = core.localMember();
+    SwimMember before = context.localMember();
     SwimMember local = announce(nextIncarnation(0), before.address(), meta);
-    core.delegate.onUpdated(nowNanos, before, local);
+    context.delegate.onUpdated(nowNanos, before, local);
   }
 
   /**
@@ -58,12 +58,12 @@ final class LocalMember {
    * no longer acks at the old address.
    */
   void moveTo(long nowNanos, PeerAddress address) {
-    SwimMember before = core.localMember();
+    SwimMember before = context.localMember();
     if (isLeaving() || before.address().equals(address)) {
       return;
     }
     SwimMember local = announce(nextIncarnation(0), address, before.meta());
-    core.delegate.onUpdated(nowNanos, before, local);
+    context.delegate.onUpdated(nowNanos, before, local);
   }
 
   /** Broadcasts that the local member is leaving. */
@@ -72,11 +72,13 @@ final class LocalMember {
       return;
     }
     SwimMember left =
-        core.localMember().withState(SwimState.LEFT, core.localMember().incarnation(), nowNanos);
-    core.table.put(left);
+        context
+            .localMember()
+            .withState(SwimState.LEFT, context.localMember().incarnation(), nowNanos);
+    context.table.put(left);
     leaveBroadcast =
         gossip.broadcast(left.name(), new Dead(left.incarnation(), left.name(), left.name()));
-    core.delegate.onDown(nowNanos, left);
+    context.delegate.onDown(nowNanos, left);
   }
 
   boolean isLeaving() {
@@ -84,9 +86,9 @@ final class LocalMember {
   }
 
   /** Returns whether the leave broadcast has finished, or there is no peer to receive it. */
-  boolean isLeaveSpread() {
+  boolean isLeaveBroadcastDone() {
     return leaveBroadcast != null
-        && (leaveBroadcast.isFinished() || !core.table.anyLiveExcept(core.localName));
+        && (leaveBroadcast.isFinished() || !context.table.anyLiveExcept(context.localName));
   }
 
   /**
@@ -98,11 +100,12 @@ final class LocalMember {
    */
   void refute(long nowNanos, long claimedIncarnation, String by, String what) {
     if (raiseIncarnationAbove(claimedIncarnation)) {
-      SwimMember local = core.localMember();
-      core.note(nowNanos, local.name(), Kind.SUSPECTED, claimedIncarnation, by, what);
-      core.note(nowNanos, local.name(), Kind.REFUTED, local.incarnation(), local.name(), "");
-      core.health.apply(1);
-      core.counters.increment(SwimCounter.REFUTATIONS);
+      SwimMember local = context.localMember();
+      context.addToHistory(nowNanos, local.name(), Kind.SUSPECTED, claimedIncarnation, by, what);
+      context.addToHistory(
+          nowNanos, local.name(), Kind.REFUTED, local.incarnation(), local.name(), "");
+      context.health.apply(1);
+      context.counters.increment(SwimCounter.REFUTATIONS);
     }
   }
 
@@ -113,7 +116,7 @@ final class LocalMember {
     if (isLeaving()) {
       return false;
     }
-    SwimMember before = core.localMember();
+    SwimMember before = context.localMember();
     announce(nextIncarnation(claimedIncarnation), before.address(), before.meta());
     return true;
   }
@@ -124,12 +127,12 @@ final class LocalMember {
    * directly from this member; see {@link IncarnationChecks}.
    */
   private long nextIncarnation(long claimed) {
-    long own = core.localMember().incarnation();
-    long above = Math.max(own, claimed) + 1;
+    long current = context.localMember().incarnation();
+    long above = Math.max(current, claimed) + 1;
     if (above <= SwimLimits.ACCUSED_INCARNATION_MAX) {
       return above;
     }
-    return SwimLimits.isInUpperHalf(own + 1) ? 1 : own + 1;
+    return SwimLimits.isInUpperHalf(current + 1) ? 1 : current + 1;
   }
 
   /**
@@ -137,7 +140,7 @@ final class LocalMember {
    * member.
    */
   private SwimMember announce(long incarnation, PeerAddress address, Bytes meta) {
-    SwimMember before = core.localMember();
+    SwimMember before = context.localMember();
     SwimMember local =
         new SwimMember(
             before.name(),
@@ -147,7 +150,7 @@ final class LocalMember {
             incarnation,
             before.state(),
             before.stateSinceNanos());
-    core.table.put(local);
+    context.table.put(local);
     gossip.broadcast(local.name(), local.aliveMessage());
     return local;
   }

@@ -59,20 +59,20 @@ final class LocalNameConflict {
 
   private static final Logger LOG = LoggerFactory.getLogger(LocalNameConflict.class);
 
-  private final RepeatFilter rivals = new RepeatFilter();
-  private final SwimCore core;
+  private final RepeatFilter warnedAbout = new RepeatFilter();
+  private final SwimContext context;
   private final LocalMember local;
   private final AddressChallenges challenges;
   private final OutgoingStreams streams;
 
-  private @Nullable Round round;
+  private @Nullable Vote current;
   private DeadlineQueue.@Nullable Timer pause;
 
   /** Tallies the responses to a single vote. */
-  private static final class Round {
+  private static final class Vote {
     final String otherName;
     final PeerAddress other;
-    final boolean first;
+    final boolean startedFirst;
     int expected;
     int forUs;
     int forOther;
@@ -82,16 +82,16 @@ final class LocalNameConflict {
      * Starts a vote.
      *
      * @param claim the other process's alive message
-     * @param first whether the local process started first
+     * @param startedFirst whether the local process started first
      */
-    Round(Alive claim, boolean first) {
+    Vote(Alive claim, boolean startedFirst) {
       this.otherName = claim.node();
       this.other = claim.address();
-      this.first = first;
+      this.startedFirst = startedFirst;
     }
 
     boolean isWon() {
-      return isUndecided() ? first : forUs > 0;
+      return isUndecided() ? startedFirst : forUs > 0;
     }
 
     /**
@@ -104,8 +104,11 @@ final class LocalNameConflict {
   }
 
   LocalNameConflict(
-      SwimCore core, LocalMember local, AddressChallenges challenges, OutgoingStreams streams) {
-    this.core = core;
+      SwimContext context,
+      LocalMember local,
+      AddressChallenges challenges,
+      OutgoingStreams streams) {
+    this.context = context;
     this.local = local;
     this.challenges = challenges;
     this.streams = streams;
@@ -114,7 +117,7 @@ final class LocalNameConflict {
   /** Handles an alive message that has the local member's name but a different address. */
   void onClaim(long nowNanos, Alive claim) {
     boolean paused = pause != null && pause.isPending();
-    if (round == null && !paused && !local.isLeaving()) {
+    if (current == null && !paused && !local.isLeaving()) {
       ping(
           nowNanos,
           claim.node(),
@@ -135,21 +138,21 @@ final class LocalNameConflict {
    */
   private boolean ping(
       long nowNanos, String name, PeerAddress other, ObjLongConsumer<Optional<Ack>> outcome) {
-    long waitNanos = core.config.probe().interval().toNanos();
+    long waitNanos = context.config.probe().interval().toNanos();
     return challenges.begin(nowNanos, name, other, true, waitNanos, outcome);
   }
 
   private void askMembers(long nowNanos, Alive claim, Ack ack) {
     PeerAddress other = claim.address();
-    core.counters.increment(SwimCounter.CONFLICTS);
-    Round vote = new Round(claim, isFirst(nowNanos, other, ack.uptimeMillis()));
-    round = vote;
+    context.counters.increment(SwimCounter.CONFLICTS);
+    Vote vote = new Vote(claim, startedFirst(nowNanos, other, ack.uptimeMillis()));
+    current = vote;
     List<SwimMember> members =
-        core.table.random(
+        context.table.random(
             MEMBERS_ASKED_MAX,
             m ->
                 m.state() == SwimState.ALIVE
-                    && !core.isLocal(m.name())
+                    && !context.isLocal(m.name())
                     && !m.address().equals(other));
     vote.expected = members.size();
     if (members.isEmpty()) {
@@ -164,28 +167,28 @@ final class LocalNameConflict {
           (state, now) -> count(now, vote, state.nodes()),
           (failure, now) -> count(now, vote, List.of()));
     }
-    core.timers.at(nowNanos + VOTE_TIMEOUT_NANOS, now -> decide(now, vote));
+    context.timers.at(nowNanos + VOTE_TIMEOUT_NANOS, now -> decide(now, vote));
   }
 
-  private boolean isFirst(long nowNanos, PeerAddress other, long uptimeMillis) {
+  private boolean startedFirst(long nowNanos, PeerAddress other, long uptimeMillis) {
     // No uptime means that the other process is a Serf agent; see the class Javadoc.
     if (uptimeMillis == 0) {
       return true;
     }
     long lead = local.uptimeMillis(nowNanos) - uptimeMillis;
-    return Math.abs(lead) < SAME_START_MILLIS ? isLower(other) : lead > 0;
+    return Math.abs(lead) < SAME_START_MILLIS ? hasLowerAddress(other) : lead > 0;
   }
 
   /** Returns whether the local address sorts before {@code other}. */
-  private boolean isLower(PeerAddress other) {
-    PeerAddress ours = core.localAddress();
+  private boolean hasLowerAddress(PeerAddress other) {
+    PeerAddress ours = context.localAddress();
     int order = Arrays.compareUnsigned(ours.ip().getAddress(), other.ip().getAddress());
     return order == 0 ? ours.port() < other.port() : order < 0;
   }
 
-  private void count(long nowNanos, Round vote, List<PushPullNode> nodes) {
-    boolean hasUs = shows(nodes, core.localName, core.localAddress());
-    boolean hasOther = shows(nodes, vote.otherName, vote.other);
+  private void count(long nowNanos, Vote vote, List<PushPullNode> nodes) {
+    boolean hasUs = lists(nodes, context.localName, context.localAddress());
+    boolean hasOther = lists(nodes, vote.otherName, vote.other);
     // Count the vote only if it lists exactly one of the two processes. A Serf agent lists both if
     // their names differ in case.
     if (hasUs != hasOther) {
@@ -197,28 +200,28 @@ final class LocalNameConflict {
     }
   }
 
-  private static boolean shows(List<PushPullNode> nodes, String name, PeerAddress address) {
+  private static boolean lists(List<PushPullNode> nodes, String name, PeerAddress address) {
     return nodes.stream()
         .anyMatch(n -> n.name().equals(name) && n.address().equals(address) && n.state().isUp());
   }
 
-  private void decide(long nowNanos, Round vote) {
+  private void decide(long nowNanos, Vote vote) {
     if (vote.decided) {
       // All responses arrived before the timeout, so the vote is already decided.
       return;
     }
     vote.decided = true;
     if (vote.isWon()) {
-      keep(nowNanos, vote);
-    } else if (isLower(vote.other)) {
-      core.timers.at(nowNanos + SECOND_PING_NANOS, now -> pingAgain(now, vote));
+      keepName(nowNanos, vote);
+    } else if (hasLowerAddress(vote.other)) {
+      context.timers.at(nowNanos + SECOND_PING_NANOS, now -> pingAgain(now, vote));
     } else {
-      giveUp(nowNanos, vote);
+      giveUpName(nowNanos, vote);
     }
   }
 
-  private void keep(long nowNanos, Round vote) {
-    if (rivals.isNew(vote.other, nowNanos)) {
+  private void keepName(long nowNanos, Vote vote) {
+    if (warnedAbout.isNew(vote.other, nowNanos)) {
       LOG.warn(
           "the process at {} also has the name \"{}\"; this node keeps the name because {}; give that process another name",
           vote.other,
@@ -231,11 +234,11 @@ final class LocalNameConflict {
   }
 
   private void end(long nowNanos) {
-    round = null;
-    pause = core.timers.at(nowNanos + PAUSE_NANOS, now -> {});
+    current = null;
+    pause = context.timers.at(nowNanos + PAUSE_NANOS, now -> {});
   }
 
-  private void pingAgain(long nowNanos, Round vote) {
+  private void pingAgain(long nowNanos, Vote vote) {
     boolean pinged =
         ping(
             nowNanos,
@@ -245,7 +248,7 @@ final class LocalNameConflict {
               if (ack.isEmpty()) {
                 end(now);
               } else {
-                giveUp(now, vote);
+                giveUpName(now, vote);
               }
             });
     if (!pinged) {
@@ -253,8 +256,8 @@ final class LocalNameConflict {
     }
   }
 
-  /** Gives up the name. {@link #round} stays set, so that later claims are ignored. */
-  private void giveUp(long nowNanos, Round vote) {
-    core.delegate.onNameLost(nowNanos, vote.other);
+  /** Gives up the name. {@link #current} stays set, so that later claims are ignored. */
+  private void giveUpName(long nowNanos, Vote vote) {
+    context.delegate.onNameLost(nowNanos, vote.other);
   }
 }

@@ -28,10 +28,10 @@ final class MemberTable {
    * How often a probe target is chosen round-robin instead of by last contact time. A value of N
    * means every Nth probe.
    */
-  private static final int PROBES_PER_TURN = 4;
+  private static final int ROUND_ROBIN_PERIOD = 4;
 
   /** A round-robin cursor over the ring. */
-  private final class Round {
+  private final class Cursor {
     private int position = SlotOrder.END;
 
     int next() {
@@ -53,8 +53,8 @@ final class MemberTable {
   /** The members in random order, used for round-robin selection. */
   private final SlotOrder ring = new SlotOrder();
 
-  private final Round gossipRound = new Round();
-  private final Round probes = new Round();
+  private final Cursor gossipCursor = new Cursor();
+  private final Cursor probeCursor = new Cursor();
 
   /**
    * The members ordered by last contact, least recent first. Each received ping moves its sender to
@@ -72,7 +72,7 @@ final class MemberTable {
    * The probe counter. It starts at a random value to stagger the round-robin probes of members
    * that start at the same time.
    */
-  private int probed;
+  private int probeCount;
 
   private long heapBytes;
 
@@ -80,7 +80,7 @@ final class MemberTable {
 
   MemberTable(RandomGenerator random) {
     this.random = random;
-    this.probed = random.nextInt(PROBES_PER_TURN);
+    this.probeCount = random.nextInt(ROUND_ROBIN_PERIOD);
   }
 
   /** Sets the single listener for {@link #put}. The listener must not change the table. */
@@ -125,8 +125,8 @@ final class MemberTable {
    * Returns all members in push/pull format. The list is sorted by name, so that equal tables
    * produce equal lists.
    */
-  List<PushPullNode> shown() {
-    return index.byName.values(slot -> slot.member().shown());
+  List<PushPullNode> pushPullNodes() {
+    return index.byName.values(slot -> slot.member().pushPullNode());
   }
 
   /** Returns the number of members in any state, which may exceed the size of the cluster. */
@@ -140,7 +140,7 @@ final class MemberTable {
   }
 
   /** Returns the number of alive and suspect members. */
-  int up() {
+  int upCount() {
     return size() - down.size();
   }
 
@@ -205,14 +205,14 @@ final class MemberTable {
    * to skip past all the dead members again.
    *
    * <p>The target is usually the member that has been silent the longest. One in {@value
-   * #PROBES_PER_TURN} probes uses round robin instead, because a member that pings often might
+   * #ROUND_ROBIN_PERIOD} probes uses round robin instead, because a member that pings often might
    * otherwise never be probed. In a three-member cluster, for example, each member could be pinged
    * by one peer and probe the other indefinitely, never measuring its round-trip time to the first.
    */
   @Nullable SwimMember nextToProbe(Predicate<SwimMember> filter) {
-    boolean inTurn = ++probed % PROBES_PER_TURN == 0;
+    boolean roundRobin = ++probeCount % ROUND_ROBIN_PERIOD == 0;
     for (int checked = 0; checked < size(); checked++) {
-      int slot = inTurn ? probes.next() : contacts.first();
+      int slot = roundRobin ? probeCursor.next() : contacts.first();
       contacts.moveToEnd(slot);
       if (filter.test(memberIn(slot))) {
         return memberIn(slot);
@@ -257,8 +257,8 @@ final class MemberTable {
     index = index.without(slot);
     heapBytes -= MemberSize.of(slot.member());
     down.remove(slot.member().name());
-    gossipRound.beforeRemoval(number);
-    probes.beforeRemoval(number);
+    gossipCursor.beforeRemoval(number);
+    probeCursor.beforeRemoval(number);
     ring.remove(number);
     contacts.remove(number);
     bySlot[number] = null;
@@ -271,10 +271,10 @@ final class MemberTable {
    * a broadcast is sent only a few times, and random selection would reach some members twice while
    * missing others.
    */
-  List<SwimMember> inTurn(int count, Predicate<SwimMember> filter) {
+  List<SwimMember> nextGossipTargets(int count, Predicate<SwimMember> filter) {
     List<SwimMember> chosen = new ArrayList<>(count);
     for (int checked = 0; checked < size() && chosen.size() < count; checked++) {
-      SwimMember member = memberIn(gossipRound.next());
+      SwimMember member = memberIn(gossipCursor.next());
       if (filter.test(member)) {
         chosen.add(member);
       }
@@ -282,10 +282,13 @@ final class MemberTable {
     return chosen;
   }
 
-  /** Moves the {@link #inTurn} cursor to a random member that matches the filter (rule M19). */
-  void restartTurns(Predicate<SwimMember> filter) {
+  /**
+   * Moves the {@link #nextGossipTargets} cursor to a random member that matches the filter (rule
+   * M19).
+   */
+  void randomizeGossipCursor(Predicate<SwimMember> filter) {
     for (Slot drawn : index.byName.random(random, 1, slot -> filter.test(slot.member()))) {
-      gossipRound.position = drawn.number();
+      gossipCursor.position = drawn.number();
     }
   }
 
@@ -327,7 +330,7 @@ final class MemberTable {
 
   /** Returns whether any member other than the named one is alive or suspect. */
   boolean anyLiveExcept(String name) {
-    return up() > (isUp(name) ? 1 : 0);
+    return upCount() > (isUp(name) ? 1 : 0);
   }
 
   /** Returns a filter that matches members in the given state, except the local member. */

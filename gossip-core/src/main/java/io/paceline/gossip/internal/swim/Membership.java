@@ -40,42 +40,43 @@ final class Membership {
    */
   private static final int STALE_REPLIES_PER_SECOND = 128;
 
-  private final SwimCore core;
+  private final SwimContext context;
   private final LocalMember local;
   private final Dissemination gossip;
   private final UnverifiedMembers unverified;
 
-  private final EarlyProbes early;
+  private final EarlyProbes earlyProbes;
 
-  private final Suspicions suspicions;
-  private final LongConsumer joined;
+  private final SuspicionTimers suspicions;
+  private final LongConsumer onJoinOrMove;
 
-  private final LocalNameConflict localName;
+  private final LocalNameConflict localNameConflict;
   private final AddressChallenges challenges;
-  private final IncarnationChecks checks;
+  private final IncarnationChecks incarnationChecks;
 
   private final TokenBucket staleReplies = new TokenBucket(STALE_REPLIES_PER_SECOND);
 
   Membership(
-      SwimCore core,
+      SwimContext context,
       LocalMember local,
-      LocalNameConflict localName,
+      LocalNameConflict localNameConflict,
       Dissemination gossip,
       AddressChallenges challenges,
       PendingPings pings,
-      EarlyProbes early,
-      LongConsumer joined) {
-    this.core = core;
-    this.joined = joined;
+      EarlyProbes earlyProbes,
+      LongConsumer onJoinOrMove) {
+    this.context = context;
+    this.onJoinOrMove = onJoinOrMove;
     this.local = local;
     this.gossip = gossip;
-    this.unverified = new UnverifiedMembers(core, pings, (leave, now) -> onDead(now, null, leave));
-    this.localName = localName;
+    this.unverified =
+        new UnverifiedMembers(context, pings, (leave, now) -> onDead(now, null, leave));
+    this.localNameConflict = localNameConflict;
     this.challenges = challenges;
-    this.checks = new IncarnationChecks(core);
-    this.early = early;
+    this.incarnationChecks = new IncarnationChecks(context);
+    this.earlyProbes = earlyProbes;
 
-    this.suspicions = new Suspicions(core, pings, this::onSuspicionExpired);
+    this.suspicions = new SuspicionTimers(context, pings, this::onSuspicionExpired);
   }
 
   // ---- alive ----
@@ -97,7 +98,7 @@ final class Membership {
    * @param quiet whether to skip broadcasting a new member because the peers already know about it
    */
   void onTrustedAlive(long nowNanos, Alive claim, boolean quiet) {
-    boolean isNew = core.table.get(claim.node()) == null;
+    boolean isNew = context.table.get(claim.node()) == null;
     onAlive(nowNanos, null, claim, true);
     if (quiet && isNew) {
       gossip.cancel(claim.node());
@@ -106,15 +107,15 @@ final class Membership {
 
   private void onAlive(long nowNanos, @Nullable PeerAddress sender, Alive claim, boolean trusted) {
     Alive alive = withAddress(claim);
-    SwimMember known = core.table.get(alive.node());
-    boolean isLocal = core.isLocal(alive.node());
+    SwimMember known = context.table.get(alive.node());
+    boolean isLocal = context.isLocal(alive.node());
     boolean moves = known != null && !known.address().equals(alive.address());
 
     // Fast path: most alive messages contain nothing new.
     if (known != null && !moves && !isLocal) {
       if (known.address().equals(sender) && SwimLimits.isPlausible(alive, Versions.SERF)) {
-        known = onFirstHand(known, alive);
-      } else if (isUnordered(nowNanos, sender, known, alive.incarnation())) {
+        known = onAliveFromMember(known, alive);
+      } else if (isOrderAmbiguous(nowNanos, sender, known, alive.incarnation())) {
         return;
       }
       if (!aliveOverrides(alive.incarnation(), known)) {
@@ -124,18 +125,18 @@ final class Membership {
     }
 
     if (!SwimLimits.isPlausible(alive, Versions.SERF)) {
-      core.counters.increment(SwimCounter.IMPLAUSIBLE_CLAIMS);
+      context.counters.increment(SwimCounter.IMPLAUSIBLE_CLAIMS);
       return;
     }
     if (isLocal && !moves) {
-      if (needsRefutation(alive, core.localMember())) {
+      if (needsRefutation(alive, context.localMember())) {
         local.refute(nowNanos, alive.incarnation(), "", "a conflicting alive message");
       }
       return;
     }
     // Drop a disallowed claim before it can have any effect, including triggering a name conflict.
-    if (!core.admission.admits(alive)) {
-      core.counters.increment(SwimCounter.CLAIMS_REFUSED);
+    if (!context.admission.admits(alive)) {
+      context.counters.increment(SwimCounter.CLAIMS_REFUSED);
       return;
     }
 
@@ -164,7 +165,7 @@ final class Membership {
    */
   private boolean needsVerification(@Nullable SwimMember known, Alive alive, boolean trusted) {
     return known == null
-        ? !trusted || core.delegate.isRememberedDead(alive.node())
+        ? !trusted || context.delegate.isRememberedDead(alive.node())
         : known.state().isDown();
   }
 
@@ -173,7 +174,7 @@ final class Membership {
     if (alive.address().port() != 0) {
       return alive;
     }
-    PeerAddress address = alive.address().withDefaultPort(core.localAddress().port());
+    PeerAddress address = alive.address().withDefaultPort(context.localAddress().port());
     return new Alive(alive.incarnation(), alive.node(), address, alive.meta(), alive.versions());
   }
 
@@ -187,9 +188,10 @@ final class Membership {
    */
   private boolean makeRoom(Alive alive) {
     long heapMax =
-        MemberSize.admittedOf(core.heap.limit()) - MemberSize.of(alive.node(), alive.meta());
-    while (core.table.size() >= core.config.membersMax() || core.table.heapBytes() > heapMax) {
-      if (core.table.purgeLongestDown() == null) {
+        MemberSize.admittedOf(context.heap.limit()) - MemberSize.of(alive.node(), alive.meta());
+    while (context.table.size() >= context.config.membersMax()
+        || context.table.heapBytes() > heapMax) {
+      if (context.table.purgeLongestDown() == null) {
         return false;
       }
     }
@@ -198,12 +200,12 @@ final class Membership {
 
   private boolean hasRoomToChange(SwimMember known, Alive alive) {
     long growth = MemberSize.of(alive.node(), alive.meta()) - MemberSize.of(known);
-    return growth <= Math.max(0, core.heap.limit() - core.table.heapBytes());
+    return growth <= Math.max(0, context.heap.limit() - context.table.heapBytes());
   }
 
   private void refuse(long nowNanos, Alive alive) {
-    core.counters.increment(SwimCounter.MEMBERS_REFUSED);
-    core.delegate.onMemberRefused(nowNanos, alive.node(), alive.address());
+    context.counters.increment(SwimCounter.MEMBERS_REFUSED);
+    context.delegate.onMemberRefused(nowNanos, alive.node(), alive.address());
   }
 
   /**
@@ -214,7 +216,7 @@ final class Membership {
    * @param displaced the previous holder of the name, which failed to ack at its address
    */
   private void onVerified(long nowNanos, Alive alive, @Nullable SwimMember displaced) {
-    SwimMember known = core.table.get(alive.node());
+    SwimMember known = context.table.get(alive.node());
     boolean displaces =
         known != null
             && displaced != null
@@ -249,17 +251,17 @@ final class Membership {
             alive.incarnation(),
             SwimState.ALIVE,
             sinceNanos);
-    core.table.put(member);
+    context.table.put(member);
     gossip.broadcast(alive.node(), alive);
-    noteAlive(nowNanos, known, alive);
+    recordAlive(nowNanos, known, alive);
     if (known == null || known.state().isDown()) {
-      remindOfLeave(known != null ? known : core.delegate.remembered(alive.node()), member);
-      core.delegate.onJoined(nowNanos, member);
-      joined.accept(nowNanos);
+      remindOfLeave(known != null ? known : context.delegate.remembered(alive.node()), member);
+      context.delegate.onJoined(nowNanos, member);
+      onJoinOrMove.accept(nowNanos);
     } else {
-      core.delegate.onUpdated(nowNanos, known, member);
+      context.delegate.onUpdated(nowNanos, known, member);
       if (!known.address().equals(member.address())) {
-        joined.accept(nowNanos); // a move causes as many broadcasts as a join (rule M8)
+        onJoinOrMove.accept(nowNanos); // a move causes as many broadcasts as a join (rule M8)
       }
     }
   }
@@ -272,9 +274,9 @@ final class Membership {
     if (former != null
         && former.state() == SwimState.LEFT
         && former.incarnation() >= returned.incarnation()
-        && core.drawsRetry()) {
-      core.out.packet(
-          returned.address(), List.of(former.suspectOrDeadMessage(core.localName)), false);
+        && context.shouldRetry()) {
+      context.out.packet(
+          returned.address(), List.of(former.suspectOrDeadMessage(context.localName)), false);
     }
   }
 
@@ -290,13 +292,15 @@ final class Membership {
         : new Alive(incarnation, claim.node(), claim.address(), claim.meta(), claim.versions());
   }
 
-  private void noteAlive(long nowNanos, @Nullable SwimMember known, Alive alive) {
+  private void recordAlive(long nowNanos, @Nullable SwimMember known, Alive alive) {
     if (known != null && known.state() == SwimState.SUSPECT) {
-      core.counters.increment(SwimCounter.SUSPICIONS_REFUTED);
-      core.note(nowNanos, alive.node(), Kind.REFUTED, alive.incarnation(), alive.node(), "");
+      context.counters.increment(SwimCounter.SUSPICIONS_REFUTED);
+      context.addToHistory(
+          nowNanos, alive.node(), Kind.REFUTED, alive.incarnation(), alive.node(), "");
     } else if (known != null && known.state().isDown()) {
       String where = "at " + alive.address();
-      core.note(nowNanos, alive.node(), Kind.BACK, alive.incarnation(), alive.node(), where);
+      context.addToHistory(
+          nowNanos, alive.node(), Kind.BACK, alive.incarnation(), alive.node(), where);
     }
   }
 
@@ -307,15 +311,15 @@ final class Membership {
    * incarnation if the member's incarnation has wrapped around to 1, and returns the resulting
    * entry.
    */
-  private SwimMember onFirstHand(SwimMember known, Alive alive) {
-    checks.onReply(known.name());
+  private SwimMember onAliveFromMember(SwimMember known, Alive alive) {
+    incarnationChecks.onReply(known.name());
     if (!SwimLimits.isInUpperHalf(known.incarnation())
         || SwimLimits.isInUpperHalf(alive.incarnation())) {
       return known;
     }
     SwimMember lowered =
         known.withState(known.state(), alive.incarnation() - 1, known.stateSinceNanos());
-    core.table.put(lowered);
+    context.table.put(lowered);
     return lowered;
   }
 
@@ -325,15 +329,15 @@ final class Membership {
    * replies to the sender with the known entry to prompt it to ask as well. Go implementations
    * don't answer that request, so for them the higher incarnation wins, as in memberlist.
    */
-  private boolean isUnordered(
+  private boolean isOrderAmbiguous(
       long nowNanos, @Nullable PeerAddress sender, SwimMember known, long claimed) {
     if (SwimLimits.isInUpperHalf(claimed) == SwimLimits.isInUpperHalf(known.incarnation())
         || claimed > SwimLimits.INCARNATION_MAX
-        || core.isLocal(known.name())
-        || (claimed > known.incarnation() && !core.delegate.kindOf(known.meta()).isPaceline())) {
+        || context.isLocal(known.name())
+        || (claimed > known.incarnation() && !context.delegate.kindOf(known.meta()).isPaceline())) {
       return false;
     }
-    if (checks.begin(nowNanos, known.name())) {
+    if (incarnationChecks.begin(nowNanos, known.name())) {
       replyWithEntry(nowNanos, sender, known);
     }
     return true;
@@ -348,8 +352,8 @@ final class Membership {
         && known.state().isUp()
         && staleReplies.tryTake(nowNanos)
         && SwimLimits.isPlausible(alive, Versions.SERF)) {
-      core.out.packet(known.address(), List.of(alive), false);
-      core.out.packet(known.address(), List.of(known.aliveMessage()), false);
+      context.out.packet(known.address(), List.of(alive), false);
+      context.out.packet(known.address(), List.of(known.aliveMessage()), false);
     }
   }
 
@@ -371,11 +375,11 @@ final class Membership {
    * @param ignored a member to exclude from the search
    */
   private @Nullable SwimMember caseConflictOf(Alive alive, @Nullable SwimMember ignored) {
-    for (SwimMember other : core.table.caseVariants(alive.node())) {
+    for (SwimMember other : context.table.caseVariants(alive.node())) {
       if (other.state().isUp()
           && (ignored == null || !other.name().equals(ignored.name()))
-          && core.delegate.kindOf(other.meta()).isPaceline()
-          && core.delegate.kindOf(alive.meta()).isPaceline()) {
+          && context.delegate.kindOf(other.meta()).isPaceline()
+          && context.delegate.kindOf(alive.meta()).isPaceline()) {
         return other;
       }
     }
@@ -383,8 +387,8 @@ final class Membership {
   }
 
   private void challenge(long nowNanos, SwimMember known, Alive alive) {
-    if (core.isLocal(known.name())) {
-      localName.onClaim(nowNanos, alive);
+    if (context.isLocal(known.name())) {
+      localNameConflict.onClaim(nowNanos, alive);
       return;
     }
     challenges.begin(
@@ -401,15 +405,15 @@ final class Membership {
    * interval, because timing out too early would wrongly displace it.
    */
   private long challengeNanos(SwimState state) {
-    SwimConfig.Probe probe = core.config.probe();
+    SwimConfig.Probe probe = context.config.probe();
     return (state.isUp() ? probe.interval() : probe.timeout()).toNanos();
   }
 
   private void onOldAddressPinged(long nowNanos, SwimMember pinged, Alive alive, boolean acked) {
-    SwimMember known = core.table.get(pinged.name());
+    SwimMember known = context.table.get(pinged.name());
     if (acked) {
       if (known != null && known.state().isUp()) {
-        core.counters.increment(SwimCounter.CONFLICTS);
+        context.counters.increment(SwimCounter.CONFLICTS);
         LOG.debug(
             "name conflict for {}: keeping the member at {}, ignoring the process at {}",
             known.name(),
@@ -431,19 +435,19 @@ final class Membership {
    * @param sender where the packet came from; null if the message came in a push/pull
    */
   void onSuspect(long nowNanos, @Nullable PeerAddress sender, Suspect suspect) {
-    SwimMember known = core.table.get(suspect.node());
-    if (known != null && isUnordered(nowNanos, sender, known, suspect.incarnation())) {
+    SwimMember known = context.table.get(suspect.node());
+    if (known != null && isOrderAmbiguous(nowNanos, sender, known, suspect.incarnation())) {
       return;
     }
     if (known == null || !isCurrent(suspect.incarnation(), known)) {
       replyToStaleSuspicion(nowNanos, sender, suspect.node(), suspect.incarnation());
-    } else if (!core.isLocal(suspect.node())) {
+    } else if (!context.isLocal(suspect.node())) {
       applySuspect(nowNanos, known, suspect);
     } else {
       local.refute(nowNanos, suspect.incarnation(), suspect.from(), "suspect");
       replyToStaleSuspicion(nowNanos, sender, suspect.node(), suspect.incarnation());
     }
-    if (core.isLocal(suspect.node())) {
+    if (context.isLocal(suspect.node())) {
       replyToDeadAccuser(nowNanos, sender, suspect);
     }
   }
@@ -454,35 +458,36 @@ final class Membership {
    * incarnation would prevent the target from ever being declared dead.
    */
   void onProbeFailed(long nowNanos, SwimMember target) {
-    SwimMember known = core.table.get(target.name());
+    SwimMember known = context.table.get(target.name());
     if (known != null && target.incarnation() >= known.incarnation()) {
       applySuspect(
-          nowNanos, known, new Suspect(target.incarnation(), target.name(), core.localName));
+          nowNanos, known, new Suspect(target.incarnation(), target.name(), context.localName));
     }
   }
 
   private void applySuspect(long nowNanos, SwimMember known, Suspect suspect) {
-    Suspicions.Timer running = suspicions.of(suspect.node());
+    SuspicionTimers.Timer running = suspicions.of(suspect.node());
     if (suspectOverrides(suspect.incarnation(), known)) {
       beginSuspicion(nowNanos, known, suspect);
     } else if (running != null) {
       confirm(nowNanos, known, running, suspect);
     } else {
-      core.table.raiseIncarnation(known, suspect.incarnation());
+      context.table.raiseIncarnation(known, suspect.incarnation());
     }
   }
 
   private void beginSuspicion(long nowNanos, SwimMember known, Suspect suspect) {
     suspicions.drop(suspect.node());
     SwimMember member = known.withState(SwimState.SUSPECT, suspect.incarnation(), nowNanos);
-    core.table.put(member);
+    context.table.put(member);
     gossip.broadcast(suspect.node(), suspect);
     suspicions.begin(nowNanos, suspect);
-    core.counters.increment(SwimCounter.SUSPICIONS_RAISED);
-    core.note(nowNanos, suspect.node(), Kind.SUSPECTED, suspect.incarnation(), suspect.from(), "");
-    core.delegate.onUpdated(nowNanos, known, member);
-    if (!core.isLocal(suspect.from())) {
-      early.onSuspected(suspect.node());
+    context.counters.increment(SwimCounter.SUSPICIONS_RAISED);
+    context.addToHistory(
+        nowNanos, suspect.node(), Kind.SUSPECTED, suspect.incarnation(), suspect.from(), "");
+    context.delegate.onUpdated(nowNanos, known, member);
+    if (!context.isLocal(suspect.from())) {
+      earlyProbes.onSuspected(suspect.node());
     }
   }
 
@@ -490,36 +495,38 @@ final class Membership {
    * Records that another member has confirmed a suspicion. The first confirmation is always
    * broadcast, even if none are expected, because users can see whether a suspicion is confirmed.
    */
-  private void confirm(long nowNanos, SwimMember known, Suspicions.Timer running, Suspect suspect) {
+  private void confirm(
+      long nowNanos, SwimMember known, SuspicionTimers.Timer running, Suspect suspect) {
     String node = suspect.node();
     boolean counts = running.confirm(nowNanos, suspect.from());
     boolean firstConfirmation = running.isFirstConfirmation(suspect.from());
     if (counts || firstConfirmation) {
       gossip.broadcast(node, suspect);
       String count = counts ? running.progress() : "";
-      core.note(nowNanos, node, Kind.CONFIRMED, suspect.incarnation(), suspect.from(), count);
+      context.addToHistory(
+          nowNanos, node, Kind.CONFIRMED, suspect.incarnation(), suspect.from(), count);
     }
     if (firstConfirmation) {
-      core.delegate.onSuspicionConfirmed(nowNanos, known);
+      context.delegate.onSuspicionConfirmed(nowNanos, known);
     }
   }
 
   /**
-   * Marks a suspect as crashed once {@link CrashReports} has confirmed the crash. The suspicion
+   * Marks a suspect as crashed once {@link CrashDetector} has confirmed the crash. The suspicion
    * timer keeps running.
    */
   void onCrashed(long nowNanos, SwimMember known, List<String> watchers) {
-    SwimMember member = new SwimMember(known.shown(), known.stateSinceNanos(), true);
-    core.table.put(member);
-    core.counters.increment(SwimCounter.CRASHES);
-    core.note(
+    SwimMember member = new SwimMember(known.pushPullNode(), known.stateSinceNanos(), true);
+    context.table.put(member);
+    context.counters.increment(SwimCounter.CRASHES);
+    context.addToHistory(
         nowNanos,
         known.name(),
         Kind.CRASHED,
         known.incarnation(),
         "",
         "reported by ".concat(String.join(" and ", watchers)));
-    core.delegate.onUpdated(nowNanos, known, member);
+    context.delegate.onUpdated(nowNanos, known, member);
   }
 
   /**
@@ -528,10 +535,10 @@ final class Membership {
    * healthy member dead.
    */
   private void onSuspicionExpired(String node, long nowNanos) {
-    SwimMember member = core.table.get(node);
+    SwimMember member = context.table.get(node);
     if (member != null && member.state() == SwimState.SUSPECT) {
-      markDeadOrLeft(nowNanos, member, new Dead(member.incarnation(), node, core.localName));
-      if (core.health.seemsIsolated()) {
+      markDeadOrLeft(nowNanos, member, new Dead(member.incarnation(), node, context.localName));
+      if (context.health.seemsIsolated()) {
         gossip.cancel(node);
       }
     }
@@ -549,7 +556,7 @@ final class Membership {
 
   private void replyToStaleSuspicion(
       long nowNanos, @Nullable PeerAddress sender, String node, long accused) {
-    SwimMember known = core.table.get(node);
+    SwimMember known = context.table.get(node);
     if (known != null && accused < known.incarnation()) {
       replyWithEntry(nowNanos, sender, known);
     }
@@ -560,7 +567,7 @@ final class Membership {
    * suspect member.
    */
   private void replyWithEntry(long nowNanos, @Nullable PeerAddress sender, SwimMember known) {
-    SwimMember peer = sender == null ? null : core.table.at(sender);
+    SwimMember peer = sender == null ? null : context.table.at(sender);
     if (peer != null && peer.state().isUp()) {
       sendEntry(nowNanos, peer, known);
     }
@@ -573,17 +580,17 @@ final class Membership {
    * (rule M12).
    */
   private void replyToDeadAccuser(long nowNanos, @Nullable PeerAddress sender, Suspect suspect) {
-    SwimMember peer = core.table.get(suspect.from());
+    SwimMember peer = context.table.get(suspect.from());
     if (peer != null && peer.state() == SwimState.DEAD && peer.address().equals(sender)) {
-      sendEntry(nowNanos, peer, core.localMember());
+      sendEntry(nowNanos, peer, context.localMember());
     }
   }
 
   private void sendEntry(long nowNanos, SwimMember peer, SwimMember known) {
     if (known.state() == SwimState.ALIVE
-        && !core.isLocal(peer.name())
+        && !context.isLocal(peer.name())
         && staleReplies.tryTake(nowNanos)) {
-      core.out.packet(peer.address(), List.of(known.aliveMessage()), false);
+      context.out.packet(peer.address(), List.of(known.aliveMessage()), false);
     }
   }
 
@@ -595,18 +602,18 @@ final class Membership {
    * @param sender the packet's source, as in {@link #onSuspect}
    */
   void onDead(long nowNanos, @Nullable PeerAddress sender, Dead dead) {
-    SwimMember known = core.table.get(dead.node());
+    SwimMember known = context.table.get(dead.node());
     boolean mayJoin =
         known == null || (known.state().isDown() && dead.incarnation() > known.incarnation());
-    if (mayJoin && dead.left() && !core.isLocal(dead.node()) && unverified.holdBack(dead)) {
+    if (mayJoin && dead.left() && !context.isLocal(dead.node()) && unverified.deferLeave(dead)) {
       return;
     }
-    if (known != null && isUnordered(nowNanos, sender, known, dead.incarnation())) {
+    if (known != null && isOrderAmbiguous(nowNanos, sender, known, dead.incarnation())) {
       return;
     }
     if (known == null || !isCurrent(dead.incarnation(), known)) {
       replyToStaleSuspicion(nowNanos, sender, dead.node(), dead.incarnation());
-    } else if (!core.isLocal(dead.node())) {
+    } else if (!context.isLocal(dead.node())) {
       applyDead(nowNanos, known, dead);
     } else {
       local.refute(nowNanos, dead.incarnation(), dead.from(), dead.left() ? "left" : "dead");
@@ -621,7 +628,7 @@ final class Membership {
    */
   private void applyDead(long nowNanos, SwimMember known, Dead dead) {
     if (!deadOverrides(dead.incarnation(), known)) {
-      core.table.raiseIncarnation(known, dead.incarnation());
+      context.table.raiseIncarnation(known, dead.incarnation());
     } else if (dead.left() || !awaitsRefutation(nowNanos, known, dead)) {
       markDeadOrLeft(nowNanos, known, dead);
     }
@@ -636,30 +643,30 @@ final class Membership {
     if (suspectOverrides(dead.incarnation(), known)) {
       beginSuspicion(nowNanos, known, new Suspect(dead.incarnation(), dead.node(), dead.from()));
     }
-    Suspicions.Timer running = suspicions.of(dead.node());
-    return running != null && running.deferVerdict(nowNanos);
+    SuspicionTimers.Timer running = suspicions.of(dead.node());
+    return running != null && running.deferDeadMessage(nowNanos);
   }
 
   private void markDeadOrLeft(long nowNanos, SwimMember known, Dead dead) {
     suspicions.drop(dead.node());
     SwimState state = dead.left() ? SwimState.LEFT : SwimState.DEAD;
     SwimMember member = known.withState(state, dead.incarnation(), nowNanos);
-    core.table.put(member);
+    context.table.put(member);
     gossip.broadcast(dead.node(), dead);
-    noteDown(nowNanos, dead);
-    core.delegate.onDown(nowNanos, member);
+    recordDown(nowNanos, dead);
+    context.delegate.onDown(nowNanos, member);
   }
 
-  private void noteDown(long nowNanos, Dead dead) {
-    core.counters.increment(dead.left() ? SwimCounter.LEAVES : SwimCounter.DEATHS);
+  private void recordDown(long nowNanos, Dead dead) {
+    context.counters.increment(dead.left() ? SwimCounter.LEAVES : SwimCounter.DEATHS);
     Kind kind = dead.left() ? Kind.LEFT : Kind.DECLARED_DEAD;
-    core.note(nowNanos, dead.node(), kind, dead.incarnation(), dead.from(), "");
+    context.addToHistory(nowNanos, dead.node(), kind, dead.incarnation(), dead.from(), "");
   }
 
   /** Removes members that died or left and whose retention period has expired. */
   void purge(long nowNanos) {
-    long toTheDeadNanos = core.config.gossip().toTheDead().toNanos();
-    core.table.purge(nowNanos - toTheDeadNanos);
+    long toTheDeadNanos = context.config.gossip().toTheDead().toNanos();
+    context.table.purge(nowNanos - toTheDeadNanos);
   }
 
   // ---- precedence ----

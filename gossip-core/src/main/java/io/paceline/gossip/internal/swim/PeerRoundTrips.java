@@ -34,12 +34,12 @@ final class PeerRoundTrips {
    */
   private static final int MEDIAN_OF = 9;
 
-  private final SwimCore core;
+  private final SwimContext context;
   private final PendingPings pings;
   private final Map<String, Queue<Long>> samplesByPeer = new HashMap<>();
 
-  PeerRoundTrips(SwimCore core, PendingPings pings) {
-    this.core = core;
+  PeerRoundTrips(SwimContext context, PendingPings pings) {
+    this.context = context;
     this.pings = pings;
   }
 
@@ -48,23 +48,23 @@ final class PeerRoundTrips {
    * extra pings are sent to fill a new peer's sample window quickly (NTP: iburst).
    */
   void record(long nowNanos, String peer, long nanos) {
-    if (!core.table.isUp(peer)) {
+    if (!context.table.isUp(peer)) {
       return;
     }
     Queue<Long> samples = samplesByPeer.computeIfAbsent(peer, name -> new ArrayDeque<>(WINDOW));
     if (samples.size() == WINDOW) {
       samples.remove();
     }
-    samples.add(Math.min(nanos, longestNanos()));
+    samples.add(Math.min(nanos, maxNanos()));
     if (samples.size() < WINDOW && nanos(peer) > NEGLIGIBLE_NANOS) {
-      core.timers.at(
-          nowNanos + core.config.gossip().interval().toNanos(), now -> measure(now, peer));
+      context.timers.at(
+          nowNanos + context.config.gossip().interval().toNanos(), now -> measure(now, peer));
     }
   }
 
   /** Pings a peer only to take a sample. */
   void measure(long sentNanos, String peer) {
-    SwimMember member = core.table.get(peer);
+    SwimMember member = context.table.get(peer);
     if (member != null && member.state().isUp()) {
       PendingPing ping = pings.addForAddress(peer, member.address());
       ping.whenAcked(
@@ -72,7 +72,7 @@ final class PeerRoundTrips {
             ping.end();
             record(now, peer, now - sentNanos);
           });
-      ping.timeoutAt(sentNanos + longestNanos(), now -> ping.end());
+      ping.timeoutAt(sentNanos + maxNanos(), now -> ping.end());
       ping.sendUdp();
     }
   }
@@ -81,8 +81,8 @@ final class PeerRoundTrips {
    * Returns the maximum round-trip time estimate. The cap prevents a peer from stalling probes by
    * acking more and more slowly.
    */
-  long longestNanos() {
-    return core.config.probe().interval().toNanos();
+  long maxNanos() {
+    return context.config.probe().interval().toNanos();
   }
 
   void onMember(SwimMember member) {
@@ -124,6 +124,6 @@ final class PeerRoundTrips {
 
   /** Returns the ack timeout for the direct ping of a member with the given tuning. */
   long probeTimeoutNanos(String peer, Tuning tuning) {
-    return Math.max(tuning.probeTimeoutNanos(core.config), timeoutNanos(peer));
+    return Math.max(tuning.probeTimeoutNanos(context.config), timeoutNanos(peer));
   }
 }

@@ -28,16 +28,16 @@ final class PendingPings {
     void accept(long nowNanos, @Nullable PeerAddress from, Ack ack);
   }
 
-  private final SwimCore core;
+  private final SwimContext context;
   private final OutgoingStreams streams;
   private final Map<Long, PendingPing> bySeqNo = new HashMap<>();
   private final PeerRoundTrips roundTrips;
   private int lastSeqNo;
 
-  PendingPings(SwimCore core, OutgoingStreams streams) {
-    this.core = core;
+  PendingPings(SwimContext context, OutgoingStreams streams) {
+    this.context = context;
     this.streams = streams;
-    this.roundTrips = new PeerRoundTrips(core, this);
+    this.roundTrips = new PeerRoundTrips(context, this);
   }
 
   PeerRoundTrips roundTrips() {
@@ -77,14 +77,14 @@ final class PendingPings {
   private long freeSeqNo(boolean random) {
     long seqNo;
     do {
-      seqNo = Integer.toUnsignedLong(random ? core.random.nextInt() : ++lastSeqNo);
+      seqNo = Integer.toUnsignedLong(random ? context.random.nextInt() : ++lastSeqNo);
     } while (seqNo == 0 || bySeqNo.containsKey(seqNo));
     return seqNo;
   }
 
   private PendingPing put(
       long seqNo, String name, PeerAddress to, @Nullable PeerAddress target, boolean watch) {
-    Ping message = new Ping(seqNo, name, core.localName, core.localAddress(), target, watch);
+    Ping message = new Ping(seqNo, name, context.localName, context.localAddress(), target, watch);
     PendingPing ping = new PendingPing(message, to);
     bySeqNo.put(seqNo, ping);
     return ping;
@@ -132,7 +132,7 @@ final class PendingPings {
     /** Returns a message asking a peer to send this ping on the local member's behalf. */
     IndirectPing indirect(boolean nack) {
       return new IndirectPing(
-          message.seqNo(), to, message.node(), nack, core.localName, core.localAddress());
+          message.seqNo(), to, message.node(), nack, context.localName, context.localAddress());
     }
 
     int nacks() {
@@ -153,7 +153,7 @@ final class PendingPings {
     }
 
     private void onTimeout(long nowNanos, long dueNanos, DeadlineQueue.Action action) {
-      long waitNanos = core.health.postponementNanos(nowNanos, dueNanos);
+      long waitNanos = context.health.postponementNanos(nowNanos, dueNanos);
       if (waitNanos > 0) {
         runAt(nowNanos + waitNanos, now -> onTimeout(now, dueNanos, action));
       } else {
@@ -164,7 +164,7 @@ final class PendingPings {
     /** Schedules an action, canceling any previous one. */
     void runAt(long atNanos, DeadlineQueue.Action action) {
       cancelTimer();
-      timer = core.timers.at(atNanos, action);
+      timer = context.timers.at(atNanos, action);
     }
 
     /**
@@ -172,7 +172,7 @@ final class PendingPings {
      * another cluster.
      */
     void sendUdp() {
-      core.out.packet(to, List.of(message), false);
+      context.out.packet(to, List.of(message), false);
     }
 
     /** Sends the ping over TCP, unless a stream is already open or the ping has ended. */
@@ -202,7 +202,7 @@ final class PendingPings {
     /** Keeps the stream open until {@link #end}. */
     void keepStream() {
       if (stream != null) {
-        core.out.keepStream(stream);
+        context.out.keepStream(stream);
       }
     }
 

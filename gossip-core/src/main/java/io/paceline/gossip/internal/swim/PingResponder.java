@@ -19,7 +19,7 @@ final class PingResponder {
 
   private static final int NACK_PERCENT = 80;
 
-  private final SwimCore core;
+  private final SwimContext context;
   private final LocalMember local;
   private final Dissemination gossip;
 
@@ -32,12 +32,12 @@ final class PingResponder {
   private int indirectPingsRunning;
 
   PingResponder(
-      SwimCore core,
+      SwimContext context,
       LocalMember local,
       Dissemination gossip,
       PendingPings pings,
       EarlyPushPulls earlyPushPulls) {
-    this.core = core;
+    this.context = context;
     this.local = local;
     this.gossip = gossip;
     this.pings = pings;
@@ -55,31 +55,31 @@ final class PingResponder {
       return;
     }
     PeerAddress to = replyAddress(from, ping.source());
-    boolean isItself = to.equals(from);
+    boolean repliesToSource = to.equals(from);
     // Don't count a ping with a target address as contact. Such pings are not probes and may be
     // sent to every member, so counting them would stop all members from probing the sender.
-    boolean postponesProbe = isItself && ping.target() == null;
-    SwimMember member = postponesProbe ? core.table.recordContact(to) : core.table.at(to);
-    Bytes payload = member == null ? Bytes.EMPTY : core.delegate.ackPayload();
+    boolean postponesProbe = repliesToSource && ping.target() == null;
+    SwimMember member = postponesProbe ? context.table.recordContact(to) : context.table.at(to);
+    Bytes payload = member == null ? Bytes.EMPTY : context.delegate.ackPayload();
     Ack ack =
         new Ack(ping.seqNo(), payload, seenElsewhere(from, ping), uptimeMillis(nowNanos, ping));
-    if (member != null && isItself && isSentBy(member, ping)) {
+    if (member != null && repliesToSource && isSentBy(member, ping)) {
       gossip.sendWithBroadcasts(nowNanos, member, ack);
     } else {
-      core.out.packet(to, List.of(ack), false);
+      context.out.packet(to, List.of(ack), false);
     }
     // Also ack to the datagram's source, in case the sender's advertised address is unreachable.
     // Skip this for an alive member if gossip is authenticated, so that a ping replayed from
     // elsewhere gets no ack.
-    if (!isItself
-        && !(core.admission.isAuthenticated()
+    if (!repliesToSource
+        && !(context.admission.isAuthenticated()
             && member != null
             && member.state() == SwimState.ALIVE)) {
-      core.out.packet(from, List.of(withoutPayload(ack)), false);
+      context.out.packet(from, List.of(withoutPayload(ack)), false);
     }
     // Skip the lookup by name in the common case, where the sender is an alive member.
     if (member == null || member.state().isDown() || !member.name().equals(ping.sourceNode())) {
-      core.table.reclaimAddress(ping.sourceNode(), from);
+      context.table.reclaimAddress(ping.sourceNode(), from);
       onUnknownPinger(nowNanos, from, ping);
     }
   }
@@ -91,12 +91,12 @@ final class PingResponder {
    */
   private void onUnknownPinger(long nowNanos, PeerAddress from, Ping ping) {
     String name = ping.sourceNode();
-    if (ping.node().isEmpty() || name.isEmpty() || core.table.isUp(name)) {
+    if (ping.node().isEmpty() || name.isEmpty() || context.table.isUp(name)) {
       return;
     }
-    SwimMember former = core.table.get(name);
+    SwimMember former = context.table.get(name);
     if (former != null && former.address().equals(from) && deadMessages.tryTake(nowNanos)) {
-      core.out.packet(from, List.of(former.suspectOrDeadMessage(core.localName)), false);
+      context.out.packet(from, List.of(former.suspectOrDeadMessage(context.localName)), false);
     }
     earlyPushPulls.onUnknownMember(nowNanos, name);
   }
@@ -104,10 +104,10 @@ final class PingResponder {
   /** Acks a ping received on an incoming stream. */
   void onTcpPing(long nowNanos, StreamId stream, Ping ping) {
     if (isForUs(ping)) {
-      core.out.reply(
+      context.out.reply(
           stream, new Ack(ping.seqNo(), Bytes.EMPTY, null, uptimeMillis(nowNanos, ping)));
     } else {
-      core.out.closeStream(stream);
+      context.out.closeStream(stream);
     }
   }
 
@@ -122,8 +122,8 @@ final class PingResponder {
   }
 
   boolean isForUs(Ping ping) {
-    return (ping.node().isEmpty() || core.isLocal(ping.node()))
-        && (ping.target() == null || ping.target().equals(core.localAddress()));
+    return (ping.node().isEmpty() || context.isLocal(ping.node()))
+        && (ping.target() == null || ping.target().equals(context.localAddress()));
   }
 
   /**
@@ -135,7 +135,7 @@ final class PingResponder {
     if (!ping.advertisesOtherIp(from)) {
       return null;
     }
-    SwimMember sender = core.table.get(ping.sourceNode());
+    SwimMember sender = context.table.get(ping.sourceNode());
     return sender != null && sender.state().isUp() ? null : from;
   }
 
@@ -153,7 +153,7 @@ final class PingResponder {
    * directing acks at a third party.
    */
   private PeerAddress replyAddress(PeerAddress from, @Nullable PeerAddress source) {
-    if (source == null || source.equals(from) || core.table.at(source) == null) {
+    if (source == null || source.equals(from) || context.table.at(source) == null) {
       return from;
     }
     return source;
@@ -176,59 +176,59 @@ final class PingResponder {
    * still forwarded. If the requester has its own probe interval, the nack keeps the same lead on the end of its round, because the way back is no shorter.
    */
 
-  private record Task(
+  private record Relay(
       IndirectPing request, PeerAddress requester, boolean amongMembers, PendingPing ping) {}
 
   /** Sends a ping on behalf of a peer, unless a limit is reached. */
   void onIndirectPing(long nowNanos, PeerAddress from, IndirectPing request) {
     PeerAddress requester = replyAddress(from, request.source());
-    PeerAddress target = request.target().withDefaultPort(core.localAddress().port());
-    boolean amongMembers = core.table.at(from) != null && core.table.at(target) != null;
-    if (!SwimLimits.isHost(target.ip()) || !hasRoom(nowNanos, amongMembers)) {
-      core.counters.increment(SwimCounter.INDIRECT_PINGS_REFUSED);
+    PeerAddress target = request.target().withDefaultPort(context.localAddress().port());
+    boolean amongMembers = context.table.at(from) != null && context.table.at(target) != null;
+    if (!SwimLimits.isHost(target.ip()) || !isWithinLimits(nowNanos, amongMembers)) {
+      context.counters.increment(SwimCounter.INDIRECT_PINGS_REFUSED);
       return;
     }
-    Tuning tuning = core.tuningOf(core.table.at(requester));
+    Tuning tuning = context.tuningOf(context.table.at(requester));
     long requesterNanos = pings.roundTrips().probeTimeoutNanos(request.node(), tuning);
     long profileNanos = pings.roundTrips().probeTimeoutNanos(request.node());
-    long wayBackNanos = profileNanos - profileNanos * NACK_PERCENT / 100;
-    long nackNanos = Math.max(0, requesterNanos - wayBackNanos);
+    long returnTripNanos = profileNanos - profileNanos * NACK_PERCENT / 100;
+    long nackNanos = Math.max(0, requesterNanos - returnTripNanos);
     long timeoutNanos = Math.max(requesterNanos, profileNanos);
-    Task task = new Task(request, requester, amongMembers, pings.add(request.node(), target));
+    Relay relay = new Relay(request, requester, amongMembers, pings.add(request.node(), target));
     indirectPingsRunning++;
-    task.ping.whenAcked((now, sender, ack) -> onAck(now, task));
+    relay.ping.whenAcked((now, sender, ack) -> onAck(now, relay));
     // A late member does not postpone its nack, because the requester may be punctual.
-    task.ping.runAt(nowNanos + nackNanos, now -> onLate(now, task, timeoutNanos - nackNanos));
-    task.ping.sendUdp();
+    relay.ping.runAt(nowNanos + nackNanos, now -> onNackDue(now, relay, timeoutNanos - nackNanos));
+    relay.ping.sendUdp();
   }
 
-  private boolean hasRoom(long nowNanos, boolean amongMembers) {
+  private boolean isWithinLimits(long nowNanos, boolean amongMembers) {
     return indirectPingsRunning < SwimLimits.INDIRECT_PINGS_MAX
         && (amongMembers || nonMembers.tryTake(nowNanos));
   }
 
-  private void respond(long nowNanos, Task task, Message message) {
-    if (task.amongMembers) {
-      gossip.sendWithBroadcasts(nowNanos, task.requester, message);
+  private void respond(long nowNanos, Relay relay, Message message) {
+    if (relay.amongMembers) {
+      gossip.sendWithBroadcasts(nowNanos, relay.requester, message);
     } else {
-      core.out.packet(task.requester, List.of(message), false);
+      context.out.packet(relay.requester, List.of(message), false);
     }
   }
 
-  private void onLate(long nowNanos, Task task, long restNanos) {
-    task.ping.timeoutAt(nowNanos + restNanos, now -> end(task));
-    if (task.request.nack()) {
-      respond(nowNanos, task, new Nack(task.request.seqNo()));
+  private void onNackDue(long nowNanos, Relay relay, long restNanos) {
+    relay.ping.timeoutAt(nowNanos + restNanos, now -> end(relay));
+    if (relay.request.nack()) {
+      respond(nowNanos, relay, new Nack(relay.request.seqNo()));
     }
   }
 
-  private void onAck(long nowNanos, Task task) {
-    end(task);
-    respond(nowNanos, task, new Ack(task.request.seqNo(), Bytes.EMPTY));
+  private void onAck(long nowNanos, Relay relay) {
+    end(relay);
+    respond(nowNanos, relay, new Ack(relay.request.seqNo(), Bytes.EMPTY));
   }
 
-  private void end(Task task) {
-    task.ping.end();
+  private void end(Relay relay) {
+    relay.ping.end();
     indirectPingsRunning--;
   }
 }

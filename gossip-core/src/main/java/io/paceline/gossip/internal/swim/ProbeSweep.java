@@ -18,14 +18,15 @@ final class ProbeSweep {
   /** The maximum number of peers in a sweep, which limits the number of its connections. */
   private static final int PEERS_MAX = 128;
 
-  private final SwimCore core;
+  private final SwimContext context;
   private final Membership membership;
   private final PendingPings pings;
   private final EarlyPushPulls pushPulls;
   private final Set<String> pending = new HashSet<>();
 
-  ProbeSweep(SwimCore core, Membership membership, PendingPings pings, EarlyPushPulls pushPulls) {
-    this.core = core;
+  ProbeSweep(
+      SwimContext context, Membership membership, PendingPings pings, EarlyPushPulls pushPulls) {
+    this.context = context;
     this.membership = membership;
     this.pings = pings;
     this.pushPulls = pushPulls;
@@ -36,7 +37,7 @@ final class ProbeSweep {
     if (!pending.isEmpty()) {
       return;
     }
-    for (SwimMember target : core.table.random(PEERS_MAX, filter)) {
+    for (SwimMember target : context.table.random(PEERS_MAX, filter)) {
       PendingPing ping = pings.add(target.name(), target.address());
       ping.whenAcked((now, from, ack) -> onAck(target, ping));
       pending.add(target.name());
@@ -51,10 +52,10 @@ final class ProbeSweep {
 
   /** Each step is scheduled when the previous one ends, so a local pause costs only one step. */
   private void step(long nowNanos, SwimMember target, PendingPing ping, int sent) {
-    SwimConfig.Probe probe = core.config.probe();
+    SwimConfig.Probe probe = context.config.probe();
     if (sent == probe.healthMultiplierMax()) {
       end(target, ping);
-      core.note(
+      context.addToHistory(
           nowNanos,
           target.name(),
           Kind.PROBE_FAILED,
@@ -73,7 +74,7 @@ final class ProbeSweep {
   }
 
   private void onAck(SwimMember target, PendingPing ping) {
-    core.health.onProbeAnswered();
+    context.health.onProbeAnswered();
     end(target, ping);
   }
 

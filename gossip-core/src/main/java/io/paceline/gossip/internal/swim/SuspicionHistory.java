@@ -27,30 +27,30 @@ final class SuspicionHistory {
   }
 
   void add(String member, SuspicionRecord entry) {
-    Deque<SuspicionRecord> lines = byMember.remove(member);
-    if (lines == null) {
-      lines = new ArrayDeque<>();
+    Deque<SuspicionRecord> entries = byMember.remove(member);
+    if (entries == null) {
+      entries = new ArrayDeque<>();
       dropOldestMember();
     }
     // Reinsert the member at the end of the map, so that it is evicted last.
-    byMember.put(member, lines);
-    if (continuesFailedProbes(lines, entry)) {
+    byMember.put(member, entries);
+    if (continuesFailedProbes(entries, entry)) {
       // Keep only the first and the latest. A long suspicion has hundreds, which would evict the
       // rest.
-      lines.removeLast();
-    } else if (lines.size() == PER_MEMBER_MAX) {
-      lines.removeFirst();
+      entries.removeLast();
+    } else if (entries.size() == PER_MEMBER_MAX) {
+      entries.removeFirst();
     }
-    lines.addLast(entry);
+    entries.addLast(entry);
   }
 
   private static boolean continuesFailedProbes(
-      Deque<SuspicionRecord> lines, SuspicionRecord entry) {
+      Deque<SuspicionRecord> entries, SuspicionRecord entry) {
     Predicate<SuspicionRecord> isFailedProbe =
-        line -> line.kind() == Kind.PROBE_FAILED && line.incarnation() == entry.incarnation();
+        other -> other.kind() == Kind.PROBE_FAILED && other.incarnation() == entry.incarnation();
     return isFailedProbe.test(entry)
-        && lines.size() >= 2
-        && lines.stream().skip(lines.size() - 2L).allMatch(isFailedProbe);
+        && entries.size() >= 2
+        && entries.stream().skip(entries.size() - 2L).allMatch(isFailedProbe);
   }
 
   private void dropOldestMember() {
@@ -62,7 +62,7 @@ final class SuspicionHistory {
 
   /** Returns a member's history, oldest first. It is empty if the member was never suspected. */
   List<SuspicionRecord> of(String member) {
-    Deque<SuspicionRecord> lines = byMember.get(member);
-    return lines == null ? List.of() : List.copyOf(lines);
+    Deque<SuspicionRecord> entries = byMember.get(member);
+    return entries == null ? List.of() : List.copyOf(entries);
   }
 }

@@ -18,7 +18,7 @@ public final class SwimMath {
    * for. Only about {@value #RETRYING_MEMBERS} of them do so each time. Otherwise, the slower the
    * peer, the more it would have to read (rule M14).
    */
-  public static boolean drawsRetry(RandomGenerator random, int n) {
+  public static boolean shouldRetry(RandomGenerator random, int n) {
     return n <= RETRYING_MEMBERS || random.nextInt(n) < RETRYING_MEMBERS;
   }
 

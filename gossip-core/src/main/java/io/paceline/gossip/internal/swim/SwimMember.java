@@ -13,13 +13,13 @@ import io.paceline.gossip.internal.message.Versions;
 /**
  * An immutable snapshot of a member's SWIM state.
  *
- * @param shown the member's push/pull entry, with the highest incarnation seen in any accepted
- *     message
+ * @param pushPullNode the member's push/pull entry, with the highest incarnation seen in any
+ *     accepted message
  * @param stateSinceNanos when the state last changed, in engine time
  * @param crashed whether the member is suspect and there is evidence that it crashed; see {@link
- *     CrashReports}
+ *     CrashDetector}
  */
-public record SwimMember(PushPullNode shown, long stateSinceNanos, boolean crashed) {
+public record SwimMember(PushPullNode pushPullNode, long stateSinceNanos, boolean crashed) {
 
   public SwimMember(
       String name,
@@ -36,28 +36,28 @@ public record SwimMember(PushPullNode shown, long stateSinceNanos, boolean crash
   }
 
   public String name() {
-    return shown.name();
+    return pushPullNode.name();
   }
 
   public PeerAddress address() {
-    return shown.address();
+    return pushPullNode.address();
   }
 
   /** Returns the member's encoded tags. */
   public Bytes meta() {
-    return shown.meta();
+    return pushPullNode.meta();
   }
 
   public Versions versions() {
-    return shown.versions();
+    return pushPullNode.versions();
   }
 
   public long incarnation() {
-    return shown.incarnation();
+    return pushPullNode.incarnation();
   }
 
   public SwimState state() {
-    return shown.state();
+    return pushPullNode.state();
   }
 
   /**

@@ -28,7 +28,7 @@ public interface SwimView {
   void leave(long nowNanos);
 
   /** Returns whether the leave broadcast has finished or there are no peers to receive it. */
-  boolean isLeaveSpread();
+  boolean isLeaveBroadcastDone();
 
   /**
    * Sends one message from the upper layer as a datagram, best effort. If UDP is blocked, the

@@ -14,8 +14,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Falls back to TCP for peers that are unreachable over UDP, as detected by {@link PeerPaths}. Only
- * memberlist's stream format is used, so the fallback works with any peer:
+ * Falls back to TCP for peers that are unreachable over UDP, as detected by {@link
+ * BlockedProtocolDetector}. Only memberlist's stream format is used, so the fallback works with any
+ * peer:
  *
  * <ul>
  *   <li>User messages (events, queries and catalog messages) are sent as they are on a stream.
@@ -32,7 +33,7 @@ final class TcpFallbackOutbox implements SwimOutbox {
   private final OutgoingStreams streams;
   private final Map<PeerAddress, Transport> blocked = new HashMap<>();
   private final Set<PeerAddress> diverted = new HashSet<>();
-  private final Set<PeerAddress> behind = new LinkedHashSet<>();
+  private final Set<PeerAddress> needPushPull = new LinkedHashSet<>();
 
   TcpFallbackOutbox(SwimOutbox out, OutgoingStreams streams) {
     this.out = out;
@@ -49,7 +50,7 @@ final class TcpFallbackOutbox implements SwimOutbox {
   void unblock(PeerAddress peer) {
     blocked.remove(peer);
     diverted.remove(peer);
-    behind.remove(peer);
+    needPushPull.remove(peer);
   }
 
   /** Returns whether UDP or TCP is blocked for a peer. */
@@ -89,7 +90,7 @@ final class TcpFallbackOutbox implements SwimOutbox {
     for (Message part : parts) {
       switch (part.type()) {
         case USER -> userMessage(to, part);
-        case ALIVE, SUSPECT, DEAD -> behind.add(to);
+        case ALIVE, SUSPECT, DEAD -> needPushPull.add(to);
         case PING, INDIRECT_PING, ACK, NACK, PUSH_PULL, ERROR -> probes.add(part);
       }
     }
@@ -106,19 +107,19 @@ final class TcpFallbackOutbox implements SwimOutbox {
     if (streams.countTo(to) < STREAMS_PER_PEER_MAX) {
       streams.send(to, message);
     } else {
-      behind.add(to);
+      needPushPull.add(to);
     }
   }
 
   /** Returns whether any peer needs a push/pull because it has missed gossip. */
-  boolean isAnyBehind() {
-    return !behind.isEmpty();
+  boolean isPushPullNeeded() {
+    return !needPushPull.isEmpty();
   }
 
   /** Removes and returns up to {@code max} peers that need a push/pull, in FIFO order. */
-  List<PeerAddress> takeBehind(int max) {
+  List<PeerAddress> takePushPullTargets(int max) {
     List<PeerAddress> taken = new ArrayList<>();
-    for (Iterator<PeerAddress> it = behind.iterator(); it.hasNext() && taken.size() < max; ) {
+    for (Iterator<PeerAddress> it = needPushPull.iterator(); it.hasNext() && taken.size() < max; ) {
       taken.add(it.next());
       it.remove();
     }

@@ -19,29 +19,29 @@ import org.slf4j.LoggerFactory;
  * only if they continue for a few seconds.
  */
 final class UnreachableAddress {
-  private static final long PERSISTS_NANOS = Duration.ofSeconds(5).toNanos();
+  private static final long WARN_AFTER_NANOS = Duration.ofSeconds(5).toNanos();
 
   /** How long after the last mismatch report the address is considered reachable again. */
-  private static final long OVER_NANOS = Duration.ofSeconds(30).toNanos();
+  private static final long EXPIRY_NANOS = Duration.ofSeconds(30).toNanos();
 
   private static final Logger LOG = LoggerFactory.getLogger(UnreachableAddress.class);
 
-  private final SwimCore core;
+  private final SwimContext context;
   private long sinceNanos;
   private Optional<String> problem = Optional.empty();
 
   // Both are null unless reports are arriving.
   private @Nullable PeerAddress lastReporter;
-  private DeadlineQueue.@Nullable Timer over;
+  private DeadlineQueue.@Nullable Timer expiry;
 
-  UnreachableAddress(SwimCore core) {
-    this.core = core;
+  UnreachableAddress(SwimContext context) {
+    this.context = context;
   }
 
   /** Checks the source address that a peer reports in its ack. */
   void onAck(long nowNanos, PeerAddress from, Ack ack) {
     PeerAddress seen = ack.seen();
-    if (seen != null && !seen.ip().equals(core.localAddress().ip())) {
+    if (seen != null && !seen.ip().equals(context.localAddress().ip())) {
       onReport(nowNanos, from, seen);
     } else if (from.equals(lastReporter)) {
       // That peer has verified this node. Other acks prove nothing, because Serf never reports.
@@ -50,29 +50,29 @@ final class UnreachableAddress {
   }
 
   private void onReport(long nowNanos, PeerAddress reporter, PeerAddress seen) {
-    if (over == null) {
+    if (expiry == null) {
       sinceNanos = nowNanos;
     } else {
-      over.cancel();
+      expiry.cancel();
     }
     lastReporter = reporter;
-    over = core.timers.at(nowNanos + OVER_NANOS, now -> reset());
-    if (problem.isEmpty() && nowNanos - sinceNanos >= PERSISTS_NANOS) {
+    expiry = context.timers.at(nowNanos + EXPIRY_NANOS, now -> reset());
+    if (problem.isEmpty() && nowNanos - sinceNanos >= WARN_AFTER_NANOS) {
       String text =
           ("this member advertises an address that its peers cannot reach; behind NAT, connect"
                   + " through an agent, and otherwise set 'advertise' (it advertises %s, and they"
                   + " receive its packets from %s)")
-              .formatted(core.localAddress(), DisplayText.of(seen.ip()));
+              .formatted(context.localAddress(), DisplayText.of(seen.ip()));
       problem = Optional.of(text);
       LOG.warn("{}", text);
     }
   }
 
   private void reset() {
-    if (over != null) {
-      over.cancel();
+    if (expiry != null) {
+      expiry.cancel();
     }
-    over = null;
+    expiry = null;
     lastReporter = null;
     problem = Optional.empty();
   }

@@ -40,14 +40,14 @@ final class UnverifiedMembers {
   private static final class Candidate {
     private final Key key;
     private final PendingPing ping;
-    private final ObjLongConsumer<Alive> onConfirmed;
+    private final ObjLongConsumer<Alive> onVerified;
     private Alive claim;
     private int attempts;
 
-    Candidate(Key key, PendingPing ping, ObjLongConsumer<Alive> onConfirmed, Alive claim) {
+    Candidate(Key key, PendingPing ping, ObjLongConsumer<Alive> onVerified, Alive claim) {
       this.key = key;
       this.ping = ping;
-      this.onConfirmed = onConfirmed;
+      this.onVerified = onVerified;
       this.claim = claim;
     }
   }
@@ -58,21 +58,22 @@ final class UnverifiedMembers {
     private @Nullable Dead leave;
   }
 
-  private final SwimCore core;
+  private final SwimContext context;
   private final ObjLongConsumer<Dead> onLeave;
   private final PendingPings pings;
-  private final TokenBucket names = new TokenBucket(SwimLimits.UNVERIFIED_MEMBERS_PER_SECOND);
+  private final TokenBucket verifications =
+      new TokenBucket(SwimLimits.UNVERIFIED_MEMBERS_PER_SECOND);
   private final TokenBucket forwarded = new TokenBucket(SwimLimits.FORWARDED_MEMBERS_PER_SECOND);
   private final TokenBucket fallbacks = new TokenBucket(SwimLimits.UNVERIFIED_FALLBACKS_PER_SECOND);
-  private final Map<Key, Candidate> asked = new HashMap<>();
+  private final Map<Key, Candidate> candidates = new HashMap<>();
   private final Map<String, Name> byName = new HashMap<>();
 
   /**
    * Creates an empty tracker. When a deferred leave is released, {@code onLeave} is called with the
    * message and the current time.
    */
-  UnverifiedMembers(SwimCore core, PendingPings pings, ObjLongConsumer<Dead> onLeave) {
-    this.core = core;
+  UnverifiedMembers(SwimContext context, PendingPings pings, ObjLongConsumer<Dead> onLeave) {
+    this.context = context;
     this.onLeave = onLeave;
     this.pings = pings;
   }
@@ -85,22 +86,22 @@ final class UnverifiedMembers {
    * @param sender the packet's source address, or null for a push/pull
    */
   boolean acceptsForwarded(long nowNanos, @Nullable PeerAddress sender, Alive claim) {
-    if (sender == null || sender.equals(claim.address()) || core.isSmallCluster()) {
+    if (sender == null || sender.equals(claim.address()) || context.isSmallCluster()) {
       return false;
     }
-    SwimMember peer = core.table.at(sender);
+    SwimMember peer = context.table.at(sender);
     return peer != null
         && peer.state() == SwimState.ALIVE
-        && core.delegate.kindOf(peer.meta()).isPaceline()
-        && (core.admission.isAuthenticated() || forwarded.tryTake(nowNanos));
+        && context.delegate.kindOf(peer.meta()).isPaceline()
+        && (context.admission.isAuthenticated() || forwarded.tryTake(nowNanos));
   }
 
   boolean isEmpty() {
-    return asked.isEmpty();
+    return candidates.isEmpty();
   }
 
   /** Defers a leave if the member is still being verified, and returns whether it was deferred. */
-  boolean holdBack(Dead leave) {
+  boolean deferLeave(Dead leave) {
     Name name = byName.get(leave.node());
     if (name != null && (name.leave == null || leave.incarnation() > name.leave.incarnation())) {
       name.leave = leave;
@@ -112,17 +113,17 @@ final class UnverifiedMembers {
    * Pings the announced member at its claimed address, unless it is already being verified or too
    * many verifications are in progress.
    */
-  void verify(long nowNanos, Alive claim, ObjLongConsumer<Alive> onConfirmed) {
+  void verify(long nowNanos, Alive claim, ObjLongConsumer<Alive> onVerified) {
     Key key = new Key(claim.node(), claim.address());
-    Candidate known = asked.get(key);
+    Candidate known = candidates.get(key);
     if (known != null) {
       known.claim = claim.incarnation() > known.claim.incarnation() ? claim : known.claim;
-    } else if (asked.size() >= SwimLimits.UNVERIFIED_MEMBERS_MAX || !isWithinRate(nowNanos)) {
-      core.counters.increment(SwimCounter.UNVERIFIED_MEMBERS_REFUSED);
+    } else if (candidates.size() >= SwimLimits.UNVERIFIED_MEMBERS_MAX || !isWithinRate(nowNanos)) {
+      context.counters.increment(SwimCounter.UNVERIFIED_MEMBERS_REFUSED);
     } else {
       Candidate candidate =
-          new Candidate(key, pings.addUnguessable(key.name, key.address), onConfirmed, claim);
-      asked.put(key, candidate);
+          new Candidate(key, pings.addUnguessable(key.name, key.address), onVerified, claim);
+      candidates.put(key, candidate);
       byName.computeIfAbsent(key.name, first -> new Name()).candidates++;
       candidate.ping.whenAcked((now, from, ack) -> onAck(now, candidate));
       attempt(nowNanos, candidate);
@@ -135,50 +136,51 @@ final class UnverifiedMembers {
    * once when a partition heals.
    */
   private boolean isWithinRate(long nowNanos) {
-    return core.admission.isAuthenticated() || names.tryTake(nowNanos);
+    return context.admission.isAuthenticated() || verifications.tryTake(nowNanos);
   }
 
-  private void attempt(long nowNanos, Candidate of) {
-    if (of.attempts == ATTEMPTS_MAX) {
-      end(of);
-      core.counters.increment(SwimCounter.UNVERIFIED_MEMBERS_EXPIRED);
-      releaseLeave(nowNanos, of.key.name);
+  private void attempt(long nowNanos, Candidate candidate) {
+    if (candidate.attempts == ATTEMPTS_MAX) {
+      end(candidate);
+      context.counters.increment(SwimCounter.UNVERIFIED_MEMBERS_EXPIRED);
+      releaseLeave(nowNanos, candidate.key.name);
       return;
     }
-    of.attempts++;
-    of.ping.sendUdp();
-    long timeoutNanos = pings.roundTrips().probeTimeoutNanos(of.key.name);
-    of.ping.timeoutAt(nowNanos + timeoutNanos, now -> onDirectTimeout(now, of));
+    candidate.attempts++;
+    candidate.ping.sendUdp();
+    long timeoutNanos = pings.roundTrips().probeTimeoutNanos(candidate.key.name);
+    candidate.ping.timeoutAt(nowNanos + timeoutNanos, now -> onDirectTimeout(now, candidate));
   }
 
-  private void onDirectTimeout(long nowNanos, Candidate of) {
+  private void onDirectTimeout(long nowNanos, Candidate candidate) {
     // All peers are verifying the candidate, which may just be slow. Most of them therefore fall
     // back only in their last attempt (rule M14).
-    if ((of.attempts == ATTEMPTS_MAX || core.drawsRetry()) && fallbacks.tryTake(nowNanos)) {
-      fallback(of);
+    if ((candidate.attempts == ATTEMPTS_MAX || context.shouldRetry())
+        && fallbacks.tryTake(nowNanos)) {
+      fallback(candidate);
     }
-    SwimConfig.Probe probe = core.config.probe();
+    SwimConfig.Probe probe = context.config.probe();
     long restNanos = probe.interval().toNanos() - probe.timeout().toNanos();
-    of.ping.timeoutAt(nowNanos + restNanos, now -> attempt(now, of));
+    candidate.ping.timeoutAt(nowNanos + restNanos, now -> attempt(now, candidate));
   }
 
-  private void fallback(Candidate of) {
-    IndirectPing request = of.ping.indirect(false);
+  private void fallback(Candidate candidate) {
+    IndirectPing request = candidate.ping.indirect(false);
     for (SwimMember helper :
-        core.table.random(
-            core.config.probe().indirectChecks(),
-            MemberTable.othersIn(SwimState.ALIVE, core.localName))) {
-      core.out.packet(helper.address(), List.of(request), false);
+        context.table.random(
+            context.config.probe().indirectChecks(),
+            MemberTable.othersIn(SwimState.ALIVE, context.localName))) {
+      context.out.packet(helper.address(), List.of(request), false);
     }
-    if (of.claim.versions().protocolMax() >= Versions.TCP_PING) {
-      of.ping.sendTcp();
+    if (candidate.claim.versions().protocolMax() >= Versions.TCP_PING) {
+      candidate.ping.sendTcp();
     }
   }
 
-  private void onAck(long nowNanos, Candidate of) {
-    end(of);
-    of.onConfirmed.accept(of.claim, nowNanos);
-    releaseLeave(nowNanos, of.key.name);
+  private void onAck(long nowNanos, Candidate candidate) {
+    end(candidate);
+    candidate.onVerified.accept(candidate.claim, nowNanos);
+    releaseLeave(nowNanos, candidate.key.name);
   }
 
   /**
@@ -197,8 +199,8 @@ final class UnverifiedMembers {
     }
   }
 
-  private void end(Candidate of) {
-    asked.remove(of.key);
-    of.ping.end();
+  private void end(Candidate candidate) {
+    candidates.remove(candidate.key);
+    candidate.ping.end();
   }
 }

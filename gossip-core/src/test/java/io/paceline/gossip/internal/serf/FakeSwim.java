@@ -144,7 +144,7 @@ final class FakeSwim implements SwimView {
   }
 
   @Override
-  public boolean isLeaveSpread() {
+  public boolean isLeaveBroadcastDone() {
     return leaveSpread;
   }
 

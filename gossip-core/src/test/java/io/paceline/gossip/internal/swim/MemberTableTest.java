@@ -30,7 +30,7 @@ class MemberTableTest {
     List<String> selected = new ArrayList<>();
     for (int i = 0; i < 7; i++) {
       table
-          .inTurn(3, member -> member.state().isUp())
+          .nextGossipTargets(3, member -> member.state().isUp())
           .forEach(member -> selected.add(member.name()));
     }
     assertThat(selected).hasSize(21);
@@ -42,8 +42,8 @@ class MemberTableTest {
   void each_member_is_selected_once_if_few_pass_the_filter() {
     put("a", SwimState.ALIVE);
     put("b", SwimState.ALIVE);
-    assertThat(table.inTurn(3, member -> true)).hasSize(2).doesNotHaveDuplicates();
-    assertThat(table.inTurn(3, member -> false)).isEmpty();
+    assertThat(table.nextGossipTargets(3, member -> true)).hasSize(2).doesNotHaveDuplicates();
+    assertThat(table.nextGossipTargets(3, member -> false)).isEmpty();
   }
 
   @Test
@@ -51,11 +51,11 @@ class MemberTableTest {
     put("a", SwimState.ALIVE);
     for (String name : List.of("b", "c", "d", "e", "f", "g", "h", "i")) {
       put(name, SwimState.DEAD);
-      assertThat(table.inTurn(1, member -> member.state().isDown())).hasSize(1);
+      assertThat(table.nextGossipTargets(1, member -> member.state().isDown())).hasSize(1);
       assertThat(table.nextToProbe(member -> member.state().isDown())).isEqualTo(table.get(name));
       assertThat(table.purge(1)).extracting(SwimMember::name).containsExactly(name);
       assertThat(table.at(TestEngine.address(name))).isNull();
-      assertThat(table.inTurn(3, member -> true)).containsExactly(table.get("a"));
+      assertThat(table.nextGossipTargets(3, member -> true)).containsExactly(table.get("a"));
     }
   }
 

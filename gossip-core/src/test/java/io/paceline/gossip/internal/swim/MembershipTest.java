@@ -223,15 +223,15 @@ class MembershipTest {
     a.pass(100);
     assertThat(a.out.messagesTo(B, Dead.class)).contains(new Dead(1, "a", "a"));
     assertThat(a.swim.local().incarnation()).isEqualTo(1);
-    assertThat(a.swim.isLeaveSpread()).isFalse();
+    assertThat(a.swim.isLeaveBroadcastDone()).isFalse();
     a.pass(2_000);
-    assertThat(a.swim.isLeaveSpread()).isTrue();
+    assertThat(a.swim.isLeaveBroadcastDone()).isTrue();
   }
 
   @Test
   void a_member_without_peers_leaves_immediately() {
     a.swim.leave(a.nowNanos);
-    assertThat(a.swim.isLeaveSpread()).isTrue();
+    assertThat(a.swim.isLeaveBroadcastDone()).isTrue();
   }
 
   @Test

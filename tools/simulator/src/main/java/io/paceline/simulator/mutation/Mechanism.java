@@ -80,20 +80,20 @@ public enum Mechanism {
     return switch (this) {
       case LHA_PROBE ->
           List.of(
-              in("ProbeCycle", "roundNanos", delegatesTo(PlainSwim.class)),
-              in("ProbeCycle", "sendsNacks", doesNothing()));
+              in("FailureDetector", "roundNanos", delegatesTo(PlainSwim.class)),
+              in("FailureDetector", "sendsNacks", doesNothing()));
       case LHA_SUSPICION ->
           List.of(
               in("Membership", "applySuspect", getsZeroFrom("of")),
-              in("Suspicions$Timer", "<init>", getsZeroFrom("confirmationsExpected")));
-      case BUDDY_SYSTEM -> List.of(in("ProbeCycle", "isAlive", returns(1)));
+              in("SuspicionTimers$Timer", "<init>", getsZeroFrom("confirmationsExpected")));
+      case BUDDY_SYSTEM -> List.of(in("FailureDetector", "isAlive", returns(1)));
       case SUSPICION_REMINDERS ->
           List.of(
               in("Membership", "sendEntry", doesNothing()),
-              in("Suspicions$Timer", "remind", doesNothing()),
-              in("Suspicions$Timer", "shorten", getsZeroFrom("refutationNanos")));
+              in("SuspicionTimers$Timer", "remind", doesNothing()),
+              in("SuspicionTimers$Timer", "shorten", getsZeroFrom("refutationNanos")));
       case EARLY_PROBES -> List.of(in("EarlyProbes", "onSuspected", doesNothing()));
-      case OVERDUE_SUSPICIONS -> List.of(in("Suspicions$Timer", "onOverdue", doesNothing()));
+      case OVERDUE_SUSPICIONS -> List.of(in("SuspicionTimers$Timer", "onOverdue", doesNothing()));
       case UNKNOWN_PINGERS -> List.of(in("PingResponder", "onUnknownPinger", doesNothing()));
       case IMMEDIATE_GOSSIP ->
           List.of(
@@ -103,11 +103,11 @@ public enum Mechanism {
       case JOIN_BURSTS ->
           List.of(
               in("EarlyPushPulls", "onJoined", doesNothing()),
-              in("Dissemination", "gossipRounds", redirects("inTurn", "random")));
+              in("Dissemination", "gossipRounds", redirects("nextGossipTargets", "random")));
       case LONGEST_SILENT_FIRST ->
           List.of(in("PingResponder", "onPing", redirects("recordContact", "at")));
       case PROBE_SWEEPS -> List.of(in("ProbeSweep", "begin", doesNothing()));
-      case PATH_CHECKS -> List.of(in("PeerPaths", "check", doesNothing()));
+      case PATH_CHECKS -> List.of(in("BlockedProtocolDetector", "check", doesNothing()));
       case ADDRESS_REUSE_GUARD ->
           List.of(
               in("Dissemination", "gossipToPeers", delegatesTo(PlainSwim.class)),
@@ -118,13 +118,13 @@ public enum Mechanism {
       case LAG_AWARE_SUSPICION ->
           List.of(
               in("LocalHealth", "onTimer", doesNothing()),
-              in("ProbeCycle$Round", "endNanos", delegatesTo(PlainSwim.class)),
-              in("ProbeCycle$Round", "healthDelta", delegatesTo(PlainSwim.class)),
-              in("Suspicions$Timer", "onTimeout", getsZeroFrom("getAsBoolean")));
+              in("FailureDetector$Round", "endNanos", delegatesTo(PlainSwim.class)),
+              in("FailureDetector$Round", "healthDelta", delegatesTo(PlainSwim.class)),
+              in("SuspicionTimers$Timer", "onTimeout", getsZeroFrom("getAsBoolean")));
       case CRASH_WATCHES ->
           List.of(
-              in("CrashReports", "isCandidate", doesNothing()),
-              in("CrashWatches", "wanted", getsZeroFrom("contains")));
+              in("CrashDetector", "isCandidate", doesNothing()),
+              in("OutboundCrashWatches", "desiredTargets", getsZeroFrom("contains")));
       case REFUTABLE_DEATHS ->
           List.of(
               in("Membership", "awaitsRefutation", doesNothing()),

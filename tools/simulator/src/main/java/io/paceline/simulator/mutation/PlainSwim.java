@@ -14,8 +14,8 @@ public final class PlainSwim {
   private PlainSwim() {}
 
   /** Returns the length of a probe round, which is one interval regardless of local health. */
-  public static long roundNanos(Object probeCycle) {
-    return intervalNanos(probeCycle);
+  public static long roundNanos(Object failureDetector) {
+    return intervalNanos(failureDetector);
   }
 
   /** Returns the end of a probe round, which does not move if the indirect pings are sent late. */
@@ -38,7 +38,7 @@ public final class PlainSwim {
   /** Starts gossiping on a ticker with a random phase. */
   public static void start(Object dissemination, long nowNanos) {
     Internals gossip = new Internals(dissemination);
-    RandomGenerator random = (RandomGenerator) gossip.get("core").get("random").value();
+    RandomGenerator random = (RandomGenerator) gossip.get("context").get("random").value();
     gossip.set("nextTickNanos", nowNanos + random.nextLong(intervalNanos(dissemination)));
   }
 
@@ -59,9 +59,9 @@ public final class PlainSwim {
   /** Gossips to peers, treating recently dead members like any other target. */
   public static void gossipToPeers(Object dissemination, long nowNanos) {
     Internals gossip = new Internals(dissemination);
-    Internals core = gossip.get("core");
-    String localName = (String) core.get("localName").value();
-    long recentNanos = ((SwimConfig) core.get("config").value()).gossip().toTheDead().toNanos();
+    Internals context = gossip.get("context");
+    String localName = (String) context.get("localName").value();
+    long recentNanos = ((SwimConfig) context.get("config").value()).gossip().toTheDead().toNanos();
     Predicate<SwimMember> isTarget =
         member ->
             member.state() == SwimState.DEAD

@@ -61,11 +61,14 @@ final class Mutations {
         new Mutation("no refutation", SWIM + "LocalMember", "refute", doesNothing()),
         new Mutation(
             "a suspicion runs a fifth of its time",
-            SWIM + "Suspicions$Timer",
+            SWIM + "SuspicionTimers$Timer",
             "deadlineNanos",
             dividesResultOf("suspicionTimeoutNanos", 5)),
         new Mutation(
-            "a suspicion is not cancelled", SWIM + "Suspicions$Timer", "cancel", doesNothing()),
+            "a suspicion is not cancelled",
+            SWIM + "SuspicionTimers$Timer",
+            "cancel",
+            doesNothing()),
         new Mutation(
             "a broadcast is retransmitted indefinitely",
             SWIM + "BroadcastQueue",
@@ -80,7 +83,8 @@ final class Mutations {
             returns(1)),
         new Mutation(
             "an old claim to be alive counts", SWIM + "Membership", "aliveOverrides", returns(1)),
-        new Mutation("no member is suspected", SWIM + "ProbeCycle", "onRoundOver", doesNothing()),
+        new Mutation(
+            "no member is suspected", SWIM + "FailureDetector", "onRoundOver", doesNothing()),
         new Mutation(
             "states of a push/pull are not merged",
             SWIM + "PushPullExchange",
@@ -112,7 +116,7 @@ final class Mutations {
             doesNothing()),
         new Mutation(
             "an ack does not disprove a crash",
-            SWIM + "CrashReports$Check",
+            SWIM + "CrashDetector$Check",
             "onAck",
             doesNothing()),
         new Mutation(

@@ -9,25 +9,25 @@ import java.util.Map;
 
 /**
  * Tracks incoming crash watches, the connections that peers keep open to the local member; see
- * {@link CrashWatches}. Watches have their own connection limit, so they don't compete with other
- * streams for slots.
+ * {@link OutboundCrashWatches}. Watches have their own connection limit, so they don't compete with
+ * other streams for slots.
  *
  * <p>Watches from unknown members are accepted, because a peer may learn about this member before
  * this member learns about it. When the limit is reached, the oldest watch is closed, skipping
  * watches from this member's predecessors on the ring.
  */
-final class AcceptedWatches {
+final class InboundCrashWatches {
   private record Accepted(String watcher, DeadlineQueue.Timer expiry) {}
 
-  private final SwimCore core;
-  private final CrashWatches own;
+  private final SwimContext context;
+  private final OutboundCrashWatches outbound;
 
   /** The accepted watches, oldest first. */
   private final Map<StreamId, Accepted> accepted = new LinkedHashMap<>();
 
-  AcceptedWatches(SwimCore core, CrashWatches own) {
-    this.core = core;
-    this.own = own;
+  InboundCrashWatches(SwimContext context, OutboundCrashWatches outbound) {
+    this.context = context;
+    this.outbound = outbound;
   }
 
   void onPing(long nowNanos, StreamId stream, Ping ping) {
@@ -37,10 +37,10 @@ final class AcceptedWatches {
     // Expire the watch eventually. Watchers renew their watches, so the timer fires only if the
     // watcher's host is gone.
     DeadlineQueue.Timer expiry =
-        core.timers.at(nowNanos + 2 * CrashWatches.RENEWAL_NANOS, now -> close(stream));
+        context.timers.at(nowNanos + 2 * OutboundCrashWatches.RENEWAL_NANOS, now -> close(stream));
     accepted.put(stream, new Accepted(ping.sourceNode(), expiry));
-    core.out.keepStream(stream);
-    core.out.reply(stream, new Ack(ping.seqNo(), Bytes.EMPTY));
+    context.out.keepStream(stream);
+    context.out.reply(stream, new Ack(ping.seqNo(), Bytes.EMPTY));
   }
 
   void onStreamEnded(StreamId stream) {
@@ -51,16 +51,16 @@ final class AcceptedWatches {
   }
 
   private void evict(long nowNanos) {
-    List<String> expected = own.ring().predecessors(core.localName);
+    List<String> predecessors = outbound.ring().predecessors(context.localName);
     StreamId oldest = accepted.keySet().iterator().next();
     close(
         accepted.entrySet().stream()
-            .filter(one -> !expected.contains(one.getValue().watcher))
+            .filter(entry -> !predecessors.contains(entry.getValue().watcher))
             .map(Map.Entry::getKey)
             .findFirst()
             .orElse(oldest));
-    core.counters.increment(SwimCounter.WATCHES_EVICTED);
-    core.logLimit(
+    context.counters.increment(SwimCounter.WATCHES_EVICTED);
+    context.logLimit(
         nowNanos,
         "more than "
             + SwimLimits.WATCHES_MAX
@@ -69,6 +69,6 @@ final class AcceptedWatches {
 
   private void close(StreamId stream) {
     onStreamEnded(stream);
-    core.out.closeStream(stream);
+    context.out.closeStream(stream);
   }
 }

@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** State and helper methods shared by all components of a SWIM engine. */
-final class SwimCore {
-  private static final Logger LOG = LoggerFactory.getLogger(SwimCore.class);
+final class SwimContext {
+  private static final Logger LOG = LoggerFactory.getLogger(SwimContext.class);
 
   final String localName;
   final SwimConfig config;
@@ -32,9 +32,9 @@ final class SwimCore {
   final SuspicionHistory suspicionHistory;
   final DeadlineQueue timers = new DeadlineQueue();
   final Counters<SwimCounter> counters = new Counters<>(SwimCounter.class);
-  private final RepeatFilter limits = new RepeatFilter();
+  private final RepeatFilter loggedLimits = new RepeatFilter();
 
-  SwimCore(
+  SwimContext(
       String localName,
       SwimConfig config,
       RandomGenerator random,
@@ -58,7 +58,7 @@ final class SwimCore {
 
   /** Logs that a limit of crash detection was reached. It needs no action, as probes take over. */
   void logLimit(long nowNanos, String message) {
-    if (limits.isNew(message, nowNanos)) {
+    if (loggedLimits.isNew(message, nowNanos)) {
       LOG.info(message);
     }
   }
@@ -74,16 +74,16 @@ final class SwimCore {
    * short-lived members had come and gone.
    */
   int clusterSize() {
-    return table.up() + (table.isDown(localName) ? 1 : 0);
+    return table.upCount() + (table.isDown(localName) ? 1 : 0);
   }
 
   boolean isSmallCluster() {
     return clusterSize() <= SwimLimits.SMALL_CLUSTER_MAX;
   }
 
-  /** See {@link SwimMath#drawsRetry}. */
-  boolean drawsRetry() {
-    return SwimMath.drawsRetry(random, clusterSize());
+  /** See {@link SwimMath#shouldRetry}. */
+  boolean shouldRetry() {
+    return SwimMath.shouldRetry(random, clusterSize());
   }
 
   /** Returns the address that the local member currently advertises. */
@@ -105,7 +105,8 @@ final class SwimCore {
   }
 
   /** Adds an entry to a member's suspicion history. */
-  void note(long nowNanos, String member, Kind kind, long incarnation, String by, String detail) {
+  void addToHistory(
+      long nowNanos, String member, Kind kind, long incarnation, String by, String detail) {
     suspicionHistory.add(member, new SuspicionRecord(nowNanos, kind, incarnation, by, detail));
   }
 }

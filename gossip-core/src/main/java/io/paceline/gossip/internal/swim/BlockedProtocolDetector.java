@@ -21,7 +21,7 @@ import java.util.function.LongConsumer;
  * about once per push/pull interval as long as there is traffic to it. Because a firewall usually
  * affects all peers, finding one blocked peer triggers checks on others.
  */
-final class PeerPaths {
+final class BlockedProtocolDetector {
   static final int PINGS = 5;
 
   /**
@@ -56,7 +56,7 @@ final class PeerPaths {
     }
   }
 
-  private final SwimCore core;
+  private final SwimContext context;
   private final PendingPings pings;
   private final TcpFallbackOutbox fallback;
   private int running;
@@ -68,10 +68,10 @@ final class PeerPaths {
   private int moves;
 
   /** The alive or suspect peers that are being checked, were checked recently, or are blocked. */
-  private final Set<PeerAddress> known = new HashSet<>();
+  private final Set<PeerAddress> tracked = new HashSet<>();
 
-  PeerPaths(SwimCore core, PendingPings pings, TcpFallbackOutbox fallback) {
-    this.core = core;
+  BlockedProtocolDetector(SwimContext context, PendingPings pings, TcpFallbackOutbox fallback) {
+    this.context = context;
     this.pings = pings;
     this.fallback = fallback;
   }
@@ -81,7 +81,7 @@ final class PeerPaths {
    * recently.
    */
   void check(long nowNanos, PeerAddress peer) {
-    if (!known.contains(peer) && running < CHECKS_AT_ONCE_MAX) {
+    if (!tracked.contains(peer) && running < CHECKS_AT_ONCE_MAX) {
       begin(nowNanos, peer);
     }
   }
@@ -92,18 +92,18 @@ final class PeerPaths {
    */
   void onLocalMoved() {
     moves++;
-    known.forEach(fallback::unblock);
-    known.clear();
+    tracked.forEach(fallback::unblock);
+    tracked.clear();
   }
 
   private void begin(long nowNanos, PeerAddress peer) {
-    SwimMember member = core.table.at(peer);
-    if (member == null || !isChecked(member)) {
+    SwimMember member = context.table.at(peer);
+    if (member == null || !canCheck(member)) {
       forget(peer);
       return;
     }
-    known.add(peer);
-    long waitNanos = TCP_PROBE_INTERVALS * core.config.probe().interval().toNanos();
+    tracked.add(peer);
+    long waitNanos = TCP_PROBE_INTERVALS * context.config.probe().interval().toNanos();
     Check check =
         new Check(peer, pings.addForAddress(member.name(), peer), nowNanos + waitNanos, moves);
     running++;
@@ -113,9 +113,9 @@ final class PeerPaths {
     pingAgain(nowNanos, check);
   }
 
-  private boolean isChecked(SwimMember member) {
+  private boolean canCheck(SwimMember member) {
     return member.state().isUp()
-        && !core.isLocal(member.name())
+        && !context.isLocal(member.name())
         && member.versions().protocolMax() >= Versions.TCP_PING;
   }
 
@@ -165,8 +165,8 @@ final class PeerPaths {
    */
   private void onStreamEnded(long nowNanos, Check check) {
     if (!check.tcpAcked) {
-      long waitNanos = core.config.probe().interval().toNanos();
-      core.timers.at(nowNanos + waitNanos, now -> check.ping.sendTcp());
+      long waitNanos = context.config.probe().interval().toNanos();
+      context.timers.at(nowNanos + waitNanos, now -> check.ping.sendTcp());
     }
   }
 
@@ -184,8 +184,8 @@ final class PeerPaths {
       checkAgain(nowNanos, check.peer);
     } else {
       fallback.unblock(check.peer);
-      long pauseNanos = PAUSE_PROBE_INTERVALS * core.config.probe().interval().toNanos();
-      unlessMovedAt(nowNanos + pauseNanos, now -> forget(check.peer));
+      long pauseNanos = PAUSE_PROBE_INTERVALS * context.config.probe().interval().toNanos();
+      scheduleUnlessMoved(nowNanos + pauseNanos, now -> forget(check.peer));
     }
   }
 
@@ -197,24 +197,26 @@ final class PeerPaths {
     boolean isNew = !fallback.isBlocked(peer, transport);
     fallback.block(peer, transport);
     if (isNew) {
-      unlessMovedAt(nowNanos + core.config.probe().interval().toNanos(), now -> begin(now, peer));
-      core.table
-          .random(OTHERS_CHECKED, other -> isChecked(other) && !known.contains(other.address()))
+      scheduleUnlessMoved(
+          nowNanos + context.config.probe().interval().toNanos(), now -> begin(now, peer));
+      context
+          .table
+          .random(OTHERS_CHECKED, other -> canCheck(other) && !tracked.contains(other.address()))
           .forEach(other -> check(nowNanos, other.address()));
       return;
     }
     checkAgain(nowNanos, peer);
-    SwimMember member = core.table.at(peer);
+    SwimMember member = context.table.at(peer);
     if (member != null) {
-      core.delegate.onTransportBlocked(nowNanos, member, transport);
+      context.delegate.onTransportBlocked(nowNanos, member, transport);
     }
   }
 
   private void checkAgain(long nowNanos, PeerAddress peer) {
-    long interval = core.config.pushPull().interval().toNanos();
-    long pause = SwimMath.pushPullIntervalNanos(interval, core.clusterSize());
-    long wait = pause / 2 + core.random.nextLong(pause);
-    unlessMovedAt(nowNanos + wait, now -> onCheckDue(now, peer));
+    long interval = context.config.pushPull().interval().toNanos();
+    long pause = SwimMath.pushPullIntervalNanos(interval, context.clusterSize());
+    long wait = pause / 2 + context.random.nextLong(pause);
+    scheduleUnlessMoved(nowNanos + wait, now -> onCheckDue(now, peer));
   }
 
   /**
@@ -224,18 +226,18 @@ final class PeerPaths {
    */
   private void onCheckDue(long nowNanos, PeerAddress peer) {
     if (fallback.hasDiverted(peer)
-        || core.random.nextInt(core.clusterSize()) < SwimLimits.SMALL_CLUSTER_MAX) {
+        || context.random.nextInt(context.clusterSize()) < SwimLimits.SMALL_CLUSTER_MAX) {
       begin(nowNanos, peer);
-    } else if (core.table.at(peer) == null) {
+    } else if (context.table.at(peer) == null) {
       forget(peer);
     } else {
       checkAgain(nowNanos, peer);
     }
   }
 
-  private void unlessMovedAt(long dueNanos, LongConsumer action) {
+  private void scheduleUnlessMoved(long dueNanos, LongConsumer action) {
     int movesBefore = moves;
-    core.timers.at(
+    context.timers.at(
         dueNanos,
         now -> {
           if (moves == movesBefore) {
@@ -245,7 +247,7 @@ final class PeerPaths {
   }
 
   private void forget(PeerAddress peer) {
-    known.remove(peer);
+    tracked.remove(peer);
     fallback.unblock(peer);
   }
 }

@@ -26,53 +26,53 @@ import org.jspecify.annotations.Nullable;
  * <p>A member's {@link Tuning} may shorten the period to less than the round trip to a distant
  * peer. A round is therefore shorter than the profile's only if its target has been measured.
  */
-final class ProbeCycle {
-  private final SwimCore core;
+final class FailureDetector {
+  private final SwimContext context;
   private final LocalMember local;
   private final Membership membership;
   private final Dissemination gossip;
   private final PendingPings pings;
-  private final EarlyProbes early;
+  private final EarlyProbes earlyProbes;
   private final ProbeSweep sweep;
-  private final PeerPaths paths;
-  final UnreachableAddress unreachable;
+  private final BlockedProtocolDetector blockedProtocols;
+  final UnreachableAddress unreachableAddress;
 
   private final TokenBucket requests;
   private Tuning tuning = Tuning.NONE;
   private long intervalNanos;
-  private @Nullable Round round;
+  private @Nullable Round current;
   private boolean tickMissed;
   private int ticksSincePurge;
 
-  ProbeCycle(
-      SwimCore core,
+  FailureDetector(
+      SwimContext context,
       LocalMember local,
       Membership membership,
       Dissemination gossip,
       PendingPings pings,
-      EarlyProbes early,
+      EarlyProbes earlyProbes,
       ProbeSweep sweep,
-      PeerPaths paths) {
-    this.core = core;
+      BlockedProtocolDetector blockedProtocols) {
+    this.context = context;
     this.local = local;
     this.membership = membership;
     this.gossip = gossip;
     this.pings = pings;
-    this.early = early;
+    this.earlyProbes = earlyProbes;
     this.sweep = sweep;
-    this.paths = paths;
-    this.unreachable = new UnreachableAddress(core);
-    this.requests = TokenBucket.onePer(core.config.probe().interval());
+    this.blockedProtocols = blockedProtocols;
+    this.unreachableAddress = new UnreachableAddress(context);
+    this.requests = TokenBucket.onePer(context.config.probe().interval());
   }
 
   void start(long nowNanos) {
-    tuning = core.tuningOf(core.localMember());
-    intervalNanos = tuning.probeIntervalNanos(core.config);
-    scheduleTick(nowNanos + core.random.nextLong(intervalNanos));
+    tuning = context.tuningOf(context.localMember());
+    intervalNanos = tuning.probeIntervalNanos(context.config);
+    scheduleTick(nowNanos + context.random.nextLong(intervalNanos));
   }
 
   private void scheduleTick(long atNanos) {
-    core.timers.at(atNanos, now -> onTick(now, atNanos));
+    context.timers.at(atNanos, now -> onTick(now, atNanos));
   }
 
   private void onTick(long nowNanos, long tickNanos) {
@@ -83,7 +83,7 @@ final class ProbeCycle {
     long missed = (nowNanos - tickNanos) / intervalNanos;
     scheduleTick(tickNanos + (missed + 1) * intervalNanos);
     purgeIfDue(nowNanos);
-    tickMissed = round != null;
+    tickMissed = current != null;
     if (!tickMissed) {
       beginNext(nowNanos);
     }
@@ -94,7 +94,7 @@ final class ProbeCycle {
    * cost per tick independent of the cluster size.
    */
   private void purgeIfDue(long nowNanos) {
-    if (++ticksSincePurge >= core.clusterSize()) {
+    if (++ticksSincePurge >= context.clusterSize()) {
       membership.purge(nowNanos);
       ticksSincePurge = 0;
     }
@@ -102,19 +102,19 @@ final class ProbeCycle {
 
   private void beginNext(long nowNanos) {
     tickMissed = false;
-    SwimMember target = early.take();
+    SwimMember target = earlyProbes.take();
     if (target == null) {
-      target = core.table.nextToProbe(member -> isProbed(nowNanos, member));
+      target = context.table.nextToProbe(member -> shouldProbe(nowNanos, member));
     }
     if (target != null) {
       begin(nowNanos, target);
     }
   }
 
-  private boolean isProbed(long nowNanos, SwimMember member) {
+  private boolean shouldProbe(long nowNanos, SwimMember member) {
     return member.state().isUp()
-        && !core.isLocal(member.name())
-        && !core.delegate.isRestarting(nowNanos, member);
+        && !context.isLocal(member.name())
+        && !context.delegate.isRestarting(nowNanos, member);
   }
 
   // ---- the three stages of a round ----
@@ -126,14 +126,14 @@ final class ProbeCycle {
     long indirectNanos = 2 * roundTrips.timeoutNanos(target.name());
     long lengthNanos = Math.max(roundNanos(), timeoutNanos + indirectNanos);
     if (!roundTrips.isMeasured(target.name())) {
-      lengthNanos = Math.max(lengthNanos, roundTrips.longestNanos());
+      lengthNanos = Math.max(lengthNanos, roundTrips.maxNanos());
     }
     PendingPing pending = pings.add(target.name(), target.address());
-    Round begun = new Round(pending, target, nowNanos, timeoutNanos, lengthNanos);
-    round = begun;
-    begun.ping.whenAcked((now, from, ack) -> onAck(now, begun, from, ack));
-    begun.ping.timeoutAt(nowNanos + timeoutNanos, now -> goIndirect(now, begun));
-    Ping ping = begun.ping.message();
+    Round round = new Round(pending, target, nowNanos, timeoutNanos, lengthNanos);
+    current = round;
+    round.ping.whenAcked((now, from, ack) -> onAck(now, round, from, ack));
+    round.ping.timeoutAt(nowNanos + timeoutNanos, now -> probeIndirectly(now, round));
+    Ping ping = round.ping.message();
     if (isAlive(target)) {
       gossip.sendWithBroadcasts(nowNanos, target, ping);
     } else {
@@ -147,7 +147,7 @@ final class ProbeCycle {
 
   /** Returns the duration of a probe round, which increases when local health is degraded. */
   private long roundNanos() {
-    return core.health.scale(intervalNanos);
+    return context.health.scale(intervalNanos);
   }
 
   /**
@@ -155,24 +155,24 @@ final class ProbeCycle {
    * refute it with its ack.
    */
   private void sendWithSuspect(SwimMember target, Ping ping) {
-    core.out.packet(
+    context.out.packet(
         target.address(),
-        List.of(ping, target.suspectOrDeadMessage(core.localName)),
+        List.of(ping, target.suspectOrDeadMessage(context.localName)),
         target.versions().protocolMax() >= Versions.CRC);
   }
 
-  private void goIndirect(long nowNanos, Round of) {
-    of.indirect = true;
-    of.ping.timeoutAt(of.endNanos(nowNanos), now -> onRoundOver(now, of));
-    for (SwimMember helper : helpers(nowNanos, of.target)) {
+  private void probeIndirectly(long nowNanos, Round round) {
+    round.indirect = true;
+    round.ping.timeoutAt(round.endNanos(nowNanos), now -> onRoundOver(now, round));
+    for (SwimMember helper : helpers(nowNanos, round.target)) {
       boolean nack = sendsNacks(helper);
-      of.nacksExpected += nack ? 1 : 0;
-      of.helpers.add(helper.name());
-      gossip.sendWithBroadcasts(nowNanos, helper, of.ping.indirect(nack));
+      round.nacksExpected += nack ? 1 : 0;
+      round.helpers.add(helper.name());
+      gossip.sendWithBroadcasts(nowNanos, helper, round.ping.indirect(nack));
     }
-    if (of.target.versions().protocolMax() >= Versions.TCP_PING) {
-      of.tcpPinged = true;
-      of.ping.sendTcp();
+    if (round.target.versions().protocolMax() >= Versions.TCP_PING) {
+      round.tcpPinged = true;
+      round.ping.sendTcp();
     }
   }
 
@@ -182,56 +182,56 @@ final class ProbeCycle {
    * M5).
    */
   private List<SwimMember> helpers(long nowNanos, SwimMember target) {
-    int count = core.config.probe().indirectChecks();
+    int count = context.config.probe().indirectChecks();
     Predicate<SwimMember> canHelp =
-        m -> isAlive(m) && isProbed(nowNanos, m) && !m.name().equals(target.name());
-    List<SwimMember> responsive = core.table.random(count, canHelp.and(m -> !sweep.awaits(m)));
-    return responsive.isEmpty() ? core.table.random(count, canHelp) : responsive;
+        m -> isAlive(m) && shouldProbe(nowNanos, m) && !m.name().equals(target.name());
+    List<SwimMember> responsive = context.table.random(count, canHelp.and(m -> !sweep.awaits(m)));
+    return responsive.isEmpty() ? context.table.random(count, canHelp) : responsive;
   }
 
   private static boolean sendsNacks(SwimMember helper) {
     return helper.versions().protocolMax() >= Versions.NACK;
   }
 
-  private void onRoundOver(long nowNanos, Round of) {
-    finish(of);
-    if (of.lengthNanos < pings.roundTrips().longestNanos()) {
+  private void onRoundOver(long nowNanos, Round round) {
+    finish(round);
+    if (round.lengthNanos < pings.roundTrips().maxNanos()) {
       // The route may have become longer than the round. No probe could ever measure that.
-      pings.roundTrips().measure(nowNanos, of.target.name());
+      pings.roundTrips().measure(nowNanos, round.target.name());
     }
-    conclude(nowNanos, of);
+    onNoUdpAck(nowNanos, round);
     if (tickMissed && !local.isLeaving()) {
       beginNext(nowNanos);
     }
   }
 
-  private void conclude(long nowNanos, Round of) {
-    if (of.tcpAcked) {
+  private void onNoUdpAck(long nowNanos, Round round) {
+    if (round.tcpAcked) {
       // Count the probe as a success. The peer is reachable over TCP, even though UDP packets are
       // being lost.
-      core.health.apply(-1);
-      core.counters.increment(SwimCounter.PROBES_ACKED_BY_TCP);
-      paths.check(nowNanos, of.target.address());
+      context.health.apply(-1);
+      context.counters.increment(SwimCounter.PROBES_ACKED_BY_TCP);
+      blockedProtocols.check(nowNanos, round.target.address());
       return;
     }
-    if (of.nacksExpected > 0 && core.health.score() > 0) {
+    if (round.nacksExpected > 0 && context.health.score() > 0) {
       // Probing has already slowed down, and only an ack can speed it up again.
-      sweep.begin(nowNanos, member -> isProbed(nowNanos, member));
+      sweep.begin(nowNanos, member -> shouldProbe(nowNanos, member));
     }
-    core.health.apply(of.healthDelta());
-    if (of.ping.nacks() > 0) {
-      core.health.onProbeAnswered();
+    context.health.apply(round.healthDelta());
+    if (round.ping.nacks() > 0) {
+      context.health.onProbeAnswered();
     } else {
-      core.health.onProbeUnanswered(of.nacksExpected > 0);
+      context.health.onProbeUnanswered(round.nacksExpected > 0);
     }
-    core.counters.increment(SwimCounter.PROBES_FAILED);
-    core.suspicionHistory.add(of.target.name(), of.failure(nowNanos));
-    membership.onProbeFailed(nowNanos, of.target);
+    context.counters.increment(SwimCounter.PROBES_FAILED);
+    context.suspicionHistory.add(round.target.name(), round.failure(nowNanos));
+    membership.onProbeFailed(nowNanos, round.target);
   }
 
-  private void finish(Round of) {
-    round = null;
-    of.ping.end();
+  private void finish(Round round) {
+    current = null;
+    round.ping.end();
   }
 
   // ---- inputs ----
@@ -241,20 +241,20 @@ final class ProbeCycle {
    * if a round is already running, makes the peer the next target.
    */
   void onRequest(long nowNanos, String name) {
-    SwimMember target = core.table.get(name);
-    Round running = round;
+    SwimMember target = context.table.get(name);
+    Round running = current;
     if (target == null
-        || !isProbed(nowNanos, target)
+        || !shouldProbe(nowNanos, target)
         || local.isLeaving()
         || (running != null && running.target.name().equals(name))
         || !requests.tryTake(nowNanos)) {
       return;
     }
-    core.counters.increment(SwimCounter.PROBES_REQUESTED);
+    context.counters.increment(SwimCounter.PROBES_REQUESTED);
     if (running == null && !tickMissed) {
       begin(nowNanos, target);
     } else {
-      early.onRequested(name);
+      earlyProbes.onRequested(name);
     }
   }
 
@@ -262,26 +262,27 @@ final class ProbeCycle {
    * Handles an ack. A UDP ack ends the round, but a TCP ack leaves it running to find out whether
    * UDP also works.
    */
-  private void onAck(long nowNanos, Round of, @Nullable PeerAddress from, Ack ack) {
-    core.health.onProbeAnswered();
+  private void onAck(long nowNanos, Round round, @Nullable PeerAddress from, Ack ack) {
+    context.health.onProbeAnswered();
     if (from == null) {
-      of.tcpAcked = true;
+      round.tcpAcked = true;
       return;
     }
-    finish(of);
-    core.health.apply(-1);
-    core.counters.increment(
-        of.indirect ? SwimCounter.PROBES_ACKED_INDIRECTLY : SwimCounter.PROBES_ACKED);
-    if (from.equals(of.target.address()) || !of.indirect) {
-      pings.roundTrips().record(nowNanos, of.target.name(), nowNanos - of.startNanos);
+    finish(round);
+    context.health.apply(-1);
+    context.counters.increment(
+        round.indirect ? SwimCounter.PROBES_ACKED_INDIRECTLY : SwimCounter.PROBES_ACKED);
+    if (from.equals(round.target.address()) || !round.indirect) {
+      pings.roundTrips().record(nowNanos, round.target.name(), nowNanos - round.startNanos);
     }
     // As in memberlist, update the network coordinate only if the direct ping was acked in time.
-    if (!of.indirect) {
-      core.delegate.onPingAcked(nowNanos, of.target, nowNanos - of.startNanos, ack.payload());
-    } else if (!from.equals(of.target.address())) {
-      paths.check(nowNanos, of.target.address());
+    if (!round.indirect) {
+      context.delegate.onPingAcked(
+          nowNanos, round.target, nowNanos - round.startNanos, ack.payload());
+    } else if (!from.equals(round.target.address())) {
+      blockedProtocols.check(nowNanos, round.target.address());
     }
-    unreachable.onAck(nowNanos, from, ack);
+    unreachableAddress.onAck(nowNanos, from, ack);
   }
 
   /**
@@ -292,7 +293,7 @@ final class ProbeCycle {
     final PendingPing ping;
     final SwimMember target;
     final long startNanos;
-    final long directNanos;
+    final long directTimeoutNanos;
     final long lengthNanos;
 
     boolean indirect;
@@ -302,17 +303,21 @@ final class ProbeCycle {
     boolean tcpAcked;
 
     Round(
-        PendingPing ping, SwimMember target, long startNanos, long directNanos, long lengthNanos) {
+        PendingPing ping,
+        SwimMember target,
+        long startNanos,
+        long directTimeoutNanos,
+        long lengthNanos) {
       this.ping = ping;
       this.target = target;
       this.startNanos = startNanos;
-      this.directNanos = directNanos;
+      this.directTimeoutNanos = directTimeoutNanos;
       this.lengthNanos = lengthNanos;
     }
 
     /** Returns when the round ends. The indirect pings get their full time, even if sent late. */
     long endNanos(long indirectStartNanos) {
-      return indirectStartNanos + lengthNanos - directNanos;
+      return indirectStartNanos + lengthNanos - directTimeoutNanos;
     }
 
     /**

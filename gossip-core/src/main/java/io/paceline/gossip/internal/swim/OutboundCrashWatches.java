@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
  * Maintains outgoing crash watches, which are idle connections to this member's successors on the
  * {@link WatchRing}. When a successor's process dies, its kernel closes the connection (rule S1). A
  * watch is opened by sending a TCP ping and keeping the stream open after the ack. {@link
- * CrashReports} determines whether a broken watch indicates a crash.
+ * CrashDetector} determines whether a broken watch indicates a crash.
  */
-final class CrashWatches {
+final class OutboundCrashWatches {
   /**
    * The maximum lifetime of a watch connection. NATs may silently drop idle connections; Azure's
    * NAT does so after four minutes.
@@ -36,7 +36,7 @@ final class CrashWatches {
    */
   private record Target(PeerAddress address, long incarnation) {}
 
-  private final SwimCore core;
+  private final SwimContext context;
   private final PendingPings pings;
   private final ObjLongConsumer<String> onBroken;
   private final Map<String, Watch> watches = new LinkedHashMap<>();
@@ -47,8 +47,8 @@ final class CrashWatches {
    * Creates an instance with no open watches. When an established watch breaks, {@code onBroken} is
    * called with the member's name and the current time.
    */
-  CrashWatches(SwimCore core, PendingPings pings, ObjLongConsumer<String> onBroken) {
-    this.core = core;
+  OutboundCrashWatches(SwimContext context, PendingPings pings, ObjLongConsumer<String> onBroken) {
+    this.context = context;
     this.pings = pings;
     this.onBroken = onBroken;
   }
@@ -62,11 +62,11 @@ final class CrashWatches {
    * get a new watcher.
    */
   void onMember(SwimMember member) {
-    boolean takesPart =
+    boolean participates =
         member.state().isUp()
             && !member.crashed()
-            && core.delegate.kindOf(member.meta()).isPaceline();
-    ring = takesPart ? ring.with(member.name()) : ring.without(member.name());
+            && context.delegate.kindOf(member.meta()).isPaceline();
+    ring = participates ? ring.with(member.name()) : ring.without(member.name());
     changed = true;
   }
 
@@ -79,15 +79,15 @@ final class CrashWatches {
       return;
     }
     changed = false;
-    Map<String, Target> wanted = wanted();
+    Map<String, Target> targets = desiredTargets();
     for (Watch watch : new ArrayList<>(watches.values())) {
-      if (!wanted.remove(watch.member, watch.target)) {
+      if (!targets.remove(watch.member, watch.target)) {
         watches.remove(watch.member);
         watch.close();
       }
     }
-    for (Map.Entry<String, Target> one : wanted.entrySet()) {
-      Watch watch = new Watch(one.getKey(), one.getValue());
+    for (Map.Entry<String, Target> target : targets.entrySet()) {
+      Watch watch = new Watch(target.getKey(), target.getValue());
       watches.put(watch.member, watch);
       watch.open(nowNanos);
     }
@@ -113,16 +113,16 @@ final class CrashWatches {
     }
   }
 
-  private Map<String, Target> wanted() {
-    boolean watching = ring.contains(core.localName);
-    Map<String, Target> wanted = new LinkedHashMap<>();
-    for (String name : watching ? ring.successors(core.localName) : List.<String>of()) {
-      SwimMember member = core.table.get(name);
-      if (member != null && core.delegate.kindOf(member.meta()) == MemberKind.EMBEDDED) {
-        wanted.put(name, new Target(member.address(), member.incarnation()));
+  private Map<String, Target> desiredTargets() {
+    boolean watching = ring.contains(context.localName);
+    Map<String, Target> targets = new LinkedHashMap<>();
+    for (String name : watching ? ring.successors(context.localName) : List.<String>of()) {
+      SwimMember member = context.table.get(name);
+      if (member != null && context.delegate.kindOf(member.meta()) == MemberKind.EMBEDDED) {
+        targets.put(name, new Target(member.address(), member.incarnation()));
       }
     }
-    return wanted;
+    return targets;
   }
 
   /**
@@ -133,7 +133,7 @@ final class CrashWatches {
     final String member;
     final Target target;
     private final Backoff backoff =
-        Backoff.withoutJitter(core.config.gossip().interval(), Duration.ofNanos(RENEWAL_NANOS));
+        Backoff.withoutJitter(context.config.gossip().interval(), Duration.ofNanos(RENEWAL_NANOS));
 
     /** The latest connection. It may be connecting, established, or waiting to be retried. */
     private @Nullable PendingPing ping;
@@ -183,9 +183,9 @@ final class CrashWatches {
       established = opened;
       ackedNanos = nowNanos;
       opened.keepStream();
-      long lifeNanos = RENEWAL_NANOS - core.random.nextLong(RENEWAL_JITTER_NANOS);
+      long lifeNanos = RENEWAL_NANOS - context.random.nextLong(RENEWAL_JITTER_NANOS);
       opened.runAt(nowNanos + lifeNanos, this::onRenewal);
-      core.counters.increment(SwimCounter.WATCHES_OPENED);
+      context.counters.increment(SwimCounter.WATCHES_OPENED);
     }
 
     private void onRenewal(long nowNanos) {
@@ -206,7 +206,7 @@ final class CrashWatches {
       if (broken) {
         closeReplaced();
         established = null;
-        core.counters.increment(SwimCounter.WATCHES_BROKEN);
+        context.counters.increment(SwimCounter.WATCHES_BROKEN);
         onBroken.accept(member, nowNanos);
       }
     }

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * because peers stop probing a member once they have declared it dead. This member therefore asks a
  * few peers to ping the suspect, and counts their nacks as confirmations (rule M4).
  */
-final class Suspicions {
+final class SuspicionTimers {
   static final int REMINDERS = 10;
 
   /**
@@ -42,7 +42,7 @@ final class Suspicions {
    */
   private static final int DRAWS_MAX = 64;
 
-  private final SwimCore core;
+  private final SwimContext context;
   private final PendingPings pings;
   private final ObjLongConsumer<String> onExpired;
   private final long reminderIntervalNanos;
@@ -52,11 +52,11 @@ final class Suspicions {
    * Creates an instance with no running timers. When a suspicion expires, {@code onExpired} is
    * called with the suspect's name and the current time.
    */
-  Suspicions(SwimCore core, PendingPings pings, ObjLongConsumer<String> onExpired) {
-    this.core = core;
+  SuspicionTimers(SwimContext context, PendingPings pings, ObjLongConsumer<String> onExpired) {
+    this.context = context;
     this.pings = pings;
     this.onExpired = onExpired;
-    this.reminderIntervalNanos = core.config.gossip().interval().toNanos();
+    this.reminderIntervalNanos = context.config.gossip().interval().toNanos();
   }
 
   @Nullable Timer of(String node) {
@@ -64,7 +64,7 @@ final class Suspicions {
   }
 
   void begin(long nowNanos, Suspect suspect) {
-    running.put(suspect.node(), new Timer(nowNanos, suspect, core.health.watchForLag(true)));
+    running.put(suspect.node(), new Timer(nowNanos, suspect, context.health.watchForLag(true)));
   }
 
   void drop(String node) {
@@ -75,8 +75,8 @@ final class Suspicions {
   }
 
   private List<SwimMember> alivePeers(int count) {
-    return core.table.random(
-        count, m -> m.state() == SwimState.ALIVE && !core.isLocal(m.name()), DRAWS_MAX);
+    return context.table.random(
+        count, m -> m.state() == SwimState.ALIVE && !context.isLocal(m.name()), DRAWS_MAX);
   }
 
   /** The suspicion timer for a single member. */
@@ -93,21 +93,22 @@ final class Suspicions {
     private DeadlineQueue.Timer overdue;
     private int nacks;
     private boolean confirmedOnce;
-    private boolean declaredDead;
+    private boolean deadMessageReceived;
 
     private Timer(long nowNanos, Suspect raised, BooleanSupplier lagged) {
-      int n = core.clusterSize();
-      SwimConfig.Suspicion config = core.config.suspicion();
+      int n = context.clusterSize();
+      SwimConfig.Suspicion config = context.config.suspicion();
       this.raised = raised;
       this.lagged = lagged;
       startNanos = nowNanos;
       confirmationsExpected = SwimMath.confirmationsExpected(config.multiplier(), n);
-      minNanos = core.tuningOf(core.table.get(raised.node())).minSuspicionNanos(core.config, n);
+      minNanos =
+          context.tuningOf(context.table.get(raised.node())).minSuspicionNanos(context.config, n);
       maxNanos = config.timeoutMaxMultiplier() * minNanos;
       accusers.add(raised.from());
       expiry = timeoutAt(deadlineNanos());
       reminder = firstReminder(nowNanos, deadlineNanos() - nowNanos);
-      overdue = core.timers.at(nowNanos + minNanos, this::onOverdue);
+      overdue = context.timers.at(nowNanos + minNanos, this::onOverdue);
     }
 
     /** Returns the minimum time that a suspect is given to refute a suspicion. */
@@ -126,36 +127,36 @@ final class Suspicions {
     }
 
     private void shorten(long nowNanos) {
-      if (!declaredDead) {
+      if (!deadMessageReceived) {
         expireIn(nowNanos, Math.max(refutationNanos(), deadlineNanos() - nowNanos));
       }
     }
 
     private void onOverdue(long nowNanos) {
-      overdue = core.timers.at(nowNanos + minNanos, this::onOverdue);
-      SwimMember suspect = core.table.get(raised.node());
+      overdue = context.timers.at(nowNanos + minNanos, this::onOverdue);
+      SwimMember suspect = context.table.get(raised.node());
       if (suspect != null
           && confirmations() < confirmationsExpected
-          && !core.delegate.isRestarting(nowNanos, suspect)) {
+          && !context.delegate.isRestarting(nowNanos, suspect)) {
         pingIndirectly(nowNanos, suspect);
       }
     }
 
     private void pingIndirectly(long nowNanos, SwimMember suspect) {
-      SwimConfig.Probe probe = core.config.probe();
+      SwimConfig.Probe probe = context.config.probe();
       PendingPing ping = pings.add(suspect.name(), suspect.address());
       ping.whenAcked((now, from, ack) -> ping.end());
       // Paceline peers nack within this member's probe interval, and Serf agents within the
       // profile's.
       long nackNanos =
           Math.max(
-              core.tuningOf(core.localMember()).probeIntervalNanos(core.config),
+              context.tuningOf(context.localMember()).probeIntervalNanos(context.config),
               probe.interval().toNanos());
       // An indirect ping takes two round trips.
       long waitNanos = nackNanos + 2 * pings.roundTrips().timeoutNanos(suspect.name());
       ping.timeoutAt(nowNanos + waitNanos, now -> onNoAck(now, ping));
       for (SwimMember helper : alivePeers(probe.indirectChecks())) {
-        core.out.packet(helper.address(), List.of(ping.indirect(true)), false);
+        context.out.packet(helper.address(), List.of(ping.indirect(true)), false);
       }
     }
 
@@ -166,7 +167,7 @@ final class Suspicions {
         nacks = counted;
         shorten(nowNanos);
         String detail = progress().concat(", by nacks");
-        core.note(
+        context.addToHistory(
             nowNanos,
             raised.node(),
             SuspicionEvent.Kind.CONFIRMED,
@@ -182,10 +183,10 @@ final class Suspicions {
      *
      * @return whether declaring the member dead must be deferred
      */
-    boolean deferVerdict(long nowNanos) {
+    boolean deferDeadMessage(long nowNanos) {
       long leftNanos = startNanos + refutationNanos() - nowNanos;
-      if (leftNanos > 0 && !declaredDead) {
-        declaredDead = true;
+      if (leftNanos > 0 && !deadMessageReceived) {
+        deadMessageReceived = true;
         expireIn(nowNanos, leftNanos);
       }
       return leftNanos > 0;
@@ -201,7 +202,7 @@ final class Suspicions {
     private DeadlineQueue.Timer firstReminder(long nowNanos, long leftNanos) {
       // Clamp to zero, because a deadline in the past would be mistaken for a process stall.
       long waitNanos = Math.max(0, leftNanos - REMINDERS * reminderIntervalNanos);
-      return core.timers.at(nowNanos + waitNanos, this::onReminderDue);
+      return context.timers.at(nowNanos + waitNanos, this::onReminderDue);
     }
 
     /**
@@ -220,15 +221,15 @@ final class Suspicions {
     }
 
     private DeadlineQueue.Timer timeoutAt(long dueNanos) {
-      return core.timers.at(dueNanos, now -> onDue(now, dueNanos));
+      return context.timers.at(dueNanos, now -> onDue(now, dueNanos));
     }
 
     /** A late member waits longer for a refutation, as it does for an ack (rule M5). */
     private void onDue(long nowNanos, long dueNanos) {
-      long waitNanos = core.health.postponementNanos(nowNanos, dueNanos);
+      long waitNanos = context.health.postponementNanos(nowNanos, dueNanos);
       if (waitNanos > 0) {
         reminder.cancel();
-        expiry = core.timers.at(nowNanos + waitNanos, now -> onDue(now, dueNanos));
+        expiry = context.timers.at(nowNanos + waitNanos, now -> onDue(now, dueNanos));
       } else {
         onTimeout(nowNanos);
       }
@@ -243,7 +244,7 @@ final class Suspicions {
     private void onTimeout(long nowNanos) {
       if (lagged.getAsBoolean() && !isCorroborated()) {
         drop(raised.node());
-        running.put(raised.node(), new Timer(nowNanos, raised, core.health.watchForLag(false)));
+        running.put(raised.node(), new Timer(nowNanos, raised, context.health.watchForLag(false)));
       } else {
         onExpired.accept(raised.node(), nowNanos);
       }
@@ -255,17 +256,17 @@ final class Suspicions {
      * nack is enough, because it shows that this member reads its input in time.
      */
     private boolean isCorroborated() {
-      return declaredDead
+      return deadMessageReceived
           || nacks > 0
           || (confirmedOnce && confirmations() == confirmationsExpected);
     }
 
     private void onReminderDue(long nowNanos) {
-      SwimMember member = core.table.get(raised.node());
+      SwimMember member = context.table.get(raised.node());
       if (member != null && member.state() == SwimState.SUSPECT) {
         remind(member);
       }
-      reminder = core.timers.at(nowNanos + reminderIntervalNanos, this::onReminderDue);
+      reminder = context.timers.at(nowNanos + reminderIntervalNanos, this::onReminderDue);
     }
 
     /**
@@ -274,13 +275,13 @@ final class Suspicions {
      */
     private void remind(SwimMember suspect) {
       Suspect original = new Suspect(suspect.incarnation(), suspect.name(), raised.from());
-      for (SwimMember member : alivePeers(core.config.gossip().nodes())) {
-        core.out.packet(member.address(), List.of(original), false);
+      for (SwimMember member : alivePeers(context.config.gossip().nodes())) {
+        context.out.packet(member.address(), List.of(original), false);
       }
       // The accuser always reminds the suspect, because no peer may have heard of the suspicion.
-      if (core.isLocal(raised.from()) || core.drawsRetry()) {
-        core.out.packet(
-            suspect.address(), List.of(suspect.suspectOrDeadMessage(core.localName)), false);
+      if (context.isLocal(raised.from()) || context.shouldRetry()) {
+        context.out.packet(
+            suspect.address(), List.of(suspect.suspectOrDeadMessage(context.localName)), false);
       }
     }
 

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Tests watch connections and crash reports in a four-member cluster with LAN timing. The member
  * under test watches all three peers.
  */
-class CrashReportsTest {
+class CrashDetectorTest {
   private final TestEngine a = new TestEngine();
 
   @BeforeEach

@@ -19,8 +19,8 @@ import java.util.function.Supplier;
  * Detects a member's crash within milliseconds (rule S1). Two pieces of evidence are required:
  *
  * <ol>
- *   <li>Two watchers report that their {@linkplain CrashWatches watch} connections broke and their
- *       follow-up pings failed. One report is enough if the member has no other peer.
+ *   <li>Two watchers report that their {@linkplain OutboundCrashWatches watch} connections broke
+ *       and their follow-up pings failed. One report is enough if the member has no other peer.
  *   <li>The local member's own pings also fail. This check is needed because reports are unsigned,
  *       so a single peer could forge both of them.
  * </ol>
@@ -29,7 +29,7 @@ import java.util.function.Supplier;
  * treated as an ordinary suspicion, and Serf members see only that suspicion. The member is not
  * declared dead until the suspicion times out.
  */
-final class CrashReports {
+final class CrashDetector {
   /**
    * The number of peers to forward a report to. With every member forwarding once, the chance that
    * a given member misses the report is 1 in e^16. Such a member falls back on the normal suspicion
@@ -61,7 +61,7 @@ final class CrashReports {
    */
   private static final int STEPS_IF_SILENT = 5;
 
-  private final SwimCore core;
+  private final SwimContext context;
   private final Membership membership;
   private final PendingPings pings;
   private final Supplier<WatchRing> ring;
@@ -69,8 +69,9 @@ final class CrashReports {
   private final TokenBucket reportedChecks =
       new TokenBucket(SwimLimits.CRASH_CHECKS_PER_SECOND, SwimLimits.CRASH_CHECKS_BURST);
 
-  CrashReports(SwimCore core, Membership membership, PendingPings pings, Supplier<WatchRing> ring) {
-    this.core = core;
+  CrashDetector(
+      SwimContext context, Membership membership, PendingPings pings, Supplier<WatchRing> ring) {
+    this.context = context;
     this.membership = membership;
     this.pings = pings;
     this.ring = ring;
@@ -83,9 +84,9 @@ final class CrashReports {
    * backoff limits how often this is called.
    */
   void onWatchBroken(String name, long nowNanos) {
-    SwimMember member = core.table.get(name);
+    SwimMember member = context.table.get(name);
     if (member != null && isCandidate(member)) {
-      check(nowNanos, member).onReport(nowNanos, core.localName);
+      check(nowNanos, member).onReport(nowNanos, context.localName);
     }
   }
 
@@ -94,11 +95,11 @@ final class CrashReports {
    * treated as an ordinary suspicion.
    */
   void onReport(long nowNanos, PeerAddress from, Suspect report) {
-    SwimMember member = core.table.get(report.node());
+    SwimMember member = context.table.get(report.node());
     if (member == null || member.incarnation() != report.incarnation() || !isCandidate(member)) {
       membership.onSuspect(
           nowNanos, from, new Suspect(report.incarnation(), report.node(), report.from()));
-    } else if (isPeerOf(member, report.from()) && hasRoom(nowNanos, member)) {
+    } else if (canWatch(member, report.from()) && isWithinRateLimit(nowNanos, member)) {
       check(nowNanos, member).onReport(nowNanos, report.from());
     }
   }
@@ -106,27 +107,29 @@ final class CrashReports {
   /** Cancels a member's pending crash check if its incarnation or address has changed. */
   void onMember(SwimMember member) {
     Check check = checks.get(member.name());
-    if (check != null && !check.isAbout(member)) {
+    if (check != null && !check.appliesTo(member)) {
       check.drop();
     }
   }
 
   private boolean isCandidate(SwimMember member) {
     return ring.get().contains(member.name())
-        && !core.isLocal(member.name())
-        && core.delegate.kindOf(member.meta()) == MemberKind.EMBEDDED;
+        && !context.isLocal(member.name())
+        && context.delegate.kindOf(member.meta()) == MemberKind.EMBEDDED;
   }
 
-  private boolean isPeerOf(SwimMember member, String watcher) {
-    return ring.get().contains(watcher) && !watcher.equals(member.name()) && !core.isLocal(watcher);
+  private boolean canWatch(SwimMember member, String watcher) {
+    return ring.get().contains(watcher)
+        && !watcher.equals(member.name())
+        && !context.isLocal(watcher);
   }
 
-  private boolean hasRoom(long nowNanos, SwimMember member) {
+  private boolean isWithinRateLimit(long nowNanos, SwimMember member) {
     if (checks.containsKey(member.name()) || reportedChecks.tryTake(nowNanos)) {
       return true;
     }
-    core.counters.increment(SwimCounter.CRASH_REPORTS_REFUSED);
-    core.logLimit(
+    context.counters.increment(SwimCounter.CRASH_REPORTS_REFUSED);
+    context.logLimit(
         nowNanos, "too many crash reports at once; only the regular probes detect further crashes");
     return false;
   }
@@ -158,7 +161,7 @@ final class CrashReports {
       this.ping = pings.addUnguessable(member.name(), member.address());
     }
 
-    boolean isAbout(SwimMember latest) {
+    boolean appliesTo(SwimMember latest) {
       return latest.state().isUp()
           && !latest.crashed()
           && latest.incarnation() == member.incarnation()
@@ -184,7 +187,8 @@ final class CrashReports {
      */
     private void step(long nowNanos) {
       long localStepNanos =
-          core.health.scale(core.config.probe().timeout().toNanos() / STEPS_PER_PROBE_TIMEOUT);
+          context.health.scale(
+              context.config.probe().timeout().toNanos() / STEPS_PER_PROBE_TIMEOUT);
       long overTcpNanos = 2 * pings.roundTrips().timeoutNanos(member.name());
       int steps = refused ? STEPS_IF_REFUSED : STEPS_IF_SILENT;
       if (waitedNanos < Math.max(steps * localStepNanos, overTcpNanos)) {
@@ -197,7 +201,7 @@ final class CrashReports {
         // Leave the ping pending, so that a late ack can still disprove the crash.
         failed = true;
         String detail = refused ? "crash check: no ack, connection refused" : "crash check: no ack";
-        core.suspicionHistory.add(
+        context.suspicionHistory.add(
             member.name(),
             new SuspicionRecord(nowNanos, Kind.PROBE_FAILED, member.incarnation(), "", detail));
         conclude(nowNanos, List.copyOf(watchers));
@@ -205,7 +209,7 @@ final class CrashReports {
     }
 
     private void onAck() {
-      core.counters.increment(SwimCounter.CRASHES_DISPROVED);
+      context.counters.increment(SwimCounter.CRASHES_DISPROVED);
       drop();
     }
 
@@ -229,7 +233,7 @@ final class CrashReports {
         membership.onSuspect(
             nowNanos, null, new Suspect(member.incarnation(), member.name(), watcher));
       }
-      SwimMember suspect = core.table.get(member.name());
+      SwimMember suspect = context.table.get(member.name());
       if (suspect == null || suspect.state() != SwimState.SUSPECT) {
         // The suspicion was ignored because the member has no higher incarnation left to refute it
         // with.
@@ -241,7 +245,7 @@ final class CrashReports {
       if (confirmed) {
         membership.onCrashed(nowNanos, suspect, watchers);
       }
-      if (newWatchers.contains(core.localName)) {
+      if (newWatchers.contains(context.localName)) {
         send(expected, WATCHER_FANOUT);
       } else if (confirmed) {
         send(expected, FANOUT);
@@ -255,13 +259,13 @@ final class CrashReports {
      */
     private void send(List<String> otherWatchers, int fanout) {
       Set<String> receivers = new LinkedHashSet<>(otherWatchers);
-      receivers.addAll(ring.get().random(core.random, fanout));
+      receivers.addAll(ring.get().random(context.random, fanout));
       receivers.add(member.name());
-      receivers.remove(core.localName);
+      receivers.remove(context.localName);
       for (String name : receivers) {
-        SwimMember receiver = core.table.get(name);
+        SwimMember receiver = context.table.get(name);
         if (receiver != null) {
-          core.out.packet(receiver.address(), reports(), false);
+          context.out.packet(receiver.address(), reports(), false);
         }
       }
     }

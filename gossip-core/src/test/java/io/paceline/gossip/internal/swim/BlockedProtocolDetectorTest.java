@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests behavior when a firewall blocks UDP or TCP between the local member and a peer. */
-class PeerPathsTest {
+class BlockedProtocolDetectorTest {
   private static final int MINUTE = 60_000;
   private static final Bytes BODY = Bytes.utf8("body");
 
@@ -63,7 +63,9 @@ class PeerPathsTest {
         .filteredOn(PushPull.class::isInstance)
         .isNotEmpty()
         .allSatisfy(
-            state -> assertThat(((PushPull) state).nodes()).containsExactly(a.member("b").shown()));
+            state ->
+                assertThat(((PushPull) state).nodes())
+                    .containsExactly(a.member("b").pushPullNode()));
   }
 
   @Test

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the failure detector's probe cycle (wire reference, section 6.3) with LAN timing. */
-class ProbeCycleTest {
+class FailureDetectorTest {
   private final TestEngine a = new TestEngine();
 
   @Test
