@@ -187,7 +187,7 @@ final class CrashDetector {
      */
     private void step(long nowNanos) {
       long localStepNanos =
-          context.health.scale(
+          context.health.scaleTimeout(
               context.config.probe().timeout().toNanos() / STEPS_PER_PROBE_TIMEOUT);
       long overTcpNanos = 2 * pings.roundTrips().timeoutNanos(member.name());
       int steps = refused ? STEPS_IF_REFUSED : STEPS_IF_SILENT;

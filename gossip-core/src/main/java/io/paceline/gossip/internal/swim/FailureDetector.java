@@ -147,7 +147,7 @@ final class FailureDetector {
 
   /** Returns the duration of a probe round, which increases when local health is degraded. */
   private long roundNanos() {
-    return context.health.scale(intervalNanos);
+    return context.health.scaleTimeout(intervalNanos);
   }
 
   /**
@@ -209,7 +209,7 @@ final class FailureDetector {
     if (round.tcpAcked) {
       // Count the probe as a success. The peer is reachable over TCP, even though UDP packets are
       // being lost.
-      context.health.apply(-1);
+      context.health.applyDelta(-1);
       context.counters.increment(SwimCounter.PROBES_ACKED_BY_TCP);
       blockedProtocols.check(nowNanos, round.target.address());
       return;
@@ -218,11 +218,11 @@ final class FailureDetector {
       // Probing has already slowed down, and only an ack can speed it up again.
       sweep.begin(nowNanos, member -> shouldProbe(nowNanos, member));
     }
-    context.health.apply(round.healthDelta());
+    context.health.applyDelta(round.healthDelta());
     if (round.ping.nacks() > 0) {
-      context.health.onProbeAnswered();
+      context.lag.onProbeAnswered();
     } else {
-      context.health.onProbeUnanswered(round.nacksExpected > 0);
+      context.lag.onProbeUnanswered(round.nacksExpected > 0);
     }
     context.counters.increment(SwimCounter.PROBES_FAILED);
     context.suspicionHistory.add(round.target.name(), round.failure(nowNanos));
@@ -263,13 +263,13 @@ final class FailureDetector {
    * UDP also works.
    */
   private void onAck(long nowNanos, Round round, @Nullable PeerAddress from, Ack ack) {
-    context.health.onProbeAnswered();
+    context.lag.onProbeAnswered();
     if (from == null) {
       round.tcpAcked = true;
       return;
     }
     finish(round);
-    context.health.apply(-1);
+    context.health.applyDelta(-1);
     context.counters.increment(
         round.indirect ? SwimCounter.PROBES_ACKED_INDIRECTLY : SwimCounter.PROBES_ACKED);
     if (from.equals(round.target.address()) || !round.indirect) {

@@ -8,6 +8,7 @@ import io.paceline.gossip.internal.message.PeerAddress;
 import io.paceline.gossip.internal.message.SwimState;
 import io.paceline.gossip.internal.message.Versions;
 import io.paceline.gossip.internal.swim.SuspicionEvent.Kind;
+import io.paceline.gossip.internal.swim.SuspicionTimers.Suspicion;
 import java.util.List;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -239,7 +240,7 @@ final class Membership {
       return;
     }
     Alive alive = known == null ? claim : atLeast(known.incarnation(), claim);
-    suspicions.drop(alive.node());
+    suspicions.cancel(alive.node());
     long sinceNanos =
         known != null && known.state() == SwimState.ALIVE ? known.stateSinceNanos() : nowNanos;
     SwimMember member =
@@ -466,22 +467,22 @@ final class Membership {
   }
 
   private void applySuspect(long nowNanos, SwimMember known, Suspect suspect) {
-    SuspicionTimers.Timer running = suspicions.of(suspect.node());
+    Suspicion suspicion = suspicions.get(suspect.node());
     if (suspectOverrides(suspect.incarnation(), known)) {
       beginSuspicion(nowNanos, known, suspect);
-    } else if (running != null) {
-      confirm(nowNanos, known, running, suspect);
+    } else if (suspicion != null) {
+      confirm(nowNanos, known, suspicion, suspect);
     } else {
       context.table.raiseIncarnation(known, suspect.incarnation());
     }
   }
 
   private void beginSuspicion(long nowNanos, SwimMember known, Suspect suspect) {
-    suspicions.drop(suspect.node());
+    suspicions.cancel(suspect.node());
     SwimMember member = known.withState(SwimState.SUSPECT, suspect.incarnation(), nowNanos);
     context.table.put(member);
     gossip.broadcast(suspect.node(), suspect);
-    suspicions.begin(nowNanos, suspect);
+    suspicions.start(nowNanos, suspect);
     context.counters.increment(SwimCounter.SUSPICIONS_RAISED);
     context.addToHistory(
         nowNanos, suspect.node(), Kind.SUSPECTED, suspect.incarnation(), suspect.from(), "");
@@ -495,14 +496,13 @@ final class Membership {
    * Records that another member has confirmed a suspicion. The first confirmation is always
    * broadcast, even if none are expected, because users can see whether a suspicion is confirmed.
    */
-  private void confirm(
-      long nowNanos, SwimMember known, SuspicionTimers.Timer running, Suspect suspect) {
+  private void confirm(long nowNanos, SwimMember known, Suspicion suspicion, Suspect suspect) {
     String node = suspect.node();
-    boolean counts = running.confirm(nowNanos, suspect.from());
-    boolean firstConfirmation = running.isFirstConfirmation(suspect.from());
+    boolean counts = suspicion.confirm(nowNanos, suspect.from());
+    boolean firstConfirmation = suspicion.recordFirstConfirmation(suspect.from());
     if (counts || firstConfirmation) {
       gossip.broadcast(node, suspect);
-      String count = counts ? running.progress() : "";
+      String count = counts ? suspicion.progress() : "";
       context.addToHistory(
           nowNanos, node, Kind.CONFIRMED, suspect.incarnation(), suspect.from(), count);
     }
@@ -538,7 +538,7 @@ final class Membership {
     SwimMember member = context.table.get(node);
     if (member != null && member.state() == SwimState.SUSPECT) {
       markDeadOrLeft(nowNanos, member, new Dead(member.incarnation(), node, context.localName));
-      if (context.health.seemsIsolated()) {
+      if (context.lag.seemsIsolated()) {
         gossip.cancel(node);
       }
     }
@@ -643,12 +643,12 @@ final class Membership {
     if (suspectOverrides(dead.incarnation(), known)) {
       beginSuspicion(nowNanos, known, new Suspect(dead.incarnation(), dead.node(), dead.from()));
     }
-    SuspicionTimers.Timer running = suspicions.of(dead.node());
-    return running != null && running.deferDeadMessage(nowNanos);
+    Suspicion suspicion = suspicions.get(dead.node());
+    return suspicion != null && suspicion.deferDeadMessage(nowNanos);
   }
 
   private void markDeadOrLeft(long nowNanos, SwimMember known, Dead dead) {
-    suspicions.drop(dead.node());
+    suspicions.cancel(dead.node());
     SwimState state = dead.left() ? SwimState.LEFT : SwimState.DEAD;
     SwimMember member = known.withState(state, dead.incarnation(), nowNanos);
     context.table.put(member);

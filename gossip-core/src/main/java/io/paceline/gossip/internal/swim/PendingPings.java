@@ -153,7 +153,7 @@ final class PendingPings {
     }
 
     private void onTimeout(long nowNanos, long dueNanos, DeadlineQueue.Action action) {
-      long waitNanos = context.health.postponementNanos(nowNanos, dueNanos);
+      long waitNanos = context.lag.postponementNanos(nowNanos, dueNanos);
       if (waitNanos > 0) {
         runAt(nowNanos + waitNanos, now -> onTimeout(now, dueNanos, action));
       } else {

@@ -74,7 +74,7 @@ final class ProbeSweep {
   }
 
   private void onAck(SwimMember target, PendingPing ping) {
-    context.health.onProbeAnswered();
+    context.lag.onProbeAnswered();
     end(target, ping);
   }
 

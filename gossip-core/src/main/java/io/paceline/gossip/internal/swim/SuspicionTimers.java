@@ -1,305 +1,230 @@
 package io.paceline.gossip.internal.swim;
 
 import io.paceline.gossip.internal.message.Message.Suspect;
-import io.paceline.gossip.internal.message.SwimState;
-import io.paceline.gossip.internal.swim.PendingPings.PendingPing;
-import java.util.ArrayList;
+import io.paceline.gossip.internal.swim.SuspicionEvent.Kind;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Manages suspicion timers, at most one per member, using Lifeguard's dynamic timeout. The timeout
- * starts at its maximum and shrinks with each independent confirmation. The original accuser does
- * not count as a confirmation. The suspect's own {@link Tuning} sets the minimum. If each member
- * applied its own, the first dead message would impose the shortest timeout on the whole cluster.
+ * Runs at most one suspicion per member, and decides when it has expired. {@link Membership}
+ * starts, confirms and cancels the suspicions, and declares the suspect dead when one expires.
  *
- * <p>In each of the last {@value #REMINDERS} gossip intervals before the timeout, the suspicion is
- * resent as a reminder to the suspect and a few random members. The suspect refutes it if it is
- * alive, and any peer that has already seen a refutation replies with it. This keeps lost
- * broadcasts from causing false positives, without delaying the detection of real failures. The
- * suspect gets reminders from only a few members at a time (rule M14).
+ * <p>In Lifeguard, a suspicion expires at the deadline of its {@link SuspicionTimer}. We add the
+ * following:
  *
- * <p>A suspicion that outlasts the minimum timeout is overdue. Its confirmations may never come,
- * because peers stop probing a member once they have declared it dead. This member therefore asks a
- * few peers to ping the suspect, and counts their nacks as confirmations (rule M4).
+ * <ul>
+ *   <li>{@link SuspicionReminders} and {@link NackConfirmations} make up for a lost refutation and
+ *       a lost dead message (rule M4).
+ *   <li>If {@link LocalLag} says that we are the slow one, we postpone the expiry or restart the
+ *       suspicion (rule M5).
+ *   <li>Neither a late confirmation nor a peer's dead message ends a suspicion before the suspect
+ *       has had time to refute it (rules M4 and M6).
+ * </ul>
  */
 final class SuspicionTimers {
-  static final int REMINDERS = 10;
-
-  /**
-   * The minimum time that a suspect gets to refute a suspicion, in reminder intervals. It applies
-   * even after a late confirmation or a peer's dead message.
-   */
-  private static final int REMINDERS_MIN = 5;
-
-  /**
-   * The maximum number of members to examine when choosing alive peers to ask. In a mass failure
-   * nearly all members are suspect, so without this cap each suspicion would scan the whole table.
-   */
-  private static final int DRAWS_MAX = 64;
+  /** The time that a suspect needs to refute despite some packet loss, in gossip intervals. */
+  private static final int REFUTATION_GOSSIP_INTERVALS = 5;
 
   private final SwimContext context;
   private final PendingPings pings;
   private final ObjLongConsumer<String> onExpired;
-  private final long reminderIntervalNanos;
-  private final Map<String, Timer> running = new HashMap<>();
+  private final Map<String, Suspicion> bySuspect = new HashMap<>();
 
-  /**
-   * Creates an instance with no running timers. When a suspicion expires, {@code onExpired} is
-   * called with the suspect's name and the current time.
-   */
+  /** When a suspicion expires, {@code onExpired} gets the suspect's name and the current time. */
   SuspicionTimers(SwimContext context, PendingPings pings, ObjLongConsumer<String> onExpired) {
     this.context = context;
     this.pings = pings;
     this.onExpired = onExpired;
-    this.reminderIntervalNanos = context.config.gossip().interval().toNanos();
   }
 
-  @Nullable Timer of(String node) {
-    return running.get(node);
+  @Nullable Suspicion get(String suspect) {
+    return bySuspect.get(suspect);
   }
 
-  void begin(long nowNanos, Suspect suspect) {
-    running.put(suspect.node(), new Timer(nowNanos, suspect, context.health.watchForLag(true)));
+  void start(long nowNanos, Suspect message) {
+    start(nowNanos, message, context.lag.watchForLag(/* withLatestProbe= */ true));
   }
 
-  void drop(String node) {
-    Timer suspicion = running.remove(node);
+  /** Starts a suspicion over. Only probes that go unanswered from now on can restart it again. */
+  private void restart(long nowNanos, Suspect message) {
+    cancel(message.node());
+    start(nowNanos, message, context.lag.watchForLag(/* withLatestProbe= */ false));
+  }
+
+  private void start(long nowNanos, Suspect message, BooleanSupplier lagged) {
+    Suspicion suspicion = new Suspicion(message, newTimer(nowNanos, message), lagged);
+    bySuspect.put(message.node(), suspicion);
+    suspicion.start(nowNanos);
+  }
+
+  void cancel(String suspect) {
+    Suspicion suspicion = bySuspect.remove(suspect);
     if (suspicion != null) {
       suspicion.cancel();
     }
   }
 
-  private List<SwimMember> alivePeers(int count) {
-    return context.table.random(
-        count, m -> m.state() == SwimState.ALIVE && !context.isLocal(m.name()), DRAWS_MAX);
+  private SuspicionTimer newTimer(long nowNanos, Suspect message) {
+    int n = context.clusterSize();
+    SwimConfig.Suspicion config = context.config.suspicion();
+    // Use the suspect's tuning, not ours. If each member applied its own, the first dead message
+    // would impose the shortest timeout on the whole cluster (rule M23).
+    Tuning tuning = context.tuningOf(context.table.get(message.node()));
+    long minNanos = tuning.minSuspicionNanos(context.config, n);
+    long maxNanos = config.timeoutMaxMultiplier() * minNanos;
+    int expected = SwimMath.confirmationsExpected(config.multiplier(), n);
+    return new SuspicionTimer(nowNanos, message.from(), expected, minNanos, maxNanos);
   }
 
-  /** The suspicion timer for a single member. */
-  final class Timer {
-    private final Suspect raised;
-    private final long startNanos;
-    private final int confirmationsExpected;
-    private final long minNanos;
-    private final long maxNanos;
+  /** The running suspicion of one member. */
+  final class Suspicion {
+    /** The suspect message that started the suspicion. */
+    private final Suspect message;
+
+    private final SuspicionTimer timer;
+    private final SuspicionReminders reminders;
+    private final NackConfirmations nacks;
+
+    /** Whether the local member has lagged since the suspicion started. */
     private final BooleanSupplier lagged;
-    private final List<String> accusers = new ArrayList<>();
-    private DeadlineQueue.Timer expiry;
-    private DeadlineQueue.Timer reminder;
-    private DeadlineQueue.Timer overdue;
-    private int nacks;
-    private boolean confirmedOnce;
+
+    private DeadlineQueue.@Nullable Timer expiry;
+    private boolean hasSecondAccuser;
     private boolean deadMessageReceived;
 
-    private Timer(long nowNanos, Suspect raised, BooleanSupplier lagged) {
-      int n = context.clusterSize();
-      SwimConfig.Suspicion config = context.config.suspicion();
-      this.raised = raised;
+    private Suspicion(Suspect message, SuspicionTimer timer, BooleanSupplier lagged) {
+      this.message = message;
+      this.timer = timer;
       this.lagged = lagged;
-      startNanos = nowNanos;
-      confirmationsExpected = SwimMath.confirmationsExpected(config.multiplier(), n);
-      minNanos =
-          context.tuningOf(context.table.get(raised.node())).minSuspicionNanos(context.config, n);
-      maxNanos = config.timeoutMaxMultiplier() * minNanos;
-      accusers.add(raised.from());
-      expiry = timeoutAt(deadlineNanos());
-      reminder = firstReminder(nowNanos, deadlineNanos() - nowNanos);
-      overdue = context.timers.at(nowNanos + minNanos, this::onOverdue);
+      this.reminders = new SuspicionReminders(context, message);
+      this.nacks = new NackConfirmations(context, pings, message.node(), timer, this::onNacks);
     }
 
-    /** Returns the minimum time that a suspect is given to refute a suspicion. */
-    private long refutationNanos() {
-      return REMINDERS_MIN * reminderIntervalNanos;
+    private void start(long nowNanos) {
+      expireAt(nowNanos, timer.deadlineNanos(0));
+      nacks.schedule(nowNanos);
     }
 
-    /** Counts a confirmation. Returns false if it is a duplicate or no more are needed. */
+    private void cancel() {
+      cancelExpiry();
+      reminders.cancel();
+      nacks.cancel();
+    }
+
+    // ---- confirmations and dead messages bring the deadline forward ----
+
+    /** Counts a confirmation. Returns false if no more are needed, or if it is a duplicate. */
     boolean confirm(long nowNanos, String accuser) {
-      if (confirmations() >= confirmationsExpected || accusers.contains(accuser)) {
-        return false;
+      boolean counts = !isFullyConfirmed() && timer.confirm(accuser);
+      if (counts) {
+        shorten(nowNanos);
       }
-      accusers.add(accuser);
-      shorten(nowNanos);
-      return true;
+      return counts;
     }
 
+    /**
+     * Returns true once, for the first accuser other than the original one. Unlike {@link
+     * #confirm}, it does so even in a cluster that is too small for confirmations to shorten the
+     * timeout.
+     */
+    boolean recordFirstConfirmation(String accuser) {
+      boolean first = !hasSecondAccuser && !accuser.equals(message.from());
+      hasSecondAccuser |= first;
+      return first;
+    }
+
+    private void onNacks(long nowNanos) {
+      shorten(nowNanos);
+      String detail = progress().concat(", by nacks");
+      context.addToHistory(
+          nowNanos, message.node(), Kind.CONFIRMED, message.incarnation(), "", detail);
+    }
+
+    /**
+     * Moves the expiry to Lifeguard's new deadline. memberlist expires the suspicion at once if
+     * that has passed, but we leave time for a few reminders first (rule M4).
+     */
     private void shorten(long nowNanos) {
       if (!deadMessageReceived) {
-        expireIn(nowNanos, Math.max(refutationNanos(), deadlineNanos() - nowNanos));
-      }
-    }
-
-    private void onOverdue(long nowNanos) {
-      overdue = context.timers.at(nowNanos + minNanos, this::onOverdue);
-      SwimMember suspect = context.table.get(raised.node());
-      if (suspect != null
-          && confirmations() < confirmationsExpected
-          && !context.delegate.isRestarting(nowNanos, suspect)) {
-        pingIndirectly(nowNanos, suspect);
-      }
-    }
-
-    private void pingIndirectly(long nowNanos, SwimMember suspect) {
-      SwimConfig.Probe probe = context.config.probe();
-      PendingPing ping = pings.add(suspect.name(), suspect.address());
-      ping.whenAcked((now, from, ack) -> ping.end());
-      // Paceline peers nack within this member's probe interval, and Serf agents within the
-      // profile's.
-      long nackNanos =
-          Math.max(
-              context.tuningOf(context.localMember()).probeIntervalNanos(context.config),
-              probe.interval().toNanos());
-      // An indirect ping takes two round trips.
-      long waitNanos = nackNanos + 2 * pings.roundTrips().timeoutNanos(suspect.name());
-      ping.timeoutAt(nowNanos + waitNanos, now -> onNoAck(now, ping));
-      for (SwimMember helper : alivePeers(probe.indirectChecks())) {
-        context.out.packet(helper.address(), List.of(ping.indirect(true)), false);
-      }
-    }
-
-    private void onNoAck(long nowNanos, PendingPing ping) {
-      ping.end();
-      int counted = Math.min(ping.nacks(), confirmationsExpected);
-      if (of(raised.node()) == this && counted > nacks) {
-        nacks = counted;
-        shorten(nowNanos);
-        String detail = progress().concat(", by nacks");
-        context.addToHistory(
-            nowNanos,
-            raised.node(),
-            SuspicionEvent.Kind.CONFIRMED,
-            raised.incarnation(),
-            "",
-            detail);
+        long leftNanos = timer.deadlineNanos(confirmations()) - nowNanos;
+        expireAt(nowNanos, nowNanos + Math.max(refutationNanos(), leftNanos));
       }
     }
 
     /**
-     * Handles a peer's report that the suspect is dead. If the minimum refutation period has not
-     * yet elapsed, the timer is rescheduled to fire when it does.
-     *
-     * @return whether declaring the member dead must be deferred
+     * Handles a peer's dead message, and returns whether it is too early to act on it. If so, the
+     * suspicion expires as soon as the suspect has had time to refute it (rule M6).
      */
     boolean deferDeadMessage(long nowNanos) {
-      long leftNanos = startNanos + refutationNanos() - nowNanos;
-      if (leftNanos > 0 && !deadMessageReceived) {
+      long earliestNanos = timer.startNanos() + refutationNanos();
+      boolean tooEarly = earliestNanos - nowNanos > 0;
+      if (tooEarly && !deadMessageReceived) {
         deadMessageReceived = true;
-        expireIn(nowNanos, leftNanos);
+        expireAt(nowNanos, earliestNanos);
       }
-      return leftNanos > 0;
+      return tooEarly;
     }
 
-    private void expireIn(long nowNanos, long leftNanos) {
-      expiry.cancel();
-      reminder.cancel();
-      expiry = timeoutAt(nowNanos + leftNanos);
-      reminder = firstReminder(nowNanos, leftNanos);
+    private long refutationNanos() {
+      return REFUTATION_GOSSIP_INTERVALS * context.config.gossip().interval().toNanos();
     }
 
-    private DeadlineQueue.Timer firstReminder(long nowNanos, long leftNanos) {
-      // Clamp to zero, because a deadline in the past would be mistaken for a process stall.
-      long waitNanos = Math.max(0, leftNanos - REMINDERS * reminderIntervalNanos);
-      return context.timers.at(nowNanos + waitNanos, this::onReminderDue);
+    /** Accusers and nacks are not added up, because they may come from the same peers. */
+    private int confirmations() {
+      return Math.max(timer.confirmations(), nacks.count());
     }
 
-    /**
-     * Returns whether this is the first confirmation by another member. It is reported even in a
-     * cluster that is too small for confirmations to shorten the timeout.
-     */
-    boolean isFirstConfirmation(String accuser) {
-      boolean first = !confirmedOnce && !accuser.equals(raised.from());
-      confirmedOnce |= first;
-      return first;
+    private boolean isFullyConfirmed() {
+      return confirmations() >= timer.expectedConfirmations();
     }
 
     /** Returns a human-readable count of received versus expected confirmations. */
     String progress() {
-      return "confirmation " + confirmations() + " of " + confirmationsExpected;
+      return "confirmation " + confirmations() + " of " + timer.expectedConfirmations();
     }
 
-    private DeadlineQueue.Timer timeoutAt(long dueNanos) {
-      return context.timers.at(dueNanos, now -> onDue(now, dueNanos));
+    // ---- at the deadline: postpone, restart or expire ----
+
+    private void expireAt(long nowNanos, long deadlineNanos) {
+      cancelExpiry();
+      expiry = context.timers.at(deadlineNanos, now -> onDeadline(now, deadlineNanos));
+      reminders.scheduleBefore(nowNanos, deadlineNanos);
     }
 
-    /** A late member waits longer for a refutation, as it does for an ack (rule M5). */
-    private void onDue(long nowNanos, long dueNanos) {
-      long waitNanos = context.health.postponementNanos(nowNanos, dueNanos);
+    private void cancelExpiry() {
+      if (expiry != null) {
+        expiry.cancel();
+      }
+    }
+
+    private void onDeadline(long nowNanos, long deadlineNanos) {
+      long waitNanos = context.lag.postponementNanos(nowNanos, deadlineNanos);
       if (waitNanos > 0) {
-        reminder.cancel();
-        expiry = context.timers.at(nowNanos + waitNanos, now -> onDue(now, dueNanos));
+        // Our timers are running late, so the refutation may be here but unread. Wait a little
+        // longer (rule M5).
+        reminders.cancel();
+        expiry = context.timers.at(nowNanos + waitNanos, now -> onDeadline(now, deadlineNanos));
+      } else if (lagged.getAsBoolean() && !isCorroborated()) {
+        // Our probes went unanswered, so the refutation may have been delayed or lost too. Start
+        // over (rule M5). This cannot go on indefinitely: once all peers are suspect, we expect no
+        // nacks, and so detect no more lag.
+        restart(nowNanos, message);
       } else {
-        onTimeout(nowNanos);
+        onExpired.accept(message.node(), nowNanos);
       }
     }
 
     /**
-     * Expires the suspicion, or restarts it if it is uncorroborated and the local member has been
-     * lagging (rules M5 and M6). In that case the refutation may still be in the local input queue,
-     * or may have been lost in a partition that has just healed. The restarts cannot go on forever:
-     * once all peers are suspect, no nacks are expected, so no more lag is detected.
-     */
-    private void onTimeout(long nowNanos) {
-      if (lagged.getAsBoolean() && !isCorroborated()) {
-        drop(raised.node());
-        running.put(raised.node(), new Timer(nowNanos, raised, context.health.watchForLag(false)));
-      } else {
-        onExpired.accept(raised.node(), nowNanos);
-      }
-    }
-
-    /**
-     * Returns whether even a lagging member may act on this suspicion. It needs all expected
-     * confirmations, because two slow members that sweep will confirm each other's suspicions. One
-     * nack is enough, because it shows that this member reads its input in time.
+     * Returns whether the evidence is strong enough to act on even though we are lagging. A peer's
+     * dead message is. So is one nack, because it shows that we read our input in time. Otherwise
+     * we need all expected confirmations, because two slow members can confirm each other's
+     * suspicions.
      */
     private boolean isCorroborated() {
-      return deadMessageReceived
-          || nacks > 0
-          || (confirmedOnce && confirmations() == confirmationsExpected);
-    }
-
-    private void onReminderDue(long nowNanos) {
-      SwimMember member = context.table.get(raised.node());
-      if (member != null && member.state() == SwimState.SUSPECT) {
-        remind(member);
-      }
-      reminder = context.timers.at(nowNanos + reminderIntervalNanos, this::onReminderDue);
-    }
-
-    /**
-     * Resends the suspicion on behalf of the original accuser. If it carried the local member's
-     * name, peers would count it as a confirmation.
-     */
-    private void remind(SwimMember suspect) {
-      Suspect original = new Suspect(suspect.incarnation(), suspect.name(), raised.from());
-      for (SwimMember member : alivePeers(context.config.gossip().nodes())) {
-        context.out.packet(member.address(), List.of(original), false);
-      }
-      // The accuser always reminds the suspect, because no peer may have heard of the suspicion.
-      if (context.isLocal(raised.from()) || context.shouldRetry()) {
-        context.out.packet(
-            suspect.address(), List.of(suspect.suspectOrDeadMessage(context.localName)), false);
-      }
-    }
-
-    private void cancel() {
-      expiry.cancel();
-      reminder.cancel();
-      overdue.cancel();
-    }
-
-    /** Accusers and nacks are not added up, because they may be the same peers. */
-    private int confirmations() {
-      return Math.max(accusers.size() - 1, nacks);
-    }
-
-    private long deadlineNanos() {
-      return startNanos
-          + SwimMath.suspicionTimeoutNanos(
-              confirmations(), confirmationsExpected, minNanos, maxNanos);
+      return deadMessageReceived || nacks.count() > 0 || (hasSecondAccuser && isFullyConfirmed());
     }
   }
 }

@@ -3,7 +3,9 @@ package io.paceline.gossip.internal.swim;
 import io.paceline.common.internal.memory.HeapAccount;
 import io.paceline.common.internal.ratelimit.RepeatFilter;
 import io.paceline.gossip.internal.message.PeerAddress;
+import io.paceline.gossip.internal.message.SwimState;
 import io.paceline.gossip.internal.swim.SuspicionEvent.Kind;
+import java.util.List;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -12,6 +14,12 @@ import org.slf4j.LoggerFactory;
 /** State and helper methods shared by all components of a SWIM engine. */
 final class SwimContext {
   private static final Logger LOG = LoggerFactory.getLogger(SwimContext.class);
+
+  /**
+   * The most members to examine in {@link #sampleAlivePeers}. In a mass failure nearly all members
+   * are suspect, so without this cap each suspicion would scan the whole table.
+   */
+  private static final int MAX_SAMPLED = 64;
 
   final String localName;
   final SwimConfig config;
@@ -29,6 +37,7 @@ final class SwimContext {
   final HeapAccount heap;
 
   final LocalHealth health;
+  final LocalLag lag = new LocalLag();
   final SuspicionHistory suspicionHistory;
   final DeadlineQueue timers = new DeadlineQueue();
   final Counters<SwimCounter> counters = new Counters<>(SwimCounter.class);
@@ -84,6 +93,11 @@ final class SwimContext {
   /** See {@link SwimMath#shouldRetry}. */
   boolean shouldRetry() {
     return SwimMath.shouldRetry(random, clusterSize());
+  }
+
+  /** Returns up to {@code count} random alive peers. It may miss some if few members are alive. */
+  List<SwimMember> sampleAlivePeers(int count) {
+    return table.random(count, MemberTable.othersIn(SwimState.ALIVE, localName), MAX_SAMPLED);
   }
 
   /** Returns the address that the local member currently advertises. */

@@ -59,20 +59,4 @@ public final class SwimMath {
     int k = multiplier - 2;
     return n - 2 < k ? 0 : Math.max(0, k);
   }
-
-  /**
-   * Returns Lifeguard's timeout after {@code confirmations} of the {@code expected} independent
-   * confirmations. It falls logarithmically from the maximum to the minimum, because the first
-   * confirmation carries the most information.
-   */
-  public static long suspicionTimeoutNanos(
-      int confirmations, int expected, long minNanos, long maxNanos) {
-    if (expected < 1) {
-      return minNanos;
-    }
-    double fraction = Math.log(confirmations + 1.0) / Math.log(expected + 1.0);
-    double seconds = (maxNanos - fraction * (maxNanos - minNanos)) / 1e9;
-    long flooredNanos = (long) Math.floor(seconds * 1000) * 1_000_000L;
-    return Math.max(minNanos, flooredNanos);
-  }
 }

@@ -79,7 +79,7 @@ class LargeClusterTest {
     }
     engine.passAcking(20_000);
     assertThat(engine.out.messagesTo(TestEngine.C, Suspect.class))
-        .hasSizeGreaterThanOrEqualTo(SuspicionTimers.REMINDERS);
+        .hasSizeGreaterThanOrEqualTo(SuspicionReminders.REMINDERS);
   }
 
   @Test

@@ -97,7 +97,7 @@ class StaleSuspicionRepliesTest {
     a.passAcking(2_000);
     assertThat(a.out.messagesTo(B, Suspect.class))
         .filteredOn(new Suspect(1, "b", "a")::equals)
-        .hasSizeGreaterThanOrEqualTo(SuspicionTimers.REMINDERS - 1);
+        .hasSizeGreaterThanOrEqualTo(SuspicionReminders.REMINDERS - 1);
     assertThat(a.out.messagesTo(address("e"), Suspect.class)).contains(new Suspect(1, "b", "c"));
     assertThat(a.out.messagesTo(A, Suspect.class)).isEmpty();
   }

@@ -22,6 +22,17 @@ class SuspicionTimerTest {
   private final TestEngine a = new TestEngine();
 
   @Test
+  void confirmations_bring_the_timeout_from_the_longest_to_the_shortest() {
+    long second = 1_000_000_000L;
+    SuspicionTimer timer = new SuspicionTimer(0, "c", 2, 4 * second, 24 * second);
+    assertThat(timer.deadlineNanos(0)).isEqualTo(24 * second);
+    assertThat(timer.deadlineNanos(1)).isEqualTo(11_381_000_000L);
+    assertThat(timer.deadlineNanos(2)).isEqualTo(4 * second);
+    SuspicionTimer expectingNone = new SuspicionTimer(0, "c", 0, 4 * second, 24 * second);
+    assertThat(expectingNone.deadlineNanos(0)).isEqualTo(4 * second);
+  }
+
+  @Test
   @Promise("M1")
   void an_unconfirmed_suspicion_lasts_for_the_maximum_timeout() {
     a.knows("b", "c", "d");

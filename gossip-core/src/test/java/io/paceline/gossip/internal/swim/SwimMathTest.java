@@ -39,14 +39,4 @@ class SwimMathTest {
     assertThat(SwimMath.confirmationsExpected(6, 6)).isEqualTo(4);
     assertThat(SwimMath.confirmationsExpected(1, 100)).isZero();
   }
-
-  @Test
-  void confirmations_bring_the_timeout_from_the_longest_to_the_shortest() {
-    assertThat(SwimMath.suspicionTimeoutNanos(0, 2, 4 * SECOND, 24 * SECOND))
-        .isEqualTo(24 * SECOND);
-    assertThat(SwimMath.suspicionTimeoutNanos(1, 2, 4 * SECOND, 24 * SECOND))
-        .isEqualTo(11_381_000_000L);
-    assertThat(SwimMath.suspicionTimeoutNanos(2, 2, 4 * SECOND, 24 * SECOND)).isEqualTo(4 * SECOND);
-    assertThat(SwimMath.suspicionTimeoutNanos(0, 0, 4 * SECOND, 24 * SECOND)).isEqualTo(4 * SECOND);
-  }
 }

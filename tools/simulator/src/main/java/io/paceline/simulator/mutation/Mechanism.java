@@ -84,16 +84,16 @@ public enum Mechanism {
               in("FailureDetector", "sendsNacks", doesNothing()));
       case LHA_SUSPICION ->
           List.of(
-              in("Membership", "applySuspect", getsZeroFrom("of")),
-              in("SuspicionTimers$Timer", "<init>", getsZeroFrom("confirmationsExpected")));
+              in("Membership", "applySuspect", getsZeroFrom("get")),
+              in("SuspicionTimers", "newTimer", getsZeroFrom("confirmationsExpected")));
       case BUDDY_SYSTEM -> List.of(in("FailureDetector", "isAlive", returns(1)));
       case SUSPICION_REMINDERS ->
           List.of(
               in("Membership", "sendEntry", doesNothing()),
-              in("SuspicionTimers$Timer", "remind", doesNothing()),
-              in("SuspicionTimers$Timer", "shorten", getsZeroFrom("refutationNanos")));
+              in("SuspicionReminders", "remind", doesNothing()),
+              in("SuspicionTimers$Suspicion", "shorten", getsZeroFrom("refutationNanos")));
       case EARLY_PROBES -> List.of(in("EarlyProbes", "onSuspected", doesNothing()));
-      case OVERDUE_SUSPICIONS -> List.of(in("SuspicionTimers$Timer", "onOverdue", doesNothing()));
+      case OVERDUE_SUSPICIONS -> List.of(in("NackConfirmations", "onOverdue", doesNothing()));
       case UNKNOWN_PINGERS -> List.of(in("PingResponder", "onUnknownPinger", doesNothing()));
       case IMMEDIATE_GOSSIP ->
           List.of(
@@ -117,10 +117,10 @@ public enum Mechanism {
           List.of(in("Membership", "needsVerification", getsZeroFrom("isDown")));
       case LAG_AWARE_SUSPICION ->
           List.of(
-              in("LocalHealth", "onTimer", doesNothing()),
+              in("LocalLag", "onTimer", doesNothing()),
               in("FailureDetector$Round", "endNanos", delegatesTo(PlainSwim.class)),
               in("FailureDetector$Round", "healthDelta", delegatesTo(PlainSwim.class)),
-              in("SuspicionTimers$Timer", "onTimeout", getsZeroFrom("getAsBoolean")));
+              in("SuspicionTimers$Suspicion", "onDeadline", getsZeroFrom("getAsBoolean")));
       case CRASH_WATCHES ->
           List.of(
               in("CrashDetector", "isCandidate", doesNothing()),

@@ -61,12 +61,12 @@ final class Mutations {
         new Mutation("no refutation", SWIM + "LocalMember", "refute", doesNothing()),
         new Mutation(
             "a suspicion runs a fifth of its time",
-            SWIM + "SuspicionTimers$Timer",
+            SWIM + "SuspicionTimer",
             "deadlineNanos",
-            dividesResultOf("suspicionTimeoutNanos", 5)),
+            dividesResultOf("timeoutNanos", 5)),
         new Mutation(
             "a suspicion is not cancelled",
-            SWIM + "SuspicionTimers$Timer",
+            SWIM + "SuspicionTimers$Suspicion",
             "cancel",
             doesNothing()),
         new Mutation(
