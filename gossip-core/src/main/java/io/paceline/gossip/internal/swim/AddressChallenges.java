@@ -10,9 +10,9 @@ import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pings a member's known address when a message claims that the member has a different address. A
- * process acks this ping only if both its name and its advertised address match. The new address is
- * accepted only if there is no ack.
+ * Pings a member's known address when a message claims that the member has a different address (our
+ * addition, rule M10). A process acks this ping only if both its name and its advertised address
+ * match. The new address is accepted only if there is no ack.
  *
  * <p>This differs from memberlist. After a leave, memberlist accepts a new address immediately, so
  * a forged leave followed by a forged alive message can move a healthy member to any address. After

@@ -9,17 +9,20 @@ import java.util.Set;
 import java.util.function.LongConsumer;
 
 /**
- * Detects whether a firewall blocks UDP or TCP between the local member and a peer. Probes try both
- * protocols, so the peer would still appear healthy while messages on the blocked protocol were
- * lost. memberlist only logs this condition.
+ * Detects whether a firewall blocks UDP or TCP between the local member and a peer (our addition,
+ * rule M13). Probes try both protocols, so the peer would still appear healthy while messages on
+ * the blocked protocol were lost. memberlist only logs this condition.
  *
- * <p>No checks run during normal operation. A peer is checked when a probe gets no direct ack or a
- * stream fails. A peer's TCP ping starts no check, because checks would trigger each other. A check
- * consists of one TCP ping and up to {@value #PINGS} UDP pings. At 40% packet loss, one check in a
- * hundred is a false positive. TCP is considered blocked only if the peer still acks over UDP after
- * the TCP timeout, since it may simply have stopped in the meantime. A blocked peer is rechecked
- * about once per push/pull interval as long as there is traffic to it. Because a firewall usually
- * affects all peers, finding one blocked peer triggers checks on others.
+ * <p>We check a peer only when a probe gets no direct ack or a stream fails. An incoming TCP ping
+ * starts no check, because two members would then keep triggering each other's checks.
+ *
+ * <p>A check consists of one TCP ping and up to {@value #PINGS} UDP pings. At 40% packet loss, one
+ * check in a hundred is a false positive. TCP is considered blocked only if the peer still acks
+ * over UDP after the TCP timeout, since it may simply have stopped in the meantime.
+ *
+ * <p>A blocked peer is rechecked about once per push/pull interval as long as there is traffic to
+ * it. Because a firewall usually affects all peers, finding one blocked peer triggers checks on
+ * others.
  */
 final class BlockedProtocolDetector {
   static final int PINGS = 5;
@@ -178,9 +181,8 @@ final class BlockedProtocolDetector {
     }
     if (check.udpAcked != check.tcpAcked && (check.tcpAcked || !check.ping.lackedSocket())) {
       onBlocked(nowNanos, check.peer, check.udpAcked ? Transport.TCP : Transport.UDP);
-    } else if (!check.udpAcked
-        // Neither protocol got through, so the check is inconclusive. Try again later.
-        && fallback.isBlocked(check.peer)) {
+    } else if (!check.udpAcked && fallback.isBlocked(check.peer)) {
+      // Neither protocol got through, so the check is inconclusive. Try again later.
       checkAgain(nowNanos, check.peer);
     } else {
       fallback.unblock(check.peer);

@@ -146,8 +146,8 @@ public final class BroadcastQueue {
     @Nullable Broadcast next = queue.first();
     while (next != null && packet.remaining() > 0) {
       if (next.bytes > packet.remaining()) {
-        next = queue.ceiling(next.firstThatFits(packet.remaining()));
         // Skipping ahead avoids scanning a long queue when the packet is nearly full.
+        next = queue.ceiling(next.firstThatFits(packet.remaining()));
         continue;
       }
       Broadcast after = queue.higher(next);

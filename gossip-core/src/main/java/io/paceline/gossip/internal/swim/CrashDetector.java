@@ -16,7 +16,8 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * Detects a member's crash within milliseconds (rule S1). Two pieces of evidence are required:
+ * Detects a member's crash within milliseconds (our addition, rule S1). Two pieces of evidence are
+ * required:
  *
  * <ol>
  *   <li>Two watchers report that their {@linkplain OutboundCrashWatches watch} connections broke
@@ -112,6 +113,7 @@ final class CrashDetector {
     }
   }
 
+  /** Returns whether the member is a watched peer, whose instances end with its process. */
   private boolean isCandidate(SwimMember member) {
     return ring.get().contains(member.name())
         && !context.isLocal(member.name())
@@ -180,10 +182,10 @@ final class CrashDetector {
     }
 
     /**
-     * Sends the next ping, or fails the check once it has waited long enough. Each step is
-     * scheduled when the previous one ends, so a local pause costs only one step. Steps are longer
-     * while the local member is slow (Lifeguard). The total wait is at least two round trips, so
-     * that a distant member has time to answer a TCP ping.
+     * Sends the next ping, or fails the check once it has waited long enough. We add up the steps
+     * instead of setting one deadline, so that a pause of this process cannot use up the whole
+     * wait. Steps are longer while the local member is slow (Lifeguard). The total wait is at least
+     * two round trips, so that a distant member has time to answer a TCP ping.
      */
     private void step(long nowNanos) {
       long localStepNanos =

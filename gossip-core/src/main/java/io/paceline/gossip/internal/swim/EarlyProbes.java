@@ -4,11 +4,11 @@ import io.paceline.gossip.internal.message.SwimState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Selects a member to probe ahead of schedule after a peer suspects it. Lifeguard shortens the
- * suspicion timeout only when other members independently confirm the suspicion. In a six-member
- * cluster, the regular probe order leaves about one crash in six unconfirmed, delaying detection by
- * seconds. Early probes also alert a healthy suspect sooner, because the ping carries the
- * suspicion.
+ * Selects a member to probe ahead of schedule after a peer suspects it (our addition, rule M4).
+ * Lifeguard shortens the suspicion timeout only when other members independently confirm the
+ * suspicion. In a six-member cluster, the regular probe order leaves about one crash in six
+ * unconfirmed, delaying detection by seconds. Early probes also alert a healthy suspect sooner,
+ * because the ping carries the suspicion.
  *
  * <p>To avoid flooding the suspect in a large cluster, only a random subset of members probe early,
  * about {@value #PROBERS_PER_CONFIRMATION} per expected confirmation. Two early probes never run

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  *       appears in a peer's catalog (rule M8).
  *   <li>Several members join or move at once, causing their broadcasts to crowd each other out
  *       (rule M8).
- *   <li>A {@link ProbeSweep} finds that peers have vanished. Most recent broadcasts went to them,
- *       so the survivors may not even know each other.
+ *   <li>A {@link ProbeSweep} finds that peers have vanished. Most of the recent broadcasts were
+ *       wasted on them, so the survivors may have missed each other's joins.
  * </ul>
  *
  * <p>A non-member can fake the first two. To limit abuse, the push/pull always targets a known
@@ -40,7 +40,7 @@ final class EarlyPushPulls {
   private int joins;
   private long lastJoinNanos;
 
-  /** The member that triggered the latest push/pull, or null if it had another trigger. */
+  /** The unknown member that triggered the latest push/pull, or null if something else did. */
   private @Nullable String unknownMember;
 
   private boolean scheduled;
@@ -73,7 +73,7 @@ final class EarlyPushPulls {
     }
   }
 
-  /** Schedules a push/pull that is needed even if no particular member is missing. */
+  /** Schedules a push/pull because we probably missed broadcasts, though we can't tell whose. */
   void onBroadcastsLost(long nowNanos) {
     unknownMember = null;
     // Add jitter, because the other members notice the same event.

@@ -13,18 +13,25 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The failure detector (SWIM section 3.1, Lifeguard). It probes one member per protocol period,
- * usually the one that has been silent the longest; see also {@link EarlyProbes}. Each round starts
- * with a direct ping. If that times out, indirect pings and a TCP ping are sent. If no ack arrives
- * by the end of the period, the member becomes suspect.
+ * SWIM's failure detector (section 3.1; memberlist: probeNode). It probes one member per protocol
+ * period, in a round of up to three steps:
  *
- * <p>Only one round runs at a time. Rounds last longer if the target is distant or local health is
- * degraded. If a tick is missed during a failed round, the next round starts as soon as that round
- * ends. Otherwise every failure would cost two intervals, because a failed round is still running
- * at the next tick.
+ * <ol>
+ *   <li>{@link #pingDirectly} pings the target. A UDP ack, in this step or the next, ends the round
+ *       in {@link #onAck}.
+ *   <li>After the probe timeout, {@link #pingIndirectly} asks a few helpers to ping the target, and
+ *       also pings it over TCP. A helper that gets no ack sends us a nack (Lifeguard).
+ *   <li>At the end of the period, {@link #onRoundOver} updates {@link LocalHealth} and has {@link
+ *       Membership} suspect the target, unless it acked over TCP.
+ * </ol>
  *
- * <p>A member's {@link Tuning} may shorten the period to less than the round trip to a distant
- * peer. A round is therefore shorter than the profile's only if its target has been measured.
+ * <p>Only one round runs at a time. Rounds last longer if local health is degraded or the target is
+ * distant. A failed round is still running at the next tick, so the next round starts as soon as it
+ * ends. If we waited for another tick, every failure would cost two intervals.
+ *
+ * <p>We differ from the papers in how we choose the target. It is usually the member that has been
+ * silent the longest (rule M3), unless {@link EarlyProbes} has a more urgent one. After repeated
+ * failures, {@link ProbeSweep} also pings many peers at once.
  */
 final class FailureDetector {
   private final SwimContext context;
@@ -37,7 +44,9 @@ final class FailureDetector {
   private final BlockedProtocolDetector blockedProtocols;
   final UnreachableAddress unreachableAddress;
 
+  /** Limits the extra probes that {@link #onRequest} starts. */
   private final TokenBucket requests;
+
   private Tuning tuning = Tuning.NONE;
   private long intervalNanos;
   private @Nullable Round current;
@@ -85,7 +94,7 @@ final class FailureDetector {
     purgeIfDue(nowNanos);
     tickMissed = current != null;
     if (!tickMissed) {
-      beginNext(nowNanos);
+      beginNextRound(nowNanos);
     }
   }
 
@@ -100,14 +109,14 @@ final class FailureDetector {
     }
   }
 
-  private void beginNext(long nowNanos) {
+  private void beginNextRound(long nowNanos) {
     tickMissed = false;
     SwimMember target = earlyProbes.take();
     if (target == null) {
       target = context.table.nextToProbe(member -> shouldProbe(nowNanos, member));
     }
     if (target != null) {
-      begin(nowNanos, target);
+      pingDirectly(nowNanos, target);
     }
   }
 
@@ -117,22 +126,24 @@ final class FailureDetector {
         && !context.delegate.isRestarting(nowNanos, member);
   }
 
-  // ---- the three stages of a round ----
+  // ---- the three steps of a round ----
 
-  private void begin(long nowNanos, SwimMember target) {
+  private void pingDirectly(long nowNanos, SwimMember target) {
     PeerRoundTrips roundTrips = pings.roundTrips();
     long timeoutNanos = roundTrips.probeTimeoutNanos(target.name(), tuning);
     // Indirect pings and TCP pings each take two round trips.
     long indirectNanos = 2 * roundTrips.timeoutNanos(target.name());
     long lengthNanos = Math.max(roundNanos(), timeoutNanos + indirectNanos);
     if (!roundTrips.isMeasured(target.name())) {
+      // Our tuned interval may be shorter than the round trip to a distant peer. Until we have
+      // measured this one, give it the profile's whole interval (rule M23).
       lengthNanos = Math.max(lengthNanos, roundTrips.maxNanos());
     }
     PendingPing pending = pings.add(target.name(), target.address());
     Round round = new Round(pending, target, nowNanos, timeoutNanos, lengthNanos);
     current = round;
     round.ping.whenAcked((now, from, ack) -> onAck(now, round, from, ack));
-    round.ping.timeoutAt(nowNanos + timeoutNanos, now -> probeIndirectly(now, round));
+    round.ping.timeoutAt(nowNanos + timeoutNanos, now -> pingIndirectly(now, round));
     Ping ping = round.ping.message();
     if (isAlive(target)) {
       gossip.sendWithBroadcasts(nowNanos, target, ping);
@@ -161,10 +172,10 @@ final class FailureDetector {
         target.versions().protocolMax() >= Versions.CRC);
   }
 
-  private void probeIndirectly(long nowNanos, Round round) {
+  private void pingIndirectly(long nowNanos, Round round) {
     round.indirect = true;
     round.ping.timeoutAt(round.endNanos(nowNanos), now -> onRoundOver(now, round));
-    for (SwimMember helper : helpers(nowNanos, round.target)) {
+    for (SwimMember helper : chooseHelpers(nowNanos, round.target)) {
       boolean nack = sendsNacks(helper);
       round.nacksExpected += nack ? 1 : 0;
       round.helpers.add(helper.name());
@@ -177,11 +188,10 @@ final class FailureDetector {
   }
 
   /**
-   * Picks the peers for indirect pings, avoiding those that the current sweep is waiting for.
-   * Vanished helpers send no nack, so this member would wrongly conclude that it is lagging (rule
-   * M5).
+   * Picks the peers for indirect pings, avoiding those that have not yet acked the current sweep.
+   * Those peers may be dead. We'd get no nack from them, and blame our own slowness (rule M5).
    */
-  private List<SwimMember> helpers(long nowNanos, SwimMember target) {
+  private List<SwimMember> chooseHelpers(long nowNanos, SwimMember target) {
     int count = context.config.probe().indirectChecks();
     Predicate<SwimMember> canHelp =
         m -> isAlive(m) && shouldProbe(nowNanos, m) && !m.name().equals(target.name());
@@ -196,26 +206,31 @@ final class FailureDetector {
   private void onRoundOver(long nowNanos, Round round) {
     finish(round);
     if (round.lengthNanos < pings.roundTrips().maxNanos()) {
-      // The route may have become longer than the round. No probe could ever measure that.
+      // If the round trip has grown longer than our rounds, every probe would fail without ever
+      // measuring it. Send a separate ping that waits longer.
       pings.roundTrips().measure(nowNanos, round.target.name());
     }
-    onNoUdpAck(nowNanos, round);
+    if (round.tcpAcked) {
+      onAckedOnlyOverTcp(nowNanos, round);
+    } else {
+      onFailed(nowNanos, round);
+    }
     if (tickMissed && !local.isLeaving()) {
-      beginNext(nowNanos);
+      beginNextRound(nowNanos);
     }
   }
 
-  private void onNoUdpAck(long nowNanos, Round round) {
-    if (round.tcpAcked) {
-      // Count the probe as a success. The peer is reachable over TCP, even though UDP packets are
-      // being lost.
-      context.health.applyDelta(-1);
-      context.counters.increment(SwimCounter.PROBES_ACKED_BY_TCP);
-      blockedProtocols.check(nowNanos, round.target.address());
-      return;
-    }
+  /** Counts the probe as a success, because the peer is alive even though UDP packets are lost. */
+  private void onAckedOnlyOverTcp(long nowNanos, Round round) {
+    context.health.applyDelta(-1);
+    context.counters.increment(SwimCounter.PROBES_ACKED_BY_TCP);
+    blockedProtocols.check(nowNanos, round.target.address());
+  }
+
+  private void onFailed(long nowNanos, Round round) {
     if (round.nacksExpected > 0 && context.health.score() > 0) {
-      // Probing has already slowed down, and only an ack can speed it up again.
+      // Failed probes have stretched our probe interval. If many peers died together, finding them
+      // one by one would take minutes, so ping a batch (rule M3).
       sweep.begin(nowNanos, member -> shouldProbe(nowNanos, member));
     }
     context.health.applyDelta(round.healthDelta());
@@ -229,12 +244,40 @@ final class FailureDetector {
     membership.onProbeFailed(nowNanos, round.target);
   }
 
+  /**
+   * Handles an ack. A UDP ack ends the round, but a TCP ack leaves it running to find out whether
+   * UDP also works.
+   */
+  private void onAck(long nowNanos, Round round, @Nullable PeerAddress from, Ack ack) {
+    context.lag.onProbeAnswered();
+    if (from == null) { // the ack came over TCP
+      round.tcpAcked = true;
+      return;
+    }
+    finish(round);
+    context.health.applyDelta(-1);
+    context.counters.increment(
+        round.indirect ? SwimCounter.PROBES_ACKED_INDIRECTLY : SwimCounter.PROBES_ACKED);
+    if (from.equals(round.target.address()) || !round.indirect) {
+      pings.roundTrips().record(nowNanos, round.target.name(), nowNanos - round.startNanos);
+    }
+    // As in memberlist, update the network coordinate only if the direct ping was acked in time.
+    if (!round.indirect) {
+      context.delegate.onPingAcked(
+          nowNanos, round.target, nowNanos - round.startNanos, ack.payload());
+    } else if (!from.equals(round.target.address())) {
+      // Only a helper got through, so a firewall may be blocking our own packets (rule M13).
+      blockedProtocols.check(nowNanos, round.target.address());
+    }
+    unreachableAddress.onAck(nowNanos, from, ack);
+  }
+
   private void finish(Round round) {
     current = null;
     round.ping.end();
   }
 
-  // ---- inputs ----
+  // ---- extra probes ----
 
   /**
    * Probes a peer that the upper layer suspects has failed. Starts an extra round immediately or,
@@ -252,37 +295,10 @@ final class FailureDetector {
     }
     context.counters.increment(SwimCounter.PROBES_REQUESTED);
     if (running == null && !tickMissed) {
-      begin(nowNanos, target);
+      pingDirectly(nowNanos, target);
     } else {
       earlyProbes.onRequested(name);
     }
-  }
-
-  /**
-   * Handles an ack. A UDP ack ends the round, but a TCP ack leaves it running to find out whether
-   * UDP also works.
-   */
-  private void onAck(long nowNanos, Round round, @Nullable PeerAddress from, Ack ack) {
-    context.lag.onProbeAnswered();
-    if (from == null) {
-      round.tcpAcked = true;
-      return;
-    }
-    finish(round);
-    context.health.applyDelta(-1);
-    context.counters.increment(
-        round.indirect ? SwimCounter.PROBES_ACKED_INDIRECTLY : SwimCounter.PROBES_ACKED);
-    if (from.equals(round.target.address()) || !round.indirect) {
-      pings.roundTrips().record(nowNanos, round.target.name(), nowNanos - round.startNanos);
-    }
-    // As in memberlist, update the network coordinate only if the direct ping was acked in time.
-    if (!round.indirect) {
-      context.delegate.onPingAcked(
-          nowNanos, round.target, nowNanos - round.startNanos, ack.payload());
-    } else if (!from.equals(round.target.address())) {
-      blockedProtocols.check(nowNanos, round.target.address());
-    }
-    unreachableAddress.onAck(nowNanos, from, ack);
   }
 
   /**
@@ -321,9 +337,9 @@ final class FailureDetector {
     }
 
     /**
-     * Returns the local health penalty for a failed round (Lifeguard). There is no penalty if any
-     * nack arrived in time, since that proves this member is responsive and the other nacks may
-     * have been lost to a partition (rule M5).
+     * Returns the local health penalty for a failed round. In Lifeguard, every missing nack counts.
+     * We apply no penalty if any nack arrived, because that proves that we are responsive, and the
+     * other helpers may just be partitioned from us (rule M5).
      */
     int healthDelta() {
       return ping.nacks() > 0 ? 0 : Math.max(1, nacksExpected);

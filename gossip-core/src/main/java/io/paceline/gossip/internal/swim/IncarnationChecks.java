@@ -7,7 +7,7 @@ import java.util.Map;
 
 /**
  * Asks a member for its current incarnation when it is unclear which of two messages about it is
- * newer (rule M16).
+ * newer (our addition, rule M16).
  *
  * <p>Only forged messages can push an incarnation into the upper half of its range, and at the top
  * of the range it wraps around to 1. So if a received incarnation and the known one are in

@@ -24,10 +24,7 @@ import org.jspecify.annotations.Nullable;
  * no operation scans the whole table.
  */
 final class MemberTable {
-  /**
-   * How often a probe target is chosen round-robin instead of by last contact time. A value of N
-   * means every Nth probe.
-   */
+  /** One in this many probe targets is chosen round-robin instead of by last contact time. */
   private static final int ROUND_ROBIN_PERIOD = 4;
 
   /** A round-robin cursor over the ring. */
@@ -283,8 +280,8 @@ final class MemberTable {
   }
 
   /**
-   * Moves the {@link #nextGossipTargets} cursor to a random member that matches the filter (rule
-   * M19).
+   * Moves the gossip cursor to a random member that matches the filter, so that the next broadcast
+   * starts its round robin there (rule M19).
    */
   void randomizeGossipCursor(Predicate<SwimMember> filter) {
     for (Slot drawn : index.byName.random(random, 1, slot -> filter.test(slot.member()))) {

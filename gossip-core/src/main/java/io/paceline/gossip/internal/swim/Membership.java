@@ -28,8 +28,10 @@ import org.slf4j.LoggerFactory;
  * cancels the timers. Any late copy of suspect(B, 4) is then ignored. If B is not running, the
  * first member whose timer expires broadcasts dead(B, 4).
  *
- * <p>The rules match memberlist's, except that this class drops claims that could permanently
- * damage a cluster; see {@link SwimLimits}.
+ * <p>To follow that suspicion, read {@link #onProbeFailed}, {@link #onSuspect} and {@link
+ * #onSuspicionExpired}. SWIM's precedence rules are at the end of this class. We add checks for
+ * claims that may be stale or forged, and drop those that could permanently damage a cluster; see
+ * {@link SwimLimits}.
  */
 final class Membership {
 
@@ -49,6 +51,8 @@ final class Membership {
   private final EarlyProbes earlyProbes;
 
   private final SuspicionTimers suspicions;
+
+  /** Called with the current time when a member joins or changes its address. */
   private final LongConsumer onJoinOrMove;
 
   private final LocalNameConflict localNameConflict;
@@ -268,8 +272,9 @@ final class Membership {
   }
 
   /**
-   * Sends a returning member its previous leave, unless it has refuted that already (rule M9). A
-   * new process starts at incarnation 1, so a late copy of the leave would remove it at once.
+   * Sends a returning member the leave message of its previous process, so that it refutes the
+   * message with a higher incarnation. A new process starts at incarnation 1, so a late copy of
+   * that leave would otherwise remove it again (rule M9).
    */
   private void remindOfLeave(@Nullable SwimMember former, SwimMember returned) {
     if (former != null
@@ -325,10 +330,11 @@ final class Membership {
   }
 
   /**
-   * Returns whether a claim must be dropped because its incarnation and the known one are in
-   * different halves of the range. If so, this node asks the member for its incarnation, and
-   * replies to the sender with the known entry to prompt it to ask as well. Go implementations
-   * don't answer that request, so for them the higher incarnation wins, as in memberlist.
+   * Returns whether we can't tell if a claim is newer than what we know, because one of the two
+   * incarnations may have wrapped around (rule M16). The caller then drops the claim. We ask the
+   * member for its incarnation, and send our entry to the sender so that it asks too. Go
+   * implementations don't answer that request, so for them the higher incarnation wins, as in
+   * memberlist.
    */
   private boolean isOrderAmbiguous(
       long nowNanos, @Nullable PeerAddress sender, SwimMember known, long claimed) {
@@ -361,12 +367,13 @@ final class Membership {
   // ---- address conflicts ----
 
   /*
-   * Either the member has moved, or two processes have one name. A ping to the old address decides.
-   * If the name is the local member's, LocalNameConflict decides.
+   * An alive message has a known name but a new address. Either the member has moved, or two
+   * processes use the same name. We ping the old address, and accept the move only if it doesn't
+   * ack (rule M10). If the name is our own, LocalNameConflict takes over.
    *
-   * "N1" and "n1" are one name in DNS, so between two Paceline members they conflict in the same
-   * way. A Serf agent would never give up its name for that reason. It is admitted beside the other
-   * member, and the catalog decides which of them has the name in DNS (rule M11).
+   * DNS ignores case, so we treat Paceline members named "N1" and "n1" as the same conflict. A Serf
+   * agent would never give up its name over a difference in case, so we admit it next to the other
+   * member, and the catalog decides which of them gets the DNS name (rule M11).
    */
 
   /**
@@ -421,9 +428,9 @@ final class Membership {
             known.address(),
             alive.address());
       }
+    } else {
       // The old address didn't ack. Verify the new one, as for any new or previously dead member
       // (rule M9).
-    } else {
       unverified.verify(nowNanos, alive, (claim, now) -> onVerified(now, claim, pinged));
     }
   }
@@ -466,6 +473,7 @@ final class Membership {
     }
   }
 
+  /** Starts a suspicion, or counts the message as a confirmation of the one that is running. */
   private void applySuspect(long nowNanos, SwimMember known, Suspect suspect) {
     Suspicion suspicion = suspicions.get(suspect.node());
     if (suspectOverrides(suspect.incarnation(), known)) {
@@ -530,9 +538,9 @@ final class Membership {
   }
 
   /**
-   * Declares a suspect dead. The broadcast is suppressed if this node appears to be isolated (rule
-   * M6), because it would arrive only after the partition heals and would make peers declare a
-   * healthy member dead.
+   * Declares a suspect dead. If we seem to be isolated, we don't broadcast that. The message would
+   * arrive only after the partition heals, and would then make peers declare a healthy member dead
+   * (rule M6).
    */
   private void onSuspicionExpired(String node, long nowNanos) {
     SwimMember member = context.table.get(node);
@@ -547,7 +555,8 @@ final class Membership {
   // ---- stale suspicions ----
 
   /*
-   * The sender of a stale suspicion immediately gets a packet with the refuting incarnation.
+   * If a peer sends us a suspicion that we know to be refuted, we reply with the refutation (our
+   * addition, rule M4).
    *
    * memberlist drops a stale suspicion silently. All transmissions of the refutation to one peer
    * may be lost. That peer then declares a member dead that the rest of the cluster knows to be

@@ -62,7 +62,7 @@ final class PeerRoundTrips {
     }
   }
 
-  /** Pings a peer only to take a sample. */
+  /** Sends an extra ping to measure the round trip. A missing ack has no consequences. */
   void measure(long sentNanos, String peer) {
     SwimMember member = context.table.get(peer);
     if (member != null && member.state().isUp()) {

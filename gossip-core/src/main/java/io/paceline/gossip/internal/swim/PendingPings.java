@@ -51,7 +51,7 @@ final class PendingPings {
 
   /**
    * Registers a ping that is acked only if both the receiver's name and its advertised address
-   * match. The receiver does not count it as contact with the sender (rule M3).
+   * match. Unlike a probe, it does not move us to the back of the receiver's probe order (rule M3).
    */
   PendingPing addForAddress(String name, PeerAddress address) {
     return put(freeSeqNo(false), name, address, address, false);
@@ -147,7 +147,10 @@ final class PendingPings {
       streamEnded = handler;
     }
 
-    /** Like {@link #runAt}, but waits longer while this member is late itself (rule M5). */
+    /**
+     * Like {@link #runAt}, but postponed while our timers are running late, because the ack may
+     * then be here but unread (rule M5).
+     */
     void timeoutAt(long atNanos, DeadlineQueue.Action action) {
       runAt(atNanos, now -> onTimeout(now, atNanos, action));
     }

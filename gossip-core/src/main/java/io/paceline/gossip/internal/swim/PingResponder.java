@@ -56,8 +56,9 @@ final class PingResponder {
     }
     PeerAddress to = replyAddress(from, ping.source());
     boolean repliesToSource = to.equals(from);
-    // Don't count a ping with a target address as contact. Such pings are not probes and may be
-    // sent to every member, so counting them would stop all members from probing the sender.
+    // A ping normally moves its sender to the back of our probe order (rule M3), but not if it has
+    // a target address. Such pings are not probes and may be sent to every member, so counting them
+    // would stop all members from probing the sender.
     boolean postponesProbe = repliesToSource && ping.target() == null;
     SwimMember member = postponesProbe ? context.table.recordContact(to) : context.table.at(to);
     Bytes payload = member == null ? Bytes.EMPTY : context.delegate.ackPayload();
@@ -170,10 +171,11 @@ final class PingResponder {
    * target is unknown, the request may be a reflection attack, or a join broadcast may be in
    * transit. Such requests are rate-limited, and their acks carry no broadcasts.
    *
-   * The nack is sent at 80 % of the probe timeout, as in Lifeguard. The requester's round ends one
-   * timeout after its request. memberlist waits the full timeout, so its nacks arrive too late and
-   * every failed probe degrades the requester's local health. An ack that arrives after the nack is
-   * still forwarded. If the requester has its own probe interval, the nack keeps the same lead on the end of its round, because the way back is no shorter.
+   * We send the nack at 80 % of the probe timeout, as in Lifeguard, which leaves 20 % for its trip
+   * back before the requester's round ends. memberlist waits the full timeout, so its nacks arrive
+   * too late and every failed probe degrades the requester's local health. If the requester has
+   * tuned its probe interval, we leave the same time for the trip back, because the network is no
+   * faster (rule M23). An ack that arrives after the nack is still forwarded.
    */
 
   private record Relay(
@@ -197,7 +199,8 @@ final class PingResponder {
     Relay relay = new Relay(request, requester, amongMembers, pings.add(request.node(), target));
     indirectPingsRunning++;
     relay.ping.whenAcked((now, sender, ack) -> onAck(now, relay));
-    // A late member does not postpone its nack, because the requester may be punctual.
+    // Unlike other timeouts, this one is not postponed if we are running late. The requester may be
+    // on time, and would blame itself for a missing nack (rule M5).
     relay.ping.runAt(nowNanos + nackNanos, now -> onNackDue(now, relay, timeoutNanos - nackNanos));
     relay.ping.sendUdp();
   }

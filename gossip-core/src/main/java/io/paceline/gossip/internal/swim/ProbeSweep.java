@@ -7,12 +7,13 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Probes many peers at once, after a probe has failed while local health was degraded (rule M3).
- * SWIM detects a failure quickly because every member probes. If most of them vanish together, the
- * survivors would need minutes to probe the lost peers one by one.
+ * Probes many peers at once, after a probe has failed while local health was degraded (our
+ * addition, rule M3). SWIM detects a failure quickly because every member probes. If most of them
+ * vanish together, the survivors would need minutes to probe the lost peers one by one.
  *
- * <p>The cause may also be that this member is slow. Each peer therefore gets as long to ack as in
- * the profile's longest probe, and is pinged again in each of the profile's probe intervals.
+ * <p>The failed probes may also mean that we are slow ourselves, so a sweep pings each peer once
+ * per probe interval of the profile, and suspects the peer only after as long as a probe takes at
+ * the worst health score (8 s on a LAN).
  */
 final class ProbeSweep {
   /** The maximum number of peers in a sweep, which limits the number of its connections. */
@@ -50,7 +51,10 @@ final class ProbeSweep {
     return pending.contains(peer.name());
   }
 
-  /** Each step is scheduled when the previous one ends, so a local pause costs only one step. */
+  /**
+   * Pings the target again, or suspects it after the last ping. We count pings instead of setting
+   * one deadline, so that a pause of this process cannot use up the whole wait.
+   */
   private void step(long nowNanos, SwimMember target, PendingPing ping, int sent) {
     SwimConfig.Probe probe = context.config.probe();
     if (sent == probe.healthMultiplierMax()) {
@@ -63,6 +67,7 @@ final class ProbeSweep {
           "",
           "no ack in a sweep");
       membership.onProbeFailed(nowNanos, target);
+      // Broadcasts were wasted on the vanished peers, so we have probably missed some.
       pushPulls.onBroadcastsLost(nowNanos);
       return;
     }

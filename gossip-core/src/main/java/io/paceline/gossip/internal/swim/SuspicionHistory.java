@@ -35,8 +35,8 @@ final class SuspicionHistory {
     // Reinsert the member at the end of the map, so that it is evicted last.
     byMember.put(member, entries);
     if (continuesFailedProbes(entries, entry)) {
-      // Keep only the first and the latest. A long suspicion has hundreds, which would evict the
-      // rest.
+      // Of consecutive failed probes, keep only the first and the latest. A long suspicion has
+      // hundreds, which would evict all other entries.
       entries.removeLast();
     } else if (entries.size() == PER_MEMBER_MAX) {
       entries.removeFirst();

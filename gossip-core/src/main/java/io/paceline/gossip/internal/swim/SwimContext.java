@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** State and helper methods shared by all components of a SWIM engine. */
+/** The state that all components of one SWIM engine share. It contains no protocol logic. */
 final class SwimContext {
   private static final Logger LOG = LoggerFactory.getLogger(SwimContext.class);
 
@@ -65,7 +65,10 @@ final class SwimContext {
     this.suspicionHistory = new SuspicionHistory(table::isUp);
   }
 
-  /** Logs that a limit of crash detection was reached. It needs no action, as probes take over. */
+  /**
+   * Logs that crash detection has reached one of its limits. This is not a warning, because regular
+   * probes still detect the failure.
+   */
   void logLimit(long nowNanos, String message) {
     if (loggedLimits.isNew(message, nowNanos)) {
       LOG.info(message);

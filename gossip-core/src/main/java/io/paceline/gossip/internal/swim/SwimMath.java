@@ -14,9 +14,9 @@ public final class SwimMath {
   private SwimMath() {}
 
   /**
-   * Randomly decides whether to retry a message to a peer that all {@code n} members are waiting
-   * for. Only about {@value #RETRYING_MEMBERS} of them do so each time. Otherwise, the slower the
-   * peer, the more it would have to read (rule M14).
+   * Randomly decides whether to resend a message to a peer that all {@code n} members are waiting
+   * for. Only about {@value #RETRYING_MEMBERS} of them do so each time. If all did, they would
+   * flood a peer that is already slow (rule M14).
    */
   public static boolean shouldRetry(RandomGenerator random, int n) {
     return n <= RETRYING_MEMBERS || random.nextInt(n) < RETRYING_MEMBERS;

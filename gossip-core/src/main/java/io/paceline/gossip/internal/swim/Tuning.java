@@ -13,17 +13,23 @@ import java.util.regex.Pattern;
  * other wait for a reply depends on the network, and therefore keeps the profile's value.
  *
  * @param probeInterval how often the member probes a peer
- * @param suspicionTimeout the shortest time for which its peers suspect the member before they
- *     declare it dead, in a cluster of up to ten members
+ * @param suspicionTimeout the minimum time that peers give the member to refute a suspicion, in a
+ *     cluster of up to ten members
  */
 public record Tuning(Optional<Duration> probeInterval, Optional<Duration> suspicionTimeout) {
   /** Keeps the profile's timings. */
   public static final Tuning NONE = new Tuning(Optional.empty(), Optional.empty());
 
-  /** A healthy container can be throttled for one period of its CPU quota, which is this long. */
+  /**
+   * Even a healthy container can be throttled for one period of its CPU quota, which is this long.
+   * With a shorter interval, it would fail probes.
+   */
   public static final Duration MIN_PROBE_INTERVAL = Duration.ofMillis(100);
 
-  /** An engine that gets no input for twice this long concludes that it was paused (rule F2). */
+  /**
+   * An engine that gets no input for 10 s concludes that its process was paused (rule F2). Probe
+   * ticks must come well within that time, or an idle member would reach the same conclusion.
+   */
   public static final Duration MAX_PROBE_INTERVAL = Duration.ofSeconds(5);
 
   /** Five rounds of gossip on a LAN, so that a refutation survives some packet loss (rule M4). */
@@ -81,7 +87,8 @@ public record Tuning(Optional<Duration> probeInterval, Optional<Duration> suspic
   }
 
   /**
-   * Returns the member's probe timeout, which is the same part of the interval as the profile's.
+   * Returns the member's probe timeout, which is the profile's, scaled by the same factor as the
+   * probe interval.
    */
   long probeTimeoutNanos(SwimConfig profile) {
     double factor = (double) probeIntervalNanos(profile) / profile.probe().interval().toNanos();

@@ -14,9 +14,9 @@ import org.slf4j.LoggerFactory;
  * peer that does not know this node to be alive still acks its pings, and reports the address that
  * they came from if it is not the advertised one ({@link Ack#seen}).
  *
- * <p>A different source address is no problem in itself. A member that has just joined, or has
- * returned from a pause, receives the same reports until its peers have verified it. They count
- * only if they continue for a few seconds.
+ * <p>A different source address is harmless if the advertised one also works. A member that has
+ * just joined, or has returned from a pause, gets the same reports until its peers have verified
+ * it. We therefore warn only if the reports continue for a few seconds.
  */
 final class UnreachableAddress {
   private static final long WARN_AFTER_NANOS = Duration.ofSeconds(5).toNanos();
@@ -44,7 +44,8 @@ final class UnreachableAddress {
     if (seen != null && !seen.ip().equals(context.localAddress().ip())) {
       onReport(nowNanos, from, seen);
     } else if (from.equals(lastReporter)) {
-      // That peer has verified this node. Other acks prove nothing, because Serf never reports.
+      // The peer has stopped reporting, so it must have reached our advertised address. Acks from
+      // other peers prove nothing, because they may be Serf agents, which never report.
       reset();
     }
   }

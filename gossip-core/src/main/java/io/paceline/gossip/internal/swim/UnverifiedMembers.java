@@ -17,20 +17,21 @@ import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks newly announced members until they ack a ping. Without a gossip key, an outsider could
- * invent thousands of members, and probing and gossiping to all of them would delay the detection
- * of real failures. Unverified candidates are therefore kept out of the member table and the
- * cluster size, and are neither broadcast nor exposed to users. A candidate becomes a member on its
- * first ack and is discarded if it never acks. With a key, verification is still needed to stop a
- * replayed message from resurrecting a former member (rule M9). Members that were declared dead are
- * verified the same way when they come back (rule M9).
+ * Tracks newly announced members until they ack a ping (our addition, rule M9). Without a gossip
+ * key, an outsider could invent thousands of members, and probing and gossiping to all of them
+ * would delay the detection of real failures. Unverified candidates are therefore kept out of the
+ * member table and the cluster size, and are neither broadcast nor exposed to users. A candidate
+ * becomes a member on its first ack and is discarded if it never acks. With a key, verification is
+ * still needed to stop a replayed message from resurrecting a former member. Members that were
+ * declared dead are verified the same way when they come back.
  *
  * <p>A candidate is pinged several times. As in a probe, each attempt starts with a direct ping and
  * may fall back to indirect and TCP pings. The fallback is rate-limited to prevent traffic
  * amplification by outsiders.
  *
- * <p>A member keeps acking briefly after it leaves, so a leave message that arrives before the ack
- * is deferred until after the ack.
+ * <p>If a candidate's leave message arrives before its ack, we apply the leave after the ack. A
+ * member keeps acking briefly after it leaves, so we would otherwise admit a member that is already
+ * gone.
  */
 final class UnverifiedMembers {
   private static final int ATTEMPTS_MAX = 3;
@@ -153,8 +154,8 @@ final class UnverifiedMembers {
   }
 
   private void onDirectTimeout(long nowNanos, Candidate candidate) {
-    // All peers are verifying the candidate, which may just be slow. Most of them therefore fall
-    // back only in their last attempt (rule M14).
+    // The candidate may just be slow, and all members are verifying it at once. If they all added
+    // indirect and TCP pings they would flood it, so most wait until their last attempt (rule M14).
     if ((candidate.attempts == ATTEMPTS_MAX || context.shouldRetry())
         && fallbacks.tryTake(nowNanos)) {
       fallback(candidate);
