@@ -1,4 +1,8 @@
-/** The HTTP client for the Consul servers: connections, limits, server selection and failover. */
+/**
+ * The HTTP client for the Consul servers: connections, limits, server selection and failover.
+ *
+ * <p>The numbered rules that comments cite are in {@code docs/specification.md}.
+ */
 @NullMarked
 package io.paceline.consul.internal.client;
 

@@ -1,4 +1,8 @@
-/** Forwards Consul client requests from Paceline's HTTP API to the servers. */
+/**
+ * Forwards Consul client requests from Paceline's HTTP API to the servers.
+ *
+ * <p>The numbered rules that comments cite are in {@code docs/specification.md}.
+ */
 @NullMarked
 package io.paceline.consul.internal.proxy;
 

@@ -1,4 +1,8 @@
-/** Follows Consul's catalog with blocking queries, and publishes it as snapshots. */
+/**
+ * Follows Consul's catalog with blocking queries, and publishes it as snapshots.
+ *
+ * <p>The numbered rules that comments cite are in {@code docs/specification.md}.
+ */
 @NullMarked
 package io.paceline.consul.internal.read;
 

@@ -1,4 +1,10 @@
-/** Building blocks for DNS responses: service names, records and response sections. */
+/**
+ * Building blocks for DNS responses: service names, records and response sections.
+ *
+ * <p>The numbered rules that comments cite are in {@code docs/explanation/security.md}.
+ *
+ * <p>The numbered rules that comments cite are in {@code docs/explanation/security.md}.
+ */
 @NullMarked
 package io.paceline.dns.internal.records;
 

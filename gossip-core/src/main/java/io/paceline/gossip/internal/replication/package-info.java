@@ -3,6 +3,8 @@
  * members replicate. Changes are broadcast immediately, and digest comparisons recover any that
  * were missed. Like the rest of the engine, the catalog has no clock, sockets, threads or random
  * source of its own, and is confined to one thread.
+ *
+ * <p>The numbered rules that comments cite are in {@code docs/specification.md}.
  */
 @NullMarked
 package io.paceline.gossip.internal.replication;

@@ -1,4 +1,8 @@
-/** Forwards requests to the Consul servers. This package requires the consul-agentless module. */
+/**
+ * Forwards requests to the Consul servers. This package requires the consul-agentless module.
+ *
+ * <p>The numbered rules that comments cite are in {@code docs/specification.md}.
+ */
 @NullMarked
 package io.paceline.http.internal.proxy;
 
