@@ -60,6 +60,12 @@
       <artifactId>auto-value-annotations</artifactId>
       <scope>provided</scope>
     </dependency>
+    <dependency>
+      <!-- Regular expressions in requests are untrusted. RE2 matches in linear time and has the same syntax as in Consul. -->
+      <groupId>com.google.re2j</groupId>
+      <artifactId>re2j</artifactId>
+      <version>1.9</version>
+    </dependency>
 
     <dependency>
       <groupId>io.paceline</groupId>

@@ -20,7 +20,7 @@ servers:
     description: The default address of an agent.
 tags:
   - {name: Services, description: Find and drain service instances.}
-  - {name: Members, description: Inspect and query cluster members.}
+  - {name: Members, description: Inspect and manage cluster members.}
   - {name: Agent, description: Inspect the local agent.}
 
 paths:
@@ -381,45 +381,6 @@ paths:
           content: {text/plain: {schema: {type: string}}}
         default: {$ref: '#/components/responses/Error'}
 
-  /v1/paceline/query/{name}:
-    put:
-      operationId: sendQuery
-      tags: [Members]
-      summary: Send a query to members and collect their responses
-      description: This is a Serf query, not a Consul prepared query.
-      security: [{bearer: [operate]}, {header: [operate]}, {query: [operate]}]
-      parameters:
-        - name: name
-          in: path
-          required: true
-          description: The name of the query.
-          schema: {type: string}
-        - name: node
-          in: query
-          description: Query only these members.
-          schema: {type: array, items: {type: string}}
-        - name: tag
-          in: query
-          description: Query only members whose tag matches a regular expression, written as `KEY=EXPRESSION`.
-          schema: {type: array, items: {type: string}}
-        - name: timeout
-          in: query
-          description: How long to wait for responses, at most `10m`. The default depends on the size of the cluster.
-          schema: {$ref: '#/components/schemas/Duration'}
-      requestBody:
-        description: The payload of the query.
-        content:
-          application/octet-stream: {}
-      responses:
-        '200':
-          description: The acknowledgements and responses that arrived in time.
-          content:
-            application/json:
-              schema: {$ref: '#/components/schemas/QueryResult'}
-        '400': {$ref: '#/components/responses/Invalid'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        default: {$ref: '#/components/responses/Error'}
-
   /v1/paceline/event/{name}:
     put:
       operationId: fireEvent
@@ -697,20 +658,6 @@ components:
         From: {type: string}
         To: {type: string}
         Seconds: {type: number}
-
-    QueryResult:
-      type: object
-      required: [Acks, Responses]
-      properties:
-        Acks: {type: array, items: {type: string}, description: The members that have received the query.}
-        Responses:
-          type: array
-          items:
-            type: object
-            required: [From, Payload]
-            properties:
-              From: {type: string, description: The member that responded.}
-              Payload: {type: string, contentEncoding: base64}
 
     TagChange:
       type: object

@@ -8,6 +8,7 @@ open module io.paceline.http {
   requires transitive io.paceline.gossip;
   requires com.github.benmanes.caffeine;
   requires com.google.gson;
+  requires com.google.re2j;
   requires io.netty.buffer;
   requires io.netty.codec;
   requires io.netty.codec.http;

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
@@ -17,7 +18,6 @@ import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.gossip.cluster.GossipProfile;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
-import io.paceline.gossip.cluster.QueryRequest;
 import io.paceline.gossip.internal.node.GossipConfig;
 import io.paceline.internal.wiring.PacelineInternals;
 import io.paceline.testing.ConsulProcess;
@@ -402,10 +402,10 @@ class EntryPointTest {
                   call -> paceline.catalog().watch("web", view -> call.run()),
                   call -> paceline.catalog().watchAll(snapshot -> call.run()),
                   call -> paceline.gossip().orElseThrow().onMembership(event -> call.run()),
-                  call -> paceline.gossip().orElseThrow().handleQuery("q", query -> call.run()))
+                  call -> paceline.gossip().orElseThrow().onEvent(event -> call.run()))
               .map(subscribe -> loaderOfListener(own, subscribe))
               .toList();
-      paceline.gossip().orElseThrow().query(QueryRequest.builder("q").build());
+      paceline.gossip().orElseThrow().fireEvent("e", Bytes.EMPTY);
       assertThat(seen)
           .allSatisfy(one -> assertThat(one).succeedsWithin(PATIENCE).isEqualTo(Optional.of(own)));
     }

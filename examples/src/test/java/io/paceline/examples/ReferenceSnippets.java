@@ -15,8 +15,6 @@ import io.paceline.catalog.registry.ServiceRegistration;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.KeyringReport;
 import io.paceline.gossip.cluster.Member;
-import io.paceline.gossip.cluster.QueryRequest;
-import io.paceline.gossip.cluster.QueryResult;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -75,14 +73,6 @@ final class ReferenceSnippets {
   static void messages(GossipNode node) {
     node.onMessage((sender, payload) -> System.out.println(sender + ": " + payload.utf8()));
     node.send("orders-2", Bytes.utf8("hello")).join();
-  }
-
-  static void queries(GossipNode node) {
-    node.handleQuery("uptime", query -> query.respond(Bytes.utf8("3 days")));
-
-    QueryRequest request = QueryRequest.builder("uptime").filterTag("role", "^orders$").build();
-    QueryResult result = node.query(request).join(); // completes at the timeout
-    result.responses().forEach((member, response) -> System.out.println(member + " responded"));
   }
 
   static void tags(GossipNode node) {

@@ -14,9 +14,6 @@ import io.paceline.gossip.cluster.KeyringReport;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MembershipEvent;
 import io.paceline.gossip.cluster.Metric;
-import io.paceline.gossip.cluster.Query;
-import io.paceline.gossip.cluster.QueryRequest;
-import io.paceline.gossip.cluster.QueryResult;
 import io.paceline.gossip.cluster.SeedProvider;
 import io.paceline.gossip.cluster.UserEvent;
 import io.paceline.gossip.internal.host.OptionNames;
@@ -47,8 +44,7 @@ import java.util.function.Consumer;
  * <p>Callbacks on the returned futures run on a shared daemon thread unless you specify an
  * executor. Events or messages that were sent together complete on the same thread, so their
  * callbacks must not wait for each other. Methods throw immediately if an argument is invalid. A
- * future fails if the node's state does not allow the operation, or if adding the Lamport timestamp
- * (up to 8 bytes) pushes a query over its size limit.
+ * future fails if the node's state does not allow the operation.
  */
 public interface GossipNode extends AutoCloseable {
   /**
@@ -209,30 +205,6 @@ public interface GossipNode extends AutoCloseable {
 
   /** Adds a listener for messages to this member. It receives the sender's name and the payload. */
   Subscription onMessage(BiConsumer<? super String, ? super Bytes> listener);
-
-  /**
-   * Sends a query to the cluster, including this node. The future completes with the responses when
-   * the request's timeout elapses, or when all {@linkplain QueryRequest.Builder#filterNodes named
-   * members} have responded. It fails if 256 queries are already running.
-   *
-   * <p>A member that did not respond in time is missing from the result. Queries travel over UDP.
-   * They go directly to named members, and otherwise by gossip, which carries a few dozen per
-   * second. The query is later resent directly to up to 128 members that have not replied. A
-   * process handles it only once.
-   *
-   * @throws IllegalArgumentException if the encoded query exceeds 1,024 bytes or has a reserved
-   *     name
-   */
-  CompletableFuture<QueryResult> query(QueryRequest request);
-
-  /**
-   * Registers a handler for incoming queries with the given name. Close the subscription to remove
-   * it. Queries without a handler are still acknowledged. If 256 handler calls are already pending,
-   * further queries are dropped. The handler may respond later, from another thread, or not at all.
-   *
-   * @throws IllegalArgumentException if the name is reserved or already has a handler
-   */
-  Subscription handleQuery(String name, Consumer<? super Query> handler);
 
   /**
    * Lists the gossip keys installed across the cluster.

@@ -6,8 +6,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.gossip.cluster.MemberStatus;
-import io.paceline.gossip.cluster.Query;
-import io.paceline.gossip.cluster.QueryRequest;
 import io.paceline.gossip.internal.node.DefaultGossipNode;
 import io.paceline.gossip.internal.node.GossipConfig;
 import java.io.IOException;
@@ -17,7 +15,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -137,49 +134,14 @@ final class NodeContractTest {
   }
 
   @Test
-  void queries_are_handled_in_order_while_the_handler_blocks() throws Exception {
-    GossipNode a = start(config("a"));
-    CompletableFuture<Void> gate = new CompletableFuture<>();
-    List<String> handled = new CopyOnWriteArrayList<>();
-    a.handleQuery(
-        "q",
-        query -> {
-          if (query.payload().utf8().equals("1")) {
-            gate.join();
-          }
-          handled.add(query.payload().utf8());
-        });
-
-    QueryRequest.Builder request = QueryRequest.builder("q").timeout(Duration.ofMillis(20));
-    a.query(request.payload(Bytes.utf8("1")).build()).get();
-    a.query(request.payload(Bytes.utf8("2")).build()).get();
-    gate.complete(null);
-
-    await().until(() -> handled.size() == 2);
-    assertThat(handled).containsExactly("1", "2");
-  }
-
-  @Test
   void invalid_arguments_throw_at_the_call() throws Exception {
     GossipNode a = start(config("a"));
-    CompletableFuture<Query> received = new CompletableFuture<>();
-    a.handleQuery("q", received::complete);
-    QueryRequest.Builder request = QueryRequest.builder("q");
-    a.query(request.build());
-    Query query = received.get();
-    QueryRequest large = request.payload(Bytes.wrap(new byte[1024])).build();
 
     assertRejected(() -> a.setTags(Map.of("k", "x".repeat(512))), "512");
     assertRejected(() -> a.fireEvent("e", Bytes.wrap(new byte[512])), "512");
     assertRejected(() -> a.setTags(Map.of("pl_v", "9")), "reserved");
     assertRejected(() -> a.send("a", Bytes.wrap(new byte[(1 << 20) + 1])), "1 MiB");
-    assertRejected(() -> a.query(large), "1024");
-    assertRejected(() -> query.respond(Bytes.wrap(new byte[1024])), "1024");
-    assertRejected(() -> a.query(QueryRequest.builder("_serf_ping").build()), "reserved");
-    assertRejected(() -> a.handleQuery("_serf_ping", received::complete), "reserved");
     assertRejected(() -> a.installKey(new byte[3]), "has 3");
-    assertRejected(() -> request.filterTag("role", "("), "RE2");
-    assertRejected(() -> request.timeout(Duration.ofHours(2)).build(), "2 h");
     assertRejected(() -> config("a").leaveTimeout(Duration.ofSeconds(-1)).build(), "negative");
     assertRejected(() -> config("a").reconnectTimeout(Duration.ZERO).build(), "positive");
   }

@@ -4,13 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.paceline.catalog.Bytes;
-import io.paceline.catalog.Subscription;
 import io.paceline.gossip.cluster.KeyringReport;
 import io.paceline.gossip.cluster.MemberStatus;
-import io.paceline.gossip.cluster.Query;
-import io.paceline.gossip.cluster.QueryRequest;
-import io.paceline.gossip.cluster.QueryResult;
 import io.paceline.gossip.internal.node.DefaultGossipNode;
 import io.paceline.gossip.internal.node.GossipConfig;
 import io.paceline.gossip.internal.swim.SuspicionEvent;
@@ -22,16 +17,14 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Tests queries, keyring operations and member operations with real nodes on loopback. */
+/** Tests keyring operations and member operations with real nodes on loopback. */
 @Timeout(120)
 final class NodeOperationsTest {
   private static final byte[] KEY = "sixteen bytes ok".getBytes(StandardCharsets.US_ASCII);
@@ -66,159 +59,13 @@ final class NodeOperationsTest {
     }
   }
 
-  private Subscription answerWithName(DefaultGossipNode node) {
-    return node.handleQuery("who", query -> query.respond(Bytes.utf8(node.name())));
-  }
-
-  // ---- queries ----
-
   @Test
-  void all_targeted_members_ack_a_query_and_those_with_a_handler_respond() throws IOException {
-    DefaultGossipNode a = start("a");
-    DefaultGossipNode b = start(GossipConfig.local("b").tag("role", "web"), a);
-    DefaultGossipNode c = start(GossipConfig.local("c").tag("role", "web"), a);
-    awaitMembers(3, a, b, c);
-    answerWithName(a);
-    answerWithName(b);
-
-    QueryRequest request =
-        QueryRequest.builder("who")
-            .payload(Bytes.utf8("?"))
-            .filterTag("role", "^web$")
-            .timeout(Duration.ofSeconds(2))
-            .build();
-    QueryResult finished = a.query(request).join();
-
-    assertThat(finished.acknowledged()).containsExactlyInAnyOrder("b", "c");
-    assertThat(finished.responses()).containsOnlyKeys("b").containsEntry("b", Bytes.utf8("b"));
-  }
-
-  @Test
-  void a_query_carries_its_source_payload_and_deadline() throws Exception {
-    DefaultGossipNode a = start("a");
-    DefaultGossipNode b = start("b", a);
+  void closing_ends_the_key_operations_that_run() throws IOException {
+    DefaultGossipNode a = start(GossipConfig.lan("a").key(KEY));
+    DefaultGossipNode b = start(GossipConfig.lan("b").key(KEY), a);
     awaitMembers(2, a, b);
-    BlockingQueue<Query> asked = new LinkedBlockingQueue<>();
-    b.handleQuery("who", asked::add);
-
-    a.query(
-        QueryRequest.builder("who")
-            .payload(Bytes.utf8("you?"))
-            .filterNodes("b")
-            .timeout(Duration.ofMinutes(5))
-            .build());
-
-    Query query = asked.poll(30, TimeUnit.SECONDS);
-    assertThat(query).isNotNull();
-    assertThat(query.name()).isEqualTo("who");
-    assertThat(query.payload()).isEqualTo(Bytes.utf8("you?"));
-    assertThat(query.source()).isEqualTo("a");
-    assertThat(query.timeLeft()).isBetween(Duration.ofMinutes(3), Duration.ofMinutes(5));
-  }
-
-  @Test
-  void a_closed_handler_does_not_receive_the_queries_that_were_waiting() throws Exception {
-    DefaultGossipNode a = start("a");
-    BlockingQueue<Query> asked = new LinkedBlockingQueue<>();
-    CompletableFuture<Void> closed = new CompletableFuture<>();
-    Subscription handler =
-        a.handleQuery(
-            "who",
-            query -> {
-              asked.add(query);
-              closed.join();
-            });
-    QueryRequest request = QueryRequest.builder("who").timeout(Duration.ofMillis(200)).build();
-    CompletableFuture.allOf(a.query(request), a.query(request)).join();
-    asked.take();
-
-    handler.close();
-    closed.complete(null);
-
-    a.query(request).join();
-    assertThat(asked).isEmpty();
-  }
-
-  @Test
-  void a_handler_may_retry_an_oversized_response_but_responds_only_once() throws Exception {
-    DefaultGossipNode a = start("a");
-    BlockingQueue<Query> asked = new LinkedBlockingQueue<>();
-    a.handleQuery("who", asked::add);
-    CompletableFuture<QueryResult> result =
-        a.query(QueryRequest.builder("who").timeout(Duration.ofSeconds(2)).build());
-    Query query = asked.poll(30, TimeUnit.SECONDS);
-    assertThat(query).isNotNull();
-
-    assertThatThrownBy(() -> query.respond(Bytes.wrap(new byte[1024])))
-        .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("1024");
-    query.respond(Bytes.wrap(new byte[] {1})).join();
-    assertThatThrownBy(() -> query.respond(Bytes.wrap(new byte[] {2})).join())
-        .hasCauseInstanceOf(IllegalStateException.class)
-        .hasMessageContaining("already answered");
-
-    assertThat(result.join().responses()).containsEntry("a", Bytes.copyOf(new byte[] {1}));
-    assertThat(query.timeLeft()).isLessThan(Duration.ofSeconds(1));
-  }
-
-  @Test
-  void a_request_that_is_invalid_is_rejected_at_once() throws IOException {
-    DefaultGossipNode a = start("a");
-
-    assertThatThrownBy(
-            () -> a.query(QueryRequest.builder("who").payload(Bytes.wrap(new byte[2000])).build()))
-        .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("1024");
-    assertThatThrownBy(() -> a.query(QueryRequest.builder("_serf_ping").build()))
-        .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("_serf_ping");
-  }
-
-  @Test
-  void queries_of_one_name_have_one_handler_at_a_time() throws IOException {
-    DefaultGossipNode a = start("a");
-    Subscription first = answerWithName(a);
-
-    assertThatThrownBy(() -> answerWithName(a))
-        .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("who");
-    first.close();
-    answerWithName(a);
-
-    assertThat(askSelf(a).responses()).containsOnlyKeys("a");
-  }
-
-  /** Queries the node by its name, so that the query ends long before its timeout. */
-  private static QueryResult askSelf(DefaultGossipNode node) {
-    return node.query(
-            QueryRequest.builder("who")
-                .filterNodes(node.name())
-                .timeout(Duration.ofHours(1))
-                .build())
-        .join();
-  }
-
-  @Test
-  void a_handler_that_throws_or_blocks_does_not_affect_the_node() throws IOException {
-    DefaultGossipNode a = start("a");
-    a.handleQuery(
-        "who",
-        query -> {
-          // This would deadlock if the handler ran on the engine thread.
-          query.respond(Bytes.wrap(new byte[] {7})).join();
-          throw new IllegalStateException("thrown by the test");
-        });
-
-    for (int i = 0; i < 2; i++) {
-      assertThat(askSelf(a).responses()).containsOnlyKeys("a");
-    }
-  }
-
-  @Test
-  void closing_ends_the_queries_that_run() throws IOException {
-    DefaultGossipNode a = start("a");
-    CompletableFuture<QueryResult> result =
-        a.query(QueryRequest.builder("who").timeout(Duration.ofMinutes(5)).build());
+    b.abort();
+    CompletableFuture<KeyringReport> result = a.listKeys();
     // Make a round trip to the engine to ensure that it has accepted the query.
     a.coordinates().join();
 

@@ -1,4 +1,4 @@
-/** The public types that describe a cluster: members, events, queries, keys and metrics. */
+/** The public types that describe a cluster: members, events, keys and metrics. */
 @NullMarked
 package io.paceline.gossip.cluster;
 

@@ -33,20 +33,17 @@ final class RepeatedQueries {
     this.patience = patience;
   }
 
-  /**
-   * Retries the query until all addressed members respond; returns the output of {@code serf
-   * query}.
-   */
-  JsonObject ask(Set<String> targets, String... options) {
-    boolean acked = !List.of(options).contains("-no-ack");
-    return await()
+  /** Retries the query until exactly the given members have acked, and have responded. */
+  void ask(Set<String> acking, Set<String> responding, String... options) {
+    await()
         .atMost(patience)
         .until(
             () -> ask(options),
             result -> {
-              assertThat(targets).containsAll(acks(result)).containsAll(answers(result).keySet());
-              return answers(result).size() == targets.size()
-                  && acks(result).size() == (acked ? targets.size() : 0);
+              assertThat(acking).containsAll(acks(result));
+              assertThat(responding).containsAll(answers(result).keySet());
+              return acks(result).containsAll(acking)
+                  && answers(result).size() == responding.size();
             });
   }
 
@@ -56,13 +53,13 @@ final class RepeatedQueries {
     return new Gson().fromJson(text, JsonObject.class);
   }
 
-  static List<String> acks(JsonObject result) {
+  private static List<String> acks(JsonObject result) {
     JsonElement acks = result.get("Acks");
     JsonArray names = acks.isJsonArray() ? acks.getAsJsonArray() : new JsonArray();
     return names.asList().stream().map(JsonElement::getAsString).toList();
   }
 
-  static Map<String, JsonElement> answers(JsonObject result) {
+  private static Map<String, JsonElement> answers(JsonObject result) {
     return result.getAsJsonObject("Responses").asMap();
   }
 

@@ -1,19 +1,14 @@
 package io.paceline.gossip.interop;
 
-import static io.paceline.gossip.interop.RepeatedQueries.acks;
-import static io.paceline.gossip.interop.RepeatedQueries.answers;
 import static io.paceline.gossip.interop.RepeatedQueries.concat;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.google.gson.JsonObject;
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.Subscription;
 import io.paceline.gossip.cluster.KeyringReport;
 import io.paceline.gossip.cluster.MemberStatus;
-import io.paceline.gossip.cluster.QueryRequest;
-import io.paceline.gossip.cluster.QueryResult;
 import io.paceline.gossip.cluster.UserEvent;
 import io.paceline.gossip.internal.node.DefaultGossipNode;
 import io.paceline.testing.Interop;
@@ -83,7 +78,6 @@ final class SerfOperationsInteropTest {
     other.join(agent.seed());
     node = node("node");
     queries = new RepeatedQueries(agent, PATIENCE);
-    node.handleQuery("who", query -> query.respond(answer("node", query.payload())));
     for (SerfAgent seenBy : List.of(agent, other)) {
       seenBy.awaitStatus("node", "alive");
     }
@@ -109,10 +103,6 @@ final class SerfOperationsInteropTest {
     return folder.resolve(name + ".events");
   }
 
-  private static Bytes answer(String name, Bytes question) {
-    return Bytes.utf8(name + ":" + question.utf8());
-  }
-
   @AfterParameterizedClassInvocation
   void end() {
     cluster.close();
@@ -121,59 +111,19 @@ final class SerfOperationsInteropTest {
   // ---- queries ----
 
   @Test
-  void serf_query_is_acknowledged_and_answered_by_paceline() {
-    JsonObject result = queries.ask(ALL);
-    assertThat(acks(result)).containsExactlyInAnyOrderElementsOf(ALL);
-    String ours = result.getAsJsonObject("Responses").get("node").getAsString();
-    assertThat(ours).isEqualTo("node:are you");
+  void serf_query_is_acknowledged_but_not_answered_by_paceline() {
+    queries.ask(ALL, Set.of("agent", "other"));
   }
 
   @Test
-  void serf_query_reaches_paceline_only_if_its_filters_match() {
-    queries.ask(Set.of("other", "node"), "-tag", "role=^w.b$");
-    queries.ask(Set.of("node"), "-node=node", "-relay-factor=2");
-    queries.ask(Set.of("agent"), "-node=agent");
+  void serf_query_with_filters_is_left_to_the_agents() {
+    queries.ask(Set.of("other"), Set.of("other"), "-tag", "role=^w.b$");
+    queries.ask(Set.of("other"), Set.of("other"), "-node=other", "-relay-factor=2");
   }
 
   @Test
-  void serf_query_without_acks_gets_only_a_response() {
-    JsonObject result = queries.ask(Set.of("node"), "-no-ack", "-node=node");
-    assertThat(acks(result)).isEmpty();
-    assertThat(answers(result)).containsOnlyKeys("node");
-  }
-
-  private static QueryRequest.Builder who() {
-    return QueryRequest.builder("who")
-        .payload(Bytes.utf8("are you"))
-        .timeout(Duration.ofSeconds(5));
-  }
-
-  /** Sends a query once, and asserts that exactly the given members reply. */
-  private QueryResult query(Set<String> targets, QueryRequest request) {
-    QueryResult result = node.query(request).join();
-    assertThat(result.responses()).containsOnlyKeys(targets);
-    assertThat(result.acknowledged())
-        .containsExactlyInAnyOrderElementsOf(request.ack() ? targets : Set.of());
-    return result;
-  }
-
-  @Test
-  void a_local_query_is_acknowledged_and_answered_by_the_handlers_of_agents() {
-    QueryResult result = query(ALL, who().build());
-    assertThat(result.responses()).containsEntry("agent", Bytes.utf8("agent:are you"));
-  }
-
-  @Test
-  void a_local_query_reaches_only_matching_agents_and_acks_are_optional() {
-    query(Set.of("agent"), who().filterTag("role", "^d").build());
-    QueryResult quiet = query(Set.of("other"), who().filterNodes("other").ack(false).build());
-    assertThat(quiet.acknowledged()).isEmpty();
-  }
-
-  @Test
-  void responses_of_agents_that_also_come_by_relays_count_once() {
-    QueryResult result = query(ALL, who().relayFactor(2).build());
-    assertThat(result.acknowledged()).containsExactlyInAnyOrderElementsOf(ALL);
+  void serf_reachability_finds_paceline() {
+    await().until(() -> agent.run("reachability").exitCode() == 0);
   }
 
   // ---- events ----

@@ -26,7 +26,7 @@ final class CompletionCommand implements Runnable {
         case "${COMP_WORDS[1]} ${COMP_WORDS[COMP_CWORD-1]} $word" in
           *" "*" -"* | *" --http-"* | *" ${COMP_WORDS[0]} "* | "why --service "*)
             _complete_paceline ;;
-          "why "* | "rtt "* | "force-leave "* | "query --node "* | "services --node "*)
+          "why "* | "rtt "* | "force-leave "* | "services --node "*)
             names=$("${COMP_WORDS[0]}" members 2>/dev/null | sed -En '2,$s/^([[:alnum:]._-]+)  .*/\\1/p')
             COMPREPLY=($(compgen -W "$names" -- "$word")) ;;
           *)

@@ -215,7 +215,6 @@ class AclParityInteropTest {
             "GET paceline/why/srv1",
             "GET paceline/rtt/srv1",
             "PUT paceline/tags",
-            "PUT paceline/query/uptime",
             "PUT paceline/lease",
             "PUT paceline/acknowledged",
             "PUT paceline/drain")) {

@@ -129,7 +129,6 @@ class AgentTokensTest {
   void the_default_permissions_reach_neither_the_keys_nor_another_web_site() throws Exception {
     try (Agent agent = Agents.start("a", "--http-anonymous operate")) {
       assertThat(status(agent, "GET /v1/operator/keyring", "")).isEqualTo(403);
-      assertThat(status(agent, "PUT /v1/paceline/query/_serf_list-keys", "")).isEqualTo(400);
 
       String self = "http://127.0.0.1:" + agent.httpAddress().getPort() + "/v1/agent/self";
       for (String method : List.of("GET", "OPTIONS")) {

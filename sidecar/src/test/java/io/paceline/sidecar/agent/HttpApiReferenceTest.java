@@ -123,7 +123,6 @@ class HttpApiReferenceTest {
     call(200, "PUT /event/{name}", "deploy", "payload");
     call(200, "GET /coordinates", "", "");
     call(200, "PUT /tags", "", "{\"Set\": {\"role\": \"db\"}, \"Delete\": [\"old\"]}");
-    call(200, "PUT /query/{name}", "uptime?timeout=50ms", "payload");
     call(200, "GET /rtt/{member}", "a", "");
     call(200, "GET /owner-token", "", "");
     try (Agent peer = Agents.start("b", "--join 127.0.0.1:" + agent.gossipAddress().getPort())) {

@@ -114,14 +114,6 @@ class FirstStepsTest {
     assertThat(run("register", "--name", "my-shop", "--port", "80").err()).isEmpty();
   }
 
-  @Test
-  void query_gives_the_reason_there_is_no_response() {
-    assertThat(run("query", "uptime", "--node", "laptop", "--timeout", "1s").out())
-        .contains("no member responds to queries named \"uptime\"");
-    assertThat(run("query", "uptime", "--node", "none", "--timeout", "100ms").out())
-        .contains("no member acknowledged the query");
-  }
-
   private static void awaitMember(Agent observer, Agent member) {
     await().until(() -> Agents.run(observer, "members").out().contains(member.name()));
   }

@@ -53,7 +53,6 @@ class PacelineCommandTest {
         "watch",
         "monitor",
         "event",
-        "query",
         "keys",
         "tags",
         "rtt",

@@ -79,7 +79,7 @@ class OperatorIT {
         program=("$@")
         paceline() { "${program[@]}" "$@"; }
         source <(paceline generate-completion)
-        for COMP_LINE in 'paceline why b' 'paceline query --node a' 'paceline why --js'; do
+        for COMP_LINE in 'paceline why b' 'paceline services --node a' 'paceline why --js'; do
           COMP_WORDS=($COMP_LINE) COMPREPLY=()
           COMP_CWORD=$((${#COMP_WORDS[@]} - 1))
           $(complete -p paceline | grep -o '_complete\\w*')
@@ -149,14 +149,6 @@ class OperatorIT {
     Result unknown = a.cli("rtt", "zork");
     assertThat(unknown.exitCode()).isEqualTo(6);
     assertThat(unknown.err()).contains("no member is named \"zork\"");
-  }
-
-  @Test
-  void query_is_acknowledged_by_the_targeted_members() {
-    InProcessCommand all = a.startCli("query", "uptime", "--timeout", "3s");
-    String one = succeed(a.cli("query", "uptime", "--node", "b", "--timeout", "2s"));
-    assertThat(one).contains("acknowledged by 1 member;");
-    assertThat(succeed(all.finish())).contains("acknowledged by 2 members");
   }
 
   @Test

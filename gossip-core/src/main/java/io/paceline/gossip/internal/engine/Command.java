@@ -3,7 +3,6 @@ package io.paceline.gossip.internal.engine;
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.common.internal.collect.OrderedMap;
-import io.paceline.gossip.cluster.QueryRequest;
 import io.paceline.gossip.internal.message.PeerAddress;
 import io.paceline.gossip.internal.serf.KeyOperation;
 import io.paceline.gossip.internal.swim.StreamId;
@@ -135,20 +134,6 @@ public sealed interface Command {
    * first, a listener will get.
    */
   record AnswerMessage(StreamId stream, int accepted) implements Command {}
-
-  /**
-   * Sends a query. {@link EngineEvent.QueryFinished} reports the results.
-   *
-   * @param token a caller-chosen correlation ID
-   */
-  record Ask(long token, QueryRequest request) implements Command {}
-
-  /**
-   * Responds to the query with the given {@link
-   * io.paceline.gossip.internal.serf.ReceivedQuery#number}. Rejected with an {@link
-   * IllegalStateException} if the query has timed out or has already been answered.
-   */
-  record Respond(long query, Bytes payload) implements Command {}
 
   /**
    * Lists or changes the keys on all members. {@link EngineEvent.KeysOperated} reports the result.

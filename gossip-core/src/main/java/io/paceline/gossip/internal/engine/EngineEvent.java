@@ -4,10 +4,8 @@ import io.paceline.catalog.Bytes;
 import io.paceline.catalog.Transport;
 import io.paceline.catalog.registry.Acknowledgements;
 import io.paceline.gossip.cluster.KeyringReport;
-import io.paceline.gossip.cluster.QueryResult;
 import io.paceline.gossip.cluster.UserEvent;
 import io.paceline.gossip.internal.message.PeerAddress;
-import io.paceline.gossip.internal.serf.ReceivedQuery;
 import io.paceline.gossip.internal.serf.SerfMemberEvent;
 import io.paceline.gossip.internal.swim.StreamId;
 import java.util.List;
@@ -63,12 +61,6 @@ public sealed interface EngineEvent {
 
   /** The leave broadcasts have finished or timed out. */
   record LeaveFinished() implements EngineEvent {}
-
-  /** A query was received. It can be answered with {@link Command.Respond}. */
-  record QueryReceived(ReceivedQuery query) implements EngineEvent {}
-
-  /** The result of a {@link Command.Ask}. */
-  record QueryFinished(long token, QueryResult result) implements EngineEvent {}
 
   /** The result of a {@link Command.OperateKeys}. */
   record KeysOperated(long token, KeyringReport report) implements EngineEvent {}

@@ -17,8 +17,6 @@ import java.util.Map;
  * @param queued the number of broadcasts in each queue
  * @param healthScore the local health score (memberlist: awareness); 0 is healthy
  * @param userEvents the number of user events delivered to listeners
- * @param queriesReceived the number of queries passed to the application
- * @param queriesSent the number of queries sent by the application
  * @param pushPullsMerged the number of successful push/pulls initiated by this node
  * @param pushPullsFailed the number of failed push/pulls initiated by this node
  * @param roundTrips the round-trip times for acked direct pings
@@ -31,8 +29,6 @@ public record EngineMetrics(
     Map<String, Integer> queued,
     int healthScore,
     long userEvents,
-    long queriesReceived,
-    long queriesSent,
     long pushPullsMerged,
     long pushPullsFailed,
     RoundTrips roundTrips) {

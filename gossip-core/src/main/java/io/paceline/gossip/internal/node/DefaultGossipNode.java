@@ -2,6 +2,8 @@ package io.paceline.gossip.internal.node;
 
 import static java.util.Objects.requireNonNull;
 
+import io.paceline.gossip.internal.serf.SerfProtocol;
+import java.util.concurrent.atomic.AtomicLong;
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.internal.front.CatalogFront;
@@ -20,9 +22,6 @@ import io.paceline.gossip.cluster.KeyringReport;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MembershipEvent;
 import io.paceline.gossip.cluster.Metric;
-import io.paceline.gossip.cluster.Query;
-import io.paceline.gossip.cluster.QueryRequest;
-import io.paceline.gossip.cluster.QueryResult;
 import io.paceline.gossip.cluster.UserEvent;
 import io.paceline.gossip.internal.engine.Command;
 import io.paceline.gossip.internal.engine.DirectMessages;
@@ -36,7 +35,6 @@ import io.paceline.gossip.internal.message.PeerAddress;
 import io.paceline.gossip.internal.serf.KeyManager;
 import io.paceline.gossip.internal.serf.KeyOperation;
 import io.paceline.gossip.internal.serf.Members;
-import io.paceline.gossip.internal.serf.RequestRules;
 import io.paceline.gossip.internal.serf.SerfMemberEvent;
 import io.paceline.gossip.internal.serf.Vivaldi;
 import io.paceline.gossip.internal.storage.NodeStore;
@@ -79,7 +77,7 @@ public final class DefaultGossipNode implements GossipNode {
   private final NodeEvents events;
   private final NettyDriver driver;
   private final NodeCatalog catalog;
-  private final NodeQueries queries;
+  private final AtomicLong keyTokens = new AtomicLong();
   private final boolean hasKeys;
   private final AddressMonitor addresses;
   private final AnnouncedTags announcedTags;
@@ -110,7 +108,6 @@ public final class DefaultGossipNode implements GossipNode {
             config.tags(),
             config::announced,
             tags -> driver.command(new Command.SetTags(tags), () -> null));
-    this.queries = new NodeQueries(driver, events, new RequestRules(config.node()));
     this.hasKeys = keys.isPresent();
     this.addresses =
         new AddressMonitor(
@@ -178,8 +175,7 @@ public final class DefaultGossipNode implements GossipNode {
   public static DefaultGossipNode bind(GossipConfig config) throws IOException {
     RequiredLibraries.of("gossip")
         .requireNetty()
-        .requireEpoll()
-        .require("com.google.re2j", "re2j", "com.google.re2j.Pattern");
+        .requireEpoll();
     config.requireReachableSeeds();
     if (config.offline()) {
       LOG.warn(
@@ -434,7 +430,7 @@ public final class DefaultGossipNode implements GossipNode {
 
   @Override
   public CompletableFuture<Void> fireEvent(String name, Bytes payload) {
-    RequestRules.requireEvent(name, payload);
+    SerfProtocol.requireEventFits(name, payload);
     return events.sends().start(driver, token -> new Command.FireEvent(token, name, payload));
   }
 
@@ -454,16 +450,6 @@ public final class DefaultGossipNode implements GossipNode {
   public Subscription onMessage(BiConsumer<? super String, ? super Bytes> listener) {
     requireNonNull(listener, "listener");
     return events.messages().add(message -> listener.accept(message.from(), message.payload()));
-  }
-
-  @Override
-  public CompletableFuture<QueryResult> query(QueryRequest request) {
-    return queries.send(request);
-  }
-
-  @Override
-  public Subscription handleQuery(String name, Consumer<? super Query> handler) {
-    return queries.handle(name, handler);
   }
 
   @Override
@@ -493,11 +479,15 @@ public final class DefaultGossipNode implements GossipNode {
   }
 
   private CompletableFuture<KeyringReport> operateKeys(KeyOperation operation, Bytes key) {
-    return hasKeys
-        ? queries.operateKeys(operation, key)
-        : CompletableFuture.failedFuture(
-            new IllegalStateException(
-                "this node does not encrypt gossip, so it has no keys to list or change"));
+    if (!hasKeys) {
+      return CompletableFuture.failedFuture(
+          new IllegalStateException(
+              "this node does not encrypt gossip, so it has no keys to list or change"));
+    }
+    long token = keyTokens.incrementAndGet();
+    return driver
+        .command(new Command.OperateKeys(token, operation, key), () -> events.keyOperations().add(token))
+        .thenCompose(report -> report);
   }
 
   @Override

@@ -34,8 +34,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Holds the engine's latest state and dispatches its events to listeners. Everything but {@link
- * #state}, {@link #catalog}, {@link #coordinates}, the payload listeners and the query handlers is
- * confined to the engine's thread.
+ * #state}, {@link #catalog}, {@link #coordinates} and the payload listeners is confined to the
+ * engine's thread.
  */
 final class NodeEvents implements EngineOwner {
   private static final Logger LOG = LoggerFactory.getLogger(NodeEvents.class);
@@ -48,7 +48,7 @@ final class NodeEvents implements EngineOwner {
   private final JoinTracker joins = new JoinTracker();
   private final SeedLog seeds = new SeedLog();
   private final FreshnessLog freshnessLog = new FreshnessLog();
-  private final QueryTracker queries = new QueryTracker();
+  private final KeyOperationTracker keyOperations = new KeyOperationTracker();
   private final List<ListenerFeed> feeds = new ArrayList<>();
   private final SendTracker sends = new SendTracker();
   private final PayloadListeners<UserEvent> userEvents =
@@ -115,12 +115,8 @@ final class NodeEvents implements EngineOwner {
       onMessages(received);
     } else if (event instanceof EngineEvent.Sent sent) {
       sends.onSent(sent);
-    } else if (event instanceof EngineEvent.QueryReceived received) {
-      queries.onQuery(received.query());
-    } else if (event instanceof EngineEvent.QueryFinished finished) {
-      queries.onFinished(finished.token(), finished.result());
     } else if (event instanceof EngineEvent.KeysOperated operated) {
-      queries.onKeysOperated(operated.token(), operated.report());
+      keyOperations.onFinished(operated.token(), operated.report());
     } else if (event instanceof EngineEvent.Acknowledged acknowledged) {
       requireNonNull(acks).onAcknowledged(acknowledged.token(), acknowledged.outcome());
     } else if (event instanceof EngineEvent.DeliveryAwaited) {
@@ -217,8 +213,8 @@ final class NodeEvents implements EngineOwner {
     return messages;
   }
 
-  QueryTracker queries() {
-    return queries;
+  KeyOperationTracker keyOperations() {
+    return keyOperations;
   }
 
   /** Returns a future that completes when the leave has been broadcast. */
@@ -260,7 +256,7 @@ final class NodeEvents implements EngineOwner {
     Optional.ofNullable(acks).ifPresent(AckTracker::close);
     synchronized (this) { // close() may be called concurrently
       joins.close();
-      queries.close();
+      keyOperations.close();
     }
     sends.close();
     // Don't fail the future if the leave has finished: it is being completed asynchronously.

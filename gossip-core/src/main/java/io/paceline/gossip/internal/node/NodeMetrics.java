@@ -53,11 +53,6 @@ final class NodeMetrics {
           .tag("result", "merged", "failed");
   private static final MetricFamily USER_EVENTS =
       counter("paceline.gossip.user.events", "User events that were delivered to this node.");
-  private static final MetricFamily QUERIES =
-      counter(
-              "paceline.gossip.queries",
-              "Gossip queries that the local application received or sent.")
-          .tag("direction", "in", "out");
 
   private static final MetricFamily PACKETS =
       counter("paceline.gossip.packets", "Gossip datagrams.").tag("direction", "in", "out");
@@ -142,8 +137,6 @@ final class NodeMetrics {
     engine.queued().forEach((queue, size) -> add(QUEUED, size, queue));
     add(HEALTH, engine.healthScore());
     add(USER_EVENTS, engine.userEvents());
-    add(QUERIES, engine.queriesReceived(), "in");
-    add(QUERIES, engine.queriesSent(), "out");
     add(PUSH_PULLS, engine.pushPullsMerged(), "merged");
     add(PUSH_PULLS, engine.pushPullsFailed(), "failed");
     addRoundTrips(engine.roundTrips());

@@ -1,8 +1,10 @@
 package io.paceline.gossip.internal.serf;
 
 import io.paceline.catalog.Bytes;
+import io.paceline.gossip.internal.message.SerfMessage.UserEventMessage;
 import io.paceline.gossip.internal.swim.BroadcastQueue.Broadcast;
 import io.paceline.gossip.internal.swim.SwimView;
+import io.paceline.gossip.internal.wire.SerfCodec;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -74,13 +76,22 @@ final class EventSender {
 
   /** See {@link SerfProtocol#fireEvent}. */
   void fire(long nowNanos, long token, String name, Bytes payload) {
-    RequestRules.requireEvent(name, payload);
+    requireFits(name, payload);
     if (waiting.size() == WAITING_MAX) {
       throw new IllegalStateException(WAITING_MAX + " events are already waiting to be sent");
     }
     waiting.add(new Waiting(token, name, payload));
     if (waiting.size() == 1) {
       sendWaiting(nowNanos);
+    }
+  }
+
+  /** Rejects a user event that could be oversized, depending on the Lamport time that it gets. */
+  static void requireFits(String name, Bytes payload) {
+    int bytes = SerfCodec.encode(new UserEventMessage(Long.MAX_VALUE, name, payload, false)).size();
+    if (bytes > UserEvents.BYTES_MAX) {
+      throw new IllegalArgumentException(
+          "user event takes " + bytes + " bytes, at most " + UserEvents.BYTES_MAX + " allowed");
     }
   }
 

@@ -2,7 +2,6 @@ package io.paceline.gossip.internal.serf;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.gossip.cluster.KeyringReport;
-import io.paceline.gossip.cluster.QueryRequest;
 import io.paceline.gossip.internal.message.KeyResponse;
 import io.paceline.gossip.internal.message.SerfMessage.QueryMessage;
 import io.paceline.gossip.internal.wire.SerfCodec;
@@ -59,17 +58,11 @@ final class KeyQueries {
    * @throws IllegalArgumentException if too many queries are running; nothing is changed
    */
   void run(long nowNanos, KeyOperation operation, Bytes key, Consumer<KeyringReport> out) {
-    QueryRequest request =
-        QueryRequest.builder(operation.queryName())
-            .payload(SerfCodec.encodeKeyRequest(key))
-            .ack(false)
-            .build();
-    int membersUp = directory.up();
     queries.ask(
         nowNanos,
-        request,
-        responded -> responded.size() >= membersUp,
-        result -> out.accept(report(result.responses())));
+        operation.queryName(),
+        SerfCodec.encodeKeyRequest(key),
+        responses -> out.accept(report(responses)));
   }
 
   private List<String> unresponsive(Set<String> responded) {

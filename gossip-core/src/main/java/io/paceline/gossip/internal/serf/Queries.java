@@ -2,8 +2,6 @@ package io.paceline.gossip.internal.serf;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.gossip.cluster.MemberStatus;
-import io.paceline.gossip.cluster.QueryRequest;
-import io.paceline.gossip.cluster.QueryResult;
 import io.paceline.gossip.internal.message.ConflictResponse;
 import io.paceline.gossip.internal.message.PeerAddress;
 import io.paceline.gossip.internal.message.SerfMessage.QueryMessage;
@@ -18,20 +16,20 @@ import io.paceline.gossip.internal.wire.SerfCodec;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends and receives Serf queries. Members rebroadcast every new query, even if they don't match
- * its filters. Matching members send acks and responses directly to the originator. This class
- * answers queries whose names start with {@code _serf_}; the application answers all others.
+ * Takes part in Serf's queries, which Paceline itself uses only to manage keys ({@link
+ * KeyQueries}). A query spreads by gossip, and members reply directly to its originator.
+ *
+ * <p>This member rebroadcasts every new query, so that Serf agents in the cluster can query each
+ * other. It acks queries on request, and answers those for keys and name conflicts. It does not
+ * evaluate filters, and never replies to a query that has any.
  */
 final class Queries {
   /**
@@ -41,25 +39,13 @@ final class Queries {
   static final int BYTES_MAX = 1_024;
 
   /**
-   * The multiplier for the default query timeout. With n members, the timeout is this value ×
-   * ceil(log10(n + 1)) gossip intervals, long enough for a query to reach every member.
+   * The multiplier for the query timeout. With n members, the timeout is this value × ceil(log10(n
+   * + 1)) gossip intervals, long enough for a query to reach every member.
    */
   private static final int TIMEOUT_GOSSIP_INTERVALS = 16;
 
-  /** The name prefix of Serf's internal queries. */
-  static final String INTERNAL = "_serf_";
-
   /** The maximum number of outgoing queries that can be in flight at once. */
   static final int RUNNING_MAX = 256;
-
-  /** The maximum number of incoming queries that can be waiting for the application to respond. */
-  static final int PENDING_MAX = 1024;
-
-  /** The maximum timeout for an incoming query. Longer timeouts are clamped to this value. */
-  private static final long TIMEOUT_NANOS_MAX = TimeUnit.HOURS.toNanos(1);
-
-  /** The number of Lamport ticks between the direct queries that other peers get a copy of. */
-  private static final int CLOCK_COPY_TICKS = 64;
 
   private static final String CONFLICT = "_serf_conflict";
 
@@ -70,14 +56,10 @@ final class Queries {
   private final RandomGenerator random;
   private final Counters<SerfDrop> drops;
   private final LamportClock clock;
-  private final Consumer<ReceivedQuery> out;
   private final QueryBuffer buffer = new QueryBuffer();
   private final KeyQueries keyQueries;
 
   private final Map<Long, Running> running = new LinkedHashMap<>();
-
-  private final Map<Long, Pending> pending = new LinkedHashMap<>();
-  private long nextNumber;
 
   Queries(
       SwimView swim,
@@ -87,8 +69,7 @@ final class Queries {
       RandomGenerator random,
       Counters<SerfDrop> drops,
       LamportLimit limit,
-      @Nullable KeyManager keys,
-      Consumer<ReceivedQuery> out) {
+      @Nullable KeyManager keys) {
     this.swim = swim;
     this.timeoutUnit = gossipInterval.multipliedBy(TIMEOUT_GOSSIP_INTERVALS);
     this.directory = directory;
@@ -96,7 +77,6 @@ final class Queries {
     this.random = random;
     this.drops = drops;
     this.clock = new LamportClock(limit);
-    this.out = out;
     this.keyQueries = new KeyQueries(this, directory, keys);
   }
 
@@ -107,109 +87,61 @@ final class Queries {
   // ---- sending queries ----
 
   /**
-   * Sends a query to the cluster, including this member.
+   * Sends a query to every member, including this one.
    *
-   * @param isComplete tests the names of the members that have responded; if it returns true, the
-   *     query ends before its timeout
-   * @param onFinished called once, when the query ends
-   * @throws IllegalArgumentException if the request is invalid, in which case the call has no
+   * @param onFinished receives the responses by member name, when all members have responded or the
+   *     query times out
+   * @throws IllegalArgumentException if too many queries are running, in which case the call has no
    *     effect
    */
-  void ask(
-      long nowNanos,
-      QueryRequest request,
-      Predicate<Set<String>> isComplete,
-      Consumer<QueryResult> onFinished) {
+  void ask(long nowNanos, String name, Bytes payload, Consumer<Map<String, Bytes>> onFinished) {
     if (running.size() >= RUNNING_MAX) {
       throw new IllegalArgumentException(RUNNING_MAX + " queries are already running");
     }
     int id = random.nextInt() & Integer.MAX_VALUE; // Serf agents use 31-bit query IDs
-    QueryMessage query = query(request, id, 0);
-    Bytes body = SerfCodec.encode(query);
-    RequestRules.requireSize("query", body, BYTES_MAX);
-    Bytes direct = SerfCodec.encode(query(request, id, QueryMessage.FLAG_NO_BROADCAST));
-    running.put(query.lTime(), new Running(nowNanos, query, direct, isComplete, onFinished));
-    if (request.nodeFilter().isEmpty()) {
-      broadcasts.query(body);
-    } else {
-      sendToNamed(request, direct);
-      broadcasts.latestQuery(body);
-    }
+    QueryMessage query = query(id, 0, name, payload);
+    Bytes direct = SerfCodec.encode(query(id, QueryMessage.FLAG_NO_BROADCAST, name, payload));
+    running.put(query.lTime(), new Running(nowNanos, query, direct, onFinished));
+    broadcasts.query(SerfCodec.encode(query));
     clock.tick();
     buffer.offer(query.lTime(), query.id(), clock.time());
-    respondIfTargeted(nowNanos, query);
+    answer(nowNanos, query);
   }
 
-  /**
-   * Sends a query directly to the members that it names. Gossip carries only a few dozen queries
-   * per second, so much of a burst would time out in the broadcast queue.
-   *
-   * <p>Direct queries advance the clock faster than gossip can spread it, and a member whose clock
-   * falls too far behind has its own queries rejected as old. The other peers therefore get an
-   * occasional copy.
-   */
-  private void sendToNamed(QueryRequest request, Bytes body) {
-    Set<String> recipients = new LinkedHashSet<>(request.nodeFilter());
-    if (clock.time() % CLOCK_COPY_TICKS == 0) {
-      directory
-          .random(random, EventSender.DIRECT_PEERS_MAX, entry -> entry.status().isUp())
-          .forEach(entry -> recipients.add(entry.name()));
-    }
-    for (String name : recipients) {
-      MemberEntry named = directory.get(name);
-      if (named != null && isLivePeer(named)) {
-        swim.sendUser(named.swim().address(), body);
-      }
-    }
-  }
-
-  private boolean isLivePeer(MemberEntry entry) {
-    return entry.status().isUp() && !entry.name().equals(swim.local().name());
-  }
-
-  private QueryMessage query(QueryRequest request, int id, long flags) {
+  private QueryMessage query(int id, long flags, String name, Bytes payload) {
     return new QueryMessage(
         clock.time(),
         id,
         swim.local().address(),
         swim.local().name(),
-        QueryFilters.encode(request),
-        flags | (request.ack() ? QueryMessage.FLAG_ACK : 0),
-        request.relayFactor(),
-        request.timeout().orElseGet(this::defaultTimeout).toNanos(),
-        request.name(),
-        request.payload());
+        /* filters= */ List.of(),
+        flags,
+        /* relayFactor= */ 0,
+        timeout().toNanos(),
+        name,
+        payload);
   }
 
-  private Duration defaultTimeout() {
+  private Duration timeout() {
     return timeoutUnit.multipliedBy((long) Math.ceil(Math.log10(directory.up() + 1.0)));
   }
 
   // ---- collecting responses ----
 
-  // Acks and responses are collected until the query ends, and relayed duplicates are counted once.
-
+  /** An outgoing query, which keeps the first response of each member. */
   private final class Running {
     final QueryMessage query;
-    final Predicate<Set<String>> isComplete;
-    final Consumer<QueryResult> onFinished;
+    final int expectedResponses = directory.up();
+    final Consumer<Map<String, Bytes>> onFinished;
     final Timer resend;
     final Timer timeout;
-    final Set<String> acknowledged = new LinkedHashSet<>();
     final Map<String, Bytes> responses = new LinkedHashMap<>();
 
     Running(
-        long nowNanos,
-        QueryMessage query,
-        Bytes direct,
-        Predicate<Set<String>> isComplete,
-        Consumer<QueryResult> onFinished) {
+        long nowNanos, QueryMessage query, Bytes direct, Consumer<Map<String, Bytes>> onFinished) {
       this.query = query;
-      this.isComplete = isComplete;
       this.onFinished = onFinished;
-      // A late copy could reach the successor of a process that has already handled the query.
-      long resendNanos = Math.min(query.timeoutNanos(), defaultTimeout().toNanos()) / 2;
-      this.resend = swim.timers().at(nowNanos + resendNanos, now -> resend(direct));
+      this.resend = swim.timers().at(nowNanos + query.timeoutNanos() / 2, now -> resend(direct));
       this.timeout = swim.timers().at(nowNanos + query.timeoutNanos(), now -> finish());
     }
 
@@ -218,24 +150,20 @@ final class Queries {
      * already have it discard the duplicate.
      */
     private void resend(Bytes body) {
-      directory.random(random, EventSender.DIRECT_PEERS_MAX, this::isSilentPeer).stream()
-          .filter(peer -> QueryFilters.pass(query.filters(), peer.name(), peer.tags()))
+      directory
+          .random(random, EventSender.DIRECT_PEERS_MAX, this::isSilentPeer)
           .forEach(peer -> swim.sendUser(peer.swim().address(), body));
     }
 
     private boolean isSilentPeer(MemberEntry entry) {
-      return isLivePeer(entry)
-          && !acknowledged.contains(entry.name())
+      return entry.status().isUp()
+          && !entry.name().equals(swim.local().name())
           && !responses.containsKey(entry.name());
     }
 
     void onResponse(QueryResponse response) {
-      if ((response.flags() & QueryResponse.FLAG_ACK) != 0) {
-        acknowledged.add(response.from());
-        return;
-      }
       responses.putIfAbsent(response.from(), response.payload());
-      if (isComplete.test(responses.keySet())) {
+      if (responses.size() >= expectedResponses) {
         finish();
       }
     }
@@ -244,7 +172,7 @@ final class Queries {
       resend.cancel();
       timeout.cancel();
       running.remove(query.lTime());
-      onFinished.accept(QueryResult.of(acknowledged, responses));
+      onFinished.accept(responses);
     }
   }
 
@@ -254,7 +182,8 @@ final class Queries {
    */
   void onResponse(QueryResponse response) {
     Running found = running.get(response.lTime());
-    if (found == null || found.query.id() != response.id()) {
+    boolean isAck = (response.flags() & QueryResponse.FLAG_ACK) != 0; // we never ask for acks
+    if (found == null || found.query.id() != response.id() || isAck) {
       drops.increment(SerfDrop.UNSOLICITED);
     } else if (directory.get(response.from()) == null) {
       drops.increment(SerfDrop.NON_MEMBER);
@@ -279,29 +208,15 @@ final class Queries {
     if ((query.flags() & QueryMessage.FLAG_NO_BROADCAST) == 0 && broadcasts.fits(body)) {
       broadcasts.query(body);
     }
-    respondIfTargeted(nowNanos, query);
+    if (query.filters().isEmpty()) {
+      answer(nowNanos, query);
+    }
   }
 
-  private void respondIfTargeted(long nowNanos, QueryMessage query) {
-    MemberEntry local = directory.get(swim.local().name());
-    if (local == null || !QueryFilters.pass(query.filters(), local.name(), local.tags())) {
-      return;
-    }
+  private void answer(long nowNanos, QueryMessage query) {
     if ((query.flags() & QueryMessage.FLAG_ACK) != 0) {
       reply(query, QueryResponse.FLAG_ACK, Bytes.EMPTY);
     }
-    if (query.name().startsWith(INTERNAL)) {
-      handleInternal(nowNanos, query);
-    } else {
-      deliver(nowNanos, query);
-    }
-  }
-
-  /**
-   * Handles an internal Serf query. No response is sent for unknown queries or for {@code
-   * _serf_ping}, which requires only an ack.
-   */
-  private void handleInternal(long nowNanos, QueryMessage query) {
     if (query.name().equals(CONFLICT)) {
       answerConflict(query);
     }
@@ -309,55 +224,6 @@ final class Queries {
       if (query.name().equals(operation.queryName())) {
         keyQueries.answer(nowNanos, query, operation);
       }
-    }
-  }
-
-  // ---- application responses ----
-
-  /*
-   * The application may respond to a query once, until it times out. At the limit the oldest query
-   * is evicted.
-   */
-
-  private record Pending(QueryMessage query, Timer timeout) {}
-
-  /** Hands a query to the application. */
-  private void deliver(long nowNanos, QueryMessage query) {
-    if (query.timeoutNanos() <= 0) {
-      return;
-    }
-    long id = nextNumber++;
-    long timeoutNanos = Math.min(query.timeoutNanos(), TIMEOUT_NANOS_MAX);
-    long deadlineNanos = nowNanos + timeoutNanos;
-    Timer timeout = swim.timers().at(deadlineNanos, now -> pending.remove(id));
-    pending.put(id, new Pending(query, timeout));
-    if (pending.size() > PENDING_MAX) {
-      drop(pending.keySet().iterator().next());
-    }
-    out.accept(
-        new ReceivedQuery(id, query.name(), query.payload(), query.sourceNode(), deadlineNanos));
-  }
-
-  /**
-   * Sends the application's response.
-   *
-   * @return false if the query has timed out or already has a response
-   * @throws IllegalArgumentException if the response is too large; the caller may respond again
-   */
-  boolean respond(long id, Bytes payload) {
-    Pending found = pending.get(id);
-    if (found == null) {
-      return false;
-    }
-    reply(found.query, 0, payload);
-    drop(id);
-    return true;
-  }
-
-  private void drop(long id) {
-    Pending dropped = pending.remove(id);
-    if (dropped != null) {
-      dropped.timeout.cancel();
     }
   }
 
@@ -380,10 +246,7 @@ final class Queries {
     }
     Optional<ConflictResponse> owner =
         Optional.ofNullable(directory.get(name)).map(Queries::describe);
-    Bytes payload = SerfCodec.encodeConflictResponse(owner);
-    if (fits(query, payload)) {
-      reply(query, 0, payload);
-    }
+    reply(query, 0, SerfCodec.encodeConflictResponse(owner));
   }
 
   private static ConflictResponse describe(MemberEntry entry) {
@@ -409,18 +272,15 @@ final class Queries {
    * members' addresses are used, which prevents reflection attacks on third parties.
    */
 
-  /**
-   * Responds to a query.
-   *
-   * @throws IllegalArgumentException if the response is too large; nothing is sent
-   */
+  /** Responds to a query, unless the response is too large. */
   void reply(QueryMessage query, long flags, Bytes payload) {
     SwimMember local = swim.local();
     QueryResponse response =
         new QueryResponse(query.lTime(), query.id(), local.name(), flags, payload);
     Bytes body = SerfCodec.encode(response);
-    RequestRules.requireSize("query response", body, BYTES_MAX);
-    if (query.source().equals(local.address())) {
+    if (body.size() > BYTES_MAX) {
+      drops.increment(SerfDrop.OVERSIZED);
+    } else if (query.source().equals(local.address())) {
       onResponse(response);
     } else if (isMember(query.sourceNode(), query.source())) {
       swim.sendUser(query.source(), body);

@@ -38,14 +38,6 @@ final class SerfBroadcasts {
     queries.add(null, new UserMessage(body));
   }
 
-  /**
-   * Queues a query that was also sent directly, replacing the previous such query. Gossiping the
-   * latest one keeps the other members' query clocks current, without a backlog that delays events.
-   */
-  void latestQuery(Bytes body) {
-    queries.add("latest", new UserMessage(body));
-  }
-
   Broadcast event(Bytes body) {
     return events.add(null, new UserMessage(body));
   }

@@ -1,6 +1,5 @@
 package io.paceline.gossip.internal.serf;
 
-import io.paceline.gossip.cluster.QueryResult;
 import io.paceline.gossip.cluster.UserEvent;
 import java.util.List;
 
@@ -16,12 +15,6 @@ public interface SerfEvents {
 
   /** Reports that the queued user events with these tokens have been sent. */
   void eventsSent(List<Long> tokens);
-
-  /** Delivers a query to the application, which may call {@link SerfProtocol#respond}. */
-  void query(ReceivedQuery query);
-
-  /** Reports the result of the outgoing query identified by {@code token}. */
-  void queryFinished(long token, QueryResult result);
 
   /** Called when the leave broadcasts have finished or timed out. */
   void leaveFinished();

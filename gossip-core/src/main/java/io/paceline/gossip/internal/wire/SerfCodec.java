@@ -6,7 +6,6 @@ import io.paceline.gossip.internal.message.ConflictResponse;
 import io.paceline.gossip.internal.message.Coordinate;
 import io.paceline.gossip.internal.message.KeyResponse;
 import io.paceline.gossip.internal.message.PeerAddress;
-import io.paceline.gossip.internal.message.QueryFilter;
 import io.paceline.gossip.internal.message.SerfMessage;
 import io.paceline.gossip.internal.message.SerfMessage.JoinIntent;
 import io.paceline.gossip.internal.message.SerfMessage.LeaveIntent;
@@ -45,11 +44,6 @@ public final class SerfCodec {
 
   static final int KEY_REQUEST = 7;
   static final int KEY_RESPONSE = 8;
-
-  /** The query filter type bytes. */
-  private static final int FILTER_NODES = 0;
-
-  private static final int FILTER_TAG = 1;
 
   private static final List<SerfMessageType> TYPES = List.of(SerfMessageType.values());
 
@@ -480,49 +474,6 @@ public final class SerfCodec {
       }
     }
     return new Event(name, payload, ageMillis);
-  }
-
-  // ---- query filters ----
-
-  /*
-   * The filters of a query.
-   *
-   * 00 | [names]      01 | {Expr, Tag}
-   */
-
-  public static Bytes encodeFilter(QueryFilter filter) {
-    MsgpackWriter out = new MsgpackWriter();
-    if (filter instanceof QueryFilter.Nodes nodes) {
-      out.rawByte(FILTER_NODES).strings(nodes.names());
-    } else if (filter instanceof QueryFilter.Tag tag) {
-      out.rawByte(FILTER_TAG).mapHeader(2);
-      out.string("Expr").string(tag.expression());
-      out.string("Tag").string(tag.name());
-    }
-    return out.toBytes();
-  }
-
-  public static QueryFilter decodeFilter(Bytes payload) throws WireFormatException {
-    MsgpackReader in = reader(payload);
-    int type = in.rawByte();
-    return switch (type) {
-      case FILTER_NODES -> new QueryFilter.Nodes(in.list(MsgpackReader::string));
-      case FILTER_TAG -> readTag(in);
-      default -> throw new WireFormatException(Reason.UNKNOWN_TYPE, "filter type " + type);
-    };
-  }
-
-  private static QueryFilter readTag(MsgpackReader in) throws WireFormatException {
-    String tag = "";
-    String expression = "";
-    for (int entries = in.mapHeader(); entries > 0; entries--) {
-      switch (in.fieldName()) {
-        case "Tag" -> tag = in.string();
-        case "Expr" -> expression = in.string();
-        default -> in.skip();
-      }
-    }
-    return new QueryFilter.Tag(tag, expression);
   }
 
   // ---- key queries ----

@@ -5,23 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.paceline.catalog.Bytes;
 import io.paceline.gossip.cluster.KeyringReport;
 import io.paceline.gossip.cluster.MemberStatus;
-import io.paceline.gossip.cluster.QueryRequest;
-import io.paceline.gossip.cluster.QueryResult;
 import io.paceline.gossip.internal.engine.EngineEvent.KeysOperated;
-import io.paceline.gossip.internal.engine.EngineEvent.QueryFinished;
-import io.paceline.gossip.internal.engine.EngineEvent.QueryReceived;
 import io.paceline.gossip.internal.engine.EngineEvent.UserEventReceived;
 import io.paceline.gossip.internal.serf.KeyOperation;
-import io.paceline.gossip.internal.serf.ReceivedQuery;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests Serf behavior that requires several complete nodes. */
 class SerfLayerTest {
-  private static final Bytes QUESTION = Bytes.utf8("who?");
 
   private final EngineNet net = new EngineNet();
   private final EngineNet.Node a = net.start("a");
@@ -32,62 +24,6 @@ class SerfLayerTest {
   @BeforeEach
   void awaitCluster() {
     net.until(() -> all.stream().allMatch(n -> n.engine.members().size() == 3), 5);
-  }
-
-  private QueryResult ask(QueryRequest request) {
-    a.command(new Command.Ask(1, request));
-    net.until(
-        () -> {
-          all.forEach(SerfLayerTest::answerWithOwnName);
-          return finished().isPresent();
-        },
-        10);
-    return finished().orElseThrow();
-  }
-
-  private Optional<QueryResult> finished() {
-    return a.emitted.stream()
-        .filter(QueryFinished.class::isInstance)
-        .map(event -> ((QueryFinished) event).result())
-        .findFirst();
-  }
-
-  private static void answerWithOwnName(EngineNet.Node node) {
-    for (EngineEvent event : List.copyOf(node.emitted)) {
-      if (event instanceof QueryReceived received) {
-        node.emitted.remove(event);
-        ReceivedQuery query = received.query();
-        assertThat(query.payload()).isEqualTo(QUESTION);
-        node.command(new Command.Respond(query.number(), Bytes.utf8(node.name)));
-      }
-    }
-  }
-
-  @Test
-  void a_query_is_acknowledged_and_answered_by_every_member() {
-    QueryResult result = ask(QueryRequest.builder("who").payload(QUESTION).build());
-    assertThat(result.acknowledged()).containsExactlyInAnyOrder("a", "b", "c");
-    assertThat(result.responses())
-        .containsOnly(
-            Map.entry("a", Bytes.utf8("a")),
-            Map.entry("b", Bytes.utf8("b")),
-            Map.entry("c", Bytes.utf8("c")));
-  }
-
-  @Test
-  void a_query_reaches_only_members_that_match_its_filters() {
-    QueryResult result =
-        ask(QueryRequest.builder("who").payload(QUESTION).filterTag("role", "^[bc]$").build());
-    assertThat(result.acknowledged()).containsExactlyInAnyOrder("b", "c");
-    assertThat(result.responses()).containsOnlyKeys("b", "c");
-  }
-
-  @Test
-  void responses_that_also_come_by_relays_count_once() {
-    QueryResult result = ask(QueryRequest.builder("who").payload(QUESTION).relayFactor(2).build());
-    assertThat(result.acknowledged()).hasSize(3);
-    assertThat(result.responses()).hasSize(3);
-    assertThat(a.emitted.stream().filter(QueryFinished.class::isInstance)).hasSize(1);
   }
 
   @Test

@@ -1,18 +1,13 @@
 package io.paceline.gossip.internal.serf;
 
-import io.paceline.gossip.cluster.QueryResult;
 import io.paceline.gossip.cluster.UserEvent;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Records the events that the Serf layer emits. */
 final class RecordingSerfEvents implements SerfEvents {
-  record Finished(long token, QueryResult result) {}
-
   final List<SerfMemberEvent> membership = new ArrayList<>();
   final List<UserEvent> userEvents = new ArrayList<>();
-  final List<ReceivedQuery> queries = new ArrayList<>();
-  final List<Finished> finished = new ArrayList<>();
   final List<Long> eventsSent = new ArrayList<>();
   int leavesFinished;
 
@@ -24,16 +19,6 @@ final class RecordingSerfEvents implements SerfEvents {
   @Override
   public void userEvent(UserEvent event) {
     userEvents.add(event);
-  }
-
-  @Override
-  public void query(ReceivedQuery query) {
-    queries.add(query);
-  }
-
-  @Override
-  public void queryFinished(long token, QueryResult result) {
-    finished.add(new Finished(token, result));
   }
 
   @Override

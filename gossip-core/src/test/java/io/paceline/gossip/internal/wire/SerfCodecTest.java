@@ -8,7 +8,6 @@ import io.paceline.gossip.internal.message.ConflictResponse;
 import io.paceline.gossip.internal.message.Coordinate;
 import io.paceline.gossip.internal.message.KeyResponse;
 import io.paceline.gossip.internal.message.PeerAddress;
-import io.paceline.gossip.internal.message.QueryFilter;
 import io.paceline.gossip.internal.message.SerfMessage.QueryMessage;
 import io.paceline.gossip.internal.message.SerfMessage.SerfState;
 import io.paceline.gossip.internal.message.Vector;
@@ -83,19 +82,6 @@ class SerfCodecTest {
         assertThat(SerfCodec.decode(encoded)).isEqualTo(query);
       }
     }
-  }
-
-  @Test
-  void filters_are_names_or_a_tag_with_an_expression() throws Exception {
-    QueryFilter nodes = new QueryFilter.Nodes(List.of("b"));
-    QueryFilter tag = new QueryFilter.Tag("role", "db");
-    assertThat(SerfCodec.encodeFilter(nodes)).isEqualTo(hex("0091a162"));
-    assertThat(SerfCodec.encodeFilter(tag))
-        .isEqualTo(hex("0182a445787072a26462a3546167a4726f6c65"));
-    assertThat(SerfCodec.decodeFilter(SerfCodec.encodeFilter(nodes))).isEqualTo(nodes);
-    assertThat(SerfCodec.decodeFilter(SerfCodec.encodeFilter(tag))).isEqualTo(tag);
-    assertRefused(Reason.UNKNOWN_TYPE, () -> SerfCodec.decodeFilter(hex("0290")));
-    assertRefused(Reason.TRUNCATED, () -> SerfCodec.decodeFilter(Bytes.EMPTY));
   }
 
   @Test

@@ -26,7 +26,6 @@ public final class SerfFuzz {
 
   private static void payloadsInside(SerfMessage message) {
     if (message instanceof QueryMessage query) {
-      query.filters().forEach(SerfFuzz::payloads);
       payloads(query.payload());
     } else if (message instanceof QueryResponse response) {
       payloads(response.payload());
@@ -36,7 +35,6 @@ public final class SerfFuzz {
   private static void payloads(Bytes in) {
     payload(in, SerfCodec::decodeTags, SerfCodec::encodeTags);
     payload(in, SerfCodec::decodeCoordinate, SerfCodec::encodeCoordinate);
-    payload(in, SerfCodec::decodeFilter, SerfCodec::encodeFilter);
     payload(in, SerfCodec::decodeKeyRequest, SerfCodec::encodeKeyRequest);
     payload(in, SerfCodec::decodeKeyResponse, SerfCodec::encodeKeyResponse);
     payload(in, ConflictResponses::decode, SerfCodec::encodeConflictResponse);

@@ -5,7 +5,6 @@ import io.paceline.gossip.internal.message.ConflictResponse;
 import io.paceline.gossip.internal.message.Coordinate;
 import io.paceline.gossip.internal.message.KeyResponse;
 import io.paceline.gossip.internal.message.PeerAddress;
-import io.paceline.gossip.internal.message.QueryFilter;
 import io.paceline.gossip.internal.message.SerfMessage;
 import io.paceline.gossip.internal.message.SerfMessage.JoinIntent;
 import io.paceline.gossip.internal.message.SerfMessage.LeaveIntent;
@@ -110,10 +109,8 @@ final class SerfRenderer {
       throws WireFormatException {
     Map<String, @Nullable Object> body = object("Addr", ip(query.source()));
     List<@Nullable Object> raw = new ArrayList<>();
-    List<@Nullable Object> filters = new ArrayList<>();
     for (Bytes filter : query.filters()) {
       raw.add(bytes(filter));
-      filters.add(filter(SerfCodec.decodeFilter(filter)));
     }
     body.put("Filters", raw.isEmpty() ? null : raw);
     body.put("Flags", number(query.flags()));
@@ -126,23 +123,7 @@ final class SerfRenderer {
     body.put("SourceNode", query.sourceNode());
     body.put("Timeout", number(query.timeoutNanos()));
     Map<String, @Nullable Object> rendered = named("query", body);
-    if (!filters.isEmpty()) {
-      rendered.put("filters", filters);
-    }
     putPayload(rendered, query.payload());
-    return rendered;
-  }
-
-  private static Map<String, @Nullable Object> filter(QueryFilter filter) {
-    if (filter instanceof QueryFilter.Tag tag) {
-      Map<String, @Nullable Object> value = object("Expr", tag.expression());
-      value.put("Tag", tag.name());
-      Map<String, @Nullable Object> rendered = object("type", "tag");
-      rendered.put("value", value);
-      return rendered;
-    }
-    Map<String, @Nullable Object> rendered = object("type", "node");
-    rendered.put("value", ((QueryFilter.Nodes) filter).names());
     return rendered;
   }
 

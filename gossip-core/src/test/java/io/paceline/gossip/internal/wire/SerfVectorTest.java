@@ -87,7 +87,6 @@ class SerfVectorTest {
     MESSAGE,
     META,
     COORDINATE,
-    FILTER,
     PAYLOAD
   }
 
@@ -113,7 +112,6 @@ class SerfVectorTest {
       addUnlessEmpty(originals, Kind.PAYLOAD, response.payload());
     } else if (message instanceof QueryMessage query) {
       addUnlessEmpty(originals, Kind.PAYLOAD, query.payload());
-      query.filters().forEach(filter -> addUnlessEmpty(originals, Kind.FILTER, filter));
     }
   }
 
@@ -131,7 +129,6 @@ class SerfVectorTest {
               isSerf(original) ? SerfCodec.encode(SerfCodec.decode(original)) : Bytes.EMPTY;
           case META -> SerfCodec.encodeTags(SerfCodec.decodeTags(original));
           case COORDINATE -> SerfCodec.encodeCoordinate(SerfCodec.decodeCoordinate(original));
-          case FILTER -> SerfCodec.encodeFilter(SerfCodec.decodeFilter(original));
           case PAYLOAD -> reencodePayload(original);
         };
     return new MsgpackWriter().rawByte(tagged.at(0)).rawBytes(encoded).toBytes();

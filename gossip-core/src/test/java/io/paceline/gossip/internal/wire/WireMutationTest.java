@@ -210,7 +210,6 @@ class WireMutationTest {
           .as(() -> describe(vector, body.toByteArray()))
           .isEqualTo(message);
       if (message instanceof QueryMessage query) {
-        query.filters().forEach(filter -> attack(vector, filter, SerfCodec::decodeFilter));
         attack(vector, query.payload(), SerfCodec::decodeKeyRequest);
       } else if (message instanceof QueryResponse response) {
         attack(vector, response.payload(), SerfCodec::decodeKeyResponse);

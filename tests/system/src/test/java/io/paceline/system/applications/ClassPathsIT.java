@@ -120,7 +120,7 @@ class ClassPathsIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"netty-codec-http2", "re2j", "gson", "caffeine"})
+  @ValueSource(strings = {"netty-codec-http2", "gson", "caffeine"})
   void a_missing_library_is_named_at_startup(String artifact) throws IOException {
     List<String> libraries = new ArrayList<>(STANDALONE.libraries());
     libraries.remove(jar(STANDALONE, artifact));

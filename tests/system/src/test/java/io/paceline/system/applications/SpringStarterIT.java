@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SpringStarterIT {
   private static final String GOSSIP = "paceline.bind=127.0.0.1:0";
   private static final String ADDED_JAR =
-      "> .*/(netty|re2j|jspecify|gson|error_prone_annotations|paceline)-[^/]+";
+      "> .*/(netty|jspecify|gson|error_prone_annotations|paceline)-[^/]+";
 
   @AutoClose private final SampleLauncher launcher = new SampleLauncher();
 

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.internal.snapshot.InstanceBuilder;
-import io.paceline.gossip.cluster.QueryRequest;
 import io.paceline.gossip.internal.engine.Command;
+import io.paceline.gossip.internal.serf.KeyOperation;
 import io.paceline.simulator.Forger;
 import io.paceline.simulator.SeededRandom;
 import io.paceline.simulator.Simulation;
@@ -81,9 +81,7 @@ final class ForgeryTest {
       simulation
           .nodes()
           .forEach(node -> node.command(new Command.FireEvent(0, "deploy", Bytes.EMPTY)));
-      anyNode()
-          .command(
-              new Command.Ask(0, QueryRequest.builder("load").ack(true).relayFactor(1).build()));
+      anyNode().command(new Command.OperateKeys(0, KeyOperation.LIST, Bytes.EMPTY));
       simulation.node("n2").command(new Command.Leave());
       simulation.run(Duration.ofSeconds(10));
       start(simulation.node("n2"));

@@ -2,9 +2,10 @@ package io.paceline.simulator.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.gossip.cluster.QueryRequest;
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.internal.engine.Command;
 import io.paceline.gossip.internal.engine.EngineEvent;
+import io.paceline.gossip.internal.serf.KeyOperation;
 import io.paceline.simulator.Checker;
 import io.paceline.simulator.Simulation;
 import io.paceline.simulator.SimulationOptions;
@@ -23,16 +24,16 @@ class QueryDeliveryTest {
   @ParameterizedTest(name = "{0} members")
   @ValueSource(ints = {7, 9})
   @Promise("M22")
-  void without_loss_every_query_reaches_every_member(int members) {
+  void without_loss_every_key_query_reaches_every_member(int members) {
     Simulation simulation =
         Scenario.cluster(members, 1, SimulationOptions.lan()).converge().simulation();
-    List<Integer> acks = new ArrayList<>();
+    List<Integer> responses = new ArrayList<>();
     simulation.watch(
         new Checker() {
           @Override
           public void onEvent(VirtualNode node, EngineEvent event) {
-            if (event instanceof EngineEvent.QueryFinished finished) {
-              acks.add(finished.result().acknowledged().size());
+            if (event instanceof EngineEvent.KeysOperated finished) {
+              responses.add(finished.report().responded().size());
             }
           }
         });
@@ -40,12 +41,12 @@ class QueryDeliveryTest {
     for (int i = 0; i < QUERIES; i++) {
       int asked = i + 1;
       VirtualNode sender = simulation.nodes().get(i % members);
-      sender.command(new Command.Ask(i, QueryRequest.builder("load").build()));
-      simulation.runUntil(() -> acks.size() == asked, Duration.ofMinutes(1));
+      sender.command(new Command.OperateKeys(i, KeyOperation.LIST, Bytes.EMPTY));
+      simulation.runUntil(() -> responses.size() == asked, Duration.ofMinutes(1));
     }
 
-    assertThat(acks)
-        .as("acks per query with seed %s", simulation.seed())
+    assertThat(responses)
+        .as("responses per query with seed %s", simulation.seed())
         .hasSize(QUERIES)
         .filteredOn(count -> count != members)
         .isEmpty();

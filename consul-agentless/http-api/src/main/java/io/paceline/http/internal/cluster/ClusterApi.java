@@ -1,22 +1,14 @@
 package io.paceline.http.internal.cluster;
 
 import io.paceline.consul.internal.json.ConsulJson;
-import io.paceline.consul.internal.json.GoDuration;
 import io.paceline.consul.internal.json.Ignored;
-import io.paceline.gossip.cluster.QueryRequest;
-import io.paceline.gossip.cluster.QueryResult;
 import io.paceline.gossip.internal.node.DefaultGossipNode;
 import io.paceline.gossip.internal.swim.SuspicionEvent;
 import io.paceline.http.internal.access.Permission;
-import io.paceline.http.internal.blocking.BlockingQueries;
 import io.paceline.http.internal.routing.HttpCall;
 import io.paceline.http.internal.routing.HttpProblem;
 import io.paceline.http.internal.routing.HttpReply;
 import io.paceline.http.internal.routing.Router;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Base64;
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -42,7 +34,6 @@ public final class ClusterApi {
         .get("/v1/paceline/members", Permission.READ, this::members)
         .get("/v1/paceline/why/", Permission.READ, this::why)
         .get("/v1/paceline/rtt/", Permission.READ, this::rtt)
-        .put("/v1/paceline/query/", Permission.OPERATE, this::query)
         .write("/v1/paceline/tags", Permission.OPERATE, this::setTags);
   }
 
@@ -110,50 +101,6 @@ public final class ClusterApi {
                   call, new RoundTrip(call.rest(), to, rtt.get().toNanos() / 1e9));
             });
   }
-
-  private CompletionStage<HttpReply> query(HttpCall call) {
-    QueryRequest.Builder request = QueryRequest.builder(call.rest()).payload(call.body());
-    List<String> nodes = call.parameters("node");
-    if (!nodes.isEmpty()) {
-      request.filterNodes(nodes.toArray(String[]::new));
-    }
-    for (String tag : call.parameters("tag")) {
-      int equals = tag.indexOf('=');
-      if (equals <= 0) {
-        throw new HttpProblem(400, "?tag must be KEY=EXPRESSION, not \"" + tag + "\"");
-      }
-      request.filterTag(tag.substring(0, equals), tag.substring(equals + 1));
-    }
-    if (call.has("timeout")) {
-      request.timeout(timeout(call.parameter("timeout").orElse("")));
-    }
-    return node.query(request.build())
-        .exceptionallyCompose(HttpProblem::ifDeclined)
-        .thenApply(done -> HttpReply.json(call, Answers.of(done)));
-  }
-
-  private static Duration timeout(String text) {
-    return GoDuration.parse(text)
-        .filter(time -> time.compareTo(BlockingQueries.WAIT_MAX) <= 0)
-        .orElseThrow(
-            () ->
-                new HttpProblem(
-                    400, "Invalid timeout: must be a duration such as 5s, at most 10m"));
-  }
-
-  private record Answers(Collection<String> acks, List<Answer> responses) {
-    static Answers of(QueryResult done) {
-      List<Answer> responses = new ArrayList<>();
-      done.responses()
-          .forEach(
-              (from, payload) ->
-                  responses.add(
-                      new Answer(from, Base64.getEncoder().encodeToString(payload.toByteArray()))));
-      return new Answers(done.acknowledged(), responses);
-    }
-  }
-
-  private record Answer(String from, String payload) {}
 
   /** A change to the member's tags. The deletions are applied first. */
   @Ignored(unknownFields = true)

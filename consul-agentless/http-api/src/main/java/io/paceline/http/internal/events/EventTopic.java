@@ -1,8 +1,8 @@
 package io.paceline.http.internal.events;
 
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.gossip.internal.regex.BoundedPattern;
 import io.paceline.http.internal.local.LocalAgent;
+import io.paceline.http.internal.regex.BoundedPattern;
 import io.paceline.http.internal.routing.HttpCall;
 import io.paceline.http.internal.routing.HttpProblem;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.paceline.http.internal.filter;
 
-import io.paceline.gossip.internal.regex.BoundedPattern;
+import io.paceline.http.internal.regex.BoundedPattern;
 import io.paceline.http.internal.routing.HttpCall;
 import java.util.Collection;
 import java.util.List;

@@ -14,7 +14,6 @@ class DeclinedOperationsTest {
         "/v1/agent/join/127.0.0.1:1",
         "/v1/agent/force-leave/a",
         "/v1/paceline/event/deploy",
-        "/v1/paceline/query/uptime",
         "/v1/paceline/tags"
       })
   void an_operation_on_a_closed_node_names_the_cause(String path) {

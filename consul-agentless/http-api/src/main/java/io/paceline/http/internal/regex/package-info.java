@@ -1,5 +1,5 @@
 /** Compiles regular expressions received over the network, subject to a cost limit. */
 @NullMarked
-package io.paceline.gossip.internal.regex;
+package io.paceline.http.internal.regex;
 
 import org.jspecify.annotations.NullMarked;

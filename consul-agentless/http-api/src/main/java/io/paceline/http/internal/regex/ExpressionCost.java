@@ -1,4 +1,4 @@
-package io.paceline.gossip.internal.regex;
+package io.paceline.http.internal.regex;
 
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

@@ -1,4 +1,4 @@
-package io.paceline.gossip.internal.regex;
+package io.paceline.http.internal.regex;
 
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
