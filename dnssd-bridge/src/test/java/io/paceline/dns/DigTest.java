@@ -115,9 +115,10 @@ class DigTest {
   }
 
   @Test
-  void cookie_and_keepalive_are_understood() throws Exception {
+  void keepalive_and_subnet_are_understood_and_a_cookie_is_ignored() throws Exception {
     assertThat(dig("web.service.consul", "A", "+cookie=0102030405060708"))
-        .containsPattern("COOKIE: 010203040506070801000000[0-9a-f]{24} \\(good\\)");
+        .contains("status: NOERROR")
+        .doesNotContain("COOKIE");
     assertThat(dig("web.service.consul", "A", "+tcp", "+keepalive"))
         .contains("TCP KEEPALIVE: 10.0 secs");
     assertThat(dig("web.service.consul", "A", "+subnet=192.0.2.0/24"))

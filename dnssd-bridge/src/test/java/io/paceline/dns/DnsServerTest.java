@@ -78,11 +78,11 @@ class DnsServerTest {
     }
   }
 
-  @Interop // the MTU is only known on Linux
+  @Interop // needs IPv6
   @ParameterizedTest
   @MethodSource(ALL_TRANSPORTS)
-  void response_by_udp_is_as_large_as_the_client_accepts_where_one_packet_carries_it(
-      NettyTransport transport) throws IOException {
+  void response_by_udp_is_as_large_as_the_client_accepts_over_loopback(NettyTransport transport)
+      throws IOException {
     FakeSource catalog = new FakeSource().node("n1", "10.0.0.1", Map.of());
     for (int i = 0; i < 90; i++) {
       catalog.instance(

@@ -3,10 +3,8 @@ package io.paceline.dns.internal.query;
 import io.paceline.common.internal.ratelimit.RepeatFilter;
 import io.paceline.common.internal.validation.DisplayText;
 import io.paceline.dns.DnsConfig;
-import io.paceline.dns.internal.wire.SipHash;
 import java.net.Inet4Address;
 import java.net.InetAddress;
-import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * Implements response rate limiting (RRL) to mitigate reflection attacks. Limits the number of UDP
  * responses per second to each network (an IPv4 /24 or IPv6 /56). Above the limit, the server sends
  * an empty response with TC=1 so that legitimate clients retry over TCP, which cannot be spoofed.
- * The caller exempts TCP queries and queries with a valid cookie. Confined to one event loop.
+ * The caller exempts TCP queries. Confined to one event loop.
  *
  * <p>No addresses are stored. Networks are hashed into a fixed set of counters, so memory use is
  * constant. The hash is keyed to prevent attackers from crafting collisions. Networks that collide
@@ -28,16 +26,15 @@ public final class ResponseRateLimit {
   private static final Logger log = LoggerFactory.getLogger(ResponseRateLimit.class);
 
   private static final InetAddress LOCALHOST = InetAddress.getLoopbackAddress();
-  private static final int COUNTERS = 1 << 14;
+  private static final int COUNTER_BITS = 14;
+  private static final int COUNTERS = 1 << COUNTER_BITS;
   private static final int IPV4_NETWORK_BYTES = 3;
   private static final int IPV6_NETWORK_BYTES = 7;
 
   private final DnsConfig settings;
-  private final long key0;
-  private final long key1;
+  private final long key;
   private final long[] seconds = new long[COUNTERS];
   private final int[] counts = new int[COUNTERS];
-  private final byte[] network = new byte[8];
   private final RepeatFilter warnings = new RepeatFilter();
 
   /** Creates the rate limit, or returns null if the settings disable it. */
@@ -47,8 +44,7 @@ public final class ResponseRateLimit {
 
   private ResponseRateLimit(DnsConfig settings, RandomGenerator random) {
     this.settings = settings;
-    this.key0 = random.nextLong();
-    this.key1 = random.nextLong();
+    this.key = random.nextLong() | 1;
   }
 
   /**
@@ -89,17 +85,22 @@ public final class ResponseRateLimit {
     if (warnings.isNew(TimeUnit.SECONDS.toNanos(nowSeconds))) {
       log.warn(
           "more than {} UDP responses per second to the network of {}; limiting them until it queries"
-              + " less often, over TCP or with DNS cookies; if the queries are legitimate, raise the DNS rate limit",
+              + " less often or over TCP; if the queries are legitimate, raise the DNS rate limit",
           settings.rateLimit(),
           DisplayText.of(client));
     }
   }
 
+  /**
+   * Hashes the client's network by multiply-shift, which is universal for a random odd key
+   * (Dietzfelbinger et al., "A Reliable Randomized Algorithm for the Closest-Pair Problem", 1997).
+   */
   private int counterOf(byte[] address) {
     int bytes = address.length == 4 ? IPV4_NETWORK_BYTES : IPV6_NETWORK_BYTES;
-    System.arraycopy(address, 0, network, 0, bytes);
-    Arrays.fill(network, bytes, network.length, (byte) 0);
-    network[network.length - 1] = (byte) bytes; // keeps IPv4 and IPv6 networks distinct
-    return (int) SipHash.hash(key0, key1, network) & (COUNTERS - 1);
+    long network = bytes; // keeps IPv4 and IPv6 networks distinct
+    for (int i = 0; i < bytes; i++) {
+      network = (network << Byte.SIZE) | (address[i] & 0xff);
+    }
+    return (int) ((key * network) >>> (Long.SIZE - COUNTER_BITS));
   }
 }

@@ -15,16 +15,14 @@ import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.TcpKeepaliveOption;
 
-/** Builds OPT records (RFC 6891). Stateless except for cookies. */
+/** Builds OPT records (RFC 6891). Immutable. */
 public final class EdnsWriter {
-  /** The size limit of a UDP response, unless the path MTU is known to allow more. */
+  /** The size limit of a UDP response, except over loopback (DNS Flag Day 2020). */
   public static final int UDP_PAYLOAD_MAX = 1_232;
 
-  private final ServerCookies cookies;
   private final int keepAliveTenths;
 
-  public EdnsWriter(ServerCookies cookies, Duration idleTimeout) {
-    this.cookies = cookies;
+  public EdnsWriter(Duration idleTimeout) {
     this.keepAliveTenths = (int) Math.min(0xffff, idleTimeout.toMillis() / 100);
   }
 
@@ -39,17 +37,11 @@ public final class EdnsWriter {
       DnsQuery query,
       int rcode,
       @Nullable ExtendedError error,
-      boolean dependsOnClient,
-      long nowSeconds) {
+      boolean dependsOnClient) {
     if (query.opt() == null) {
       return;
     }
     List<EDNSOption> options = new ArrayList<>();
-    byte[] cookie = query.optionData(Code.COOKIE);
-    if (cookie != null) {
-      byte[] issued = cookies.issue(cookie, query.client().getAddress(), nowSeconds);
-      options.add(new GenericEDNSOption(Code.COOKIE, issued));
-    }
     byte[] subnet = query.optionData(Code.CLIENT_SUBNET);
     if (subnet != null) {
       subnet[DnsQuery.SUBNET_SCOPE_AT] = (byte) (dependsOnClient ? query.subnetSource() : 0);
@@ -75,11 +67,5 @@ public final class EdnsWriter {
     OPTRecord received = query.opt();
     int flags = received == null ? 0 : received.getFlags() & ExtendedFlags.DO;
     return new OPTRecord(UDP_PAYLOAD_MAX, rcode >> 4, 0, flags, options);
-  }
-
-  /** Returns whether the cookie proves that the source address is genuine (RFC 7873 5.2.4). */
-  public boolean hasValidCookie(DnsQuery query, long nowSeconds) {
-    byte[] cookie = query.optionData(Code.COOKIE);
-    return cookie != null && cookies.isValid(cookie, query.client().getAddress(), nowSeconds);
   }
 }

@@ -50,7 +50,6 @@ public final class IndexedResponse {
   /** The additional records that nothing refers to, which accompany every subset. */
   private final List<Record> unreferenced;
 
-  private final int encodedBytesMax;
   private final int heapBytes;
 
   public IndexedResponse(DnsResponse response) {
@@ -72,28 +71,19 @@ public final class IndexedResponse {
     List<Integer> kinds = additional.stream().map(IndexedResponse::kind).distinct().toList();
     mostUsefulFirst = Comparator.comparingInt(each -> kinds.indexOf(kind(each)));
 
-    int encoded = 0;
     int heap = RESPONSE_HEAP_BYTES;
     for (List<Record> section :
         List.of(
             response.aliases(), response.answers(), response.authority(), additional(answers))) {
       for (Record each : section) {
-        int bytes = bytesMax(each);
-        encoded += each.getName().length() + bytes;
-        heap += RECORD_HEAP_BYTES + bytes;
+        heap += RECORD_HEAP_BYTES + bytesMax(each);
       }
     }
-    encodedBytesMax = encoded;
     heapBytes = heap;
   }
 
   public DnsResponse response() {
     return response;
-  }
-
-  /** Returns an upper bound for the encoded size of all records. */
-  public int encodedBytesMax() {
-    return encodedBytesMax;
   }
 
   /** Returns the approximate size on the heap. */

@@ -1,6 +1,6 @@
 /**
- * Validates queries and fits responses into their size limit, with support for EDNS and cookies.
- * dnsjava decodes and encodes the messages.
+ * Validates queries and fits responses into their size limit, with support for EDNS. dnsjava
+ * decodes and encodes the messages.
  */
 @NullMarked
 package io.paceline.dns.internal.wire;

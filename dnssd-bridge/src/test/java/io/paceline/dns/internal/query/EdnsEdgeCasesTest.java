@@ -5,14 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.paceline.dns.ConsulVectorCatalog;
 import io.paceline.dns.DnsConfig;
 import io.paceline.dns.RawQuery;
-import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.xbill.DNS.EDNSOption;
 import org.xbill.DNS.ExtendedErrorCodeOption;
 import org.xbill.DNS.Flags;
-import org.xbill.DNS.GenericEDNSOption;
 import org.xbill.DNS.Message;
 import org.xbill.DNS.OPTRecord;
 import org.xbill.DNS.Rcode;
@@ -40,15 +38,6 @@ class EdnsEdgeCasesTest {
     assertThat(response.getRcode()).isEqualTo(Rcode.FORMERR);
     assertThat(response.getHeader().getID()).isEqualTo(0x1234);
     assertThat(response.getSection(Section.ANSWER)).isEmpty();
-  }
-
-  @Test
-  void cookie_only_query_gets_a_server_cookie() {
-    byte[] option = RawQuery.option(10, CLIENT_COOKIE);
-    Message response = udp(new RawQuery().noQuestion().opt(1232, option));
-    assertThat(response.getRcode()).isEqualTo(Rcode.NOERROR);
-    assertThat(response.getSection(Section.QUESTION)).isEmpty();
-    assertThat(cookie(response)).hasSize(24).startsWith(1, 2, 3, 4, 5, 6, 7, 8);
   }
 
   @ParameterizedTest
@@ -104,27 +93,10 @@ class EdnsEdgeCasesTest {
   }
 
   @Test
-  void client_cookie_gets_a_server_cookie_that_is_valid_later() {
-    byte[] option = RawQuery.option(10, CLIENT_COOKIE);
-    byte[] full = cookie(udp(RawQuery.of(WEB, Type.A).opt(1232, option)));
-    assertThat(full).hasSize(24).startsWith(1, 2, 3, 4, 5, 6, 7, 8, 1, 0, 0, 0);
-    int[] again = new int[24];
-    for (int i = 0; i < again.length; i++) {
-      again[i] = full[i];
-    }
-    Message response = udp(RawQuery.of(WEB, Type.A).opt(1232, RawQuery.option(10, again)));
-    assertThat(response.getRcode()).isEqualTo(Rcode.NOERROR);
-    // The cookie is unchanged because the timestamp, client and secret are the same.
-    assertThat(cookie(response)).isEqualTo(full);
-  }
-
-  @ParameterizedTest
-  @ValueSource(ints = {16, 24, 40})
-  void wrong_server_cookie_is_answered_with_the_right_one(int length) {
-    byte[] option = RawQuery.option(10, new int[length]);
-    Message response = udp(RawQuery.of(WEB, Type.A).opt(1232, option));
+  void cookie_is_ignored() {
+    Message response = udp(RawQuery.of(WEB, Type.A).opt(1232, RawQuery.option(10, CLIENT_COOKIE)));
     assertThat(response.getSection(Section.ANSWER)).hasSize(3);
-    assertThat(cookie(response)).hasSize(24);
+    assertThat(opt(response).getOptions()).isEmpty();
   }
 
   @Test
@@ -199,12 +171,5 @@ class EdnsEdgeCasesTest {
       throw new AssertionError("no OPT in " + response);
     }
     return opt;
-  }
-
-  private static byte[] cookie(Message response) {
-    EDNSOption option = opt(response).getOptions(10).get(0);
-    assertThat(option).isNotInstanceOf(GenericEDNSOption.class);
-    byte[] wire = option.toWire();
-    return Arrays.copyOfRange(wire, 4, wire.length);
   }
 }

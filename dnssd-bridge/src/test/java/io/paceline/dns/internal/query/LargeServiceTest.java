@@ -67,6 +67,14 @@ class LargeServiceTest {
     return new HashSet<>(response.getSection(Section.ANSWER));
   }
 
+  @Test
+  void only_a_loopback_client_gets_more_than_1232_bytes_over_udp() {
+    byte[] query = WireExchange.query(WEB, Type.SRV, 4_096);
+    assertThat(resolve(query, "127.0.0.1", false).numBytes()).isBetween(3_900, 4_096);
+    assertThat(resolve(query, "::1", false).numBytes()).isBetween(3_900, 4_096);
+    assertThat(resolve(query, "10.0.0.7", false).numBytes()).isBetween(1_100, 1_232);
+  }
+
   @ParameterizedTest
   @ValueSource(ints = {Type.A, Type.SRV})
   void client_gets_the_same_instances_each_time_in_another_order(int type) {

@@ -5,10 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.paceline.dns.ConsulVectorCatalog;
 import io.paceline.dns.DnsConfig;
-import io.paceline.dns.RawQuery;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -19,8 +17,6 @@ import org.xbill.DNS.Type;
 
 /** Tests response rate limiting, which defends against reflection attacks. */
 class RateLimitTest {
-  private static final byte[] CLIENT_COOKIE = {1, 2, 3, 4, 5, 6, 7, 8};
-
   private final WireExchange server =
       new WireExchange(
           DnsConfig.builder().rateLimit(10).build(), ConsulVectorCatalog.load().front());
@@ -114,30 +110,6 @@ class RateLimitTest {
     for (int i = 0; i < 40; i++) {
       assertThat(server.send(query, address("192.0.2.1"), true, 1)).hasSizeGreaterThan(100);
     }
-  }
-
-  @Test
-  void client_with_a_valid_cookie_is_not_limited_and_one_with_a_forged_one_is() {
-    InetAddress client = address("192.0.2.1");
-    byte[] first =
-        RawQuery.of("web.service.consul", Type.A).opt(1_232, cookie(CLIENT_COOKIE)).build();
-    byte[] response =
-        java.util.Objects.requireNonNull(
-            server.send(first, client, false, WireExchange.NOW_SECONDS));
-    byte[] given = Arrays.copyOfRange(response, response.length - 24, response.length);
-    byte[] second = RawQuery.of("web.service.consul", Type.A).opt(1_232, cookie(given)).build();
-    assertThat(resolve("192.0.2.1", second, WireExchange.NOW_SECONDS)).containsExactly(40, 0, 0);
-    given[23] ^= 1;
-    byte[] forged = RawQuery.of("web.service.consul", Type.A).opt(1_232, cookie(given)).build();
-    assertThat(resolve("192.0.2.1", forged, WireExchange.NOW_SECONDS)[0]).isLessThan(10);
-  }
-
-  private static byte[] cookie(byte[] data) {
-    int[] values = new int[data.length];
-    for (int i = 0; i < data.length; i++) {
-      values[i] = data[i] & 0xff;
-    }
-    return RawQuery.option(10, values);
   }
 
   @Test

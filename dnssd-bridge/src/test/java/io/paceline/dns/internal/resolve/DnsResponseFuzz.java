@@ -47,7 +47,7 @@ public final class DnsResponseFuzz {
   private static byte[] relay(Message response, boolean tcp) {
     var forwarded =
         (Forwarded) SERVER.respond(WireExchange.query(HOST, Type.A), WireExchange.CLIENT, tcp, 0);
-    return SERVER.relay(forwarded, response, 0).response();
+    return SERVER.relay(forwarded, response).response();
   }
 
   private static void resolve(Message response, int type) {

@@ -25,7 +25,7 @@ class ServerLoopTest {
             config, DnsLimits.DEFAULT, Thread::new, failStop, transport, server.processor);
     CompletableFuture<Void> busy = new CompletableFuture<>();
     loop.executor().execute(busy::join);
-    Channel socket = transport.client().newChannel();
+    Channel socket = loop.track(transport.client().newChannel());
     ChannelFuture registration = loop.executor().register(socket);
 
     loop.shutdown(Duration.ofSeconds(5));
@@ -33,6 +33,7 @@ class ServerLoopTest {
     loop.executor().terminationFuture().sync();
 
     assertThat(registration.cause()).isNull();
+    assertThat(socket.closeFuture().isDone()).isTrue();
     assertThat(socket.isOpen()).isFalse();
     // Shutting down twice is harmless.
     loop.shutdown(Duration.ZERO);

@@ -73,7 +73,7 @@ class SocketEdgeCasesTest {
         new Row(
             "no question but a cookie",
             new RawQuery().noQuestion().opt(1_232, RawQuery.option(10, cookie)),
-            Rcode.NOERROR),
+            Rcode.FORMERR),
         new Row("two questions counted", web().counts(2, 0, 0, 0), Rcode.FORMERR),
         new Row("an answer counted", web().counts(1, 1, 0, 0), Rcode.FORMERR),
         new Row("an authority counted", web().counts(1, 0, 1, 0), Rcode.FORMERR),

@@ -40,7 +40,6 @@ class ClassPathsIT {
   private static final String CONSUL = "127.0.0.1:8500";
   private static final String COMPLAINT =
       "(?m)^WARNING:|^SLF4J|ERROR|NoClassDefFound|NoSuch(Method|Field)|instead of epoll";
-  private static final String NEEDS_NETTY_4_2 = "^\\S+/TicklessEventLoop";
 
   /** Only the agent has an HTTP server, and the probe has a fallback. */
   private static final String NEEDS_NETTY_4_1_101 =
@@ -93,12 +92,12 @@ class ClassPathsIT {
 
   @Test
   void references_resolve_with_the_oldest_supported_libraries() throws IOException {
-    assertLinksExceptFor(OLDEST, NEEDS_NETTY_4_2 + "|" + NEEDS_NETTY_4_1_101);
+    assertLinksExceptFor(OLDEST, NEEDS_NETTY_4_1_101);
   }
 
   @Test
   void references_resolve_with_spring_boot_3() throws IOException {
-    assertLinksExceptFor(BOOT_3, NEEDS_NETTY_4_2);
+    assertThat(Linkage.unresolved(BOOT_3.libraries())).isEmpty();
   }
 
   @Test
