@@ -25,7 +25,6 @@ import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -76,44 +75,6 @@ class PacelineTest {
 
   private static List<String> measuredComponents(Paceline member) {
     return member.metrics().join().stream().map(metric -> metric.name().split("\\.")[1]).toList();
-  }
-
-  @Test
-  void no_member_returns_nxdomain_for_a_type_that_is_browsed_on_a_link_that_is_down()
-      throws Exception {
-    InetAddress down = InetAddress.getByAddress(new byte[] {(byte) 192, 0, 2, 77});
-    try (Paceline a = member(gossip("a")).start()) {
-      try (Paceline b =
-          member(gossip("b").join(address(a)))
-              .mdns(mdns -> mdns.links(List.of(down)).browse(List.of("_ipp._tcp")))
-              .prepare()) {
-        assertThat(b.catalog().lookup("ipp").freshness().reason())
-            .contains("b cannot read the source");
-        b.activate();
-        b.gossip().orElseThrow().setTags(Map.of("role", "browser")).join();
-        eventually(
-            () ->
-                a.catalog()
-                    .snapshot()
-                    .node("b")
-                    .filter(n -> n.meta().containsKey("role"))
-                    .isPresent());
-        eventually(() -> a.catalog().lookup("web").isAbsent());
-        assertThat(a.catalog().lookup("ipp").isInconclusive()).isTrue();
-      }
-      eventually(() -> a.catalog().lookup("ipp").isAbsent());
-    }
-  }
-
-  @Test
-  void a_service_is_incomplete_until_its_member_says_otherwise() throws Exception {
-    try (Paceline a = member(gossip("a").tag("role", "x")).start()) {
-      PacelineInternals.runtime(a).gossipNode().setIncompleteServices(Set.of("ipp", "smb")).join();
-      PacelineInternals.runtime(a).gossipNode().setIncompleteServices(Set.of("smb")).join();
-      assertThat(a.catalog().lookup("ipp").isAbsent()).isTrue();
-      assertThat(a.catalog().lookup("smb").isInconclusive()).isTrue();
-      assertThat(a.gossip().orElseThrow().localMember().tags()).containsEntry("role", "x");
-    }
   }
 
   @Test

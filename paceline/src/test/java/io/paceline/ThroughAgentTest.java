@@ -9,6 +9,7 @@ import static org.awaitility.Awaitility.await;
 import com.sun.net.httpserver.HttpServer;
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.Freshness;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceCatalog;
@@ -20,6 +21,7 @@ import io.paceline.catalog.Transport;
 import io.paceline.catalog.Weights;
 import io.paceline.catalog.balancer.ServiceChooser;
 import io.paceline.catalog.internal.front.CatalogFront;
+import io.paceline.catalog.internal.snapshot.Cause;
 import io.paceline.catalog.internal.snapshot.InstanceBuilder;
 import io.paceline.catalog.internal.snapshot.SnapshotBuilder;
 import io.paceline.catalog.internal.source.MemorySource;
@@ -37,7 +39,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
@@ -218,18 +219,24 @@ final class ThroughAgentTest {
 
   @Test
   void a_watch_of_everything_shows_which_services_are_stale_at_the_agent() throws IOException {
-    EmbeddedAgent agent = agent();
-    agent.member.register("orders", 8080);
-    agent.member.register("billing", 9090);
+    NodeEntry node = NodeEntry.builder("a", "10.0.0.1", "dc1").build();
+    SnapshotBuilder atAgent = new SnapshotBuilder();
+    atAgent.freshness(Freshness.CURRENT);
+    atAgent.putNode(node);
+    atAgent.put(ServiceEntry.of(ServiceInstance.builder("orders").port(8080).build(), node));
+    atAgent.put(ServiceEntry.of(ServiceInstance.builder("billing").port(9090).build(), node));
+    MemorySource source = new MemorySource();
+    source.publish(atAgent.snapshot());
+    EmbeddedAgent agent = parts.add(new EmbeddedAgent(parts.add(CatalogFront.open(source))));
     ServiceCatalog catalog = application("read", agent).catalog();
     AtomicReference<CatalogSnapshot> seen = new AtomicReference<>(catalog.snapshot());
     parts.add(catalog.watchAll(seen::set));
     Callable<CatalogSnapshot> latest = seen::get;
 
-    PacelineInternals.runtime(agent.member)
-        .gossipNode()
-        .setIncompleteServices(Set.of("orders", "printer"))
-        .join();
+    Freshness crashed = Cause.PEER.partial(System.nanoTime(), "b seems to have crashed");
+    atAgent.freshness("orders", crashed);
+    atAgent.freshness("printer", crashed);
+    source.publish(atAgent.snapshot());
     CatalogSnapshot partlyStale =
         await()
             .atMost(TIMEOUT)
@@ -248,7 +255,9 @@ final class ThroughAgentTest {
     assertThat(partlyStale.toString())
         .endsWith("freshness=current, nodes=1, services=[billing=1, orders=1]}");
 
-    PacelineInternals.runtime(agent.member).gossipNode().setIncompleteServices(Set.of()).join();
+    atAgent.resetFreshness("orders");
+    atAgent.resetFreshness("printer");
+    source.publish(atAgent.snapshot());
     await()
         .atMost(TIMEOUT)
         .until(

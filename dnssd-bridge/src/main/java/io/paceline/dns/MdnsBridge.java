@@ -42,8 +42,7 @@ public final class MdnsBridge implements AutoCloseable {
           "the registry must belong to a member or an InMemoryCatalog, but is a "
               + registry.getClass().getName());
     }
-    return new MdnsBridge(
-        MdnsDriver.start(config, node, CatalogFront.of(catalog), managed, services -> {}));
+    return new MdnsBridge(MdnsDriver.start(config, node, CatalogFront.of(catalog), managed));
   }
 
   /** Returns the published instance names, after conflict resolution. */

@@ -6,9 +6,7 @@ import io.paceline.common.internal.validation.DisplayText;
 import io.paceline.common.internal.validation.Names;
 import java.net.InetAddress;
 import java.util.List;
-import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /** The services to publish and the service types to import over multicast DNS. Immutable. */
 @AutoValue
@@ -41,16 +39,6 @@ public abstract class MdnsConfig {
 
   /** Returns the service types to import, in lowercase. */
   public abstract List<String> browse();
-
-  /**
-   * Returns the catalog service names for the browsed types, such as {@code ipp} for {@code
-   * _ipp._tcp}.
-   */
-  public Set<String> browsedServices() {
-    return browse().stream()
-        .map(type -> type.substring(1, type.indexOf('.')))
-        .collect(Collectors.toUnmodifiableSet());
-  }
 
   private static void requireUnicast(InetAddress address) {
     Arguments.require(

@@ -17,8 +17,8 @@ class MdnsConfigTest {
 
   @Test
   void types_that_devices_use_can_be_browsed() {
-    assertThat(browsing("_androidtvremote2._tcp", "_ibisip_http._tcp").browsedServices())
-        .containsOnly("androidtvremote2", "ibisip_http");
+    assertThat(browsing("_androidtvremote2._tcp", "_ibisip_http._tcp").browse())
+        .containsOnly("_androidtvremote2._tcp", "_ibisip_http._tcp");
   }
 
   @Test

@@ -56,17 +56,10 @@ final class Browser {
   static final long FIRST_RESPONSES_MILLIS = 3_000;
 
   /**
-   * How long the link can be down before this node is treated as failed and no longer counts as a
-   * source. Without this limit, one unplugged member would keep its browsed service types in the
-   * unknown state across the whole cluster.
-   */
-  static final long DOWN_MILLIS_MAX = 120_000;
-
-  /**
    * The result of a scan.
    *
-   * @param complete true if hosts have had time to respond or the link has been down for a long
-   *     time; always false at the instance limit
+   * @param complete true if hosts have had time to respond on the current link; always false at the
+   *     instance limit
    * @param beyondLimit the instances in excess of {@link #INSTANCES_MAX}
    */
   record Scan(
@@ -87,8 +80,6 @@ final class Browser {
 
   private Map<String, Resolved> resolved = Map.of();
   private long completeAt = MdnsResponder.NEVER;
-  private boolean complete;
-  private long lastUp;
   private long unicastUntil = Long.MIN_VALUE;
 
   /**
@@ -136,7 +127,6 @@ final class Browser {
    */
   Scan scan(long now, List<LinkAddress> link) {
     follow(now, link);
-    complete |= now >= completeAt;
 
     long wallMillis = wallClock.getAsLong();
     cache.expire(wallMillis);
@@ -151,7 +141,7 @@ final class Browser {
     }
     List<DiscoveredInstance> instances =
         resolved.values().stream().map(Resolved::instance).toList();
-    return new Scan(instances, complete && instances.size() < INSTANCES_MAX, beyondLimit);
+    return new Scan(instances, now >= completeAt && instances.size() < INSTANCES_MAX, beyondLimit);
   }
 
   /** Returns how many records were dropped because the cache was full. */
@@ -162,14 +152,9 @@ final class Browser {
   private void follow(long now, List<LinkAddress> link) {
     if (link.isEmpty()) {
       completeAt = MdnsResponder.NEVER;
-      complete = now - lastUp >= DOWN_MILLIS_MAX;
       return;
     }
-    lastUp = now;
     if (completeAt == MdnsResponder.NEVER || !link.equals(subnets)) {
-      // Clear the complete flag only if the link has just come up. The cache remains valid across
-      // an address change.
-      complete &= completeAt != MdnsResponder.NEVER;
       completeAt = now + FIRST_RESPONSES_MILLIS;
       subnets = link;
       schedule.restart();

@@ -13,19 +13,16 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the registry's imported instances in sync with the {@link Browser}'s results, and reports
- * which services are not fully imported. Times are in milliseconds since startup. Confined to a
- * single thread, except for {@link #dropped}.
+ * Keeps the registry's imported instances in sync with the {@link Browser}'s results. Times are in
+ * milliseconds since startup. Confined to a single thread, except for {@link #dropped}.
  */
 final class Importer {
   private static final Logger log = LoggerFactory.getLogger(Importer.class);
@@ -42,10 +39,8 @@ final class Importer {
    */
   private static final long RETRY_MILLIS = 10_000;
 
-  private final Set<String> services;
   private final ServiceCatalog catalog;
   private final OriginRegistry registry;
-  private final Consumer<Set<String>> incompleteListener;
   private final ImportCandidates candidates;
   private final RepeatFilter errorLogs = new RepeatFilter();
 
@@ -58,22 +53,14 @@ final class Importer {
   private Set<String> droppedIds = Set.of();
   private final LongAdder dropped = new LongAdder();
   private long nextRetry;
-  private @Nullable Set<String> incomplete;
 
   /**
    * Creates an importer. The catalog must include the registry's instances, because members use it
    * to decide which of them imports each instance.
    */
-  Importer(
-      Set<String> services,
-      String node,
-      ServiceCatalog catalog,
-      ManagedRegistry registry,
-      Consumer<Set<String>> incompleteListener) {
+  Importer(String node, ServiceCatalog catalog, ManagedRegistry registry) {
     this.catalog = catalog;
     this.registry = new OriginRegistry(registry, Origin.Kind.MDNS);
-    this.incompleteListener = incompleteListener;
-    this.services = services;
     candidates = new ImportCandidates(node);
     restored = new HashSet<>(imports().keySet());
   }
@@ -127,7 +114,7 @@ final class Importer {
     unwanted.keySet().forEach(id -> started.add(registry.deregister(id)));
     changes =
         CompletableFuture.allOf(started.toArray(CompletableFuture<?>[]::new))
-            .whenComplete((done, failure) -> report(scan.complete(), failures));
+            .whenComplete((done, failure) -> report(failures));
   }
 
   private Map<String, ServiceInstance> imports() {
@@ -152,16 +139,13 @@ final class Importer {
   }
 
   /**
-   * Reports the result of a pass. Called only once the changes are visible, so that no service is
-   * marked complete prematurely. May run on another thread, but always finishes before the next
-   * pass.
+   * Counts and logs the imports that have newly failed in a pass. May run on another thread, but
+   * always finishes before the next pass.
    */
-  private void report(boolean scanComplete, Map<DiscoveredInstance, String> failures) {
-    Set<String> missing = new TreeSet<>(scanComplete ? Set.of() : services);
+  private void report(Map<DiscoveredInstance, String> failures) {
     Set<String> ids = new HashSet<>();
     failures.forEach(
         (instance, reason) -> {
-          missing.add(instance.service());
           ids.add(instance.id());
           if (!droppedIds.contains(instance.id())) {
             dropped.increment();
@@ -171,31 +155,10 @@ final class Importer {
           }
         });
     droppedIds = ids;
-    announce(missing);
   }
 
-  private void announce(Set<String> missing) {
-    if (!missing.equals(incomplete)) {
-      try {
-        incompleteListener.accept(missing);
-        incomplete = missing;
-      } catch (RuntimeException e) {
-        if (errorLogs.isNew(e, System.nanoTime())) {
-          log.error(
-              "could not tell the cluster that mDNS imports of {} are incomplete; retrying",
-              missing,
-              e);
-        }
-      }
-    }
-  }
-
-  /**
-   * Deregisters all imports, including pending ones. Also stops reporting services as incomplete,
-   * because the node may keep running.
-   */
+  /** Deregisters all imports, including pending ones. */
   void close() {
-    changes = changes.whenComplete((done, failure) -> announce(Set.of()));
     var unused = registry.deregisterAll();
   }
 }

@@ -28,7 +28,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -87,21 +86,16 @@ public final class MdnsDriver implements AutoCloseable {
    * Starts the mDNS thread.
    *
    * @param catalog a catalog that includes instances from both the local registry and other members
-   * @param incomplete receives the browsed services that are not fully imported
    */
   public static MdnsDriver start(
-      MdnsConfig config,
-      String node,
-      CatalogFront catalog,
-      ManagedRegistry registry,
-      Consumer<Set<String>> incomplete) {
+      MdnsConfig config, String node, CatalogFront catalog, ManagedRegistry registry) {
     RequiredLibraries.of("multicast DNS")
         .requireDnsjava()
         .require("org.jmdns", "jmdns", "javax.jmdns.JmDNS");
     if (config.browse().isEmpty()) {
       deregisterImports(registry);
     }
-    return new MdnsDriver(config, node, catalog, registry, incomplete);
+    return new MdnsDriver(config, node, catalog, registry);
   }
 
   /** Deregisters instances imported by a previous run. */
@@ -110,11 +104,7 @@ public final class MdnsDriver implements AutoCloseable {
   }
 
   private MdnsDriver(
-      MdnsConfig config,
-      String node,
-      CatalogFront catalog,
-      ManagedRegistry registry,
-      Consumer<Set<String>> incomplete) {
+      MdnsConfig config, String node, CatalogFront catalog, ManagedRegistry registry) {
     this.config = config;
     this.node = node;
     this.host = Publications.hostName(node);
@@ -130,7 +120,7 @@ public final class MdnsDriver implements AutoCloseable {
       links.add(new MdnsLink(address, selector, this::now, browsing));
     }
     browser = new Browser(config.browse(), links.get(0).outbox(), System::currentTimeMillis);
-    importer = new Importer(config.browsedServices(), node, catalog, registry, incomplete);
+    importer = new Importer(node, catalog, registry);
     nextScan = config.browse().isEmpty() ? MdnsResponder.NEVER : 0;
     watch = config.publish().stream().map(this::watch).reduce(() -> {}, Subscription::and);
     thread.newThread(failStop.guard(this::run)).start();

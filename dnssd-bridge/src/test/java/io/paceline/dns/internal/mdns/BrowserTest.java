@@ -144,19 +144,6 @@ class BrowserTest implements MdnsOutbox {
   }
 
   @Test
-  void a_scan_stops_waiting_for_a_link_that_stays_down_until_it_returns() throws IOException {
-    scanAt(5_000);
-    List<LinkAddress> up = link;
-    link = List.of();
-    long givenUp = 5_000 + Browser.DOWN_MILLIS_MAX;
-    assertThat(scanAt(givenUp - 1).complete()).isFalse();
-    assertThat(scanAt(givenUp).complete()).isTrue();
-    link = up;
-    assertThat(scanAt(givenUp + 1_000).complete()).isFalse();
-    assertThat(scanAt(givenUp + 4_000).complete()).isTrue();
-  }
-
-  @Test
   void missing_records_are_queried() throws IOException {
     announce(POINTER);
     assertThat(instancesAt(100)).isEmpty();

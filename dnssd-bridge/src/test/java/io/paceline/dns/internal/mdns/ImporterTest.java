@@ -12,8 +12,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.CopyOnWriteArrayList;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
@@ -26,7 +24,6 @@ class ImporterTest {
 
   private final DefaultGossipNode node =
       DefaultGossipNode.start(GossipConfig.lan("n1").bind("127.0.0.1", 0).build());
-  private final List<Set<String>> incomplete = new CopyOnWriteArrayList<>();
 
   ImporterTest() throws IOException {}
 
@@ -36,7 +33,7 @@ class ImporterTest {
   }
 
   private Importer importer() {
-    return new Importer(Set.of("ipp"), "n1", node.catalog(), node.registry(), incomplete::add);
+    return new Importer("n1", node.catalog(), node.registry());
   }
 
   private static void reconcileUntil(
@@ -64,10 +61,12 @@ class ImporterTest {
     new OriginRegistry(node.registry(), Origin.Kind.MDNS).register(A.toInstance()).join();
     Importer importer = importer();
     reconcileUntil(
-        importer, 0, scan(false, B), () -> assertThat(incomplete).containsExactly(Set.of("ipp")));
-    assertThat(registered()).containsExactly(A.id(), B.id());
-    reconcileUntil(importer, 0, scan(true, B), () -> assertThat(incomplete).endsWith(Set.of()));
-    assertThat(registered()).containsExactly(B.id());
+        importer,
+        0,
+        scan(false, B),
+        () -> assertThat(registered()).containsExactly(A.id(), B.id()));
+    reconcileUntil(
+        importer, 0, scan(true, B), () -> assertThat(registered()).containsExactly(B.id()));
   }
 
   @Test
@@ -77,16 +76,7 @@ class ImporterTest {
         importer(),
         Importer.RESTORED_MILLIS_MAX,
         scan(false),
-        () -> assertThat(incomplete).containsExactly(Set.of("ipp")));
-    assertThat(registered()).isEmpty();
-  }
-
-  @Test
-  void a_closed_importer_leaves_no_service_incomplete() {
-    Importer importer = importer();
-    importer.reconcile(0, scan(false));
-    importer.close();
-    assertThat(incomplete).containsExactly(Set.of("ipp"), Set.of());
+        () -> assertThat(registered()).isEmpty());
   }
 
   @Test
@@ -98,13 +88,12 @@ class ImporterTest {
   }
 
   @Test
-  void an_instance_beyond_the_limit_is_counted_once_and_its_service_is_incomplete() {
+  void an_instance_beyond_the_limit_is_counted_once() {
     Importer importer = importer();
     Browser.Scan full = new Browser.Scan(List.of(), true, List.of(B));
     importer.reconcile(0, full);
     importer.reconcile(0, full);
     assertThat(importer.dropped()).isOne();
-    assertThat(incomplete).containsExactly(Set.of("ipp"));
   }
 
   @Test
@@ -112,8 +101,10 @@ class ImporterTest {
     Map<String, String> meta = Map.of("paceline-source", "mdns");
     node.registry().registerAsync(A.toInstance().toBuilder().meta(meta).build()).join();
 
-    reconcileUntil(
-        importer(), 0, scan(true), () -> assertThat(incomplete).containsExactly(Set.of()));
+    // The instance beyond the limit is counted when the pass has finished.
+    Importer importer = importer();
+    Browser.Scan scan = new Browser.Scan(List.of(), true, List.of(B));
+    reconcileUntil(importer, 0, scan, () -> assertThat(importer.dropped()).isOne());
 
     assertThat(registered()).containsExactly(A.id());
   }

@@ -56,8 +56,7 @@ final class MdnsPeer {
                   config(words.subList(1, words.size())),
                   node.name(),
                   node.catalog(),
-                  node.registry(),
-                  incomplete -> {});
+                  node.registry());
       case "register" -> node.registry().registerAsync(instance("web", words).build()).join();
       case "register-elsewhere" ->
           node.registry().registerAsync(instance("db", words).address("10.77.0.9").build()).join();

@@ -2,8 +2,6 @@ package io.paceline.gossip.internal.node;
 
 import static java.util.Objects.requireNonNull;
 
-import io.paceline.gossip.internal.serf.SerfProtocol;
-import java.util.concurrent.atomic.AtomicLong;
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.internal.front.CatalogFront;
@@ -36,6 +34,7 @@ import io.paceline.gossip.internal.serf.KeyManager;
 import io.paceline.gossip.internal.serf.KeyOperation;
 import io.paceline.gossip.internal.serf.Members;
 import io.paceline.gossip.internal.serf.SerfMemberEvent;
+import io.paceline.gossip.internal.serf.SerfProtocol;
 import io.paceline.gossip.internal.serf.Vivaldi;
 import io.paceline.gossip.internal.storage.NodeStore;
 import io.paceline.gossip.internal.storage.StoredKeys;
@@ -59,6 +58,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -173,9 +173,7 @@ public final class DefaultGossipNode implements GossipNode {
    * servers start before it joins the cluster.
    */
   public static DefaultGossipNode bind(GossipConfig config) throws IOException {
-    RequiredLibraries.of("gossip")
-        .requireNetty()
-        .requireEpoll();
+    RequiredLibraries.of("gossip").requireNetty().requireEpoll();
     config.requireReachableSeeds();
     if (config.offline()) {
       LOG.warn(
@@ -417,17 +415,6 @@ public final class DefaultGossipNode implements GossipNode {
     return announcedTags.setOwn(tags);
   }
 
-  /**
-   * Declares that this member may have more instances of the given services than it has registered.
-   * Use this when importing instances from a source that has not responded yet, such as multicast
-   * DNS. All members then report these services as unknown rather than absent, until a later call
-   * omits them. Names that contain a comma or do not fit in the member's tags are logged and
-   * skipped.
-   */
-  public CompletableFuture<Void> setIncompleteServices(Set<String> services) {
-    return announcedTags.setIncomplete(services);
-  }
-
   @Override
   public CompletableFuture<Void> fireEvent(String name, Bytes payload) {
     SerfProtocol.requireEventFits(name, payload);
@@ -486,7 +473,8 @@ public final class DefaultGossipNode implements GossipNode {
     }
     long token = keyTokens.incrementAndGet();
     return driver
-        .command(new Command.OperateKeys(token, operation, key), () -> events.keyOperations().add(token))
+        .command(
+            new Command.OperateKeys(token, operation, key), () -> events.keyOperations().add(token))
         .thenCompose(report -> report);
   }
 

@@ -65,12 +65,6 @@ public final class CatalogProtocol {
   /** The tag that advertises catalog support. Its value is {@link #VERSION}. */
   public static final String TAG = MemberNode.PROTOCOL_TAG;
 
-  /**
-   * The tag that lists services for which a member may be missing instances. The value is
-   * comma-separated.
-   */
-  public static final String INCOMPLETE_TAG = "pl_inc";
-
   /** The tag that holds a member's Paceline release. Used only for display. */
   public static final String RELEASE_TAG = "pl_v";
 

@@ -11,7 +11,6 @@ import io.paceline.catalog.internal.snapshot.SnapshotBuilder;
 import io.paceline.gossip.internal.swim.DeadlineQueue;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -53,7 +52,6 @@ final class CatalogView {
     nodes.put(peer.node());
     external.onMember(peer.name());
     incomplete.endSilent(peer.name());
-    incomplete.onTags(peer.name(), peer.isCapable() ? peer.node().meta() : Map.of());
     for (ServiceInstance instance : instances) {
       put(peer, instance);
     }
@@ -67,7 +65,6 @@ final class CatalogView {
     nodes.remove(name);
     hideServices(name, instances);
     external.onMember(name);
-    incomplete.onTags(name, Map.of());
     incomplete.endCrash(name);
   }
 

@@ -25,12 +25,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks services that may be missing instances from a particular member. A service's freshness is
- * unknown while a member reports that its imports are incomplete (rule F5). The service is stale
- * while the member has crashed but is not yet declared dead (rule S1), while its log is still
- * hidden after it comes back up ({@link ReturnedOwners}), while its changes are being rejected
- * ({@link RefusedLogs}), or after it has gone silent with the last instance (rule F4). The number
- * of services tracked per member is bounded by the tag and log size limits.
+ * Tracks services that may be missing instances from a particular member. A service is stale while
+ * the member has crashed but is not yet declared dead (rule S1), while its log is still hidden
+ * after it comes back up ({@link ReturnedOwners}), while its changes are being rejected ({@link
+ * RefusedLogs}), or after it has gone silent with the last instance (rule F4). The number of
+ * services tracked per member is bounded by the log size limit.
  */
 final class IncompleteServices {
   /** How long a service is unknown, counted from when its last owner became suspect. */
@@ -38,7 +37,6 @@ final class IncompleteServices {
 
   /** The reasons why a service may be incomplete, most severe first. */
   private enum Kind {
-    ANNOUNCED,
     UNCONFIRMED,
     CRASHED,
     SILENT,
@@ -63,22 +61,6 @@ final class IncompleteServices {
   IncompleteServices(SnapshotBuilder builder, DeadlineQueue timers) {
     this.builder = builder;
     this.timers = timers;
-  }
-
-  /**
-   * Updates the set of services that a member's tags report as incomplete. Pass an empty map for a
-   * hidden member.
-   */
-  void onTags(String member, Map<String, String> tags) {
-    Key cause = new Key(Kind.ANNOUNCED, member);
-    remove(cause);
-    String tag = tags.get(CatalogProtocol.INCOMPLETE_TAG);
-    if (tag != null) {
-      add(
-          cause,
-          Stream.of(tag.split(",")).filter(Names::isValid),
-          Cause.UNAVAILABLE.unknown(member + " cannot read the source of some instances (mDNS)"));
-    }
   }
 
   void onUnconfirmed(long nowNanos, String member, List<ServiceInstance> hidden) {

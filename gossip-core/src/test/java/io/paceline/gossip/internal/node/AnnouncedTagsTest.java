@@ -4,12 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.paceline.common.internal.concurrent.Futures;
-import io.paceline.gossip.internal.engine.LayeredEngine;
 import io.paceline.gossip.internal.replication.CatalogProtocol;
-import io.paceline.gossip.internal.wire.WireLimits;
 import java.time.Duration;
 import java.util.Map;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -26,14 +23,12 @@ class AnnouncedTagsTest {
           });
 
   @Test
-  void the_incomplete_services_tag_is_truncated_to_fit_beside_the_restart_tag() {
-    tags.setIncomplete(IntStream.range(100, 400).mapToObj(i -> "s" + i).collect(Collectors.toSet()))
-        .join();
+  void the_restart_tag_and_the_users_tags_do_not_overwrite_each_other() {
     tags.setRestarting(Duration.ofSeconds(30)).join();
-
     assertThat(announced).containsKeys("own", CatalogProtocol.RESTART_TAG);
-    assertThat(announced.get(CatalogProtocol.INCOMPLETE_TAG)).startsWith("s100,s101,");
-    assertThat(LayeredEngine.meta(announced).size()).isBetween(500, WireLimits.META_BYTES);
+
+    tags.setOwn(Map.of("other", "2")).join();
+    assertThat(announced).containsKeys("other", CatalogProtocol.RESTART_TAG);
   }
 
   @Test
