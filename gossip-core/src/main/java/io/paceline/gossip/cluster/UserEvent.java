@@ -10,8 +10,8 @@ public abstract class UserEvent {
   UserEvent() {}
 
   /** Creates an event, for example to test a listener. */
-  public static UserEvent of(long lTime, String name, Bytes payload, boolean coalesce) {
-    return new AutoValue_UserEvent(lTime, name, payload, coalesce);
+  public static UserEvent of(long lTime, String name, Bytes payload) {
+    return new AutoValue_UserEvent(lTime, name, payload);
   }
 
   /** Returns the event's Lamport time, which increases with each event from the same sender. */
@@ -22,10 +22,4 @@ public abstract class UserEvent {
 
   /** Returns the application's payload. */
   public abstract Bytes payload();
-
-  /**
-   * Returns whether a Serf agent fired the event with coalescing, in which case earlier events with
-   * this name may have been skipped.
-   */
-  public abstract boolean coalesce();
 }

@@ -129,15 +129,16 @@ final class SerfOperationsInteropTest {
   // ---- events ----
 
   @Test
-  void only_events_with_the_coalesce_flag_are_coalesced() throws Exception {
+  void every_event_is_delivered_in_both_directions() throws Exception {
     BlockingQueue<UserEvent> received = new LinkedBlockingQueue<>();
     Subscription listening = node.onEvent(received::add);
     for (int i = 1; i <= 4; i++) {
       agent.runSuccessfully("event", "-coalesce=true", "fold", "v" + i);
     }
-    await().until(() -> received.stream().anyMatch(isFold("v4")));
-    // Count only events with the coalesce flag, because events that arrive by push/pull lose it.
-    assertThat(received).filteredOn(UserEvent::coalesce).as("folded").hasSizeLessThan(4);
+    for (int i = 1; i <= 4; i++) {
+      Predicate<UserEvent> expected = isFold("v" + i);
+      await().until(() -> received.stream().anyMatch(expected));
+    }
     listening.close();
 
     for (int i = 1; i <= 4; i++) {

@@ -283,7 +283,7 @@ class CheckersTest {
   }
 
   private void deliver(String event) {
-    UserEvent delivered = UserEvent.of(1, event, Bytes.EMPTY, false);
+    UserEvent delivered = UserEvent.of(1, event, Bytes.EMPTY);
     world.act("a", out -> out.event(new EngineEvent.UserEventReceived(delivered)));
   }
 

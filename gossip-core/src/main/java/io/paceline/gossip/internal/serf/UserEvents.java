@@ -6,21 +6,15 @@ import io.paceline.gossip.internal.message.SerfMessage.SerfState;
 import io.paceline.gossip.internal.message.SerfMessage.SerfState.EventsAt;
 import io.paceline.gossip.internal.message.SerfMessage.UserEventMessage;
 import io.paceline.gossip.internal.swim.Counters;
-import io.paceline.gossip.internal.swim.DeadlineQueue;
-import io.paceline.gossip.internal.swim.DeadlineQueue.Timer;
 import io.paceline.gossip.internal.wire.SerfCodec;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Receives user events. Each member delivers an event once and rebroadcasts it unchanged. Events
- * are not reordered, so delivery only roughly follows Lamport time order.
+ * are not reordered, so delivery only roughly follows Lamport time order. Serf's coalesce flag only
+ * permits a receiver to skip events, and we deliver them all.
  *
  * <p>An event from before this member started is remembered but not delivered, because its
  * predecessor may have handled it (rule M21). Lamport times cannot identify such events: seeds that
@@ -28,18 +22,6 @@ import org.jspecify.annotations.Nullable;
  * push/pull therefore carries its age.
  */
 final class UserEvents {
-
-  /**
-   * The maximum number of distinct event names that can be held for coalescing. Exceeding it
-   * flushes all pending events.
-   */
-  static final int NAMES_MAX = 1024;
-
-  /**
-   * The maximum number of pending events with the same name and Lamport time. Such events cannot be
-   * coalesced, because none is newer than the others.
-   */
-  private static final int EVENTS_PER_NAME_MAX = 64;
 
   /** The maximum encoded size of an outgoing event. */
   static final int BYTES_MAX = 512;
@@ -53,35 +35,25 @@ final class UserEvents {
   /** Greater ages are reduced to this, so that a forged one cannot overflow the engine's time. */
   private static final long AGE_MILLIS_MAX = TimeUnit.DAYS.toMillis(10_000);
 
-  private static final Duration COALESCE_PERIOD = Duration.ofSeconds(3);
-  private static final Duration QUIESCENT_PERIOD = Duration.ofSeconds(1);
-
   private final SerfBroadcasts broadcasts;
 
   private final Counters<SerfDrop> drops;
   private final EventBuffer buffer = new EventBuffer();
   private final LamportClock clock;
 
-  private final DeadlineQueue timers;
   private final Consumer<UserEvent> out;
-  private final Map<String, List<UserEvent>> latest = new LinkedHashMap<>();
 
   private long startNanos;
 
   /** The cluster's event clock when this member joined, or 0 before its first push/pull. */
   private long joinLTime;
 
-  private @Nullable Timer period;
-  private @Nullable Timer quiescent;
-
   UserEvents(
       SerfBroadcasts broadcasts,
-      DeadlineQueue timers,
       Counters<SerfDrop> drops,
       LamportLimit limit,
       Consumer<UserEvent> out) {
     this.broadcasts = broadcasts;
-    this.timers = timers;
     this.out = out;
     this.drops = drops;
     this.clock = new LamportClock(limit);
@@ -148,9 +120,7 @@ final class UserEvents {
     switch (buffer.offer(event, clock.time(), firedNanos)) {
       case NEW -> {
         if (!isBeforeStart(firedNanos)) {
-          deliver(
-              nowNanos,
-              UserEvent.of(event.lTime(), event.name(), event.payload(), event.coalesce()));
+          out.accept(UserEvent.of(event.lTime(), event.name(), event.payload()));
         }
         return true;
       }
@@ -167,62 +137,5 @@ final class UserEvents {
 
   List<EventsAt> events(long nowNanos) {
     return buffer.events(nowNanos);
-  }
-
-  // ---- coalescing ----
-
-  /*
-   * Delivers an event. Of a burst of events with one name, only the latest is delivered, after the
-   * quiescent period or the coalesce period. Events without the coalesce flag are delivered
-   * immediately.
-   */
-
-  private void deliver(long nowNanos, UserEvent event) {
-    if (!event.coalesce()) {
-      out.accept(event);
-      return;
-    }
-    keep(event);
-    if (latest.size() > NAMES_MAX) {
-      flush();
-    } else {
-      rearm(nowNanos);
-    }
-  }
-
-  private void keep(UserEvent event) {
-    List<UserEvent> kept = latest.computeIfAbsent(event.name(), name -> new ArrayList<>(1));
-    if (!kept.isEmpty() && event.lTime() > kept.get(0).lTime()) {
-      kept.clear();
-    }
-    boolean older = !kept.isEmpty() && event.lTime() < kept.get(0).lTime();
-    if (!older && kept.size() < EVENTS_PER_NAME_MAX) {
-      kept.add(event);
-    }
-  }
-
-  private void rearm(long nowNanos) {
-    if (period == null) {
-      period = timers.at(nowNanos + COALESCE_PERIOD.toNanos(), now -> flush());
-    }
-    if (quiescent != null) {
-      quiescent.cancel();
-    }
-    quiescent = timers.at(nowNanos + QUIESCENT_PERIOD.toNanos(), now -> flush());
-  }
-
-  private void flush() {
-    List<UserEvent> due = new ArrayList<>();
-    latest.values().forEach(due::addAll);
-    latest.clear();
-    if (period != null) {
-      period.cancel();
-      period = null;
-    }
-    if (quiescent != null) {
-      quiescent.cancel();
-      quiescent = null;
-    }
-    due.forEach(out);
   }
 }

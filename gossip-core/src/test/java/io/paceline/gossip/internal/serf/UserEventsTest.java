@@ -31,7 +31,7 @@ class UserEventsTest {
   @Test
   void an_event_that_is_fired_is_delivered_here_and_spread() {
     a.serf.fireEvent(a.nowNanos, 0, "deploy", PAYLOAD);
-    assertThat(a.events.userEvents).containsExactly(UserEvent.of(1, "deploy", PAYLOAD, false));
+    assertThat(a.events.userEvents).containsExactly(UserEvent.of(1, "deploy", PAYLOAD));
     assertThat(a.spread()).containsExactly(event(1, "deploy"));
     assertThat(a.localState().eventLTime()).isEqualTo(2);
   }
@@ -211,59 +211,10 @@ class UserEventsTest {
     assertThat(a.events.userEventNames()).containsExactly("meanwhile");
   }
 
-  // ---- coalescing ----
-
-  private void burst(long lTime, String name) {
-    a.receive(new UserEventMessage(lTime, name, PAYLOAD, true));
-  }
-
   @Test
-  void of_a_burst_of_one_name_only_the_latest_is_delivered_once_it_is_quiet() {
-    burst(5, "deploy");
-    burst(7, "deploy");
-    burst(6, "deploy");
-    burst(8, "drain");
-    a.pass(Duration.ofMillis(999));
-    assertThat(a.events.userEvents).isEmpty();
-    a.pass(Duration.ofMillis(1));
-    assertThat(a.events.userEvents)
-        .containsExactly(
-            UserEvent.of(7, "deploy", PAYLOAD, true), UserEvent.of(8, "drain", PAYLOAD, true));
-  }
-
-  @Test
-  void an_endless_burst_is_flushed_after_three_seconds() {
-    for (int i = 1; i <= 40; i++) {
-      burst(i, "deploy");
-      a.pass(Duration.ofMillis(100));
-    }
-    assertThat(a.events.userEvents).containsExactly(UserEvent.of(30, "deploy", PAYLOAD, true));
-    a.pass(Duration.ofSeconds(1));
-    assertThat(a.events.userEvents).hasSize(2);
-  }
-
-  @Test
-  void events_with_the_same_name_and_lamport_time_are_not_coalesced() {
-    burst(5, "deploy");
-    a.receive(new UserEventMessage(5, "deploy", Bytes.utf8("v3"), true));
-    a.pass(Duration.ofSeconds(1));
+  void events_that_serf_allows_to_be_coalesced_are_all_delivered_at_once() {
+    a.receive(new UserEventMessage(5, "deploy", PAYLOAD, true));
+    a.receive(new UserEventMessage(6, "deploy", PAYLOAD, true));
     assertThat(a.events.userEventNames()).containsExactly("deploy", "deploy");
-  }
-
-  @Test
-  void events_that_may_not_be_coalesced_overtake_those_that_may() {
-    burst(5, "deploy");
-    a.receive(event(6, "alarm"));
-    assertThat(a.events.userEventNames()).containsExactly("alarm");
-  }
-
-  @Test
-  void all_pending_events_are_flushed_at_the_limit() {
-    for (int i = 0; i <= UserEvents.NAMES_MAX; i++) {
-      burst(5 + i / 60, "n" + i);
-    }
-    assertThat(a.events.userEvents).hasSize(UserEvents.NAMES_MAX + 1);
-    a.pass(Duration.ofSeconds(5));
-    assertThat(a.events.userEvents).hasSize(UserEvents.NAMES_MAX + 1);
   }
 }
