@@ -303,11 +303,16 @@ final class Membership {
       context.counters.increment(SwimCounter.SUSPICIONS_REFUTED);
       context.addToHistory(
           nowNanos, alive.node(), Kind.REFUTED, alive.incarnation(), alive.node(), "");
-    } else if (known != null && known.state().isDown()) {
+    } else if (wasDown(known, alive.node())) {
       String where = "at " + alive.address();
       context.addToHistory(
           nowNanos, alive.node(), Kind.BACK, alive.incarnation(), alive.node(), where);
     }
+  }
+
+  /** The table soon forgets a member that is down, but its history remains. */
+  private boolean wasDown(@Nullable SwimMember known, String name) {
+    return known != null ? known.state().isDown() : !context.suspicionHistory.of(name).isEmpty();
   }
 
   // ---- ambiguous claims, resolved by asking the member ----

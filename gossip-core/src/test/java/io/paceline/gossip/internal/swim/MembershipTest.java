@@ -248,6 +248,20 @@ class MembershipTest {
     assertThat(a.stateOf("b")).isEqualTo(SwimState.ALIVE);
   }
 
+  @Test
+  void the_history_shows_the_return_of_a_member_that_was_purged() {
+    a.knows("b", "c");
+    a.learnsOfDeath(1, "b");
+    a.passAcking(40_000);
+    assertThat(a.swim.member("b")).isNull();
+
+    a.receive(B, alive(1, "b"));
+    assertThat(a.swim.suspicionHistory("b"))
+        .extracting(SuspicionRecord::kind)
+        .endsWith(SuspicionEvent.Kind.DECLARED_DEAD, SuspicionEvent.Kind.BACK);
+    assertThat(a.swim.suspicionHistory("c")).isEmpty();
+  }
+
   // ---- dead members rejoining ----
 
   @Test
