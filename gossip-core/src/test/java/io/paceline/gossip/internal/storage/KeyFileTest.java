@@ -131,6 +131,15 @@ class KeyFileTest {
     assertRefused(directory.resolve("none"), "does not exist");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {KEY_32, "cg8StVXbQJ0gPvMd9o7yrg==", "/g8St//bQJ0gPvMd9o7yrg=="})
+  void key_in_place_of_the_file_name_is_reported_without_showing_it(String key) {
+    assertThatThrownBy(() -> KeyFile.read(Path.of(key)))
+        .isInstanceOf(KeyFileException.class)
+        .hasMessageContaining("looks like a key")
+        .hasMessageNotContaining("QJ0gPvMd9o7yrg");
+  }
+
   private static void assertRefused(Path file, String reason) {
     assertThatThrownBy(() -> KeyFile.read(file))
         .isInstanceOf(KeyFileException.class)
