@@ -85,7 +85,7 @@ class EntryPointTest {
       String encryptedSeed = "127.0.0.1:" + encrypted.gossip().orElseThrow().address().getPort();
       String cause = "same key";
       assertTimeoutSays(member().join(plainSeed).key(key), cause);
-      assertTimeoutSays(member().join(encryptedSeed), cause);
+      assertTimeoutSays(member().join(encryptedSeed), "whose key this one lacks");
       assertTimeoutSays(member().join(encryptedSeed).key("B".repeat(32)), cause);
       assertTimeoutSays(
           member().join(plainSeed).gossip(gossip -> gossip.cluster("other")),

@@ -38,13 +38,24 @@ final class PortConflictTest {
     String seed = startSwarm();
     Paceline shop = start(Paceline.builder().join(seed));
 
-    awaitLookupError(shop, seed + ": another program has this port", "choose another in 'join'");
+    awaitLookupError(shop, seed + ": another program has this port", "choose another port in 'join'");
     assertThat(shop.catalog().snapshot().freshness().reason()).doesNotContain("same key");
   }
 
   @Test
-  void a_member_that_has_the_port_it_wanted_suspects_the_keys() throws IOException {
+  void a_member_without_a_key_is_not_told_to_compare_keys() throws IOException {
     String seed = startSwarm();
-    awaitLookupError(start(Paceline.builder().bind("127.0.0.1:0").join(seed)), seed, "same key");
+    Paceline shop = start(Paceline.builder().bind("127.0.0.1:0").join(seed));
+
+    awaitLookupError(shop, seed + ": another program has this port", "whose key this one lacks");
+    assertThat(shop.catalog().snapshot().freshness().reason()).doesNotContain("same key");
+  }
+
+  @Test
+  void a_member_with_a_key_suspects_the_keys_and_the_port() throws IOException {
+    String seed = startSwarm();
+    Paceline shop = start(Paceline.builder().bind("127.0.0.1:0").key("A".repeat(32)).join(seed));
+
+    awaitLookupError(shop, seed, "same key", "gossip port");
   }
 }

@@ -34,7 +34,7 @@ import org.xbill.DNS.Type;
 class JoinDiagnosisTest {
   @ParameterizedTest
   @CsvSource({
-    "--key-file KEY, both members have the same key",
+    "--key-file KEY, a member whose key this one lacks",
     "--cluster other, the cluster names differ"
   })
   void every_client_learns_why_the_seed_rejects_the_agent(

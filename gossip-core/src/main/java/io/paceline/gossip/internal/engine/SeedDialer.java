@@ -113,6 +113,7 @@ final class SeedDialer {
   private final SerfProtocol serf;
   private final SwimProtocol swim;
   private final OptionalInt takenPort;
+  private final boolean hasKey;
   private final BiConsumer<PeerAddress, Optional<String>> tried;
   private final Map<PeerAddress, Target> targets = new HashMap<>();
 
@@ -126,10 +127,12 @@ final class SeedDialer {
       SerfProtocol serf,
       SwimProtocol swim,
       OptionalInt takenPort,
+      boolean hasKey,
       BiConsumer<PeerAddress, Optional<String>> tried) {
     this.serf = serf;
     this.swim = swim;
     this.takenPort = takenPort;
+    this.hasKey = hasKey;
     this.tried = tried;
   }
 
@@ -301,7 +304,7 @@ final class SeedDialer {
                   ? "; if that is no member, choose another port in 'join'"
                   : "");
       case MALFORMED ->
-          hasTakenOurPort(address) && !failure.isFromPeer()
+          (hasTakenOurPort(address) || !hasKey) && !failure.isFromPeer()
               ? portConflict(address)
               : failure.text();
       case CLOSED_BY_PEER, IO_ERROR ->
@@ -317,10 +320,13 @@ final class SeedDialer {
         && (isOnThisHost(address) || address.ip().equals(swim.local().address().ip()));
   }
 
-  /** A member whose seeds are all on loopback listens on their port, so it needs no 'bind'. */
+  /**
+   * Names both causes, because Docker Swarm responds like a member with an unknown key. A member
+   * whose seeds are all on loopback listens on their port, so it needs no 'bind'.
+   */
   private static String portConflict(PeerAddress address) {
     String options = isOnThisHost(address) ? "'join', such as localhost:7950" : "'bind' and 'join'";
-    return "another program has this port; choose another in %s (that program may be Docker Swarm, or a member whose key this one lacks)"
+    return "another program has this port, or a member whose key this one lacks; set that key, or choose another port in %s (Docker Swarm also uses 7946)"
         .formatted(options);
   }
 

@@ -21,7 +21,7 @@ final class NodeProblems {
   private static final List<Map.Entry<Reason, String>> MISMATCHES =
       List.of(
           Map.entry(Reason.UNDECRYPTABLE, "it has another gossip key, or none"),
-          Map.entry(Reason.NOT_ENCRYPTED, "it does not encrypt its gossip"),
+          Map.entry(Reason.NOT_ENCRYPTED, "it does not encrypt its gossip, or is not a member"),
           Map.entry(Reason.UNEXPECTED_ENCRYPTION, "it has a gossip key, and this member has none"),
           Map.entry(Reason.BAD_LABEL, "it has another cluster name"));
 

@@ -97,7 +97,7 @@ class ClusterSearchTest {
     DialingEngine a = start(new PreviousRun(false, formerPeers(2)), seeds);
     a.pass(Duration.ofMinutes(10));
     assertThat(a.freshness().isUnknown()).isTrue();
-    assertThat(a.freshness().reason()).contains("same key");
+    assertThat(a.freshness().reason()).contains("whose key this one lacks");
   }
 
   @Test

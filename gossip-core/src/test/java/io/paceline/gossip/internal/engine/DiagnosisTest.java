@@ -68,7 +68,7 @@ class DiagnosisTest {
     a.pass(Duration.ofSeconds(1));
     a.closesConnections(address(3));
     a.pass(Duration.ofMinutes(1));
-    assertThat(a.freshness().reason()).contains(address(3).toString(), "the same key");
+    assertThat(a.freshness().reason()).contains(address(3).toString(), "whose key this one lacks");
   }
 
   @Test
