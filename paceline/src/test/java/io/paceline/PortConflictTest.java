@@ -38,7 +38,8 @@ final class PortConflictTest {
     String seed = startSwarm();
     Paceline shop = start(Paceline.builder().join(seed));
 
-    awaitLookupError(shop, seed + ": another program has this port", "choose another port in 'join'");
+    awaitLookupError(
+        shop, seed + ": another program has this port", "choose another port in 'join'");
     assertThat(shop.catalog().snapshot().freshness().reason()).doesNotContain("same key");
   }
 

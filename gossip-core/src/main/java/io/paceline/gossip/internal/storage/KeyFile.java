@@ -20,7 +20,8 @@ public final class KeyFile {
   /** Returns the keys, primary key first. The list is never empty. */
   public static List<Bytes> read(Path file) throws KeyFileException {
     // Other errors name the file, which would put the key into the log.
-    if (KEY.matcher(file.toString().replace(File.separatorChar, '/')).matches() && !Files.exists(file)) {
+    if (KEY.matcher(file.toString().replace(File.separatorChar, '/')).matches()
+        && !Files.exists(file)) {
       throw new KeyFileException(
           "could not use key file: its name looks like a key; put the key into a file, and give that file's path");
     }

@@ -11,7 +11,8 @@ public enum CloseReason {
   CLOSED_BY_PEER("closed by the peer"),
   /** The stream stalled for longer than the profile's stream timeout. */
   TIMED_OUT("timed out"),
-  MALFORMED("unreadable response; check that both members have the same key and cluster name, and that this is the gossip port"),
+  MALFORMED(
+      "unreadable response; check that both members have the same key and cluster name, and that this is the gossip port"),
   TOO_LARGE("the response is too large for this member"),
   IO_ERROR("connection broke");
 
