@@ -414,6 +414,22 @@ class GossipOverlayTest {
   }
 
   @Test
+  @Promise("A6")
+  void session_of_an_alive_member_counts_once_a_peer_has_declared_it_dead() {
+    watch(/* supply= */ false, /* wholeCatalog= */ false);
+    assertThat(available()).containsExactly(80, 81);
+
+    consul.put(
+        "catalog/register",
+        """
+        {"Node":"paceline-b","SkipNodeUpdate":true,
+         "Check":{"CheckID":"b:liveness","Name":"liveness","Status":"warning"}}
+        """);
+
+    reader.within(15, () -> available().equals(List.of(80)));
+  }
+
+  @Test
   void multicast_dns_import_is_not_an_answer() {
     gossip.instance(Origin.Kind.MDNS.mark(web(82)));
     start(Link.REFUSED);
