@@ -115,8 +115,8 @@ tests:
   - name: all targets have vanished, not just one
     interval: 1m
     input_series:
-      - {series: 'paceline_gossip_health{node="a"}', values: 0 stale}
-      - {series: 'paceline_gossip_health{node="b"}', values: 0x14 stale}
+      - {series: 'paceline_gossip_health_score{node="a"}', values: 0 stale}
+      - {series: 'paceline_gossip_health_score{node="b"}', values: 0x14 stale}
     alert_rule_test:
       - {alertname: PacelineMetricsMissing, eval_time: 24m, exp_alerts: []}
       - alertname: PacelineMetricsMissing
@@ -152,11 +152,11 @@ tests:
   - name: each limit counts for 15 minutes, and traffic does not
     interval: 1m
     input_series:
-      - {series: 'paceline_catalog_total{node="a", event="refused"}', values: 0 0 1x20}
-      - {series: 'paceline_catalog_total{node="b", event="reservations_refused"}', values: 0 0 1x20}
-      - {series: 'paceline_gossip_swim_total{node="c", event="members_refused"}', values: 0 0 1x20}
+      - {series: 'paceline_catalog_replication_events_total{node="a", event="refused"}', values: 0 0 1x20}
+      - {series: 'paceline_catalog_replication_events_total{node="b", event="reservations_refused"}', values: 0 0 1x20}
+      - {series: 'paceline_gossip_swim_events_total{node="c", event="members_refused"}', values: 0 0 1x20}
       - {series: 'paceline_mdns_imports_dropped_total{node="e"}', values: 0 0 1x20}
-      - {series: 'paceline_catalog_total{node="g", event="digests_sent"}', values: 0+9x20}
+      - {series: 'paceline_catalog_replication_events_total{node="g", event="digests_sent"}', values: 0+9x20}
     alert_rule_test:
       - {alertname: PacelineLimitReached, eval_time: 1m, exp_alerts: []}
       - alertname: PacelineLimitReached
@@ -200,7 +200,7 @@ tests:
     input_series:
       - {series: 'paceline_gossip_faults_total{node="a", kind="bug: packet handler"}', values: _ _ 1}
       - {series: 'paceline_http_faults_total{node="b", kind="bug: request handler"}', values: _ _ 1}
-      - {series: 'paceline_dns_bugs_total{node="c"}', values: 0 0 1}
+      - {series: 'paceline_dns_internal_errors_total{node="c"}', values: 0 0 1}
       - {series: 'paceline_gossip_faults_total{node="d", kind="malformed packet: TOO_LARGE"}', values: 1 2 3}
     alert_rule_test:
       - {alertname: PacelineInternalError, eval_time: 1m, exp_alerts: []}
@@ -259,8 +259,8 @@ tests:
   - name: a member refutes every minute, not just once
     interval: 1m
     input_series:
-      - {series: 'paceline_gossip_swim_total{node="a", event="refutations"}', values: 0+1x10}
-      - {series: 'paceline_gossip_swim_total{node="b", event="refutations"}', values: 0 1x9}
+      - {series: 'paceline_gossip_swim_events_total{node="a", event="refutations"}', values: 0+1x10}
+      - {series: 'paceline_gossip_swim_events_total{node="b", event="refutations"}', values: 0 1x9}
     alert_rule_test:
       - {alertname: PacelineMemberFlapping, eval_time: 3m, exp_alerts: []}
       - alertname: PacelineMemberFlapping
@@ -274,8 +274,8 @@ tests:
   - name: the health score stays high, not just for a moment
     interval: 1m
     input_series:
-      - {series: 'paceline_gossip_health{node="a"}', values: 2x12}
-      - {series: 'paceline_gossip_health{node="b"}', values: 7 0x11}
+      - {series: 'paceline_gossip_health_score{node="a"}', values: 2x12}
+      - {series: 'paceline_gossip_health_score{node="b"}', values: 7 0x11}
     alert_rule_test:
       - {alertname: PacelineMemberSlow, eval_time: 9m, exp_alerts: []}
       - alertname: PacelineMemberSlow
@@ -289,8 +289,8 @@ tests:
   - name: probes keep needing TCP, not just once
     interval: 1m
     input_series:
-      - {series: 'paceline_gossip_swim_total{node="a", event="probes_acked_by_tcp"}', values: 0+3x20}
-      - {series: 'paceline_gossip_swim_total{node="b", event="probes_acked_by_tcp"}', values: 0 1x19}
+      - {series: 'paceline_gossip_swim_events_total{node="a", event="probes_acked_by_tcp"}', values: 0+3x20}
+      - {series: 'paceline_gossip_swim_events_total{node="b", event="probes_acked_by_tcp"}', values: 0 1x19}
     alert_rule_test:
       - {alertname: PacelineUdpBlocked, eval_time: 15m, exp_alerts: []}
       - alertname: PacelineUdpBlocked

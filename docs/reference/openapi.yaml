@@ -129,7 +129,7 @@ paths:
         | `service` | `services` | Instance | An instance exists or has changed. |
         | `service-gone` | `services` | InstanceGone | An instance is gone. |
         | `freshness` | `services` | Freshness | The catalog has stopped or resumed being current. |
-        | `happened` | `history`, `events` | HistoryEntry | Something happened to a member, or a user event arrived. |
+        | `history` | `history`, `events` | HistoryEntry | Something happened to a member, or a user event arrived. |
         | `ready` | all | An empty object | The current state is complete. |
 
         A client that reads slowly gets the latest state instead of each change. An idle stream
@@ -641,12 +641,12 @@ components:
 
     SuspicionEvent:
       type: object
-      required: [Time, What, Incarnation, By, Detail]
+      required: [Time, Type, Incarnation, By, Detail]
       properties:
         Time: {type: string, format: date-time, description: When this agent recorded the event.}
-        What:
+        Type:
           type: string
-          enum: [probe_failed, suspected, confirmed, crashed, refuted, declared_dead, left, back]
+          enum: [probe_failed, suspected, confirmed, crashed, refuted, declared_dead, left, rejoined]
         Incarnation: {type: integer, format: int64, description: The member's incarnation that the event refers to.}
         By: {type: string, description: The member that reported the event. Empty if this agent observed it directly.}
         Detail: {type: string, description: A human-readable description. May be empty.}
@@ -715,9 +715,9 @@ components:
 
     InstanceChange:
       type: object
-      required: [What, Service, ID, Node, Time]
+      required: [Type, Service, ID, Node, Time]
       properties:
-        What: {type: string, enum: [registered, deregistered, lost, passing, warning, critical, maintenance]}
+        Type: {type: string, enum: [registered, deregistered, lost, passing, warning, critical, maintenance]}
         Service: {type: string}
         ID: {type: string}
         Node: {type: string}
@@ -746,11 +746,11 @@ components:
 
     HistoryEntry:
       type: object
-      required: [Number, Time, What, Name, Detail]
+      required: [Number, Time, Type, Name, Detail]
       properties:
         Number: {type: integer, format: int64, description: The sequence number of the entry on this agent.}
         Time: {type: string, format: date-time}
-        What:
+        Type:
           type: string
           enum: [member-join, member-update, member-suspect, member-crashed, member-cleared, member-failed, member-leave, member-reap, user-event]
         Name: {type: string, description: The name of the member or of the user event.}

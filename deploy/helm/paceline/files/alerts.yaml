@@ -35,7 +35,7 @@ groups:
 
       # A target that is no longer discovered has no "up" series, so none of the other rules would fire.
       - alert: PacelineMetricsMissing
-        expr: absent(paceline_gossip_health or paceline_consul_requests_total)
+        expr: absent(paceline_gossip_health_score or paceline_consul_requests_total)
         for: 10m
         labels: {severity: warning}
         annotations:
@@ -68,8 +68,8 @@ groups:
       - alert: PacelineLimitReached
         expr: |
           max by (job, instance, node) (
-               increase(paceline_catalog_total{event=~"refused|reservations_refused"}[15m]) > 0
-            or increase(paceline_gossip_swim_total{event="members_refused"}[15m]) > 0
+               increase(paceline_catalog_replication_events_total{event=~"refused|reservations_refused"}[15m]) > 0
+            or increase(paceline_gossip_swim_events_total{event="members_refused"}[15m]) > 0
             or increase(paceline_mdns_imports_dropped_total[15m]) > 0
           )
         labels: {severity: warning}
@@ -83,7 +83,7 @@ groups:
           max by (job, instance, node) (
                paceline_gossip_faults_total{kind=~"bug:.*"} > 0
             or paceline_http_faults_total{kind=~"bug:.*"} > 0
-            or paceline_dns_bugs_total > 0
+            or paceline_dns_internal_errors_total > 0
           )
         labels: {severity: info}
         annotations:
@@ -125,14 +125,14 @@ groups:
           runbook_url: docs/how-to/troubleshoot.md#pacelineclustersplit
 
       - alert: PacelineMemberFlapping
-        expr: increase(paceline_gossip_swim_total{event="refutations"}[15m]) > 5
+        expr: increase(paceline_gossip_swim_events_total{event="refutations"}[15m]) > 5
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.node }} is repeatedly suspected or declared dead, although it is running."
           runbook_url: docs/how-to/troubleshoot.md#pacelinememberflapping
 
       - alert: PacelineMemberSlow
-        expr: avg_over_time(paceline_gossip_health[5m]) >= 1
+        expr: avg_over_time(paceline_gossip_health_score[5m]) >= 1
         for: 10m
         labels: {severity: warning}
         annotations:
@@ -140,7 +140,7 @@ groups:
           runbook_url: docs/how-to/troubleshoot.md#pacelinememberslow
 
       - alert: PacelineUdpBlocked
-        expr: increase(paceline_gossip_swim_total{event="probes_acked_by_tcp"}[5m]) > 0
+        expr: increase(paceline_gossip_swim_events_total{event="probes_acked_by_tcp"}[5m]) > 0
         for: 15m
         labels: {severity: warning}
         annotations:

@@ -16,7 +16,7 @@ import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.ServiceView;
-import io.paceline.catalog.Suspicion;
+import io.paceline.catalog.SuspicionLevel;
 import io.paceline.catalog.Transport;
 import io.paceline.catalog.Weights;
 import io.paceline.catalog.balancer.ServiceChooser;
@@ -190,22 +190,22 @@ final class ThroughAgentTest {
   void an_application_skips_an_instance_while_its_agent_has_a_confirmed_suspicion()
       throws IOException {
     MemorySource source = new MemorySource();
-    source.publish(twoOrders(Suspicion.NONE));
+    source.publish(twoOrders(SuspicionLevel.NONE));
     EmbeddedAgent agent = parts.add(new EmbeddedAgent(parts.add(CatalogFront.open(source))));
     Paceline reader = application("read", agent);
     ServiceChooser chooser = reader.service("orders");
     eventually(() -> chooser.selection().entries().size() == 2);
 
-    source.publish(twoOrders(Suspicion.CONFIRMED));
+    source.publish(twoOrders(SuspicionLevel.CONFIRMED));
     eventually(() -> chooser.selection().entries().size() == 1);
     assertThat(chooser.choose().orElseThrow().node().name()).isEqualTo("a");
     assertThat(orders(reader)).hasSize(2);
 
-    source.publish(twoOrders(Suspicion.NONE));
+    source.publish(twoOrders(SuspicionLevel.NONE));
     eventually(() -> chooser.selection().entries().size() == 2);
   }
 
-  private static CatalogSnapshot twoOrders(Suspicion ofSecond) {
+  private static CatalogSnapshot twoOrders(SuspicionLevel ofSecond) {
     ServiceInstance orders = ServiceInstance.builder("orders").port(80).build();
     NodeEntry a = NodeEntry.builder("a", "10.0.0.1", "dc1").build();
     NodeEntry b = NodeEntry.builder("b", "10.0.0.2", "dc1").build();

@@ -16,7 +16,7 @@ public abstract class CheckReport {
    * The maximum size of a check's output. Longer output is truncated, because each record is
    * replicated to every peer.
    */
-  public static final int OUTPUT_BYTES_MAX = 512;
+  public static final int MAX_OUTPUT_BYTES = 512;
 
   /** The type prefix that identifies a node check; see {@link #isNodeCheck}. */
   public static final String NODE_TYPE_PREFIX = "node/";
@@ -86,10 +86,10 @@ public abstract class CheckReport {
   /** Truncates at a code point boundary, so that the text remains valid UTF-8. */
   private static String truncate(String text) {
     byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
-    if (utf8.length <= OUTPUT_BYTES_MAX) {
+    if (utf8.length <= MAX_OUTPUT_BYTES) {
       return text;
     }
-    int end = OUTPUT_BYTES_MAX;
+    int end = MAX_OUTPUT_BYTES;
     while (end > 0 && (utf8[end] & 0xc0) == 0x80) {
       end--;
     }
@@ -122,7 +122,7 @@ public abstract class CheckReport {
     public abstract Builder notes(String value);
 
     /**
-     * Sets the output, which is truncated to {@value CheckReport#OUTPUT_BYTES_MAX} bytes of UTF-8.
+     * Sets the output, which is truncated to {@value CheckReport#MAX_OUTPUT_BYTES} bytes of UTF-8.
      * Default: empty.
      */
     public abstract Builder output(String value);

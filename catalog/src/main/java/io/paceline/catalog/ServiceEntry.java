@@ -15,7 +15,8 @@ public abstract class ServiceEntry {
    * Creates an entry, filling in the instance's node name if it is missing. Intended for catalog
    * implementations.
    */
-  public static ServiceEntry of(ServiceInstance instance, NodeEntry node, Suspicion suspicion) {
+  public static ServiceEntry of(
+      ServiceInstance instance, NodeEntry node, SuspicionLevel suspicion) {
     ServiceInstance placed =
         instance.node().isPresent()
             ? instance
@@ -25,7 +26,7 @@ public abstract class ServiceEntry {
 
   /** Creates an entry whose owner is not suspected of having failed. */
   public static ServiceEntry of(ServiceInstance instance, NodeEntry node) {
-    return of(instance, node, Suspicion.NONE);
+    return of(instance, node, SuspicionLevel.NONE);
   }
 
   /** Returns the instance as published by its owner. */
@@ -35,11 +36,11 @@ public abstract class ServiceEntry {
   public abstract NodeEntry node();
 
   /** Returns how strongly the instance's owner is suspected of having failed. */
-  public abstract Suspicion suspicion();
+  public abstract SuspicionLevel suspicion();
 
   /** Returns whether the instance's owner is suspected of having failed. */
   public boolean isSuspect() {
-    return suspicion() != Suspicion.NONE;
+    return suspicion() != SuspicionLevel.NONE;
   }
 
   /**

@@ -78,7 +78,7 @@ public abstract class ServiceView {
   /**
    * Returns a view of the instances that can take traffic. Critical instances are left out, which
    * includes those in maintenance. An instance that is draining or has a {@linkplain
-   * Suspicion#CONFIRMED confirmed suspicion} is left out unless no better one remains.
+   * SuspicionLevel#CONFIRMED confirmed suspicion} is left out unless no better one remains.
    */
   public ServiceView available() {
     ServiceView known = available;

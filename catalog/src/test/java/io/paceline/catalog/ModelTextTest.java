@@ -18,7 +18,7 @@ class ModelTextTest {
   void an_entry_prints_its_name_address_and_state_but_no_meta() {
     assertThat(node).hasToString("a at 10.0.0.1 in dc1");
     assertThat(instance).hasToString("web/web-1 at port 80 (passing)");
-    assertThat(ServiceEntry.of(instance, node, Suspicion.SUSPECTED))
+    assertThat(ServiceEntry.of(instance, node, SuspicionLevel.SUSPECTED))
         .hasToString("web/web-1 at 10.0.0.1:80 on a (passing, suspect)");
   }
 

@@ -80,7 +80,7 @@ class ServiceLookupTest {
     assertThat(available()).as("as the last resort").containsExactly("draining");
 
     ServiceInstance suspect = ServiceInstance.builder("web").port(0).id("suspect").build();
-    builder.put(ServiceEntry.of(suspect, WatchedCatalog.NODE, Suspicion.CONFIRMED));
+    builder.put(ServiceEntry.of(suspect, WatchedCatalog.NODE, SuspicionLevel.CONFIRMED));
     assertThat(available()).containsExactly("suspect");
 
     put("warning", b -> b.checkReports(List.of(in(HealthStatus.WARNING))));

@@ -192,7 +192,7 @@ class ServiceValuesTest {
     List<Object> others =
         List.of(
             entry,
-            ServiceEntry.of(web, NODE, Suspicion.SUSPECTED),
+            ServiceEntry.of(web, NODE, SuspicionLevel.SUSPECTED),
             ServiceEntry.of(web, NODE.toBuilder().address("a").build()),
             ServiceEntry.of(web().port(1).build(), NODE),
             ServiceView.of("web", List.of(), Freshness.CURRENT),

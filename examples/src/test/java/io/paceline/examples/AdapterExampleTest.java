@@ -57,7 +57,7 @@ class AdapterExampleTest {
             attempt.end(response.status());
             return response;
           } catch (IOException e) {
-            next = attempt.retryAfter(e, Attempt.Delivery.ofMethod(method)).orElseThrow(() -> e);
+            next = attempt.retry(e, Attempt.Delivery.ofMethod(method)).orElseThrow(() -> e);
           }
         }
       }

@@ -65,7 +65,7 @@ final class MemberMetersTest {
             () -> {
               assertThat(metric(a, "paceline.gossip.members", Map.of("status", "alive")))
                   .isEqualTo(2);
-              assertThat(metric(a, "paceline.gossip.swim", Map.of("event", "probes_acked")))
+              assertThat(metric(a, "paceline.gossip.swim.events", Map.of("event", "probes_acked")))
                   .isPositive();
               assertThat(metric(a, "paceline.gossip.round.trip", Map.of())).isPositive();
               assertThat(metric(a, "paceline.gossip.round.trip", Map.of("le", "+Inf")))
@@ -110,7 +110,7 @@ final class MemberMetersTest {
     await()
         .until(
             () -> {
-              assertThat(registry.get("paceline.gossip.health").gauge().value()).isNotNaN();
+              assertThat(registry.get("paceline.gossip.health.score").gauge().value()).isNotNaN();
               return registry.find("paceline.gossip.faults").functionCounter() != null;
             });
     assertThat(registry.get("paceline.gossip.faults").tag("node", "a").functionCounter().count())
@@ -145,7 +145,7 @@ final class MemberMetersTest {
 
     new MemberMeters("a", () -> a.metrics().thenApplyAsync(all -> all, late)).bindTo(registry);
 
-    assertThat(registry.find("paceline.gossip.health").gauge()).isNotNull();
+    assertThat(registry.find("paceline.gossip.health.score").gauge()).isNotNull();
   }
 
   @Test

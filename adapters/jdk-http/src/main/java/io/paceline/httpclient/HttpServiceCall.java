@@ -171,9 +171,9 @@ final class HttpServiceCall<T> {
     }
     // When the request timeout expires, the client may report it as a connect timeout.
     if (isSent || timeLeft().filter(Duration::isZero).isPresent()) {
-      return failed.retryAfter(failure, Delivery.MAYBE_SENT);
+      return failed.retry(failure, Delivery.MAYBE_SENT);
     }
-    return failed.retryAfter(
+    return failed.retry(
         failure,
         request.bodyPublisher().isPresent()
             ? Delivery.UNSENT

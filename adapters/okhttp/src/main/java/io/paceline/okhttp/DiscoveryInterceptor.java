@@ -153,7 +153,7 @@ public final class DiscoveryInterceptor {
     Delivery delivery =
         failed.isSent ? Delivery.ofMethod(chain.request().method()) : Delivery.UNSENT;
     Optional<Attempt> next =
-        chain.call().isCanceled() ? Optional.empty() : failed.attempt.retryAfter(failure, delivery);
+        chain.call().isCanceled() ? Optional.empty() : failed.attempt.retry(failure, delivery);
     if (next.isEmpty() && failed.isSent && failure instanceof ConnectException) {
       // A ConnectException would wrongly suggest that a retry is safe.
       throw new IOException("could not connect again after the request was sent", failure);

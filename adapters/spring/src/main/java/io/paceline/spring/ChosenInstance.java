@@ -52,7 +52,7 @@ final class ChosenInstance implements ServiceInstance {
           if (Thread.currentThread().isInterrupted()) {
             throw e;
           }
-          next = attempt.retryAfter(e, delivery).orElseThrow(() -> e);
+          next = attempt.retry(e, delivery).orElseThrow(() -> e);
         } catch (CancellationException e) {
           // Spring cancels the JDK call on a timeout, and Spring 6.2.7 sometimes lets the resulting
           // exception escape.

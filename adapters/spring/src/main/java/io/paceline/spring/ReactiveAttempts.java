@@ -37,7 +37,7 @@ abstract class ReactiveAttempts<T> {
             failure ->
                 isOfTransport(failure) && isOfInstance(failure, target)
                     ? attempt
-                        .retryAfter(failure, delivery())
+                        .retry(failure, delivery())
                         .map(this::attempt)
                         .orElseGet(() -> Mono.error(failure))
                     : Mono.error(failure))

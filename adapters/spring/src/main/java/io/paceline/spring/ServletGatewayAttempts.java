@@ -70,7 +70,7 @@ final class ServletGatewayAttempts implements ProxyExchange {
             // aborting uploads.
             throw e;
           }
-          next = attempt.retryAfter(e, delivery).orElseThrow(() -> e);
+          next = attempt.retry(e, delivery).orElseThrow(() -> e);
         } catch (CancellationException e) { // a timeout, as in ChosenInstance.send
           attempt.end(hasUnreadBody(request) ? CallOutcome.CANCELLED : CallOutcome.NO_RESPONSE);
           throw e;

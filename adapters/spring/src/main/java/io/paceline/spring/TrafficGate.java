@@ -141,7 +141,7 @@ final class TrafficGate
         .name("health")
         .interval(properties.health().interval())
         .timeout(HEALTH_TIMEOUT)
-        .initially(first.status())
+        .initialStatus(first.status())
         .build();
   }
 

@@ -4,7 +4,7 @@ import static io.paceline.spring.PacelineHeartbeats.availableServices;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.Suspicion;
+import io.paceline.catalog.SuspicionLevel;
 import io.paceline.catalog.internal.snapshot.InstanceBuilder;
 import io.paceline.testing.fakes.FakeSource;
 import java.util.List;
@@ -20,7 +20,7 @@ class PacelineHeartbeatsTest {
     var alive = availableServices(source.instance(web).snapshot());
     var suspect =
         availableServices(
-            source.instance(InstanceBuilder.from(web), Suspicion.SUSPECTED).snapshot());
+            source.instance(InstanceBuilder.from(web), SuspicionLevel.SUSPECTED).snapshot());
     var removed = availableServices(source.remove(web).snapshot());
 
     assertThat(List.of(alive, suspect, removed)).doesNotHaveDuplicates();

@@ -72,7 +72,7 @@ public interface Attempt extends AutoCloseable {
    *     is not a connect failure, {@code delivery} forbids a retry, no instance remains, or the
    *     retry budget is exhausted. The call should then fail with {@code failure}
    */
-  Optional<Attempt> retryAfter(Throwable failure, Delivery delivery);
+  Optional<Attempt> retry(Throwable failure, Delivery delivery);
 
   /**
    * Ends the attempt as {@linkplain CallOutcome#CANCELLED cancelled}, unless it has already ended.

@@ -250,8 +250,8 @@ public final class ServiceChooser {
      * hashing on the {@linkplain #caller caller's name}. The limit must be at least 1. Default: no
      * limit.
      */
-    public Builder subsetMax(int count) {
-      policy.subsetMax(count);
+    public Builder maxSubsetSize(int count) {
+      policy.maxSubsetSize(count);
       return this;
     }
 

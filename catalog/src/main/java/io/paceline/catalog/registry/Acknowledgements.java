@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 @AutoValue
 public abstract class Acknowledgements {
   /** How long a registry waits for acknowledgements. */
-  public static final Duration TIME_LIMIT = Duration.ofSeconds(3);
+  public static final Duration TIMEOUT = Duration.ofSeconds(3);
 
   /** The result when there are no receivers or no changes to acknowledge. */
   public static final Acknowledgements NONE = of(0, List.of());

@@ -26,7 +26,7 @@ public interface ServiceRegistration extends AutoCloseable {
 
   /**
    * Tells callers to stop sending new requests to the instance, and waits up to {@link
-   * Acknowledgements#TIME_LIMIT} for them to acknowledge. If all of the service's instances are
+   * Acknowledgements#TIMEOUT} for them to acknowledge. If all of the service's instances are
    * draining, they continue to receive requests. The instance stays registered in the draining
    * state until you register the original instance again. To stop all requests, or for a pause that
    * you can end, use {@link #beginMaintenance}.
@@ -39,8 +39,8 @@ public interface ServiceRegistration extends AutoCloseable {
 
   /**
    * Takes the instance out of service until {@link #endMaintenance}, and waits up to {@link
-   * Acknowledgements#TIME_LIMIT} for callers to acknowledge. The instance is critical, so it gets
-   * no requests even if it is the service's last one. It stays registered, and its checks keep
+   * Acknowledgements#TIMEOUT} for callers to acknowledge. The instance is critical, so it gets no
+   * requests even if it is the service's last one. It stays registered, and its checks keep
    * running.
    *
    * @param reason an explanation for operators, which replaces any earlier one

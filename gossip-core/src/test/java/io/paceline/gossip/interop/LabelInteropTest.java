@@ -92,7 +92,7 @@ final class LabelInteropTest {
       awaitStatus(node, peer == joined ? "joined" : "joins", MemberStatus.ALIVE);
     }
     // The joins used TCP. Verify that UDP also works in both directions.
-    awaitCount(node, "swim", Map.of("event", "probes_acked"));
+    awaitCount(node, "swim.events", Map.of("event", "probes_acked"));
     awaitCount(node, "messages", Map.of("direction", "in", "type", "ping"));
     for (MemberlistPeer peer : List.of(joined, joins)) {
       assertThat(peer.logLines()).noneMatch(line -> line.contains("unacceptable label"));
@@ -166,7 +166,7 @@ final class LabelInteropTest {
 
     peer.awaitLine("not joined");
     peer.awaitLine("delegate protocol version (5) is incompatible: [2, 0]");
-    awaitCount(node, "swim", Map.of("event", "implausible_claims"));
+    awaitCount(node, "swim.events", Map.of("event", "alive_invalid"));
     assertAlone(node);
   }
 

@@ -22,7 +22,7 @@ final class ConsulMetrics {
               + " knows; otherwise 0.");
   private static final MetricFamily FOLLOWING_ALL =
       gauge(
-          "paceline.consul.following.all",
+          "paceline.consul.full.catalog.watch",
           "1 while the member watches Consul's whole catalog, which is expensive for the servers;"
               + " otherwise 0.");
   private static final MetricFamily STALENESS =
@@ -36,7 +36,7 @@ final class ConsulMetrics {
       counter(
               "paceline.consul.dead.peers",
               "Dead peers that this member removed from Consul's catalog or marked as critical.")
-          .tag("event", "turned_critical", "removed");
+          .tag("event", "marked_critical", "removed");
 
   private ConsulMetrics() {}
 
@@ -59,7 +59,7 @@ final class ConsulMetrics {
         .map(DeadPeerReaper::counts)
         .ifPresent(
             done -> {
-              metrics.add(DEAD_PEERS.of(done.markedCritical(), "turned_critical"));
+              metrics.add(DEAD_PEERS.of(done.markedCritical(), "marked_critical"));
               metrics.add(DEAD_PEERS.of(done.removed(), "removed"));
             });
     return metrics;

@@ -42,7 +42,7 @@ final class DnsMetrics {
               + " no route to the client.");
   private static final MetricFamily BUGS =
       counter(
-          "paceline.dns.bugs",
+          "paceline.dns.internal.errors",
           "Messages that could not be processed because of a bug in Paceline.");
   private static final MetricFamily CONNECTIONS =
       counter(

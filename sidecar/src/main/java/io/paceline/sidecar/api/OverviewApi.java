@@ -111,7 +111,7 @@ public final class OverviewApi {
   private record DownJson(String service, String node, String since) {}
 
   private record ChangeJson(
-      String what, String service, @SerializedName("ID") String id, String node, String time) {}
+      String type, String service, @SerializedName("ID") String id, String node, String time) {}
 
   private CompletableFuture<List<String>> allProblems() {
     return node.problems()
@@ -149,7 +149,7 @@ public final class OverviewApi {
         .map(
             one ->
                 new ChangeJson(
-                    one.what(), one.service(), one.id(), one.node(), one.at().toString()))
+                    one.type(), one.service(), one.id(), one.node(), one.at().toString()))
         .toList();
   }
 }

@@ -48,7 +48,7 @@ public final class ServiceHistory {
    * A change to an instance. {@code what} is {@code registered}, {@code deregistered}, {@code
    * lost}, {@code maintenance}, or the new health status.
    */
-  record Change(String what, String service, String id, String node, Instant at) {}
+  record Change(String type, String service, String id, String node, Instant at) {}
 
   private record Key(String node, String id) {}
 
@@ -160,7 +160,7 @@ public final class ServiceHistory {
     ServiceEntry entry = instance.latest();
     Key key = new Key(entry.node().name(), entry.instance().id());
     Function<String, Change> change =
-        what -> new Change(what, entry.instance().service(), key.id(), key.node(), now);
+        type -> new Change(type, entry.instance().service(), key.id(), key.node(), now);
     if (after == null) {
       unhealthy.remove(key);
       if (lostItsMember(entry, current)) {

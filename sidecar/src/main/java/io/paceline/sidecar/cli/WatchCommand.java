@@ -141,11 +141,11 @@ final class WatchCommand implements Runnable {
           known.remove(instanceKey(data));
           add(now(), "gone", text(data, "ID"), text(data, "Node"));
         }
-        case "happened" -> {
+        case "history" -> {
           byte[] payload = Base64.getDecoder().decode(text(data, "Detail"));
           add(
               now(),
-              text(data, "What"),
+              text(data, "Type"),
               text(data, "Name"),
               new String(payload, StandardCharsets.UTF_8));
         }

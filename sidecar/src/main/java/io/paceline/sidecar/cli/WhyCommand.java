@@ -87,7 +87,7 @@ final class WhyCommand implements Runnable {
   private static SuspicionEvent event(JsonObject line) {
     return SuspicionEvent.of(
         Instant.parse(text(line, "Time")),
-        SuspicionEvent.Kind.valueOf(text(line, "What").toUpperCase(Locale.ROOT)),
+        SuspicionEvent.Kind.valueOf(text(line, "Type").toUpperCase(Locale.ROOT)),
         line.get("Incarnation").getAsLong(),
         text(line, "By"),
         text(line, "Detail"));

@@ -40,8 +40,8 @@ export class Cluster {
       case 'freshness':
         this.staleReason = data.State === 'current' ? '' : `Catalog ${data.State}: ${data.Reason}`;
         break;
-      case 'happened':
-        this.history.unshift(happened(data));
+      case 'history':
+        this.history.unshift(historyEntry(data));
         this.history.sort(newestFirst); // member events and user events arrive as separate lists
         this.history.length = Math.min(this.history.length, HISTORY_MAX);
         break;
@@ -154,18 +154,18 @@ const downService = ({ Service, Node: lastNode, Since }, lost) => ({
 export const withServiceEvents = (history, events = []) =>
   [
     ...history,
-    ...events.map(({ Time, What, Service, ID, Node: node }, i) => ({
+    ...events.map(({ Time, Type, Service, ID, Node: node }, i) => ({
       number: i - events.length, // lower than the stream's sequence numbers
       at: new Date(Time),
-      what: `service-${What}`,
+      type: `service-${Type}`,
       name: Service,
       detail: ID,
       node,
     })),
   ].sort(newestFirst);
 
-function happened({ Time, What, Name, Detail, Number: number }) {
-  return { number, at: new Date(Time), what: What, name: Name, detail: What === 'user-event' ? text(Detail) : '' };
+function historyEntry({ Time, Type, Name, Detail, Number: number }) {
+  return { number, at: new Date(Time), type: Type, name: Name, detail: Type === 'user-event' ? text(Detail) : '' };
 }
 
 const text = (base64) => new TextDecoder().decode(Uint8Array.from(atob(base64), (byte) => byte.charCodeAt(0)));

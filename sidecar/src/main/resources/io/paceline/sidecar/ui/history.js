@@ -23,18 +23,18 @@ const WORDS = {
 };
 
 /** Whether a screen reader announces the event. */
-export const isAlarm = ({ what }) => what === 'member-failed';
+export const isAlarm = ({ type }) => type === 'member-failed';
 
-export const sentence = ({ what, name }) => `${name} ${WORDS[what]?.[1] ?? what}`;
+export const sentence = ({ type, name }) => `${name} ${WORDS[type]?.[1] ?? type}`;
 
 export const timeline = (history) => el('ol', { class: 'timeline' }, history.map(line));
 
 function line(one) {
-  if (one.what === 'user-event') {
+  if (one.type === 'user-event') {
     const payload = one.detail && [': ', el('q', {}, one.detail)];
     return entry(one, 'event', ['event ', el('b', {}, one.name), payload]);
   }
-  const [status, words] = WORDS[one.what] ?? ['left', one.what];
+  const [status, words] = WORDS[one.type] ?? ['left', one.type];
   if (one.node) {
     const id = one.detail !== one.name && ` (${one.detail})`;
     return entry(one, status, [serviceLink(one.name), id, ` ${words} on `, memberLink(one.node)]);

@@ -109,7 +109,7 @@ async function live() {
 
 /** Announces alarms to screen readers. They stay until the next alarm. */
 function announce(events) {
-  const seen = new Set(events.filter(({ name }) => name === 'happened').map(({ data }) => data.Number));
+  const seen = new Set(events.filter(({ name }) => name === 'history').map(({ data }) => data.Number));
   const alarms = cluster.history.filter((one) => seen.has(one.number) && isAlarm(one));
   if (alarms.length > 0 && !events.some(({ name }) => name === 'ready')) {
     // New elements, so that an alarm is read out even if it repeats the last one.

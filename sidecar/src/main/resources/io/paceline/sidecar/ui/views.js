@@ -154,7 +154,7 @@ function unhealthy({ serving, instances }) {
 }
 
 function memberTrouble({ name, status, instances }, seen) {
-  const since = seen.history.find((one) => one.name === name && one.what === `member-${status}`);
+  const since = seen.history.find((one) => one.name === name && one.type === `member-${status}`);
   const lost = new Set(instances.filter((one) => one.status === 'lost').map((one) => one.service));
   const down = seen.services.filter((one) => lost.has(one.name) && one.serving === 0);
   const weakened = lost.size - down.length;
@@ -274,7 +274,7 @@ export function service(seen, { name }) {
 export function member(seen, { name }) {
   const found = seen.members.find((one) => one.name === name);
   const said = seen.readNow(`/v1/paceline/why/${encodeURIComponent(name)}`);
-  const past = seen.history.filter((one) => (one.node ?? one.name) === name && one.what !== 'user-event');
+  const past = seen.history.filter((one) => (one.node ?? one.name) === name && one.type !== 'user-event');
   if (!found && past.length === 0) {
     return gone('member', name);
   }
@@ -310,12 +310,12 @@ const evidence = (said) =>
     { class: 'timeline' },
     said
       .toReversed()
-      .map(({ Time, What, By, Detail }) =>
+      .map(({ Time, Type, By, Detail }) =>
         el(
           'li',
           {},
           shape('event'),
-          el('span', {}, What.replaceAll('_', ' '), By && [' by ', memberLink(By)], Detail && `: ${Detail}`),
+          el('span', {}, Type.replaceAll('_', ' '), By && [' by ', memberLink(By)], Detail && `: ${Detail}`),
           ago(new Date(Time)),
         ),
       ),
@@ -333,7 +333,7 @@ export function found(seen, query) {
     .filter((one) => matches(one.service, one.name, one.node, one.address, one.status, one.tags));
   const down = seen.services.filter((one) => one.status === 'down' && matches(one.name, one.lastNode, one.status));
   const members = seen.members.filter((one) => matches(one.name, one.address, one.status, memberTags(one)));
-  const past = seen.history.filter((one) => matches(one.name, one.what, one.detail));
+  const past = seen.history.filter((one) => matches(one.name, one.type, one.detail));
   return [
     el('h1', {}, count(down.length + instances.length + members.length, 'match', 'matches')),
     down.length > 0 && section('Services', serviceTable(down.slice(0, FOUND_MAX))),

@@ -122,7 +122,8 @@ class AgentConsulInteropTest {
       assertThat(dig(intruder, "legacy")).contains(" 666 ").doesNotContain(" 70 ");
 
       assertThat(get(reader, "/readyz")).isEqualTo("ready\n");
-      assertThat(metrics(reader)).contains("paceline_consul_following_all{node=\"reader\"} 0.0");
+      assertThat(metrics(reader))
+          .contains("paceline_consul_full_catalog_watch{node=\"reader\"} 0.0");
       awaitTrue(() -> get(reader, "/v1/paceline/services").contains("\"consul\""));
       assertThat(get(reader, "/v1/paceline/services"))
           .contains("\"legacy\"", "\"ours\"")
@@ -359,7 +360,8 @@ class AgentConsulInteropTest {
       for (String absent : List.of("no.query.consul", "no.node.consul", "web.service.no.consul")) {
         awaitTrue(() -> dig(agent, "+comments", absent, "A").contains("NXDOMAIN"));
       }
-      assertThat(metrics(agent)).contains("paceline_consul_following_all{node=\"asking\"} 0.0");
+      assertThat(metrics(agent))
+          .contains("paceline_consul_full_catalog_watch{node=\"asking\"} 0.0");
     }
   }
 
@@ -379,7 +381,8 @@ class AgentConsulInteropTest {
           .contains("_legacy._tcp", "_syslog._udp")
           .doesNotContain("_legacy._udp", "_syslog._tcp");
       awaitTrue(() -> dig(agent, "+short", "ns.consul", "A").equals("127.0.0.1\n"));
-      assertThat(metrics(agent)).contains("paceline_consul_following_all{node=\"reversing\"} 0.0");
+      assertThat(metrics(agent))
+          .contains("paceline_consul_full_catalog_watch{node=\"reversing\"} 0.0");
     }
   }
 

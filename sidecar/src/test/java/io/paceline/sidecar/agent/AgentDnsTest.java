@@ -83,7 +83,7 @@ class AgentDnsTest {
           .contains(
               "paceline_dns_errors_total{node=\"n\",rcode=\"servfail\"} 1.0",
               "paceline_dns_queries_total{node=\"n\",transport=\"udp\"} 1.0",
-              "paceline_dns_bugs_total{node=\"n\"} 0.0");
+              "paceline_dns_internal_errors_total{node=\"n\"} 0.0");
     }
   }
 

@@ -151,7 +151,7 @@ class HttpApiReferenceTest {
             "member", "Member",
             "service", "Instance",
             "freshness", "Freshness",
-            "happened", "HistoryEntry");
+            "history", "HistoryEntry");
     Set<String> seen = new HashSet<>();
     HttpRequest request = request("GET", OWN + "/changes", "");
     try (Stream<String> lines =
@@ -164,7 +164,7 @@ class HttpApiReferenceTest {
         seen.add(event);
       }
     }
-    assertThat(seen).contains("member", "service", "happened");
+    assertThat(seen).contains("member", "service", "history");
     succeeded.add("GET " + OWN + "/changes");
   }
 

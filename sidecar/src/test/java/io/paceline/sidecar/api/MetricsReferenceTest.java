@@ -53,9 +53,10 @@ class MetricsReferenceTest {
   /** Tables that explain the label values of some single-label metrics, keyed by metric name. */
   private static final Map<String, String> VALUES =
       Map.of(
-          "paceline_gossip_swim_total", rows(SwimCounter.values(), SwimCounter::description),
+          "paceline_gossip_swim_events_total", rows(SwimCounter.values(), SwimCounter::description),
           "paceline_gossip_dropped_total", rows(SerfDrop.values(), SerfDrop::description),
-          "paceline_catalog_total", rows(CatalogCounter.values(), CatalogCounter::description));
+          "paceline_catalog_replication_events_total",
+              rows(CatalogCounter.values(), CatalogCounter::description));
 
   @Test
   void the_page_is_generated_from_the_declarations() throws IOException {

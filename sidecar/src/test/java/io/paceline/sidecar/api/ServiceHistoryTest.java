@@ -112,7 +112,7 @@ class ServiceHistoryTest {
     catalog.remove("web", "a", "web");
     assertThat(history.unhealthy()).isEmpty();
     assertThat(history.events())
-        .extracting(ServiceHistory.Change::what)
+        .extracting(ServiceHistory.Change::type)
         .containsExactly("registered", "critical", "deregistered");
   }
 

@@ -58,7 +58,7 @@ final class AsyncCall<T extends @Nullable Object> {
 
   private @Nullable Void retry(Attempt attempt, Throwable failure) {
     if (failure instanceof IOException e) {
-      CallAttempt.retryAfterFunction(attempt, e, delivery)
+      CallAttempt.retryFailedFunction(attempt, e, delivery)
           .ifPresentOrElse(this::send, () -> fail(e));
       return null;
     }

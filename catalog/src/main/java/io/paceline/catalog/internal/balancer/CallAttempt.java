@@ -84,7 +84,7 @@ public final class CallAttempt implements Attempt {
   }
 
   @Override
-  public Optional<Attempt> retryAfter(Throwable failure, Delivery delivery) {
+  public Optional<Attempt> retry(Throwable failure, Delivery delivery) {
     CallOutcome result = CallOutcome.ofFailure(failure);
     end(result);
     boolean isSafe =
@@ -98,15 +98,15 @@ public final class CallAttempt implements Attempt {
   }
 
   /**
-   * Like {@link #retryAfter}, for an exception thrown by an application-supplied function. A
-   * connect failure from a nested call does not count against this instance.
+   * Like {@link #retry}, for an exception thrown by an application-supplied function. A connect
+   * failure from a nested call does not count against this instance.
    */
-  static Optional<Attempt> retryAfterFunction(
+  static Optional<Attempt> retryFailedFunction(
       Attempt attempt, IOException failure, Delivery delivery) {
     if (failure instanceof NoInstanceException || namesLastAttempt(failure)) {
       attempt.close();
     }
-    return attempt.retryAfter(failure, delivery);
+    return attempt.retry(failure, delivery);
   }
 
   /**

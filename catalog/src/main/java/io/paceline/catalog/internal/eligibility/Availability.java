@@ -4,7 +4,7 @@ import static java.util.Comparator.naturalOrder;
 
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceEntry;
-import io.paceline.catalog.Suspicion;
+import io.paceline.catalog.SuspicionLevel;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -30,7 +30,7 @@ public enum Availability {
     if (entry.instance().health() == HealthStatus.CRITICAL) {
       return CRITICAL;
     }
-    boolean isSuspect = entry.suspicion() == Suspicion.CONFIRMED;
+    boolean isSuspect = entry.suspicion() == SuspicionLevel.CONFIRMED;
     if (entry.instance().drainingUntil().isPresent()) {
       return isSuspect ? DRAINING_SUSPECT : DRAINING;
     }

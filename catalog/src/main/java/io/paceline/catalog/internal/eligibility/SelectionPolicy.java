@@ -45,8 +45,8 @@ public abstract class SelectionPolicy {
   /** See {@link Builder#locality}. */
   public abstract Locality locality();
 
-  /** See {@link Builder#subsetMax}. */
-  public abstract OptionalInt subsetMax();
+  /** See {@link Builder#maxSubsetSize}. */
+  public abstract OptionalInt maxSubsetSize();
 
   /** A builder for {@link SelectionPolicy}. Not thread-safe. */
   @AutoValue.Builder
@@ -68,7 +68,7 @@ public abstract class SelectionPolicy {
      * chosen by rendezvous hashing on the caller's name. The limit must be at least 1. Default: no
      * limit.
      */
-    public abstract Builder subsetMax(int value);
+    public abstract Builder maxSubsetSize(int value);
 
     /**
      * Builds the policy.
@@ -83,7 +83,9 @@ public abstract class SelectionPolicy {
           "critical",
           "be passing or warning");
 
-      policy.subsetMax().ifPresent(max -> Arguments.require(max >= 1, "subset", max, "be >= 1"));
+      policy
+          .maxSubsetSize()
+          .ifPresent(max -> Arguments.require(max >= 1, "subset", max, "be >= 1"));
       return policy;
     }
 

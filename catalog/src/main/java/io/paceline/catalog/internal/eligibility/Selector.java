@@ -126,7 +126,7 @@ public final class Selector {
   }
 
   private List<ServiceEntry> subset(List<ServiceEntry> entries) {
-    int max = policy.subsetMax().orElse(Integer.MAX_VALUE);
+    int max = policy.maxSubsetSize().orElse(Integer.MAX_VALUE);
     if (entries.size() <= max) {
       return entries;
     }

@@ -35,7 +35,7 @@ final class CheckState {
    */
   static CheckReport first(HealthCheck check, Optional<CheckReport> before) {
     return CheckReport.builder(
-            check.id(), before.map(CheckReport::status).orElse(check.initially()))
+            check.id(), before.map(CheckReport::status).orElse(check.initialStatus()))
         .name(check.name())
         .type(check.type())
         .notes(check.notes())

@@ -27,7 +27,7 @@ final class FairShares {
    */
   static final long BYTES_MAX = HeapShare.REGISTRATIONS.bytesUpTo(32 << 20) / 2;
 
-  private static final int OUTPUT_BYTES = 2 * CheckReport.OUTPUT_BYTES_MAX;
+  private static final int OUTPUT_BYTES = 2 * CheckReport.MAX_OUTPUT_BYTES;
 
   /**
    * The memory reserved for maintenance mode, enough for a reason of about 300 characters. Anything

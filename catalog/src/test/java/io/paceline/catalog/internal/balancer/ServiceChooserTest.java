@@ -15,7 +15,7 @@ import io.paceline.catalog.Freshness;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceFilter;
-import io.paceline.catalog.Suspicion;
+import io.paceline.catalog.SuspicionLevel;
 import io.paceline.catalog.balancer.CallOutcome;
 import io.paceline.catalog.balancer.ChooserListener;
 import io.paceline.catalog.balancer.NoInstanceException;
@@ -877,7 +877,7 @@ class ServiceChooserTest {
   @Test
   void the_filter_of_a_call_finds_an_instance_outside_the_subset() {
     chooserOf("a", "b", "c");
-    ServiceChooser chooser = chooser().subsetMax(1).build();
+    ServiceChooser chooser = chooser().maxSubsetSize(1).build();
     for (String node : List.of("a", "b", "c")) {
       assertThat(chosenNodes(chooser, Routing.only(onNodes(node)))).containsExactly(node);
     }
@@ -925,7 +925,7 @@ class ServiceChooserTest {
   @Test
   void a_confirmed_suspect_is_left_even_if_it_is_preferred_and_used_if_it_is_required() {
     ServiceChooser chooser = chooserOf("a", "b");
-    catalog.put(Instances.suspect(Suspicion.CONFIRMED, "a"));
+    catalog.put(Instances.suspect(SuspicionLevel.CONFIRMED, "a"));
     assertThat(chosenNodes(chooser, Routing.DEFAULT)).containsExactly("b");
     assertThat(chosenNodes(chooser, Routing.prefer(onNodes("a")))).containsExactly("b");
     assertThat(chosenNodes(chooser, Routing.only(onNodes("a")))).containsExactly("a");

@@ -5,7 +5,7 @@ import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.Suspicion;
+import io.paceline.catalog.SuspicionLevel;
 import io.paceline.catalog.internal.snapshot.InstanceBuilder;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +30,7 @@ public final class Instances {
         node, b -> b.checkReports(List.of(CheckReport.builder("c", health).name("").build())));
   }
 
-  public static ServiceEntry suspect(Suspicion suspicion, String node) {
+  public static ServiceEntry suspect(SuspicionLevel suspicion, String node) {
     ServiceEntry entry = on(node);
     return ServiceEntry.of(entry.instance(), entry.node(), suspicion);
   }

@@ -13,7 +13,7 @@ import static org.assertj.core.api.Assertions.offset;
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceEntry;
-import io.paceline.catalog.Suspicion;
+import io.paceline.catalog.SuspicionLevel;
 import io.paceline.catalog.Weights;
 import io.paceline.catalog.internal.eligibility.SelectionPolicy.Locality;
 import io.paceline.catalog.internal.source.RoundTrips;
@@ -73,7 +73,10 @@ class SelectorTest {
   void a_confirmed_suspect_is_skipped_and_an_unconfirmed_one_is_not() {
     Shares selection =
         select(
-            on("a"), on("b"), suspect(Suspicion.SUSPECTED, "c"), suspect(Suspicion.CONFIRMED, "d"));
+            on("a"),
+            on("b"),
+            suspect(SuspicionLevel.SUSPECTED, "c"),
+            suspect(SuspicionLevel.CONFIRMED, "d"));
     assertThat(nodes(selection)).containsExactly("a", "b", "c");
   }
 
@@ -84,7 +87,7 @@ class SelectorTest {
       for (int suspects = 0; suspects <= instances; suspects++) {
         List<ServiceEntry> entries = new ArrayList<>(many(instances - suspects));
         for (int i = 0; i < suspects; i++) {
-          entries.add(suspect(Suspicion.CONFIRMED, "s" + i));
+          entries.add(suspect(SuspicionLevel.CONFIRMED, "s" + i));
         }
         int selected =
             Selector.select(entries, DEFAULT, SelectionContext.at(Instant.ofEpochMilli(NOW)))
@@ -100,7 +103,7 @@ class SelectorTest {
   @Test
   @Promise("B1")
   void a_suspect_is_not_skipped_for_an_instance_that_cannot_be_used() {
-    ServiceEntry suspect = suspect(Suspicion.CONFIRMED, "s");
+    ServiceEntry suspect = suspect(SuspicionLevel.CONFIRMED, "s");
     ServiceEntry drained = on("a", b -> b.drainingUntil(Instant.ofEpochMilli(NOW)));
     assertThat(nodes(select(drained, in(HealthStatus.CRITICAL, "b"), suspect)))
         .containsExactly("s");
@@ -252,7 +255,7 @@ class SelectorTest {
   @Test
   void each_caller_has_its_own_small_subset_and_keeps_it_when_others_go() {
     List<ServiceEntry> entries = new ArrayList<>(many(200));
-    SelectionPolicy policy = SelectionPolicy.builder().subsetMax(10).build();
+    SelectionPolicy policy = SelectionPolicy.builder().maxSubsetSize(10).build();
     SelectionContext caller =
         SelectionContext.builder(Instant.ofEpochMilli(NOW)).caller("caller-1").build();
     List<String> mine = nodes(Selector.select(entries, policy, caller));
@@ -273,7 +276,9 @@ class SelectorTest {
       SelectionContext caller =
           SelectionContext.builder(Instant.ofEpochMilli(NOW)).caller("c" + i).build();
       used.addAll(
-          nodes(Selector.select(entries, SelectionPolicy.builder().subsetMax(10).build(), caller)));
+          nodes(
+              Selector.select(
+                  entries, SelectionPolicy.builder().maxSubsetSize(10).build(), caller)));
     }
     assertThat(used).hasSize(100);
   }
@@ -298,7 +303,7 @@ class SelectorTest {
   void policies_out_of_range_are_refused_with_the_rule() {
 
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> SelectionPolicy.builder().subsetMax(-1).build())
+        .isThrownBy(() -> SelectionPolicy.builder().maxSubsetSize(-1).build())
         .withMessageContaining("-1");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> SelectionPolicy.builder().worstHealth(HealthStatus.CRITICAL).build());

@@ -139,7 +139,7 @@ class HealthChecksTest {
 
   @Test
   void a_check_may_begin_in_another_status() {
-    HealthCheck optimistic = callback.toBuilder().initially(HealthStatus.PASSING).build();
+    HealthCheck optimistic = callback.toBuilder().initialStatus(HealthStatus.PASSING).build();
     assertThat(service("web", optimistic).instance().health()).isEqualTo(HealthStatus.PASSING);
     run("web", optimistic);
     timer.pass(INTERVAL.multipliedBy(5));
@@ -262,7 +262,7 @@ class HealthChecksTest {
   }
 
   private static HealthCheck passingFirst(HealthCheck check) {
-    return check.toBuilder().initially(HealthStatus.PASSING).build();
+    return check.toBuilder().initialStatus(HealthStatus.PASSING).build();
   }
 
   @Test

@@ -1,7 +1,7 @@
 package io.paceline.consul.internal.json;
 
 import io.paceline.catalog.ServiceEntry;
-import io.paceline.catalog.Suspicion;
+import io.paceline.catalog.SuspicionLevel;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -23,11 +23,11 @@ public record HealthEntryJson(
         NodeJson.of(entry.node()),
         ServiceJson.of(entry.instance()),
         checks,
-        entry.suspicion() == Suspicion.CONFIRMED ? true : null);
+        entry.suspicion() == SuspicionLevel.CONFIRMED ? true : null);
   }
 
   /** Returns how strongly the instance's owner is suspected, as far as the entry tells. */
-  public Suspicion suspicion() {
-    return Boolean.TRUE.equals(confirmedSuspect) ? Suspicion.CONFIRMED : Suspicion.NONE;
+  public SuspicionLevel suspicion() {
+    return Boolean.TRUE.equals(confirmedSuspect) ? SuspicionLevel.CONFIRMED : SuspicionLevel.NONE;
   }
 }

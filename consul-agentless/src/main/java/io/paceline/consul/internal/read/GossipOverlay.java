@@ -7,7 +7,7 @@ import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.ServiceView;
-import io.paceline.catalog.Suspicion;
+import io.paceline.catalog.SuspicionLevel;
 import io.paceline.catalog.internal.eligibility.Availability;
 import io.paceline.catalog.internal.snapshot.Cause;
 import io.paceline.catalog.internal.snapshot.Difference;
@@ -165,7 +165,9 @@ final class GossipOverlay {
         demoted.add(copy.node());
       }
       entries.add(
-          withdrawn ? ServiceEntry.of(copy.instance(), copy.node(), Suspicion.CONFIRMED) : copy);
+          withdrawn
+              ? ServiceEntry.of(copy.instance(), copy.node(), SuspicionLevel.CONFIRMED)
+              : copy);
     }
     demotedNodes.compute(service, (name, old) -> demoted.isEmpty() ? null : demoted);
     return entries;

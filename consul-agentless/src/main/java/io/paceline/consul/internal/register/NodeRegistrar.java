@@ -350,7 +350,7 @@ public final class NodeRegistrar implements AutoCloseable {
             .handleAsync(
                 (ok, failure) -> failure == null ? Acknowledgements.of(1, List.of()) : missing,
                 SharedThreads.EXECUTOR);
-    return SharedThreads.completeAfter(Acknowledgements.TIME_LIMIT, outcome, missing)
+    return SharedThreads.completeAfter(Acknowledgements.TIMEOUT, outcome, missing)
         .thenCompose(this::afterClientsHaveRead);
   }
 
@@ -424,18 +424,18 @@ public final class NodeRegistrar implements AutoCloseable {
     }
     drain();
     new OriginRegistry(cluster.registry(), Origin.Kind.HTTP).deregisterAll().join();
-    awaitBriefly(Acknowledgements.TIME_LIMIT, this::written).join();
+    awaitBriefly(Acknowledgements.TIMEOUT, this::written).join();
   }
 
   private boolean mayHaveSessions() {
     return nodeRequested.isDone()
-        && SharedThreads.failAfter(Acknowledgements.TIME_LIMIT, futures.hasApplicationSessions())
+        && SharedThreads.failAfter(Acknowledgements.TIMEOUT, futures.hasApplicationSessions())
             .exceptionally(unknown -> true)
             .join();
   }
 
   private void drain() {
-    Duration limit = Acknowledgements.TIME_LIMIT.plus(READ_DELAY);
+    Duration limit = Acknowledgements.TIMEOUT.plus(READ_DELAY);
     SharedThreads.completeAfter(limit, cluster.registry().drainAll(), Acknowledgements.NONE)
         .exceptionally(closedAlready -> Acknowledgements.NONE)
         .join();

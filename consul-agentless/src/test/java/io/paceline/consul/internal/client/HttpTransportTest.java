@@ -397,7 +397,7 @@ final class HttpTransportTest {
   void pools_stay_well_within_the_200_connections_that_consul_allows() {
     Stream<Pool> ofConsul = Stream.of(Pool.values()).filter(pool -> pool != Pool.LEASES);
     // The server may still be counting one aborted query for each watch.
-    assertThat(ofConsul.mapToInt(Pool::connections).sum() + ConsulConfig.WATCHES_MAX)
+    assertThat(ofConsul.mapToInt(Pool::connections).sum() + ConsulConfig.MAX_WATCHES)
         .isLessThan(200);
   }
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceEntry;
-import io.paceline.catalog.Suspicion;
+import io.paceline.catalog.SuspicionLevel;
 import io.paceline.catalog.Weights;
 import io.paceline.catalog.balancer.ServiceChooser;
 import io.paceline.catalog.internal.snapshot.InstanceBuilder;
@@ -106,12 +106,12 @@ class SelectionTest {
   @Test
   @Promise("B1")
   void confirmed_suspect_is_skipped_until_it_refutes_and_is_still_found_by_its_name() {
-    catalog.instance(web(1)).instance(web(2), Suspicion.SUSPECTED);
+    catalog.instance(web(1)).instance(web(2), SuspicionLevel.SUSPECTED);
     // These responses are cached, so the next ones also show that the cache notices the change.
     assertThat(ports()).containsExactly(1, 2);
     assertThat(listed()).isEqualTo(2);
 
-    catalog.instance(web(2), Suspicion.CONFIRMED);
+    catalog.instance(web(2), SuspicionLevel.CONFIRMED);
     assertThat(ports()).containsExactly(1);
     assertThat(listed()).isEqualTo(1);
     assertThat(ports(resolve("i2-n2." + BROWSED, Type.SRV))).containsExactly(2);
@@ -123,7 +123,7 @@ class SelectionTest {
 
   @Test
   void suspect_is_returned_if_it_is_the_last_instance_that_matches_the_name() {
-    catalog.instance(web(2).tags("v2"), Suspicion.CONFIRMED);
+    catalog.instance(web(2).tags("v2"), SuspicionLevel.CONFIRMED);
     assertThat(ports()).containsExactly(2);
     assertThat(listed()).isEqualTo(1);
 
@@ -133,10 +133,10 @@ class SelectionTest {
 
   @Test
   void suspect_is_skipped_whether_it_or_the_other_instance_has_weight_zero() {
-    catalog.instance(web(1)).instance(web(2).weights(Weights.of(0, 0)), Suspicion.CONFIRMED);
+    catalog.instance(web(1)).instance(web(2).weights(Weights.of(0, 0)), SuspicionLevel.CONFIRMED);
     assertThat(ports()).containsExactly(1);
 
-    catalog.instance(web(1), Suspicion.CONFIRMED).instance(web(2).weights(Weights.of(0, 0)));
+    catalog.instance(web(1), SuspicionLevel.CONFIRMED).instance(web(2).weights(Weights.of(0, 0)));
     assertThat(ports()).containsExactly(2);
   }
 
@@ -153,7 +153,7 @@ class SelectionTest {
   @Promise("B1")
   void srv_lookup_and_chooser_agree_on_every_pair_of_instances() {
     List<IntConsumer> states = new ArrayList<>();
-    for (Suspicion suspicion : List.of(Suspicion.NONE, Suspicion.CONFIRMED)) {
+    for (SuspicionLevel suspicion : List.of(SuspicionLevel.NONE, SuspicionLevel.CONFIRMED)) {
       states.add(n -> catalog.instance(web(n), suspicion));
       for (Instant until : List.of(Instant.EPOCH, Instant.parse("2100-01-01T00:00:00Z"))) {
         states.add(n -> catalog.instance(web(n).drainingUntil(until), suspicion));

@@ -25,7 +25,7 @@ public final class MemberDiagnosis {
           case LEFT -> "left: it was stopped on purpose, or marked with force-leave";
           case DECLARED_DEAD -> "failed: " + cause(history);
           case CRASHED -> "has crashed: " + cause(history);
-          case BACK ->
+          case REJOINED ->
               has(episode, Kind.DECLARED_DEAD) && !has(episode, Kind.LEFT)
                   ? "was declared dead, but is back: it was restarted or paused, or lost its"
                       + " network for a while"
@@ -48,7 +48,7 @@ public final class MemberDiagnosis {
     }
     List<String> witnesses =
         episode.stream()
-            .filter(event -> event.kind() != Kind.BACK && event.kind() != Kind.REFUTED)
+            .filter(event -> event.kind() != Kind.REJOINED && event.kind() != Kind.REFUTED)
             .flatMap(event -> event.by().stream())
             .distinct()
             .toList();
@@ -87,7 +87,7 @@ public final class MemberDiagnosis {
   }
 
   private static boolean showsItAlive(SuspicionEvent event) {
-    return event.kind() == Kind.BACK || event.kind() == Kind.REFUTED;
+    return event.kind() == Kind.REJOINED || event.kind() == Kind.REFUTED;
   }
 
   /**

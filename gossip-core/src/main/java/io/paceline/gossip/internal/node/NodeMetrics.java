@@ -34,14 +34,14 @@ final class NodeMetrics {
           "Members that are currently suspected of having failed.");
   private static final MetricFamily HEALTH =
       gauge(
-          "paceline.gossip.health",
+          "paceline.gossip.health.score",
           "Local health score, from 0 (healthy) to 7. If it stays above 0, this process"
               + " or its network is slow.");
   private static final MetricFamily QUEUED =
       gauge("paceline.gossip.queued", "Broadcasts waiting to be sent.")
           .tag("queue", "membership", "intents", "queries", "events");
   private static final MetricFamily SWIM =
-      counter("paceline.gossip.swim", "Failure detector events.")
+      counter("paceline.gossip.swim.events", "Failure detector events.")
           .tag("event", SwimCounter.values());
   private static final MetricFamily ROUND_TRIP =
       histogram(
@@ -105,7 +105,7 @@ final class NodeMetrics {
                   + " data can be evicted.")
           .tag("share", HeapShare.values());
   private static final MetricFamily CATALOG =
-      counter("paceline.catalog", "Catalog replication events.")
+      counter("paceline.catalog.replication.events", "Catalog replication events.")
           .tag("event", CatalogCounter.values());
   private static final MetricFamily CHECK_WATCHES_REFUSED =
       counter(

@@ -1,6 +1,6 @@
 package io.paceline.gossip.internal.replication;
 
-import io.paceline.catalog.Suspicion;
+import io.paceline.catalog.SuspicionLevel;
 import io.paceline.catalog.registry.Acknowledgements;
 import io.paceline.gossip.internal.replication.CatalogMessage.Ack;
 import io.paceline.gossip.internal.replication.CatalogMessage.AckRequest;
@@ -83,7 +83,7 @@ final class AckCollector {
       nextPassNanos = nowNanos;
       timers.at(nowNanos, this::tick);
     }
-    long deadline = nowNanos + Acknowledgements.TIME_LIMIT.toNanos();
+    long deadline = nowNanos + Acknowledgements.TIMEOUT.toNanos();
     waits.addLast(new Wait(local.log().upTo(), deadline, done));
   }
 
@@ -153,7 +153,7 @@ final class AckCollector {
    * announced a restart are exempt too, since they are not marked suspect while they restart.
    */
   private boolean isMissing(CatalogPeer peer, Wait wait) {
-    return peer.suspicion() == Suspicion.NONE
+    return peer.suspicion() == SuspicionLevel.NONE
         && !hasAcked(peer, wait)
         && !peer.node().meta().containsKey(CatalogProtocol.RESTART_TAG);
   }

@@ -12,7 +12,7 @@ public enum CatalogCounter {
   RESERVATIONS_REFUSED(
       "Changes to this node's services that were rejected because of a limit. A rejected batch is"
           + " retried in smaller batches, so one change may count several times."),
-  NOT_UNDERSTOOD(
+  UNDECODABLE(
       "Records that are stored but hidden because this Paceline version cannot decode them."),
   DIGESTS_SENT("Digests that were sent. Members compare digests to find missing changes."),
   PACKETS_SENT("Datagrams that were sent."),

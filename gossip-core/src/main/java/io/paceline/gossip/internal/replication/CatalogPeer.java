@@ -1,7 +1,7 @@
 package io.paceline.gossip.internal.replication;
 
 import io.paceline.catalog.NodeEntry;
-import io.paceline.catalog.Suspicion;
+import io.paceline.catalog.SuspicionLevel;
 import io.paceline.common.internal.validation.Names;
 import io.paceline.gossip.internal.message.PeerAddress;
 import io.paceline.gossip.internal.message.SwimState;
@@ -27,7 +27,7 @@ public record CatalogPeer(
     PeerAddress address,
     NodeEntry node,
     int protocol,
-    Suspicion suspicion,
+    SuspicionLevel suspicion,
     @Nullable Long crashedNanos) {
 
   private static final Pattern PROTOCOL = Pattern.compile("[1-9][0-9]{0,3}");
@@ -35,14 +35,15 @@ public record CatalogPeer(
   /** Creates a peer from a member and its decoded tags. */
   public static CatalogPeer of(SwimMember member, Map<String, String> tags) {
     boolean suspect = member.state() == SwimState.SUSPECT;
-    return of(member, tags, suspect ? Suspicion.SUSPECTED : Suspicion.NONE);
+    return of(member, tags, suspect ? SuspicionLevel.SUSPECTED : SuspicionLevel.NONE);
   }
 
   /**
    * Creates a peer with the given suspicion level, for levels that cannot be derived from the
    * member's SWIM state.
    */
-  public static CatalogPeer of(SwimMember member, Map<String, String> tags, Suspicion suspicion) {
+  public static CatalogPeer of(
+      SwimMember member, Map<String, String> tags, SuspicionLevel suspicion) {
     NodeEntry node =
         NodeEntry.builder(member.name(), member.address().host(), datacenter(tags))
             .meta(tags)

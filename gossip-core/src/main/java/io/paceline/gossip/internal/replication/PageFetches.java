@@ -3,7 +3,7 @@ package io.paceline.gossip.internal.replication;
 import static java.util.stream.Collectors.toSet;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.catalog.Suspicion;
+import io.paceline.catalog.SuspicionLevel;
 import io.paceline.gossip.internal.replication.CatalogMessage.Fetch;
 import io.paceline.gossip.internal.replication.CatalogMessage.LogState;
 import java.util.ArrayList;
@@ -67,7 +67,7 @@ final class PageFetches {
    * peer.
    */
   boolean isFetching(String owner, CatalogPeer peer) {
-    boolean mayTakeOver = peer.suspicion() == Suspicion.NONE;
+    boolean mayTakeOver = peer.suspicion() == SuspicionLevel.NONE;
     return running.stream()
         .anyMatch(fetch -> fetch.owners.contains(owner) && (isHealthy(fetch) || !mayTakeOver));
   }
@@ -79,6 +79,6 @@ final class PageFetches {
 
   private boolean isHealthy(Running fetch) {
     CatalogPeer peer = peers.capable(fetch.peer);
-    return peer != null && peer.suspicion() == Suspicion.NONE;
+    return peer != null && peer.suspicion() == SuspicionLevel.NONE;
   }
 }

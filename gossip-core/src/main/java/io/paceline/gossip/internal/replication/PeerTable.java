@@ -1,6 +1,6 @@
 package io.paceline.gossip.internal.replication;
 
-import io.paceline.catalog.Suspicion;
+import io.paceline.catalog.SuspicionLevel;
 import io.paceline.common.internal.collect.SortedTree;
 import io.paceline.gossip.internal.message.PeerAddress;
 import io.paceline.gossip.internal.swim.SwimMath;
@@ -35,7 +35,8 @@ final class PeerTable {
      * member.
      */
     Index with(CatalogPeer peer) {
-      boolean owns = peer.suspicion() == Suspicion.NONE || byAddress.get(peer.address()) == null;
+      boolean owns =
+          peer.suspicion() == SuspicionLevel.NONE || byAddress.get(peer.address()) == null;
       return new Index(
           peer.isCapable() ? capable.with(peer.name(), peer) : capable,
           peer.isCapable() ? incapable : incapable.with(peer.name(), peer),

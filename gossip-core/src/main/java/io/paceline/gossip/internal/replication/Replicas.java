@@ -390,7 +390,7 @@ final class Replicas {
     for (CatalogRecord record : block.records()) {
       CatalogRecord held = log.record(record.id());
       if (held != null && !held.isTombstone() && held.instance() == null) {
-        counters.increment(CatalogCounter.NOT_UNDERSTOOD);
+        counters.increment(CatalogCounter.UNDECODABLE);
       }
     }
   }

@@ -228,7 +228,7 @@ final class Intents {
   private boolean witness(long nowNanos, long lTime) {
     boolean plausible = clock.witness(nowNanos, lTime);
     if (!plausible) {
-      drops.increment(SerfDrop.IMPLAUSIBLE_TIME);
+      drops.increment(SerfDrop.INVALID_TIME);
     }
     return plausible;
   }

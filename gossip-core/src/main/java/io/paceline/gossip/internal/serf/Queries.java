@@ -199,7 +199,7 @@ final class Queries {
    */
   void onQuery(long nowNanos, QueryMessage query, Bytes body) {
     if (!clock.witness(nowNanos, query.lTime())) {
-      drops.increment(SerfDrop.IMPLAUSIBLE_TIME);
+      drops.increment(SerfDrop.INVALID_TIME);
       return;
     }
     if (!buffer.offer(query.lTime(), query.id(), clock.time())) {

@@ -5,7 +5,7 @@ package io.paceline.gossip.internal.serf;
  */
 public enum SerfDrop {
   MALFORMED("The message cannot be decoded."),
-  IMPLAUSIBLE_TIME("The message's Lamport timestamp is too high to be valid."),
+  INVALID_TIME("The message's Lamport timestamp is too high to be valid."),
   OLD("The event or query is too old for duplicate detection."),
   OVERSIZED("The message exceeds the size limit."),
   EXCESS("Too many events have the same Lamport timestamp."),

@@ -114,7 +114,7 @@ final class UserEvents {
       return false;
     }
     if (!clock.witness(nowNanos, event.lTime())) {
-      drops.increment(SerfDrop.IMPLAUSIBLE_TIME);
+      drops.increment(SerfDrop.INVALID_TIME);
       return false;
     }
     switch (buffer.offer(event, clock.time(), firedNanos)) {

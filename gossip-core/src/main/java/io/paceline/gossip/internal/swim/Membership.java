@@ -130,7 +130,7 @@ final class Membership {
     }
 
     if (!SwimLimits.isPlausible(alive, Versions.SERF)) {
-      context.counters.increment(SwimCounter.IMPLAUSIBLE_CLAIMS);
+      context.counters.increment(SwimCounter.ALIVE_INVALID);
       return;
     }
     if (isLocal && !moves) {
@@ -141,7 +141,7 @@ final class Membership {
     }
     // Drop a disallowed claim before it can have any effect, including triggering a name conflict.
     if (!context.admission.admits(alive)) {
-      context.counters.increment(SwimCounter.CLAIMS_REFUSED);
+      context.counters.increment(SwimCounter.ALIVE_DENIED);
       return;
     }
 
@@ -306,7 +306,7 @@ final class Membership {
     } else if (wasDown(known, alive.node())) {
       String where = "at " + alive.address();
       context.addToHistory(
-          nowNanos, alive.node(), Kind.BACK, alive.incarnation(), alive.node(), where);
+          nowNanos, alive.node(), Kind.REJOINED, alive.incarnation(), alive.node(), where);
     }
   }
 

@@ -48,7 +48,7 @@ public record SuspicionEvent(
     /** The member left gracefully. */
     LEFT,
     /** The member came back after it was declared dead or had left. */
-    BACK
+    REJOINED
   }
 
   /** Returns a one-line summary for logs. */

@@ -25,12 +25,12 @@ public enum SwimCounter {
       "Times that this node refuted a false claim about itself, such as a suspected failure."),
   DEATHS("Members that were declared dead, by this node or by a peer."),
   LEAVES("Members that left gracefully."),
-  IMPLAUSIBLE_CLAIMS("Alive messages with invalid values."),
+  ALIVE_INVALID("Alive messages with invalid values."),
   INCARNATIONS_CHECKED(
       "Members that this node asked to confirm their incarnation number (the version of their"
           + " state). This happens only as a result of forged messages."),
   CONFLICTS("Messages rejected for claiming a different address for a known member."),
-  CLAIMS_REFUSED("Members that the allow-list rejected."),
+  ALIVE_DENIED("Members that the allow-list rejected."),
   MEMBERS_REFUSED("New members that were rejected because the member table was full."),
   UNVERIFIED_MEMBERS_REFUSED(
       "New members rejected because this node reached its limit on verification pings."),

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.Suspicion;
+import io.paceline.catalog.SuspicionLevel;
 import io.paceline.catalog.internal.snapshot.Cause;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
@@ -112,12 +112,12 @@ class LayeredEngineTest {
     b.command(new Command.Register(web()));
     net.until(() -> allNodesSee(List.of("b/web")), 5);
     net.crash(b);
-    net.until(() -> suspicionAt(a) == Suspicion.SUSPECTED, 30);
-    net.until(() -> suspicionAt(a) == Suspicion.CONFIRMED, 30);
+    net.until(() -> suspicionAt(a) == SuspicionLevel.SUSPECTED, 30);
+    net.until(() -> suspicionAt(a) == SuspicionLevel.CONFIRMED, 30);
     net.until(() -> a.instances("web").isEmpty(), 30);
   }
 
-  private static Suspicion suspicionAt(EngineNet.Node node) {
+  private static SuspicionLevel suspicionAt(EngineNet.Node node) {
     return node.engine.catalog().service("web").entries().get(0).suspicion();
   }
 

@@ -22,12 +22,12 @@ class MemberDiagnosisTest {
           PROBE_FAILED//nacks 0 of 3, SUSPECTED/a/, CONFIRMED//, DECLARED_DEAD/a/ | c failed: several members could not reach it
           SUSPECTED/a/, CRASHED/b/, CONFIRMED/b/                        | c has crashed: its process has ended
           CRASHED/b/, DECLARED_DEAD/a/                                  | c failed: its process has ended
-          CRASHED/b/, BACK/c/, SUSPECTED/a/, DECLARED_DEAD/a/           | c failed: a could not reach it
-          SUSPECTED/a/, DECLARED_DEAD/a/, BACK/c/                       | c was declared dead, but is back
+          CRASHED/b/, REJOINED/c/, SUSPECTED/a/, DECLARED_DEAD/a/           | c failed: a could not reach it
+          SUSPECTED/a/, DECLARED_DEAD/a/, REJOINED/c/                       | c was declared dead, but is back
           SUSPECTED/a/, REFUTED/c/                                      | c was suspected, but is alive
           SUSPECTED/a/, REFUTED/c/, SUSPECTED/b/                        | c is suspected
           DECLARED_DEAD/a/, LEFT/c/                                     | c left
-          LEFT/c/, BACK/c/                                              | c has rejoined after leaving
+          LEFT/c/, REJOINED/c/                                              | c has rejoined after leaving
           """)
   void the_last_episode_of_a_history_decides_the_conclusion(String events, String conclusion) {
     List<SuspicionEvent> history =

@@ -46,7 +46,7 @@ final class AckCollectorTest {
     for (int change = 1; change <= 3; change++) {
       owner.register("web", "web-" + change);
 
-      assertThat(within(Acknowledgements.TIME_LIMIT, await(owner)))
+      assertThat(within(Acknowledgements.TIMEOUT, await(owner)))
           .isEqualTo(Acknowledgements.of(39, List.of()));
       int services = change;
       assertThat(cluster.running()).allMatch(node -> node.showing() == services);
@@ -65,7 +65,7 @@ final class AckCollectorTest {
     owner.register("web", "b");
     CompletableFuture<Acknowledgements> second = await(owner);
 
-    cluster.runFor(Acknowledgements.TIME_LIMIT.plus(SHORT));
+    cluster.runFor(Acknowledgements.TIMEOUT.plus(SHORT));
 
     assertThat(first).isCompletedWithValue(Acknowledgements.of(1, List.of("n3")));
     assertThat(second).isCompletedWithValue(Acknowledgements.of(0, List.of("n2", "n3")));

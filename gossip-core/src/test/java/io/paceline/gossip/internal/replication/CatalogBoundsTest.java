@@ -473,7 +473,7 @@ class CatalogBoundsTest {
 
     CompletableFuture<Acknowledgements> acks = new CompletableFuture<>();
     owner.catalog.awaitAcks(cluster.now(), acks::complete);
-    cluster.runFor(Acknowledgements.TIME_LIMIT);
+    cluster.runFor(Acknowledgements.TIMEOUT);
 
     assertThat(acks).isCompletedWithValue(Acknowledgements.of(1, List.of()));
     assertThat(full.catalog.snapshot().service("web").entries()).isEmpty();
@@ -494,7 +494,7 @@ class CatalogBoundsTest {
 
     CompletableFuture<Acknowledgements> acks = new CompletableFuture<>();
     owner.catalog.awaitAcks(cluster.now(), acks::complete);
-    cluster.runFor(Acknowledgements.TIME_LIMIT);
+    cluster.runFor(Acknowledgements.TIMEOUT);
 
     assertThat(acks).isCompletedWithValue(Acknowledgements.of(1, List.of()));
     assertThat(full.catalog.snapshot().service("web").entries())

@@ -8,7 +8,7 @@ import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.ServiceView;
-import io.paceline.catalog.Suspicion;
+import io.paceline.catalog.SuspicionLevel;
 import io.paceline.catalog.internal.snapshot.InstanceBuilder;
 import io.paceline.common.internal.memory.HeapBudget;
 import io.paceline.gossip.internal.message.PeerAddress;
@@ -89,14 +89,14 @@ final class VirtualCatalogs {
           address,
           entry,
           capable ? protocol : 0,
-          suspect ? Suspicion.SUSPECTED : Suspicion.NONE,
+          suspect ? SuspicionLevel.SUSPECTED : SuspicionLevel.NONE,
           null);
     }
 
     /** Returns a peer with the given name that is not backed by a running node. */
     CatalogPeer peerNamed(String other) {
       NodeEntry entry = NodeEntry.builder(other, address.host(), "dc1").build();
-      return new CatalogPeer(other, address, entry, 1, Suspicion.NONE, null);
+      return new CatalogPeer(other, address, entry, 1, SuspicionLevel.NONE, null);
     }
 
     void register(ServiceInstance instance) {

@@ -130,7 +130,7 @@ class IntentsTest {
     a.receive(leave(Long.MAX_VALUE, "b"));
     assertThat(a.status("b")).isEqualTo(MemberStatus.ALIVE);
     assertThat(a.localState().lTime()).isEqualTo(1);
-    assertThat(a.serf.drops().count(SerfDrop.IMPLAUSIBLE_TIME)).isEqualTo(2);
+    assertThat(a.serf.drops().count(SerfDrop.INVALID_TIME)).isEqualTo(2);
   }
 
   @Test

@@ -123,7 +123,7 @@ final class DataDirectoryTest {
                 .jitterPercent(20)
                 .successesBeforePassing(2)
                 .failuresBeforeCritical(3)
-                .initially(HealthStatus.PASSING)
+                .initialStatus(HealthStatus.PASSING)
                 .build(),
             HealthCheck.tcp("::1", 80).build(),
             HealthCheck.http("https://a/")

@@ -30,7 +30,7 @@ class AdmissionPolicyTest {
     a.pass(1_000);
     assertThat(a.swim.member("b")).isNull();
     assertThat(a.out.messages(Alive.class)).noneMatch(sent -> sent.node().equals("b"));
-    assertThat(a.swim.counters().count(SwimCounter.CLAIMS_REFUSED)).isEqualTo(1);
+    assertThat(a.swim.counters().count(SwimCounter.ALIVE_DENIED)).isEqualTo(1);
   }
 
   @Test

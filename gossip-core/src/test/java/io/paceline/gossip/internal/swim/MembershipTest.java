@@ -258,7 +258,7 @@ class MembershipTest {
     a.receive(B, alive(1, "b"));
     assertThat(a.swim.suspicionHistory("b"))
         .extracting(SuspicionRecord::kind)
-        .endsWith(SuspicionEvent.Kind.DECLARED_DEAD, SuspicionEvent.Kind.BACK);
+        .endsWith(SuspicionEvent.Kind.DECLARED_DEAD, SuspicionEvent.Kind.REJOINED);
     assertThat(a.swim.suspicionHistory("c")).isEmpty();
   }
 

@@ -130,7 +130,7 @@ class NonMemberLimitsTest {
     a.pass(2_000);
     assertThat(packetsTo(many)).isEmpty();
     assertThat(a.swim.member("x")).isNull();
-    assertThat(a.swim.counters().count(SwimCounter.IMPLAUSIBLE_CLAIMS)).isEqualTo(1);
+    assertThat(a.swim.counters().count(SwimCounter.ALIVE_INVALID)).isEqualTo(1);
     assertThat(a.swim.counters().count(SwimCounter.INDIRECT_PINGS_REFUSED)).isEqualTo(1);
   }
 

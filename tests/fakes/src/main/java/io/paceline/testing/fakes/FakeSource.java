@@ -6,7 +6,7 @@ import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Subscription;
-import io.paceline.catalog.Suspicion;
+import io.paceline.catalog.SuspicionLevel;
 import io.paceline.catalog.internal.front.CatalogFront;
 import io.paceline.catalog.internal.snapshot.SnapshotBuilder;
 import io.paceline.catalog.internal.source.ForwardedLookups;
@@ -57,11 +57,11 @@ public final class FakeSource implements SnapshotSource {
 
   /** Adds or replaces an instance. Its node must already exist. */
   public FakeSource instance(ServiceInstance instance) {
-    return instance(instance.toBuilder(), Suspicion.NONE);
+    return instance(instance.toBuilder(), SuspicionLevel.NONE);
   }
 
   /** Adds or replaces an instance with the given suspicion state. */
-  public synchronized FakeSource instance(ServiceInstance.Builder draft, Suspicion suspicion) {
+  public synchronized FakeSource instance(ServiceInstance.Builder draft, SuspicionLevel suspicion) {
     ServiceInstance instance = draft.build();
     NodeEntry node = builder.node(instance.node().orElseThrow()).orElseThrow();
     builder.put(ServiceEntry.of(instance, node, suspicion));

@@ -49,7 +49,7 @@ class UnsentCallTest {
     List.of("a", "b", "c", "d", "e", "f").forEach(this::register);
     int attempts = 0;
     for (var next = Optional.of(begin()); next.isPresent(); attempts++) {
-      next = next.get().retryAfter(new ConnectException(), delivery);
+      next = next.get().retry(new ConnectException(), delivery);
     }
     assertThat(attempts).isEqualTo(expected);
   }
@@ -59,7 +59,7 @@ class UnsentCallTest {
     register("a");
     register("b");
     var wrapped = new RuntimeException(new IOException(new ConnectException()));
-    assertThat(begin().retryAfter(wrapped, Delivery.UNSENT)).isPresent();
+    assertThat(begin().retry(wrapped, Delivery.UNSENT)).isPresent();
   }
 
   @Test
@@ -68,7 +68,7 @@ class UnsentCallTest {
     register("b");
     Attempt attempt = begin();
     attempt.end(CallOutcome.CONNECT_FAILURE);
-    assertThat(attempt.retryAfter(new IOException("no route"), Delivery.UNSENT)).isPresent();
+    assertThat(attempt.retry(new IOException("no route"), Delivery.UNSENT)).isPresent();
   }
 
   @ParameterizedTest
@@ -77,7 +77,7 @@ class UnsentCallTest {
   void no_other_failure_is_retried(Delivery delivery) {
     register("a");
     register("b");
-    assertThat(begin().retryAfter(new IOException("connection reset"), delivery)).isEmpty();
+    assertThat(begin().retry(new IOException("connection reset"), delivery)).isEmpty();
   }
 
   @ParameterizedTest

@@ -3,7 +3,7 @@ package io.paceline.benchmarks.scale;
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.Suspicion;
+import io.paceline.catalog.SuspicionLevel;
 import io.paceline.common.internal.memory.HeapBudget;
 import io.paceline.gossip.internal.message.PeerAddress;
 import io.paceline.gossip.internal.replication.CatalogOutbox;
@@ -85,7 +85,7 @@ final class StandInCatalog {
 
   private static CatalogPeer peer(String name, PeerAddress address) {
     NodeEntry node = NodeEntry.builder(name, address.host(), "dc1").build();
-    return new CatalogPeer(name, address, node, CatalogProtocol.VERSION, Suspicion.NONE, null);
+    return new CatalogPeer(name, address, node, CatalogProtocol.VERSION, SuspicionLevel.NONE, null);
   }
 
   private interface Sender extends CatalogOutbox {

@@ -68,7 +68,7 @@ final class DrainApi {
     boolean enable = !call.has("enable") || ChecksApi.enable(call);
     Duration linger = duration(call, "linger", Duration.ZERO, LINGER_MAX);
     Duration time =
-        Acknowledgements.TIME_LIMIT
+        Acknowledgements.TIMEOUT
             .plus(linger)
             .plus(duration(call, "stop-time", STOP_TIME, STOP_TIME_MAX));
     return new ScopedRegistry(registry, call)

@@ -58,7 +58,7 @@ public final class LeaseApi {
   private static final Duration RECONNECT_TIME = Duration.ofSeconds(1);
 
   /** The handover timeout, which is long enough for the new agent to collect acknowledgements. */
-  private static final Duration MOVE_TIME = Acknowledgements.TIME_LIMIT.plusSeconds(1);
+  private static final Duration MOVE_TIME = Acknowledgements.TIMEOUT.plusSeconds(1);
 
   private static final HttpReply STOPPING = HttpReply.text(503, "the agent is stopping");
   private static final HttpReply DISCONNECTED = HttpReply.text(499, "the client has disconnected");
@@ -100,7 +100,7 @@ public final class LeaseApi {
         HealthCheck.ttl(TTL)
             .id(CHECK_PREFIX + instance.id())
             .name("Application is connected to its agent")
-            .initially(HealthStatus.PASSING)
+            .initialStatus(HealthStatus.PASSING)
             .deregisterAfter(REMOVE_AFTER)
             .build();
     Registration registration =

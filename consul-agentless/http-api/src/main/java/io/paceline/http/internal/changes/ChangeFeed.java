@@ -200,12 +200,12 @@ final class ChangeFeed {
 
   private record Gone(String service, @SerializedName("ID") String id, String node) {}
 
-  private record Happened(long number, String time, String what, String name, String detail) {}
+  private record HistoryEntry(long number, String time, String type, String name, String detail) {}
 
   private static Bytes ofHistory(History.Entry one) {
     return event(
-        "happened",
-        new Happened(one.number(), one.at().toString(), one.what(), one.name(), one.detail()));
+        "history",
+        new HistoryEntry(one.number(), one.at().toString(), one.type(), one.name(), one.detail()));
   }
 
   /**

@@ -23,11 +23,11 @@ public final class History {
    *
    * @param number sequence number
    * @param at when this agent saw the event
-   * @param what the event type, such as {@code member-join} or {@code user-event}
+   * @param type the event type, such as {@code member-join} or {@code user-event}
    * @param name the name of the member or user event
    * @param detail the member's address, or the event's payload in base64
    */
-  record Entry(long number, Instant at, String what, String name, String detail) {}
+  record Entry(long number, Instant at, String type, String name, String detail) {}
 
   private final Runnable onAdded;
 
@@ -52,12 +52,12 @@ public final class History {
     onAdded.run();
   }
 
-  private synchronized void add(Deque<Entry> to, String what, String name, String detail) {
+  private synchronized void add(Deque<Entry> to, String type, String name, String detail) {
     if (to.size() == KEPT_MAX) {
       to.removeFirst();
     }
     Instant now = Instant.now().truncatedTo(ChronoUnit.MILLIS);
-    to.addLast(new Entry(++last, now, what, name, detail));
+    to.addLast(new Entry(++last, now, type, name, detail));
   }
 
   synchronized long last() {

@@ -63,13 +63,14 @@ public final class ClusterApi {
               if (history.isEmpty()) {
                 requireMember(call.rest());
               }
-              return HttpReply.json(call, history.stream().map(Suspicion::of).toList());
+              return HttpReply.json(call, history.stream().map(SuspicionJson::of).toList());
             });
   }
 
-  private record Suspicion(String time, String what, long incarnation, String by, String detail) {
-    static Suspicion of(SuspicionEvent event) {
-      return new Suspicion(
+  private record SuspicionJson(
+      String time, String type, long incarnation, String by, String detail) {
+    static SuspicionJson of(SuspicionEvent event) {
+      return new SuspicionJson(
           event.at().toString(),
           event.kind().name().toLowerCase(Locale.ROOT),
           event.incarnation(),

@@ -95,7 +95,7 @@ public final class CheckDefinitions {
             .id(json.id().isEmpty() ? idDefault : json.id())
             .name(json.name().isEmpty() ? nameDefault : json.name())
             .notes(json.notes())
-            .initially(
+            .initialStatus(
                 json.status().isEmpty()
                     ? HealthStatus.CRITICAL
                     : CheckJson.parseStatus(json.status()));

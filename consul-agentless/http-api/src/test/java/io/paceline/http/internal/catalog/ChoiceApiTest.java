@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.offset;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
 import io.paceline.catalog.NodeEntry;
-import io.paceline.catalog.Suspicion;
+import io.paceline.catalog.SuspicionLevel;
 import io.paceline.catalog.internal.snapshot.InstanceBuilder;
 import io.paceline.http.internal.ConsulFixture;
 import io.paceline.http.internal.TestAgent;
@@ -80,17 +80,17 @@ class ChoiceApiTest {
   @Promise("B1")
   void choose_and_passing_skip_a_confirmed_suspect_unless_it_is_the_last_that_matches() {
     place("eu-1", "a", "b");
-    catalog.instance(at("eu-1", "b"), Suspicion.SUSPECTED);
+    catalog.instance(at("eu-1", "b"), SuspicionLevel.SUSPECTED);
     assertThat(chosen("db")).containsExactlyInAnyOrder("a", "b");
     assertThat(listed("db?passing")).containsExactly("a", "b");
 
-    catalog.instance(at("eu-1", "b"), Suspicion.CONFIRMED);
+    catalog.instance(at("eu-1", "b"), SuspicionLevel.CONFIRMED);
     assertThat(chosen("db")).containsExactly("a");
     assertThat(listed("db?passing")).containsExactly("a");
     assertThat(listed("db?passing&filter=Service.ID==b")).containsExactly("b");
     assertThat(listed("db")).containsExactly("a", "b");
 
-    catalog.instance(at("eu-1", "a"), Suspicion.CONFIRMED);
+    catalog.instance(at("eu-1", "a"), SuspicionLevel.CONFIRMED);
     assertThat(chosen("db")).containsExactlyInAnyOrder("a", "b");
     assertThat(listed("db?passing")).containsExactly("a", "b");
   }

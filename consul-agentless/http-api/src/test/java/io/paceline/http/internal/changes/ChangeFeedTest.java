@@ -63,7 +63,7 @@ class ChangeFeedTest implements ChangeFeed.Source {
     members = List.of(member("a", MemberStatus.FAILED), member("b", MemberStatus.ALIVE));
     history.onMembership(SerfMemberEvent.Failed.of(members.get(0)));
     assertThat(changes(feed))
-        .containsExactly("member a", "member b", "service w2", "happened member-failed a");
+        .containsExactly("member a", "member b", "service w2", "history member-failed a");
 
     services.remove("web", "n", "w1");
     members = List.of(member("a", MemberStatus.FAILED));
@@ -96,7 +96,7 @@ class ChangeFeedTest implements ChangeFeed.Source {
     assertThat(changes(new ChangeFeed(this, EnumSet.of(Topic.SERVICES), "WEB", stream)))
         .containsExactly("service w1", "ready");
     assertThat(changes(new ChangeFeed(this, EnumSet.of(Topic.HISTORY), "", stream)))
-        .containsExactly("happened member-join a", "ready");
+        .containsExactly("history member-join a", "ready");
     assertThat(changes(new ChangeFeed(this, EnumSet.of(Topic.EVENTS), "", stream)))
         .containsExactly("ready");
   }
@@ -129,9 +129,9 @@ class ChangeFeedTest implements ChangeFeed.Source {
 
   private static String brief(String event) {
     String name = event.substring("event: ".length(), event.indexOf('\n'));
-    String what = name.equals("happened") ? " " + field(event, "What") : "";
+    String type = name.equals("history") ? " " + field(event, "Type") : "";
     String subject = event.contains("\"ID\"") ? field(event, "ID") : field(event, "Name");
-    return (name + what + " " + subject).strip();
+    return (name + type + " " + subject).strip();
   }
 
   private static String field(String event, String name) {
