@@ -50,17 +50,24 @@ final class CachedReads {
     this.relay = relay;
   }
 
-  /** Returns whether a request that does not block is one of these reads. */
+  /** Returns whether a request is one of these reads. */
   static boolean covers(ForwardedRequest request) {
     return request.query().containsKey("cached")
         && request.acceptsStale()
         && ENDPOINTS.matcher(request.path()).matches();
   }
 
+  /**
+   * Removes {@code ?cached}, or the server would answer from a cache of its own. That would ignore
+   * max-age, keep serving a deleted token, and start a watch that runs for days.
+   */
+  static ForwardedRequest uncached(ForwardedRequest request) {
+    return request.without(Set.of("cached"));
+  }
+
+  /** Answers a read that does not block. */
   Pending<RelayedResponse> read(ForwardedRequest request) {
-    // With the parameter, the server would answer from a cache of its own. That would ignore
-    // max-age, keep serving a deleted token, and start a watch that runs for days.
-    ForwardedRequest read = request.without(Set.of("cached"));
+    ForwardedRequest read = uncached(request);
     if (needsServer(read)) {
       return fetch(read);
     }
@@ -102,7 +109,7 @@ final class CachedReads {
    * Adds the cache headers. As in Consul, a stored response that is served in place of an error
    * counts as a hit, and reports its age.
    */
-  private static RelayedResponse labeled(RelayedResponse response) {
+  static RelayedResponse labeled(RelayedResponse response) {
     boolean stored = response.headers().containsKey(ConsulProxy.STALE_HEADER);
     return response.status() == 200
         ? response.withHeaders(Map.of("X-Cache", stored ? "HIT" : "MISS"))
