@@ -208,8 +208,8 @@ final class BlockingQuery {
     // not have reached it yet.
     if (!needsConfirmation) {
       index = index.next(headers.index());
-      // The leader's index is lower than ours, so data was lost. Start over.
     } else if (foundIndex < index.value()) {
+      // The leader's index is lower than ours, so data was lost. Start over.
       index = ConsulIndex.START;
     }
     // The server sets the headers before it blocks and refreshes them only on a change. If nothing
@@ -284,8 +284,8 @@ final class BlockingQuery {
    * server are ignored.
    *
    * <p>The query is restarted if it {@linkplain LeaderContact#breaksQueriesSince may miss a
-   * change}. That is judged from one probe to the next, because a response that arrived in between
-   * may have waited in a buffer while this process was paused.
+   * change}. We compare with the previous probe and not with the last response, which may have sat
+   * in a socket buffer while this process was paused, and would hide the pause.
    *
    * @return whether the request must be resent
    */
@@ -330,7 +330,7 @@ final class BlockingQuery {
   /**
    * Returns the freshness of the result.
    *
-   * @param ofProbes why the probes fail, which is the reason unless this query knows a better one
+   * @param ofProbes why the probes fail, to be reported unless this query has a more specific error
    */
   Freshness freshness(long nowNanos, String ofProbes) {
     String reason = failureReason(ofProbes);

@@ -131,16 +131,41 @@ final class GossipOverlay {
   }
 
   private Optional<ClusterMember> ownerOf(NodeEntry node) {
-    return MemberNode.registrant(node)
-        .filter(name -> cluster.equals(node.meta().get("gossip")))
+    return memberName(node)
         .flatMap(members)
         .filter(member -> member.tags().containsKey(ClusterMember.ACCESS_TAG));
   }
 
+  /** Returns the member that registered a node, if the node carries this cluster's name. */
+  private Optional<String> memberName(NodeEntry node) {
+    return MemberNode.registrant(node).filter(name -> cluster.equals(node.meta().get("gossip")));
+  }
+
   /** Returns whether gossip knows an instance of the service that is more than a last resort. */
   boolean hasAvailable(String service) {
-    return announced(service).values().stream()
-        .anyMatch(entry -> Availability.of(entry) == Availability.NORMAL);
+    return announced(service).values().stream().anyMatch(GossipOverlay::isNormal);
+  }
+
+  /** Returns whether gossip could supply a healthy instance that the given answer does not use. */
+  boolean couldAddTo(String service, List<ServiceEntry> answer) {
+    if (!supplies) {
+      return false;
+    }
+    Map<Key, ServiceEntry> missing = announced(service);
+    for (ServiceEntry entry : answer) {
+      if (isNormal(entry)) {
+        ownerOf(entry.node()).ifPresent(owner -> missing.remove(keyOf(owner, entry)));
+      }
+    }
+    return missing.values().stream().anyMatch(GossipOverlay::isNormal);
+  }
+
+  private static boolean isNormal(ServiceEntry entry) {
+    return Availability.of(entry) == Availability.NORMAL;
+  }
+
+  private static ServiceEntry asSuspect(ServiceEntry entry) {
+    return ServiceEntry.of(entry.instance(), entry.node(), SuspicionLevel.CONFIRMED);
   }
 
   /**
@@ -164,10 +189,7 @@ final class GossipOverlay {
       if (withdrawn) {
         demoted.add(copy.node());
       }
-      entries.add(
-          withdrawn
-              ? ServiceEntry.of(copy.instance(), copy.node(), SuspicionLevel.CONFIRMED)
-              : copy);
+      entries.add(withdrawn ? asSuspect(copy) : copy);
     }
     demotedNodes.compute(service, (name, old) -> demoted.isEmpty() ? null : demoted);
     return entries;
@@ -183,9 +205,28 @@ final class GossipOverlay {
   }
 
   /**
-   * Replaces the instances of alive members with the ones that they announce. Consul's entries stay
-   * wherever the two agree, so an outage alone changes no answer. Withdrawn instances remain as a
-   * last resort if there is no other.
+   * Turns into confirmed suspects the instances of members that gossip does not know, if gossip has
+   * a healthy instance to use instead. This is for a list that was first read during an outage. A
+   * server without a leader keeps listing the members that have stopped since, and gossip does not
+   * tell a newcomer about them.
+   */
+  List<ServiceEntry> demoteUnknownMembers(String service, List<ServiceEntry> listed) {
+    if (!isComplete(service) || !hasAvailable(service)) {
+      return listed;
+    }
+    return listed.stream()
+        .map(copy -> hasUnknownMember(copy.node()) ? asSuspect(copy) : copy)
+        .toList();
+  }
+
+  private boolean hasUnknownMember(NodeEntry node) {
+    return memberName(node).filter(name -> members.apply(name).isEmpty()).isPresent();
+  }
+
+  /**
+   * Replaces the instances of alive members with the ones that they announce, and drops those of
+   * members that have left. Consul's entries stay wherever the two agree, so an outage alone
+   * changes no answer. Withdrawn instances remain as a last resort if there is no other.
    *
    * @param listed the result of {@link #demote}
    */
@@ -194,7 +235,9 @@ final class GossipOverlay {
     boolean complete = isComplete(service);
     List<ServiceEntry> entries = new ArrayList<>();
     for (ServiceEntry copy : listed) {
-      Optional<ClusterMember> owner = ownerOf(copy.node()).filter(GossipOverlay::isAlive);
+      // A failed member may only be partitioned from us, so its instances stay, as suspects.
+      Optional<ClusterMember> owner =
+          ownerOf(copy.node()).filter(member -> member.status() != ClusterMember.Status.FAILED);
       ServiceEntry newer = owner.map(member -> announced.remove(keyOf(member, copy))).orElse(null);
       if (newer != null) {
         entries.add(newest(copy, newer));
@@ -206,6 +249,7 @@ final class GossipOverlay {
     return canTakeTraffic(entries) || !canTakeTraffic(listed) ? entries : listed;
   }
 
+  /** Returns the owner's version of an instance, on its node in Consul. */
   private ServiceEntry newest(ServiceEntry copy, ServiceEntry announced) {
     ServiceInstance old = copy.instance();
     ServiceInstance now = announced.instance();

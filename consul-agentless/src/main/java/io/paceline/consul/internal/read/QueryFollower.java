@@ -101,8 +101,8 @@ final class QueryFollower {
   }
 
   /**
-   * Returns whether a server has refused this query, for example because of its ACLs. Only a result
-   * lifts a refusal; an outage does not.
+   * Returns whether a server has refused this query, for example because of its ACLs. This stays
+   * true until a result arrives, so that a later outage does not let gossip bypass the refusal.
    */
   boolean wasRefused() {
     return refused;
@@ -211,7 +211,7 @@ final class QueryFollower {
       context.monitor().onFailure(server);
     }
     long spread = e.kind() == Kind.UNREACHABLE ? context.jitter().onBroken(now()) : 0;
-    // While no server responds, the probes are enough. Their success ends this pause.
+    // While no server responds, leave the retrying to the probes. A successful one wakes us up.
     long forProbes =
         context.monitor().isUnreachable() ? 2 * context.monitor().interval().toNanos() : 0;
     endRequest(Math.max(query.onFailure(e) + spread + forProbes, query.reserve(now())));

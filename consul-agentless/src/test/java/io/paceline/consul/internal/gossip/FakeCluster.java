@@ -1,5 +1,6 @@
 package io.paceline.consul.internal.gossip;
 
+import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.internal.front.CatalogFront;
 import io.paceline.catalog.internal.registry.ManagedRegistry;
@@ -12,11 +13,18 @@ import java.util.function.Consumer;
 
 /** A cluster without local services, whose alive members are the nodes of a given catalog. */
 public record FakeCluster(String localName, CatalogFront catalog) implements Cluster {
+  /** Gives a node's member another {@link ClusterMember.Status}. */
+  public static final String STATUS_TAG = "status";
+
   @Override
   public List<ClusterMember> members() {
     return catalog.snapshot().nodes().stream()
-        .map(node -> new ClusterMember(node.name(), node.meta(), ClusterMember.Status.ALIVE))
+        .map(node -> new ClusterMember(node.name(), node.meta(), statusOf(node)))
         .toList();
+  }
+
+  private static ClusterMember.Status statusOf(NodeEntry node) {
+    return ClusterMember.Status.valueOf(node.meta().getOrDefault(STATUS_TAG, "ALIVE"));
   }
 
   @Override

@@ -17,6 +17,7 @@ import io.paceline.catalog.internal.snapshot.Origin;
 import io.paceline.consul.internal.client.ConsulToken;
 import io.paceline.consul.internal.cluster.ClusterMember;
 import io.paceline.consul.internal.gossip.FakeCluster;
+import io.paceline.consul.internal.mapping.NodeIdentity;
 import io.paceline.consul.model.ConsulModel;
 import io.paceline.consul.model.ModelServer;
 import io.paceline.consul.model.VirtualDriver.Link;
@@ -26,6 +27,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -54,6 +56,9 @@ class GossipOverlayTest {
     }
   }
 
+  private static final Map<String, String> MEMBER_TAGS =
+      Map.of(MemberNode.PROTOCOL_TAG, "1", ClusterMember.ACCESS_TAG, "dc1");
+
   private final ConsulModel consul = new ConsulModel(ConsulModel.newClock(), 3, 1);
   private final FakeSource gossip = new FakeSource();
   private ReadingProcess reader = new ReadingProcess(consul);
@@ -61,8 +66,7 @@ class GossipOverlayTest {
   @BeforeEach
   void registerWeb() {
     ReadingProcess.put(consul, "web", 80);
-    gossip.node(
-        "b", "10.0.0.2", Map.of(MemberNode.PROTOCOL_TAG, "1", ClusterMember.ACCESS_TAG, "dc1"));
+    gossip.node("b", "10.0.0.2", MEMBER_TAGS);
     gossip.instance(web(81));
   }
 
@@ -89,6 +93,13 @@ class GossipOverlayTest {
          "Service":{"ID":"web-%1$s","Service":"web","Port":%1$s}}
         """
             .formatted(port));
+  }
+
+  private void openSession(String member) {
+    consul.put(
+        "session/create",
+        "{Node:paceline-%s,Name:'%s',NodeChecks:[]}"
+            .formatted(member, NodeIdentity.sessionName(member)));
   }
 
   /** Starts with b's instance in both catalogs. */
@@ -299,6 +310,93 @@ class GossipOverlayTest {
 
     // A follower reports its leader for another 5 s.
     reader.within(8, () -> available().equals(List.of(82)));
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  @Promise("A1")
+  void instance_that_is_added_early_in_an_outage_does_not_wait_for_the_next_probe(Outage outage) {
+    watch(/* supply= */ true, /* wholeCatalog= */ false);
+    reader.pass(6); // the last probe has just returned
+    outage.begin.accept(consul.servers());
+    gossip.instance(web(82));
+
+    reader.within(4, () -> available().equals(List.of(80, 81, 82)));
+  }
+
+  @Test
+  void instance_that_never_reaches_consul_causes_extra_probes_only_for_a_while() {
+    removeOtherProgram();
+    watch(/* supply= */ true, /* wholeCatalog= */ false);
+    gossip.instance(web(82)).remove(web(81));
+    reader.pass(60);
+
+    int before = reader.driver.requests.size();
+    reader.pass(60);
+    assertThat(reader.driver.requests.size() - before).isLessThan(15);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  @Promise("A1")
+  void caller_that_starts_without_a_quorum_skips_members_that_are_gone(boolean wholeCatalog) {
+    ReadingProcess.putOfMember(consul, "gone", "db");
+    openSession("gone");
+    Outage.NO_LEADER.begin.accept(consul.servers());
+    consul.time().runFor(Duration.ofSeconds(30));
+    reader = new ReadingProcess(consul);
+    start(Link.UP);
+    if (wholeCatalog) {
+      reader.catalog.retainAll();
+    }
+    reader.catalog.retain("db");
+    reader.pass(15);
+    assertThat(reader.shown("db").available().entries())
+        .map(ServiceEntry::port)
+        .containsExactly(80);
+
+    gossip.instance(InstanceBuilder.of("db").node("b").port(1).build());
+    passAMoment();
+
+    assertThat(reader.shown("db").available().entries()).map(ServiceEntry::port).containsExactly(1);
+  }
+
+  @Test
+  @Promise("A1")
+  void program_without_gossip_that_was_known_before_the_outage_keeps_its_traffic() {
+    consul.put(
+        "catalog/register",
+        """
+        {"Node":"paceline-solo","Address":"10.0.0.3",
+         "NodeMeta":{"agentless":"paceline","gossip":"","member":"solo"},
+         "Service":{"ID":"web","Service":"web","Port":90},
+         "Check":{"CheckID":"solo:liveness","Name":"liveness","Status":"passing"}}
+        """);
+    openSession("solo");
+    watch(/* supply= */ true, /* wholeCatalog= */ false);
+
+    Outage.NO_LEADER.begin.accept(consul.servers());
+    reader.pass(60);
+
+    assertThat(available()).containsExactlyInAnyOrder(80, 81, 90);
+  }
+
+  @Test
+  @Promise("A1")
+  void instance_of_a_member_that_left_in_an_outage_does_not_outrank_a_draining_one() {
+    removeOtherProgram();
+    watch(/* supply= */ true, /* wholeCatalog= */ false);
+    reader.driver.setLink(Link.REFUSED);
+    reader.pass(15);
+
+    Map<String, String> tags = new HashMap<>(MEMBER_TAGS);
+    tags.put(FakeCluster.STATUS_TAG, "LEFT");
+    gossip.remove(web(81)).node("b", "10.0.0.2", tags);
+    gossip.node("c", "10.0.0.3", MEMBER_TAGS);
+    gossip.instance(InstanceBuilder.from(web(82)).node("c").drainingUntil(Instant.EPOCH).build());
+    passAMoment();
+
+    assertThat(available()).containsExactly(82);
   }
 
   @Test
