@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -153,6 +154,7 @@ final class NodeRegistrarTest {
 
   @Test
   void token_outlives_its_service_until_consul_has_removed_it() {
+    AtomicBoolean failing = new AtomicBoolean(true);
     List<String> removalTokens = new CopyOnWriteArrayList<>();
     driver.run(
         () ->
@@ -163,7 +165,7 @@ final class NodeRegistrarTest {
                   }
                   removalTokens.add(request.token().secret());
                   return Optional.of(VirtualDriver.error(500, "try again"))
-                      .filter(failure -> removalTokens.size() == 1);
+                      .filter(failure -> failing.get());
                 });
     registration
         .registry()
@@ -176,10 +178,14 @@ final class NodeRegistrarTest {
         .join();
     assertThat(registration.registrar().accepted("job")).succeedsWithin(PATIENCE);
 
-    assertThat(registration.deregister("job")).succeedsWithin(PATIENCE);
+    CompletableFuture<Boolean> removed = registration.deregister("job");
+    await().until(() -> !removalTokens.isEmpty());
+    awaitRounds();
+    failing.set(false);
 
-    assertThat(removalTokens).containsExactly("s3cret", "s3cret");
-    assertThat(driver.get(() -> consul.services(NODE))).isEmpty();
+    assertThat(removed).succeedsWithin(PATIENCE);
+    assertThat(removalTokens).containsOnly("s3cret");
+    assertThat(driver.get(() -> consul.services(NODE))).doesNotContain("job");
   }
 
   @Test
