@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  */
 @SuppressWarnings("exports") // Micrometer is optional, so it is not required transitively
 public final class MemberMeters implements MeterBinder {
-  private static final Logger LOG = LoggerFactory.getLogger(MemberMeters.class);
+  private static final Logger log = LoggerFactory.getLogger(MemberMeters.class);
   private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private record Key(String name, Map<String, String> tags) {}
@@ -65,7 +65,7 @@ public final class MemberMeters implements MeterBinder {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException | TimeoutException e) {
-      LOG.debug("could not read the metrics of {}; keeping the last values", node, e);
+      log.debug("could not read the metrics of {}; keeping the last values", node, e);
     }
     return List.of();
   }

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * Blocks if an instance's address is a host name. Not thread-safe.
  */
 final class AddressGroups {
-  private static final Logger LOG = LoggerFactory.getLogger(AddressGroups.class);
+  private static final Logger log = LoggerFactory.getLogger(AddressGroups.class);
 
   private final List<ServiceEntry> unresolved = new ArrayList<>();
   private final RepeatFilter warnings;
@@ -64,7 +64,7 @@ final class AddressGroups {
           .toList();
     } catch (UnknownHostException e) {
       if (warnings.isNew(entry.address(), System.nanoTime())) {
-        LOG.warn(
+        log.warn(
             "skipping instance {}/{}: could not resolve its address {}; register an IP address, or a name that callers can resolve",
             entry.node().name(),
             entry.instance().id(),

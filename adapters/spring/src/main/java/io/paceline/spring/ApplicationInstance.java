@@ -26,7 +26,7 @@ import org.springframework.util.StringUtils;
  * after the beans are created and changes on each restart.
  */
 final class ApplicationInstance {
-  private static final Logger LOG = LoggerFactory.getLogger(ApplicationInstance.class);
+  private static final Logger log = LoggerFactory.getLogger(ApplicationInstance.class);
 
   private static final int CONTAINER_PORT = 8080;
   private static final String ACTUATOR_PATH = "/actuator";
@@ -122,7 +122,7 @@ final class ApplicationInstance {
     }
     InetAddress advertised = NetUtil.createInetAddressFromIpAddressString(node.address());
     if (bound.isLoopbackAddress() && (advertised == null || !advertised.isLoopbackAddress())) {
-      LOG.warn(
+      log.warn(
           "server.address is a loopback address, which other hosts cannot reach, so it is not"
               + " registered; unless a proxy forwards the requests, remove that property or set"
               + " paceline.registration.address");

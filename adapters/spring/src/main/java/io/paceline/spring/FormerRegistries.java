@@ -30,7 +30,7 @@ import org.springframework.util.ClassUtils;
  * property's default. All others are named in a warning.
  */
 final class FormerRegistries {
-  private static final Logger LOG = LoggerFactory.getLogger(FormerRegistries.class);
+  private static final Logger log = LoggerFactory.getLogger(FormerRegistries.class);
 
   private static final String EUREKA = "eureka.instance.";
   private static final String CONSUL = "spring.cloud.consul.discovery.";
@@ -94,7 +94,7 @@ final class FormerRegistries {
         defaults.put(REGISTRATION + "tags[" + i + "]", tags.get(i));
       }
       markHandled(CONSUL + "tags");
-      LOG.info("{}tags defaults to {}tags", REGISTRATION, CONSUL);
+      log.info("{}tags defaults to {}tags", REGISTRATION, CONSUL);
     }
   }
 
@@ -122,7 +122,7 @@ final class FormerRegistries {
     metadata.forEach(
         (key, value) -> defaults.putIfAbsent(REGISTRATION + "metadata[" + key + "]", value));
     markHandled(former);
-    LOG.info("{}metadata includes {} from {}", REGISTRATION, metadata.keySet(), former);
+    log.info("{}metadata includes {} from {}", REGISTRATION, metadata.keySet(), former);
     inheritZone(former + ".zone");
     inherit(REGISTRATION + "weight", former + ".weight");
   }
@@ -134,7 +134,7 @@ final class FormerRegistries {
   private void inherit(String property, String value, String origin) {
     if (!isSet(property) && defaults.putIfAbsent(property, value) == null) {
       markHandled(origin);
-      LOG.info("{} defaults to {}, as with {}", property, DisplayText.excerpt(value), origin);
+      log.info("{} defaults to {}, as with {}", property, DisplayText.excerpt(value), origin);
     }
   }
 
@@ -209,7 +209,7 @@ final class FormerRegistries {
     warnAboutRemainingProperties();
     warnAboutLostValidator();
     if (importsConsul() && !hasConsulConfig()) {
-      LOG.warn(
+      log.warn(
           "spring.config.import names Consul, but no configuration is loaded from it; add the"
               + " dependency spring-cloud-starter-consul-config, or remove the import");
     }
@@ -231,7 +231,7 @@ final class FormerRegistries {
       }
     }
     if (!ignored.isEmpty()) {
-      LOG.warn(
+      log.warn(
           "Paceline ignores these properties, which you can remove after the migration: {}",
           String.join(", ", ignored));
     }
@@ -256,7 +256,7 @@ final class FormerRegistries {
     if (isSet("spring.cloud.consul")
         && ClassUtils.isPresent("jakarta.validation.Validator", null)
         && !ClassUtils.isPresent("org.hibernate.validator.HibernateValidator", null)) {
-      LOG.warn(
+      log.warn(
           "Hibernate Validator, which came with Consul's starter, is missing; if the application"
               + " uses @Valid, add the dependency spring-boot-starter-validation");
     }
@@ -276,7 +276,7 @@ final class FormerRegistries {
 
   private void warn(String property, String remedy) {
     markHandled(property);
-    LOG.warn("Paceline ignores {}; {}", property, remedy);
+    log.warn("Paceline ignores {}; {}", property, remedy);
   }
 
   static boolean hasConsulConfig() {

@@ -17,7 +17,7 @@ import org.springframework.boot.availability.ReadinessState;
  * configuration. Thread-safe.
  */
 final class JoinedAvailability extends ApplicationAvailabilityBean {
-  private static final Logger LOG = LoggerFactory.getLogger(JoinedAvailability.class);
+  private static final Logger log = LoggerFactory.getLogger(JoinedAvailability.class);
 
   private final PacelineLifecycle lifecycle;
 
@@ -35,7 +35,7 @@ final class JoinedAvailability extends ApplicationAvailabilityBean {
   public void onApplicationEvent(AvailabilityChangeEvent<?> event) {
     super.onApplicationEvent(event);
     if (isHeldBack(event.getState())) {
-      LOG.info("the application is not ready until Paceline has received its first catalog");
+      log.info("the application is not ready until Paceline has received its first catalog");
     }
   }
 

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 
 /** Builds a node from the properties. Startup errors name the property to fix. */
 final class NodeFactory {
-  private static final Logger LOG = LoggerFactory.getLogger(NodeFactory.class);
+  private static final Logger log = LoggerFactory.getLogger(NodeFactory.class);
 
   private static final String FAILED = "could not start its node";
   private static final String KEY_WITHOUT_SEEDS =
@@ -132,7 +132,7 @@ final class NodeFactory {
   private GossipConfig.Builder warnWithoutSeeds(GossipConfig.Builder gossip) {
     GossipConfig config = gossip.build();
     if (config.seedProviders().isEmpty() && config.join().stream().allMatch(SHARED_PORT::equals)) {
-      LOG.warn(KEY_WITHOUT_SEEDS);
+      log.warn(KEY_WITHOUT_SEEDS);
       reasonIfAlone = Optional.of(KEY_WITHOUT_SEEDS);
     }
     return gossip;

@@ -33,7 +33,7 @@ import org.springframework.core.env.Environment;
 @ConditionalOnProperty(value = "paceline.enabled", matchIfMissing = true)
 @EnableConfigurationProperties(PacelineProperties.class)
 public class PacelineAutoConfiguration {
-  private static final Logger LOG = LoggerFactory.getLogger(PacelineAutoConfiguration.class);
+  private static final Logger log = LoggerFactory.getLogger(PacelineAutoConfiguration.class);
 
   @Bean
   static PropertyDefaults pacelinePropertyDefaults(ConfigurableEnvironment environment) {
@@ -53,7 +53,7 @@ public class PacelineAutoConfiguration {
             : new MemberProperties(environment, ConfigurationPropertySources.get(environment));
     List<PacelineCustomizer> changes = customizers.orderedStream().toList();
     if (isTest && !properties.isSet(Settings.JOIN)) {
-      LOG.info(
+      log.info(
           "this test does not join a cluster; set paceline.join in its properties to join one");
       changes = List.of();
     }

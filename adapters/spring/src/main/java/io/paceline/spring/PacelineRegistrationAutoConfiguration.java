@@ -43,7 +43,7 @@ import org.springframework.core.env.ConfigurableEnvironment;
 @Import(AutoServiceRegistrationConfiguration.class)
 @ConditionalOnBean(PacelineLifecycle.class)
 public class PacelineRegistrationAutoConfiguration {
-  private static final Logger LOG =
+  private static final Logger log =
       LoggerFactory.getLogger(PacelineRegistrationAutoConfiguration.class);
 
   private static final String REGISTRATION = "pacelineRegistration";
@@ -86,7 +86,7 @@ public class PacelineRegistrationAutoConfiguration {
       yieldToOther(beans, Registration.class, REGISTRATION);
       yieldToOther(beans, AutoServiceRegistration.class, "pacelineAutoServiceRegistration");
       if ("false".equalsIgnoreCase(environment.getProperty(AUTO_REGISTRATION))) {
-        LOG.info("the application is not registered, because {} is false", AUTO_REGISTRATION);
+        log.info("the application is not registered, because {} is false", AUTO_REGISTRATION);
       }
     };
   }

@@ -14,7 +14,7 @@ import org.springframework.core.env.Environment;
  * checks its own compatibility with Spring Boot.
  */
 final class StartupChecks implements ApplicationContextInitializer<ConfigurableApplicationContext> {
-  private static final Logger LOG = LoggerFactory.getLogger(StartupChecks.class);
+  private static final Logger log = LoggerFactory.getLogger(StartupChecks.class);
 
   private static final Version OLDEST_POSSIBLE = Version.parse("3.0");
   private static final Version OLDEST_TESTED = Version.parse("3.1");
@@ -23,9 +23,9 @@ final class StartupChecks implements ApplicationContextInitializer<ConfigurableA
   public void initialize(ConfigurableApplicationContext context) {
     Environment environment = context.getEnvironment();
     if (isFalse(environment, "paceline.enabled")) {
-      LOG.info("Paceline is disabled, because paceline.enabled is false");
+      log.info("Paceline is disabled, because paceline.enabled is false");
     } else if (isFalse(environment, "spring.cloud.discovery.enabled")) {
-      LOG.info("Paceline is disabled, because spring.cloud.discovery.enabled is false");
+      log.info("Paceline is disabled, because spring.cloud.discovery.enabled is false");
     } else if (SpringBootVersion.getVersion() != null) {
       checkVersion(Version.parse(SpringBootVersion.getVersion()));
     }
@@ -43,7 +43,7 @@ final class StartupChecks implements ApplicationContextInitializer<ConfigurableA
               + " remove paceline-spring and keep the Eureka or Consul starter.");
     }
     if (version.compareTo(OLDEST_TESTED) < 0) {
-      LOG.warn(
+      log.warn(
           "Paceline is tested with Spring Boot {} and later, not {}; upgrade Spring Boot",
           OLDEST_TESTED,
           version);

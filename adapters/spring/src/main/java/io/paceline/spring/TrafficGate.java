@@ -37,7 +37,7 @@ import org.springframework.context.SmartLifecycle;
  */
 final class TrafficGate
     implements SmartLifecycle, ApplicationListener<AvailabilityChangeEvent<ReadinessState>> {
-  private static final Logger LOG = LoggerFactory.getLogger(TrafficGate.class);
+  private static final Logger log = LoggerFactory.getLogger(TrafficGate.class);
 
   private static final String HEALTH = "spring:health";
   private static final Duration HEALTH_TIMEOUT = Duration.ofSeconds(10);
@@ -133,7 +133,7 @@ final class TrafficGate
       first = CheckResult.critical(e.toString());
     }
     if (first.status() == HealthStatus.CRITICAL) {
-      LOG.warn(
+      log.warn(
           "the application is ready, but gets no calls until it is healthy: {}", first.output());
     }
     return HealthCheck.callback(() -> endpoint.check(group))
@@ -157,7 +157,7 @@ final class TrafficGate
         Thread.sleep(properties.drainDelay().toMillis());
       }
     } catch (CompletionException e) {
-      LOG.warn("could not drain the application; stopping it anyway: {}", e.getMessage());
+      log.warn("could not drain the application; stopping it anyway: {}", e.getMessage());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -185,7 +185,7 @@ final class TrafficGate
                   PacelineInternals.runtime(lifecycle.paceline()).catalog().source().caughtUp())
           .join();
     } catch (CompletionException e) {
-      LOG.warn("could not publish the application's readiness: {}", e.getMessage());
+      log.warn("could not publish the application's readiness: {}", e.getMessage());
     }
   }
 

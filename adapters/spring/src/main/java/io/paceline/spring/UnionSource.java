@@ -36,7 +36,7 @@ import org.springframework.cloud.client.discovery.DiscoveryClient;
  * fails, the last known instances are kept. Thread-safe.
  */
 final class UnionSource implements SnapshotSource {
-  private static final Logger LOG = LoggerFactory.getLogger(UnionSource.class);
+  private static final Logger log = LoggerFactory.getLogger(UnionSource.class);
 
   /** Limits the polling rate, because the Consul client sends a request for each read. */
   static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
@@ -193,7 +193,7 @@ final class UnionSource implements SnapshotSource {
           try {
             instances.add(ForeignInstance.of(service, listed, datacenter));
           } catch (IllegalArgumentException e) {
-            LOG.debug("ignoring an invalid instance of {}: {}", service, e.getMessage());
+            log.debug("ignoring an invalid instance of {}: {}", service, e.getMessage());
           }
         }
       }
@@ -212,7 +212,7 @@ final class UnionSource implements SnapshotSource {
 
     private void onFailure(RuntimeException e) {
       if (!isFailing && !poller.isShutdown()) {
-        LOG.warn(
+        log.warn(
             "could not read {} from another registry; keeping its last instances: {}",
             service,
             e.toString());

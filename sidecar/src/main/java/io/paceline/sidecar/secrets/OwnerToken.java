@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * token has all permissions and is valid until the process exits. Thread-safe.
  */
 public final class OwnerToken implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(OwnerToken.class);
+  private static final Logger log = LoggerFactory.getLogger(OwnerToken.class);
   private static final String FILE_NAME = "owner-token";
 
   /** The JSON content of the token file: the token, and the address that the agent listens on. */
@@ -64,7 +64,7 @@ public final class OwnerToken implements AutoCloseable {
       try {
         publish(http);
       } catch (IOException e) {
-        LOG.warn("could not write the owner's token; retrying at each command: {}", e.getMessage());
+        log.warn("could not write the owner's token; retrying at each command: {}", e.getMessage());
       }
     }
   }

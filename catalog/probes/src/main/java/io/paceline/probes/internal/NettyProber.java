@@ -36,7 +36,7 @@ public final class NettyProber implements Prober {
    */
   private static final int WATCHES_MAX = 1_024;
 
-  private static final Logger LOG = LoggerFactory.getLogger(NettyProber.class);
+  private static final Logger log = LoggerFactory.getLogger(NettyProber.class);
 
   private final AtomicInteger watches = new AtomicInteger();
   private final AtomicLong watchesRefused = new AtomicLong();
@@ -92,7 +92,7 @@ public final class NettyProber implements Prober {
   public synchronized CompletableFuture<WatchEnd> watch(Probe probe, Duration timeout) {
     if (watches.get() >= WATCHES_MAX) {
       if (watchesRefused.getAndIncrement() == 0) {
-        LOG.warn(
+        log.warn(
             "the limit of {} idle connections for health checks is reached; further checks will detect"
                 + " a crash only at their next run, so shorten their interval if that is too late",
             WATCHES_MAX);

@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
  * allows an extra 10 retries per second. Thread-safe.
  */
 final class RetryBudget {
-  private static final Logger LOG = LoggerFactory.getLogger(RetryBudget.class);
+  private static final Logger log = LoggerFactory.getLogger(RetryBudget.class);
 
   private static final double RETRIES_PER_CALL = 0.2;
   private static final double RESERVE = 100;
@@ -42,7 +42,7 @@ final class RetryBudget {
       return true;
     }
     if (warnings.isNew(nowNanos)) {
-      LOG.warn(
+      log.warn(
           "the retry budget for service {} is used up; calls that cannot connect now fail"
               + " without a retry; find out why its instances do not accept connections",
           service);

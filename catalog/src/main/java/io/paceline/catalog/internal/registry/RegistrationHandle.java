@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * cannot touch a successor. Immutable.
  */
 final class RegistrationHandle implements ServiceRegistration {
-  private static final Logger LOG = LoggerFactory.getLogger(RegistrationHandle.class);
+  private static final Logger log = LoggerFactory.getLogger(RegistrationHandle.class);
 
   private final LocalRegistry registry;
 
@@ -74,7 +74,7 @@ final class RegistrationHandle implements ServiceRegistration {
 
   private void warnIfAccidental(RegistrationHandle replaced) {
     if (id().equals(instance.service()) && replaced.instance.port() != instance.port()) {
-      LOG.warn(
+      log.warn(
           "the instance of {} at port {} replaced the one at port {}; to keep both, give each an"
               + " ID",
           instance.service(),

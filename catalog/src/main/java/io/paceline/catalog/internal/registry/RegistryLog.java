@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 
 /** Logs each local registration change and check status change at INFO level. */
 final class RegistryLog {
-  private static final Logger LOG = LoggerFactory.getLogger(ServiceRegistry.class);
+  private static final Logger log = LoggerFactory.getLogger(ServiceRegistry.class);
 
   private static final int LABEL_BYTES_MAX = 63;
 
@@ -23,12 +23,12 @@ final class RegistryLog {
   /** Logs a change to a service. Nothing is logged if the service is re-registered unchanged. */
   static void onChange(String key, Optional<LocalService> before, Optional<LocalService> now) {
     if (now.isEmpty()) {
-      before.ifPresent(service -> LOG.info("deregistered {}", subject(key)));
+      before.ifPresent(service -> log.info("deregistered {}", subject(key)));
     } else if (before.isEmpty() && !now.get().isNode()) {
-      LOG.info("registered {}", subject(key));
+      log.info("registered {}", subject(key));
       warnIfNoLabel(now.get().instance().service());
     } else if (before.isPresent() && !before.get().isContinuedBy(now.get())) {
-      LOG.info(
+      log.info(
           "registered {} through {}, replacing an instance of {} that was registered through {}",
           subject(key),
           now.get().origin(),
@@ -42,7 +42,7 @@ final class RegistryLog {
       onlyIn(old, instance).forEach(check -> onCheck(key, check, "ended", "deregistered"));
       boolean drains = instance.drainingUntil().isPresent();
       if (drains != old.drainingUntil().isPresent()) {
-        LOG.info("{} the drain of {}", drains ? "began" : "ended", subject(key));
+        log.info("{} the drain of {}", drains ? "began" : "ended", subject(key));
       }
     }
   }
@@ -52,7 +52,7 @@ final class RegistryLog {
    */
   private static void warnIfNoLabel(String service) {
     if (service.contains(".") || service.getBytes(UTF_8).length > LABEL_BYTES_MAX) {
-      LOG.warn(
+      log.warn(
           "DNS cannot find the service {} under its name: use a name without dots, of at most {}"
               + " bytes",
           DisplayText.excerpt(service),
@@ -67,23 +67,23 @@ final class RegistryLog {
   private static void onCheck(
       String key, CheckReport check, String maintenanceVerb, String checkVerb) {
     if (check.isMaintenance()) {
-      LOG.info("{} maintenance of {}", maintenanceVerb, subject(key));
+      log.info("{} maintenance of {}", maintenanceVerb, subject(key));
     } else {
-      LOG.info("{} check {} of {}", checkVerb, DisplayText.excerpt(check.id()), subject(key));
+      log.info("{} check {} of {}", checkVerb, DisplayText.excerpt(check.id()), subject(key));
     }
   }
 
   static void onAllDrained(Acknowledgements outcome) {
     if (!outcome.isComplete()) {
-      LOG.warn("drained all services, but calls may still arrive: {}", outcome);
+      log.warn("drained all services, but calls may still arrive: {}", outcome);
     } else if (outcome.received() > 0) {
-      LOG.info("drained all services: {}", outcome);
+      log.info("drained all services: {}", outcome);
     }
   }
 
   static void onStatus(String key, CheckReport result) {
     String reason = result.output().isEmpty() ? "" : ": " + DisplayText.excerpt(result.output());
-    LOG.info(
+    log.info(
         "check {} of {} is now {}{}",
         DisplayText.excerpt(result.id()),
         subject(key),

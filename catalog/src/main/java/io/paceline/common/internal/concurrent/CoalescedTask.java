@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * Thread-safe.
  */
 public final class CoalescedTask {
-  private static final Logger LOG = LoggerFactory.getLogger(CoalescedTask.class);
+  private static final Logger log = LoggerFactory.getLogger(CoalescedTask.class);
 
   /** The timeout for {@link #flush}, which keeps a blocked listener from stalling callers. */
   private static final Duration FLUSH_MAX = Duration.ofMillis(500);
@@ -100,7 +100,7 @@ public final class CoalescedTask {
       // Catch Errors too, so that the listener still receives later events.
     } catch (Throwable e) {
       if (failures.isNew(e, System.nanoTime())) {
-        LOG.error("{} failed; it stays registered", listener, e);
+        log.error("{} failed; it stays registered", listener, e);
       }
     }
   }
@@ -130,7 +130,7 @@ public final class CoalescedTask {
     try {
       if (!rejected) {
         rejected = true;
-        LOG.warn("executor of {} rejected a task; retrying: {}", listener, rejection.toString());
+        log.warn("executor of {} rejected a task; retrying: {}", listener, rejection.toString());
       }
       SharedThreads.later(this::handOver);
     } catch (OutOfMemoryError heapIsFull) {

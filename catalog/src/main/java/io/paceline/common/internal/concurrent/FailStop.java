@@ -24,7 +24,7 @@ public final class FailStop {
    * thread. The heap is probably still full at that moment, so nothing is allocated outside of
    * whenHeapAllows(), which is why the tasks are created in advance.
    */
-  private static final Logger LOG = LoggerFactory.getLogger(FailStop.class);
+  private static final Logger log = LoggerFactory.getLogger(FailStop.class);
 
   private static final int HEADROOM_BYTES = 256 << 10;
 
@@ -86,7 +86,7 @@ public final class FailStop {
     Runnable logAndFail =
         () -> {
           if (isArmed()) {
-            LOG.error("{}; stopping", cause);
+            log.error("{}; stopping", cause);
             fail(cause);
           }
         };
@@ -97,7 +97,7 @@ public final class FailStop {
     try {
       socket.close();
     } catch (IOException e) {
-      LOG.debug("could not close a socket", e);
+      log.debug("could not close a socket", e);
     }
   }
 

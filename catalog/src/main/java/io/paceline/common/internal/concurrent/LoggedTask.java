@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
  * failure.
  */
 public final class LoggedTask implements Runnable {
-  private static final Logger LOG = LoggerFactory.getLogger(LoggedTask.class);
+  private static final Logger log = LoggerFactory.getLogger(LoggedTask.class);
   private static final RepeatFilter FAILURES = new RepeatFilter();
 
   private final Runnable task;
@@ -41,7 +41,7 @@ public final class LoggedTask implements Runnable {
   static void log(Thread thread, Throwable thrown) {
     try {
       if (FAILURES.isNew(thrown, System.nanoTime())) {
-        LOG.error(
+        log.error(
             "internal error in a task on thread {}; please report it", thread.getName(), thrown);
       }
     } catch (OutOfMemoryError heapIsFull) {

@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
  * Thread-safe.
  */
 final class Unloading {
-  private static final Logger LOG = LoggerFactory.getLogger(Unloading.class);
+  private static final Logger log = LoggerFactory.getLogger(Unloading.class);
 
   private Unloading() {}
 
@@ -38,7 +38,7 @@ final class Unloading {
             MethodHandles.lookup(), method, MethodHandle.class, String.class, "value", getter);
       }
     } catch (Throwable e) { // bootstrap() declares Throwable
-      LOG.debug("could not clear the JDK's cache of method handles", e);
+      log.debug("could not clear the JDK's cache of method handles", e);
     }
   }
 }

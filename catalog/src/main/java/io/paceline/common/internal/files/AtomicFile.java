@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * after a crash. It is readable only by its owner because it may contain keys. Not thread-safe.
  */
 public final class AtomicFile {
-  private static final Logger LOG = LoggerFactory.getLogger(AtomicFile.class);
+  private static final Logger log = LoggerFactory.getLogger(AtomicFile.class);
 
   private final Path path;
 
@@ -76,7 +76,7 @@ public final class AtomicFile {
     try (FileChannel channel = FileChannel.open(directory)) {
       channel.force(true);
     } catch (IOException e) { // Windows and some network file systems can't sync directories
-      LOG.debug("could not sync the directory of {}", path, e);
+      log.debug("could not sync the directory of {}", path, e);
     }
   }
 
@@ -97,9 +97,9 @@ public final class AtomicFile {
     try {
       Files.deleteIfExists(kept);
       Files.createLink(kept, path);
-      LOG.warn("{} is damaged ({}); preserving it as {}; check the disk", path, what, kept);
+      log.warn("{} is damaged ({}); preserving it as {}; check the disk", path, what, kept);
     } catch (IOException | UnsupportedOperationException e) {
-      LOG.warn("{} is damaged ({}); could not preserve it; check the disk", path, what, e);
+      log.warn("{} is damaged ({}); could not preserve it; check the disk", path, what, e);
     }
   }
 

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * enough for this, because their message is often just the path.
  */
 public final class FileProblem {
-  private static final Logger LOG = LoggerFactory.getLogger(FileProblem.class);
+  private static final Logger log = LoggerFactory.getLogger(FileProblem.class);
 
   private FileProblem() {}
 
@@ -68,7 +68,7 @@ public final class FileProblem {
         return ": %s belongs to %s, but this process runs as %s: %s%s %s"
             .formatted(at, owner, self, remedy, self, owned);
       } catch (IOException | UnsupportedOperationException e) {
-        LOG.debug("could not read the owner of {}; trying its parent", at, e);
+        log.debug("could not read the owner of {}; trying its parent", at, e);
       }
     }
     return "";

@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * <p>An instance holds the addresses that the host had when the instance was created. Immutable.
  */
 public final class HostAddress {
-  private static final Logger LOG = LoggerFactory.getLogger(HostAddress.class);
+  private static final Logger log = LoggerFactory.getLogger(HostAddress.class);
 
   /** The addresses of a DNS root server, which are used only to look up the default routes. */
   private static final List<String> FAR_AWAY = List.of("198.41.0.4", "2001:503:ba3e::2:30");
@@ -134,7 +134,7 @@ public final class HostAddress {
     try {
       return List.of(InetAddress.getAllByName(host));
     } catch (UnknownHostException e) {
-      LOG.debug("{} cannot be resolved", host, e);
+      log.debug("{} cannot be resolved", host, e);
       return List.of();
     }
   }
@@ -154,7 +154,7 @@ public final class HostAddress {
           ? network.inetAddresses().map(HostAddress::withoutZone)
           : Stream.empty();
     } catch (IOException e) {
-      LOG.debug("network interface {} cannot be read", network, e);
+      log.debug("network interface {} cannot be read", network, e);
       return Stream.empty();
     }
   }
@@ -184,7 +184,7 @@ public final class HostAddress {
               ? Files.readAllLines(linux).get(0)
               : InetAddress.getLocalHost().getHostName());
     } catch (IOException e) {
-      LOG.debug("the name of this host cannot be found", e);
+      log.debug("the name of this host cannot be found", e);
       return Optional.empty();
     }
   }
@@ -195,7 +195,7 @@ public final class HostAddress {
       socket.connect(new InetSocketAddress(destination, DISCARD_PORT));
       return Optional.of(withoutZone(socket.getLocalAddress()));
     } catch (IOException | UncheckedIOException e) {
-      LOG.trace("no route to {}", destination, e);
+      log.trace("no route to {}", destination, e);
       return Optional.empty();
     }
   }

@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * change. Thread-safe.
  */
 final class AddressMonitor implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(AddressMonitor.class);
+  private static final Logger log = LoggerFactory.getLogger(AddressMonitor.class);
   private static final long INTERVAL_SECONDS = 5;
 
   private final Optional<InetSocketAddress> advertise;
@@ -82,7 +82,7 @@ final class AddressMonitor implements AutoCloseable {
     if (isAutomatic()) {
       HostAddress host = host();
       current = new PeerAddress(automatic.first(host, seeds, others), port);
-      LOG.info(
+      log.info(
           "bound to all addresses; advertising {}, chosen from {}",
           DisplayText.of(current.ip()),
           host);
@@ -146,7 +146,7 @@ final class AddressMonitor implements AutoCloseable {
     try {
       Optional<InetAddress> next = find(watched);
       if (next.isEmpty() && !warned) {
-        LOG.warn(
+        log.warn(
             "this host has lost the address {}; waiting for another one; check its network",
             DisplayText.of(watched));
       }
@@ -156,7 +156,7 @@ final class AddressMonitor implements AutoCloseable {
       }
     } catch (IOException | RuntimeException e) {
       if (failures.isNew(e, System.nanoTime())) {
-        LOG.warn(
+        log.warn(
             "could not follow this host's address; retrying every {} s: {}; if peers lose this member, restart it",
             INTERVAL_SECONDS,
             e.toString());
@@ -174,7 +174,7 @@ final class AddressMonitor implements AutoCloseable {
   }
 
   private void move(InetAddress from, InetAddress to, PeerAddress advertised) throws IOException {
-    LOG.info(
+    log.info(
         "this host {} the address {}; using {}",
         HostAddress.all().contains(from) ? "does not reach its seeds from" : "has lost",
         DisplayText.of(from),

@@ -70,7 +70,7 @@ import org.slf4j.LoggerFactory;
  * The implementation of {@link GossipNode}, with additional operations for the agent. Thread-safe.
  */
 public final class DefaultGossipNode implements GossipNode {
-  private static final Logger LOG = LoggerFactory.getLogger(DefaultGossipNode.class);
+  private static final Logger log = LoggerFactory.getLogger(DefaultGossipNode.class);
 
   private final GossipConfig config;
   private final NodeStore store;
@@ -176,7 +176,7 @@ public final class DefaultGossipNode implements GossipNode {
     RequiredLibraries.of("gossip").requireNetty().requireEpoll();
     config.requireReachableSeeds();
     if (config.offline()) {
-      LOG.warn(
+      log.warn(
           "this host has no network address, so gossip listens only on loopback; restart this"
               + " member when the network is up, or other hosts cannot join it");
     }
@@ -186,7 +186,7 @@ public final class DefaultGossipNode implements GossipNode {
       if (!config.anyPort()) {
         throw e;
       }
-      LOG.info("port {} is in use; gossiping on a free port", config.bind().getPort());
+      log.info("port {} is in use; gossiping on a free port", config.bind().getPort());
       InetSocketAddress free = new InetSocketAddress(config.bind().getAddress(), 0);
       return open(config.toBuilder().bind(free).build(), OptionalInt.of(config.bind().getPort()));
     }
@@ -245,7 +245,7 @@ public final class DefaultGossipNode implements GossipNode {
     }
     int unsent = events.sends().unfinished();
     if (unsent > 0) {
-      LOG.warn(
+      log.warn(
           "{} is stopping with {} events or messages still queued; wait for their futures before"
               + " stopping, or they may be lost",
           config.node(),
@@ -632,7 +632,7 @@ public final class DefaultGossipNode implements GossipNode {
 
   private void onNameLost(PeerAddress winner) {
     String reason = "the name \"" + config.node() + "\" belongs to the process at " + winner;
-    LOG.error("{}: closing this node; give each process its own name", reason);
+    log.error("{}: closing this node; give each process its own name", reason);
     driver.stop(reason);
     nameWinner = Optional.of(winner.toSocketAddress());
     offLoop(
@@ -647,7 +647,7 @@ public final class DefaultGossipNode implements GossipNode {
       drainAndWait();
       driver.command(new Command.Leave(), () -> null);
       if (!events.awaitLeftOrClosed(config.leaveTimeout())) {
-        LOG.warn(
+        log.warn(
             "{} did not finish its leave within {} ms; stopping, so peers may declare it dead; if this recurs, check the network, or raise the leave timeout",
             config.node(),
             config.leaveTimeout().toMillis());
@@ -663,7 +663,7 @@ public final class DefaultGossipNode implements GossipNode {
           .drainAll()
           .get(TimeUnit.NANOSECONDS.convert(config.leaveTimeout()), TimeUnit.NANOSECONDS);
     } catch (ExecutionException | TimeoutException e) {
-      LOG.debug("{} is leaving before its drain is acknowledged", config.node(), e);
+      log.debug("{} is leaving before its drain is acknowledged", config.node(), e);
     }
   }
 

@@ -7,16 +7,16 @@ import org.slf4j.LoggerFactory;
 
 /** Logs when the catalog becomes stale and when it recovers. Confined to the engine's thread. */
 final class FreshnessLog {
-  private static final Logger LOG = LoggerFactory.getLogger(FreshnessLog.class);
+  private static final Logger log = LoggerFactory.getLogger(FreshnessLog.class);
 
   private Freshness freshness = Freshness.CURRENT;
 
   void onPublished(Freshness next) {
     if (next.isStale() && hasNewReason(next) && !Cause.STOPPED.explains(next)) {
       // Staleness is a symptom. Its cause, such as a failing seed or a limit, logs the warning.
-      LOG.info("the catalog is stale: {}", next.reason());
+      log.info("the catalog is stale: {}", next.reason());
     } else if (next.isCurrent() && freshness.isStale()) {
-      LOG.info("the catalog is current again");
+      log.info("the catalog is current again");
     }
     freshness = next;
   }

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  */
 record GossipSecurity(List<Bytes> keys, Encryption encryption, boolean allowUnencrypted) {
 
-  private static final Logger LOG = LoggerFactory.getLogger(GossipSecurity.class);
+  private static final Logger log = LoggerFactory.getLogger(GossipSecurity.class);
 
   GossipSecurity {
     keys = List.copyOf(keys);
@@ -71,7 +71,7 @@ record GossipSecurity(List<Bytes> keys, Encryption encryption, boolean allowUnen
   /** Warns if hosts without a key can read gossip or join. */
   void warnIfOpen(InetSocketAddress bound, boolean hasKeys) {
     if (!bound.getAddress().isLoopbackAddress()) {
-      risk(hasKeys).ifPresent(risk -> LOG.warn("GOSSIP ON {} {}", DisplayText.of(bound), risk));
+      risk(hasKeys).ifPresent(risk -> log.warn("GOSSIP ON {} {}", DisplayText.of(bound), risk));
     }
   }
 

@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
  * engine's thread.
  */
 final class NodeEvents implements EngineOwner {
-  private static final Logger LOG = LoggerFactory.getLogger(NodeEvents.class);
+  private static final Logger log = LoggerFactory.getLogger(NodeEvents.class);
 
   /** An application's message to this member. */
   record DirectMessage(String from, Bytes payload) {}
@@ -164,7 +164,7 @@ final class NodeEvents implements EngineOwner {
 
   private void warn(EngineEvent.TransportBlocked blocked) {
     boolean udp = blocked.transport() == Transport.UDP;
-    LOG.warn(
+    log.warn(
         "{} between this node and member {} does not get through to {}; {}:"
             + " check the firewalls for port {}/{}, and {}",
         blocked.transport(),

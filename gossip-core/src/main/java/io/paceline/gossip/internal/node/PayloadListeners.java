@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * call {@link #offer}.
  */
 final class PayloadListeners<T> {
-  private static final Logger LOG = LoggerFactory.getLogger(PayloadListeners.class);
+  private static final Logger log = LoggerFactory.getLogger(PayloadListeners.class);
 
   static final int QUEUED_BYTES_MAX = 8 << 20;
 
@@ -83,7 +83,7 @@ final class PayloadListeners<T> {
         waiting.add(item);
       } else if (!warned) {
         warned = true;
-        LOG.warn(
+        log.warn(
             "{} is {} MiB behind; dropping whatever does not fit in its queue; make it return sooner, or send less",
             description,
             QUEUED_BYTES_MAX >> 20);

@@ -51,7 +51,7 @@ import org.slf4j.LoggerFactory;
  * thread-safe, but different files may be written by different threads.
  */
 final class DataDirectory implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(DataDirectory.class);
+  private static final Logger log = LoggerFactory.getLogger(DataDirectory.class);
 
   private static final int SMALL_BYTES_MAX = 64 << 10;
   private static final int PEERS_BYTES_MAX = 1 << 20;
@@ -306,7 +306,7 @@ final class DataDirectory implements AutoCloseable {
     try {
       lockChannel.close();
     } catch (IOException e) {
-      LOG.debug("could not release the lock on the data directory", e);
+      log.debug("could not release the lock on the data directory", e);
     }
     synchronized (LOCKS) {
       LOCKS.values().remove(lockChannel);

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * a single write of the latest state. Thread-safe.
  */
 final class LatestWriter {
-  private static final Logger LOG = LoggerFactory.getLogger(LatestWriter.class);
+  private static final Logger log = LoggerFactory.getLogger(LatestWriter.class);
 
   /** Writes the current state. */
   @FunctionalInterface
@@ -46,7 +46,7 @@ final class LatestWriter {
         executor.schedule(this::flush, delayMillis.getAsLong(), TimeUnit.MILLISECONDS);
       } catch (RejectedExecutionException e) {
         // The write is not lost, because the store calls flush() when it closes.
-        LOG.debug("could not schedule a write of {}: the node is closing", what, e);
+        log.debug("could not schedule a write of {}: the node is closing", what, e);
       }
     }
   }
@@ -59,7 +59,7 @@ final class LatestWriter {
         failures.clear();
       } catch (IOException | RuntimeException e) {
         if (failures.isNew(e, System.nanoTime())) {
-          LOG.error(
+          log.error(
               "could not store {} in the data directory; check its free space and permissions",
               what,
               e);

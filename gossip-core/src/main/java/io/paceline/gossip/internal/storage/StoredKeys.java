@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * start, since the older keyring may contain a key that was removed after a leak.
  */
 public final class StoredKeys implements KeyManager {
-  private static final Logger LOG = LoggerFactory.getLogger(StoredKeys.class);
+  private static final Logger log = LoggerFactory.getLogger(StoredKeys.class);
 
   private static final String REMEDY =
       ": configure the cluster's current keys, and delete keyring and key-file-hash";
@@ -102,7 +102,7 @@ public final class StoredKeys implements KeyManager {
   }
 
   private static void logPrimary(Keyring ring, String origin) {
-    LOG.info("gossip key in use: {} ({})", KeyFingerprint.of(ring.primary()), origin);
+    log.info("gossip key in use: {} ({})", KeyFingerprint.of(ring.primary()), origin);
   }
 
   public Keyring ring() {
@@ -112,7 +112,7 @@ public final class StoredKeys implements KeyManager {
   @Override
   public void install(Bytes key) {
     change(keys -> keys.add(key));
-    LOG.info("gossip key installed: {}", KeyFingerprint.of(key));
+    log.info("gossip key installed: {}", KeyFingerprint.of(key));
   }
 
   @Override
@@ -124,7 +124,7 @@ public final class StoredKeys implements KeyManager {
   @Override
   public void remove(Bytes key) {
     change(keys -> keys.remove(key));
-    LOG.info("gossip key removed: {}", KeyFingerprint.of(key));
+    log.info("gossip key removed: {}", KeyFingerprint.of(key));
   }
 
   @Override
@@ -150,7 +150,7 @@ public final class StoredKeys implements KeyManager {
   }
 
   private static IllegalArgumentException notStored(IOException e) {
-    LOG.error(
+    log.error(
         "could not store the keyring; rejecting the change: {}; check the data directory's free space and permissions",
         e.toString());
     return new IllegalArgumentException(
@@ -192,7 +192,7 @@ public final class StoredKeys implements KeyManager {
       directory.writeKeyring(ring, configuredHash);
     } catch (IOException e) {
       hashIsStale = true;
-      LOG.error(
+      log.error(
           "could not store the keyring; a restart will use the one stored before; check the data directory's free space and permissions",
           e);
     }

@@ -57,7 +57,7 @@ final class LocalNameConflict {
   /** If two processes started within this time of each other, their addresses break the tie. */
   private static final long SAME_START_MILLIS = 1_000;
 
-  private static final Logger LOG = LoggerFactory.getLogger(LocalNameConflict.class);
+  private static final Logger log = LoggerFactory.getLogger(LocalNameConflict.class);
 
   private final RepeatFilter warnedAbout = new RepeatFilter();
   private final SwimContext context;
@@ -222,7 +222,7 @@ final class LocalNameConflict {
 
   private void keepName(long nowNanos, Vote vote) {
     if (warnedAbout.isNew(vote.other, nowNanos)) {
-      LOG.warn(
+      log.warn(
           "the process at {} also has the name \"{}\"; this node keeps the name because {}; give that process another name",
           vote.other,
           vote.otherName,

@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Membership {
 
-  private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
+  private static final Logger log = LoggerFactory.getLogger(Membership.class);
 
   /**
    * The rate limit for replies to stale suspicions. It is high enough to cover all suspicions sent
@@ -427,7 +427,7 @@ final class Membership {
     if (acked) {
       if (known != null && known.state().isUp()) {
         context.counters.increment(SwimCounter.CONFLICTS);
-        LOG.debug(
+        log.debug(
             "name conflict for {}: keeping the member at {}, ignoring the process at {}",
             known.name(),
             known.address(),

@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 
 /** The state that all components of one SWIM engine share. It contains no protocol logic. */
 final class SwimContext {
-  private static final Logger LOG = LoggerFactory.getLogger(SwimContext.class);
+  private static final Logger log = LoggerFactory.getLogger(SwimContext.class);
 
   /**
    * The most members to examine in {@link #sampleAlivePeers}. In a mass failure nearly all members
@@ -71,7 +71,7 @@ final class SwimContext {
    */
   void logLimit(long nowNanos, String message) {
     if (loggedLimits.isNew(message, nowNanos)) {
-      LOG.info(message);
+      log.info(message);
     }
   }
 

@@ -24,7 +24,7 @@ final class UnreachableAddress {
   /** How long after the last mismatch report the address is considered reachable again. */
   private static final long EXPIRY_NANOS = Duration.ofSeconds(30).toNanos();
 
-  private static final Logger LOG = LoggerFactory.getLogger(UnreachableAddress.class);
+  private static final Logger log = LoggerFactory.getLogger(UnreachableAddress.class);
 
   private final SwimContext context;
   private long sinceNanos;
@@ -65,7 +65,7 @@ final class UnreachableAddress {
                   + " receive its packets from %s)")
               .formatted(context.localAddress(), DisplayText.of(seen.ip()));
       problem = Optional.of(text);
-      LOG.warn("{}", text);
+      log.warn("{}", text);
     }
   }
 

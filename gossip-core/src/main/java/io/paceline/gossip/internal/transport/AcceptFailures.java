@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
  * it after binding, so that it follows Netty's acceptor, which retries every second.
  */
 public final class AcceptFailures extends ChannelInboundHandlerAdapter {
-  private static final Logger LOG = LoggerFactory.getLogger(AcceptFailures.class);
+  private static final Logger log = LoggerFactory.getLogger(AcceptFailures.class);
 
   private final RepeatFilter failures = new RepeatFilter();
 
@@ -20,7 +20,7 @@ public final class AcceptFailures extends ChannelInboundHandlerAdapter {
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
     if (failures.isNew(System.nanoTime())) {
       String address = DisplayText.of(ctx.channel().localAddress());
-      LOG.warn(
+      log.warn(
           "could not accept a connection on {}; retrying: {}; check this process's limit of open files",
           address,
           cause.getMessage());

@@ -52,7 +52,7 @@ final class EventLoops implements AutoCloseable {
         return EPOLL;
       }
       if (PlatformDependent.normalizedOs().equals("linux")) {
-        LOG.info(
+        log.info(
             "could not load Netty's native library; using the slower NIO instead of epoll: {}",
             reason(Epoll.unavailabilityCause()));
       }
@@ -69,7 +69,7 @@ final class EventLoops implements AutoCloseable {
     }
   }
 
-  private static final Logger LOG = LoggerFactory.getLogger(EventLoops.class);
+  private static final Logger log = LoggerFactory.getLogger(EventLoops.class);
   private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(5);
 
   private final Io io;

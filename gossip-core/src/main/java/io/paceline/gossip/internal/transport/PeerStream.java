@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * response, so the end of a message must be detected by decoding it rather than by waiting for EOF.
  */
 final class PeerStream extends ChannelInboundHandlerAdapter {
-  private static final Logger LOG = LoggerFactory.getLogger(PeerStream.class);
+  private static final Logger log = LoggerFactory.getLogger(PeerStream.class);
 
   private static final String MORE_HEAP = "if this recurs, give this process a larger heap";
 
@@ -176,7 +176,7 @@ final class PeerStream extends ChannelInboundHandlerAdapter {
   }
 
   void onConnectFailed(Throwable cause) {
-    LOG.debug("could not open a stream to {}", peer, cause);
+    log.debug("could not open a stream to {}", peer, cause);
     CloseReason failure = connectFailure(cause);
     if (failure == CloseReason.NO_SOCKET) {
       shared
@@ -373,7 +373,7 @@ final class PeerStream extends ChannelInboundHandlerAdapter {
   /** Not worth a warning: a paused or killed peer causes this, and so does a port scan. */
   private void countAborted(String kind) {
     shared.faults().countOnly(kind);
-    LOG.debug("{}, peer {}", kind, peer);
+    log.debug("{}, peer {}", kind, peer);
   }
 
   private void cancelDeadline() {
@@ -398,7 +398,7 @@ final class PeerStream extends ChannelInboundHandlerAdapter {
   @Override
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
     if (cause instanceof IOException) {
-      LOG.debug("stream with {} failed", peer, cause);
+      log.debug("stream with {} failed", peer, cause);
     } else {
       shared.faults().bug("handling of streams", cause);
     }

@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
  * DNS results for 30 seconds, unless overridden by {@code networkaddress.cache.ttl}.
  */
 final class SeedResolver implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(SeedResolver.class);
+  private static final Logger log = LoggerFactory.getLogger(SeedResolver.class);
 
   static final Duration TIME_LIMIT = Duration.ofSeconds(30);
   static final int ADDRESSES_MAX = 1024;
@@ -254,7 +254,7 @@ final class SeedResolver implements AutoCloseable {
     } catch (IllegalArgumentException e) {
       report(seed, "malformed seed", "skipping an entry; each must be HOST or HOST:PORT");
     } catch (UnknownHostException e) {
-      LOG.debug("could not resolve a host of seed \"{}\"", DisplayText.excerpt(seed));
+      log.debug("could not resolve a host of seed \"{}\"", DisplayText.excerpt(seed));
     }
     return addresses;
   }
@@ -310,7 +310,7 @@ final class SeedResolver implements AutoCloseable {
   private void report(String seed, String kind, String detail) {
     faults.countOnly(kind);
     if (problems.isNew(List.of(seed, kind), System.nanoTime())) {
-      LOG.warn("{} ({}); {}", kind, DisplayText.excerpt(seed), DisplayText.excerpt(detail));
+      log.warn("{} ({}); {}", kind, DisplayText.excerpt(seed), DisplayText.excerpt(detail));
     }
   }
 
@@ -335,7 +335,7 @@ final class SeedResolver implements AutoCloseable {
     try {
       provider.onStop();
     } catch (Exception e) {
-      LOG.warn(
+      log.warn(
           "could not stop seed provider {}: {}",
           DisplayText.excerpt(name),
           DisplayText.excerpt(e.toString()));
