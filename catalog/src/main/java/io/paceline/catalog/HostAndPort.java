@@ -23,7 +23,7 @@ import java.util.regex.Pattern;
  */
 @AutoValue
 public abstract class HostAndPort {
-  private static final int PORT_MAX = 65_535;
+  private static final int MAX_PORT = 65_535;
 
   private static final Pattern PORT = Pattern.compile("\\d{1,5}");
 
@@ -48,7 +48,7 @@ public abstract class HostAndPort {
   public static HostAndPort parse(String text, int defaultPort) {
     HostAndPort parsed = split(text, defaultPort);
     if (parsed.port() == 0) {
-      throw invalid(text, "its port must be 1 to " + PORT_MAX);
+      throw invalid(text, "its port must be 1 to " + MAX_PORT);
     }
     if (parsed.host().isEmpty()) {
       return of("localhost", parsed.port());
@@ -104,11 +104,11 @@ public abstract class HostAndPort {
     String digits = text.substring(colon + 1);
     if (text.charAt(colon) == ':' && PORT.matcher(digits).matches()) {
       int port = Integer.parseInt(digits);
-      if (port <= PORT_MAX) {
+      if (port <= MAX_PORT) {
         return port;
       }
     }
-    throw invalid(text, "its port must be a number up to " + PORT_MAX);
+    throw invalid(text, "its port must be a number up to " + MAX_PORT);
   }
 
   private static void requireHost(String text, String host) {

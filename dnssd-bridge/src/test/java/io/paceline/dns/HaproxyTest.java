@@ -112,7 +112,7 @@ class HaproxyTest {
     return start(dnsPort, 8_192, "");
   }
 
-  private Process start(int dnsPort, int payloadMax, String options) throws IOException {
+  private Process start(int dnsPort, int maxPayloadBytes, String options) throws IOException {
     Path config = folder.resolve("haproxy.cfg");
     Files.writeString(
         config,
@@ -135,7 +135,7 @@ class HaproxyTest {
         backend web
           server-template web 200 _web._tcp.service.consul resolvers paceline init-addr none %s
         """
-            .formatted(folder.resolve("stats"), dnsPort, payloadMax, options));
+            .formatted(folder.resolve("stats"), dnsPort, maxPayloadBytes, options));
     File log = folder.resolve("haproxy.log").toFile();
     return new ProcessBuilder(RealProgram.HAPROXY.path().toString(), "-db", "-f", config.toString())
         .redirectErrorStream(true)

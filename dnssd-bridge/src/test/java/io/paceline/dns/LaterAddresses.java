@@ -23,7 +23,7 @@ import org.xbill.DNS.Type;
  */
 final class LaterAddresses {
   private static final int TIMEOUT_MILLIS = 20_000;
-  private static final int QUERIES_MAX = 20;
+  private static final int MAX_QUERIES = 20;
 
   private LaterAddresses() {}
 
@@ -66,10 +66,10 @@ final class LaterAddresses {
     // The server can answer the first query only if it can see the destination address, which
     // requires IPv4 on Linux.
     boolean first = transport.isEpoll() && client.equals("127.0.0.1");
-    for (int sent = 1; sent <= QUERIES_MAX; sent++) {
+    for (int sent = 1; sent <= MAX_QUERIES; sent++) {
       // Use a new socket for each query, because an older one may predate the route to the address.
       try (var socket = new DatagramSocket(0, InetAddress.getByName(client))) {
-        socket.setSoTimeout(first ? TIMEOUT_MILLIS : TIMEOUT_MILLIS / QUERIES_MAX);
+        socket.setSoTimeout(first ? TIMEOUT_MILLIS : TIMEOUT_MILLIS / MAX_QUERIES);
         // Only accept datagrams from this address.
         socket.connect(InetAddress.getByName(address), port);
         byte[] query = WireExchange.query("web.service.consul", Type.A);

@@ -8,14 +8,14 @@ import java.util.concurrent.TimeUnit;
 
 /** Runs short-lived programs and captures their output. */
 public final class Output {
-  private static final long END_SECONDS_MAX = 180;
+  private static final long EXIT_TIMEOUT_SECONDS = 180;
 
   private Output() {}
 
   /** Runs a program to completion and returns its output. */
   public static String of(List<String> command) throws IOException {
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-    CompletableFuture<Process> end = process.onExit().orTimeout(END_SECONDS_MAX, TimeUnit.SECONDS);
+    CompletableFuture<Process> end = process.onExit().orTimeout(EXIT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
     // Kill a hung process to unblock the read below. Using the process handle keeps the output
     // stream open.
     end.exceptionally(late -> kill(process));

@@ -35,7 +35,7 @@ final class NamedTlsClients {
    */
 
   /** The cache size limit. Each cached client holds a thread until it is garbage collected. */
-  private static final int NAMES_MAX = 256;
+  private static final int MAX_NAMES = 256;
 
   // Guarded by the class lock. Values never reference their weak keys. Names are in LRU order.
   private static final Map<HttpClient, Map<String, HttpClient>> clients = new WeakHashMap<>();
@@ -48,7 +48,7 @@ final class NamedTlsClients {
         clients.computeIfAbsent(
             client, unused -> new LinkedHashMap<>(16, 0.75f, /* accessOrder= */ true));
     HttpClient named = byName.computeIfAbsent(name, unused -> copy(client, name));
-    if (byName.size() > NAMES_MAX) {
+    if (byName.size() > MAX_NAMES) {
       byName.remove(byName.keySet().iterator().next());
     }
     return named;

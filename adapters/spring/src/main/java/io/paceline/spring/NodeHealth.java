@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
  *     it has seeds or a key, but no peer is alive; UP otherwise
  */
 record NodeHealth<S>(S status, Map<String, Object> details) {
-  private static final Duration WAIT_MAX = Duration.ofMillis(250);
+  private static final Duration MAX_WAIT = Duration.ofMillis(250);
 
   /** Computes the health. The status type is generic because it differs in Spring Boot 3 and 4. */
   static <S> NodeHealth<S> of(PacelineLifecycle lifecycle, S up, S unknown, S down) {
@@ -71,7 +71,7 @@ record NodeHealth<S>(S status, Map<String, Object> details) {
   private static void addMessages(
       Map<String, Object> details, String key, CompletableFuture<List<String>> pending) {
     List<String> messages =
-        SharedThreads.completeAfter(WAIT_MAX, pending, List.of())
+        SharedThreads.completeAfter(MAX_WAIT, pending, List.of())
             .exceptionally(stopped -> List.of())
             .join();
     if (!messages.isEmpty()) {

@@ -45,10 +45,10 @@ final class UnionSource implements SnapshotSource {
    * The maximum number of polled services. A limit is needed because a gateway's clients can
    * request any name. Services without instances also expire sooner.
    */
-  static final int SERVICES_MAX = 1_024;
+  static final int MAX_SERVICES = 1_024;
 
-  private static final Duration IDLE_MAX = Duration.ofHours(1);
-  private static final Duration IDLE_MAX_IF_EMPTY = Duration.ofSeconds(30);
+  private static final Duration IDLE_TIMEOUT = Duration.ofHours(1);
+  private static final Duration IDLE_TIMEOUT_IF_EMPTY = Duration.ofSeconds(30);
 
   private final SnapshotSource own;
   private final List<DiscoveryClient> clients;
@@ -90,7 +90,7 @@ final class UnionSource implements SnapshotSource {
     boolean isPending = own.request(service);
     Poll poll = polls.get(Names.lowerCase(service));
     if (poll == null) {
-      if (polls.size() >= SERVICES_MAX || poller.isShutdown() || !Names.isValid(service)) {
+      if (polls.size() >= MAX_SERVICES || poller.isShutdown() || !Names.isValid(service)) {
         return isPending;
       }
       poll = polls.computeIfAbsent(Names.lowerCase(service), key -> startPoll(service));
@@ -168,8 +168,8 @@ final class UnionSource implements SnapshotSource {
 
     @Override
     public void run() {
-      Duration idleMax = listing.isEmpty() ? IDLE_MAX_IF_EMPTY : IDLE_MAX;
-      if (System.nanoTime() - usedNanos > idleMax.toNanos()) {
+      Duration idleTimeout = listing.isEmpty() ? IDLE_TIMEOUT_IF_EMPTY : IDLE_TIMEOUT;
+      if (System.nanoTime() - usedNanos > idleTimeout.toNanos()) {
         polls.remove(key);
         change(listings -> listings.remove(key));
         return;

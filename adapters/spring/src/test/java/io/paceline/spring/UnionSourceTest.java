@@ -114,12 +114,12 @@ class UnionSourceTest {
   @Test
   void the_number_of_polled_services_is_limited() {
     other.answer = () -> List.of(listed(LOOPBACK, 1, Map.of()));
-    for (int i = 0; i <= UnionSource.SERVICES_MAX; i++) {
+    for (int i = 0; i <= UnionSource.MAX_SERVICES; i++) {
       union.lookup("service-" + i);
     }
     int before = other.reads.get();
-    await().until(() -> other.reads.get() > before + 2 * UnionSource.SERVICES_MAX);
-    assertThat(source.snapshot().listings()).hasSize(UnionSource.SERVICES_MAX);
+    await().until(() -> other.reads.get() > before + 2 * UnionSource.MAX_SERVICES);
+    assertThat(source.snapshot().listings()).hasSize(UnionSource.MAX_SERVICES);
   }
 
   private ServiceInstance register(int port, Map<String, String> meta) {

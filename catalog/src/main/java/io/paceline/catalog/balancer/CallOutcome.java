@@ -47,7 +47,7 @@ public enum CallOutcome {
   CANCELLED;
 
   /** The maximum depth to search in an exception's cause chain, which may contain a cycle. */
-  private static final int CAUSES_MAX = 8;
+  private static final int MAX_CAUSES = 8;
 
   /**
    * Returns the default outcome of an HTTP response: {@link #SERVER_ERROR} for status codes of 500
@@ -75,7 +75,7 @@ public enum CallOutcome {
   public static CallOutcome ofFailure(Throwable failure) {
     boolean couldNotConnect =
         Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
-            .limit(CAUSES_MAX)
+            .limit(MAX_CAUSES)
             .anyMatch(CallOutcome::isConnectFailure);
     return couldNotConnect ? CONNECT_FAILURE : NO_RESPONSE;
   }

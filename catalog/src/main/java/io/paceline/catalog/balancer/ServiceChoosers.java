@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * close. Thread-safe.
  */
 public final class ServiceChoosers {
-  private static final int NAMES_MAX = 4_096;
+  private static final int MAX_NAMES = 4_096;
 
   private final Function<String, ServiceChooser> factory;
 
@@ -160,7 +160,7 @@ public final class ServiceChoosers {
    */
   private synchronized ServiceChooser remember(String service, ServiceChooser chooser) {
     ServiceChooser first = known.computeIfAbsent(service, unused -> chooser);
-    if (known.size() > NAMES_MAX) {
+    if (known.size() > MAX_NAMES) {
       known.remove(known.keySet().iterator().next());
     }
     return first;

@@ -33,7 +33,7 @@ public final class ModelServer {
   private static final Duration RPC_KEEPALIVE = Duration.ofSeconds(40);
 
   private static final Duration WAIT_DEFAULT = Duration.ofMinutes(5);
-  private static final Duration WAIT_MAX = Duration.ofMinutes(10);
+  private static final Duration MAX_WAIT = Duration.ofMinutes(10);
 
   private final ConsulModel cluster;
   private final String address;
@@ -315,7 +315,7 @@ public final class ModelServer {
       if (open.contains(this)) {
         Duration asked = request.parameter("wait").map(ConsulModel::duration).orElse(WAIT_DEFAULT);
         after(
-            cluster.withJitter(asked.compareTo(WAIT_MAX) > 0 ? WAIT_MAX : asked),
+            cluster.withJitter(asked.compareTo(MAX_WAIT) > 0 ? MAX_WAIT : asked),
             this::respondWithLastRun);
       }
     }

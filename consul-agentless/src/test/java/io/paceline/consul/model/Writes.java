@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * the caller discards that state.
  */
 record Writes(StateStore state, AclPolicy policy) {
-  private static final int OPERATIONS_MAX = 128;
+  private static final int MAX_OPERATIONS = 128;
 
   // The fields of each kind of row, with their defaults.
   private static final JsonObject NODE =
@@ -141,7 +141,7 @@ record Writes(StateStore state, AclPolicy policy) {
 
   /** Applies all operations. Any failure, including a missing permission, returns status 409. */
   void transact(JsonArray operations) {
-    if (operations.size() > OPERATIONS_MAX) {
+    if (operations.size() > MAX_OPERATIONS) {
       throw new Refusal(413, "Transaction contains too many operations");
     }
     for (int i = 0; i < operations.size(); i++) {

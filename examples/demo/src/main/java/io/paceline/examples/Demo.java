@@ -18,7 +18,7 @@ import picocli.CommandLine.Help.Ansi;
 public final class Demo {
   private static final int FIRST_PORT = 8081;
   private static final int SECOND_PORT = 8082;
-  private static final Duration CHANGE_MAX = Duration.ofSeconds(60);
+  private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(60);
   private static final long QUERY_EVERY_MILLIS = 5;
   private static final long READING_MILLIS = 2_000;
 
@@ -98,7 +98,7 @@ public final class Demo {
       throws InterruptedException, TimeoutException {
     long start = System.nanoTime();
     while (!query.ports().equals(ports)) {
-      if (System.nanoTime() - start > CHANGE_MAX.toNanos()) {
+      if (System.nanoTime() - start > CHANGE_TIMEOUT.toNanos()) {
         throw new TimeoutException("no answer with the ports " + ports);
       }
       Thread.sleep(QUERY_EVERY_MILLIS);

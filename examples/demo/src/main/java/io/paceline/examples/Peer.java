@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 final class Peer implements AutoCloseable {
   private static final Pattern BANNER =
       Pattern.compile("(\\S+) is up: gossip (\\S+), DNS \\S+:(\\d+), HTTP ([^\\s,]+)");
-  private static final int MILLIS_MAX = 60_000;
+  private static final int MAX_MILLIS = 60_000;
 
   private final DemoProcess process;
   private final String gossip;
@@ -76,8 +76,8 @@ final class Peer implements AutoCloseable {
                 .toURL()
                 .openConnection(Proxy.NO_PROXY);
     request.setRequestMethod("PUT");
-    request.setConnectTimeout(MILLIS_MAX);
-    request.setReadTimeout(MILLIS_MAX);
+    request.setConnectTimeout(MAX_MILLIS);
+    request.setReadTimeout(MAX_MILLIS);
     request.setDoOutput(true);
     request.getOutputStream().write(registration.getBytes(StandardCharsets.UTF_8));
     if (request.getResponseCode() != HttpURLConnection.HTTP_OK) {

@@ -19,7 +19,7 @@ final class CommandSeeds implements SeedProvider {
   static final String PREFIX = "exec:";
 
   /** The output size limit, which is enough for 10,000 IPv4 addresses with their ports. */
-  static final int OUTPUT_BYTES_MAX = 256 * 1024;
+  static final int MAX_OUTPUT_BYTES = 256 * 1024;
 
   private static final Pattern SPACE = Pattern.compile("\\s+");
 
@@ -47,9 +47,9 @@ final class CommandSeeds implements SeedProvider {
             new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD),
             chunk -> {
               output.writeBytes(chunk);
-              if (output.size() > OUTPUT_BYTES_MAX) {
+              if (output.size() > MAX_OUTPUT_BYTES) {
                 throw new IOException(
-                    "the command printed more than " + OUTPUT_BYTES_MAX + " bytes");
+                    "the command printed more than " + MAX_OUTPUT_BYTES + " bytes");
               }
             });
     if (status != 0) {

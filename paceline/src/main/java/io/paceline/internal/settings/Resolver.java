@@ -43,7 +43,7 @@ public final class Resolver {
    * The maximum number of host name characters in a default member name. With a suffix and Consul's
    * prefix, the name must still fit in a DNS label of 63 bytes.
    */
-  private static final int HOST_CHARS_MAX = 45;
+  private static final int MAX_HOST_CHARS = 45;
 
   /** The settings that apply with or without gossip. */
   private static final Set<Setting<?>> IDENTITY =
@@ -233,7 +233,7 @@ public final class Resolver {
   /** Returns the host name with a suffix, because one host may run several embedded members. */
   private static String defaultName(UUID suffix) {
     String host = HostAddress.hostName().orElse("member").replaceFirst("\\..*", "");
-    return host.substring(0, Math.min(host.length(), HOST_CHARS_MAX))
+    return host.substring(0, Math.min(host.length(), MAX_HOST_CHARS))
         + "-"
         + suffix.toString().substring(0, 8);
   }

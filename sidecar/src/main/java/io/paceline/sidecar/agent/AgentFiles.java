@@ -38,7 +38,7 @@ final class AgentFiles implements AutoCloseable {
    */
   private static final long CHECK_SECONDS = 10;
 
-  private static final long FREE_BYTES_MIN = 1 << 20;
+  private static final long MIN_FREE_BYTES = 1 << 20;
 
   private final AgentOptions options;
   private final Optional<DefinedServices> services;
@@ -132,7 +132,7 @@ final class AgentFiles implements AutoCloseable {
 
   private void checkDisk(File directory) {
     // Ignore file systems that report a total size of zero, such as ramfs.
-    boolean full = directory.getTotalSpace() > 0 && directory.getUsableSpace() < FREE_BYTES_MIN;
+    boolean full = directory.getTotalSpace() > 0 && directory.getUsableSpace() < MIN_FREE_BYTES;
     diskProblem =
         full
             ? Optional.of(

@@ -19,7 +19,7 @@ import java.util.concurrent.Callable;
  * network or the data directory.
  */
 record ScriptCheck(List<String> command) implements Callable<CheckResult>, CheckSource.Script {
-  private static final int OUTPUT_BYTES_MAX = 4096;
+  private static final int MAX_OUTPUT_BYTES = 4096;
 
   @Override
   public CheckResult call() throws IOException, InterruptedException {
@@ -28,7 +28,7 @@ record ScriptCheck(List<String> command) implements Callable<CheckResult>, Check
         Subprocess.run(
             new ProcessBuilder(command).redirectErrorStream(true),
             chunk ->
-                output.write(chunk, 0, Math.min(chunk.length, OUTPUT_BYTES_MAX - output.size())));
+                output.write(chunk, 0, Math.min(chunk.length, MAX_OUTPUT_BYTES - output.size())));
     String text = output.toString(StandardCharsets.UTF_8);
     return switch (status) {
       case 0 -> CheckResult.passing(text);

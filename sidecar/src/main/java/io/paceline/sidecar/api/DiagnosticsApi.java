@@ -32,7 +32,7 @@ import jdk.jfr.Recording;
  * Thread-safe.
  */
 public final class DiagnosticsApi {
-  private static final int RECORDING_SECONDS_MAX = 300;
+  private static final int MAX_RECORDING_SECONDS = 300;
 
   private final AtomicBoolean recording = new AtomicBoolean();
 
@@ -65,8 +65,8 @@ public final class DiagnosticsApi {
   private CompletionStage<HttpReply> record(HttpCall call) {
     String text = call.parameter("seconds").orElse("10");
     int seconds = text.matches("\\d{1,3}") ? Integer.parseInt(text) : 0;
-    if (seconds < 1 || seconds > RECORDING_SECONDS_MAX) {
-      throw new HttpProblem(400, "?seconds must be 1 to " + RECORDING_SECONDS_MAX);
+    if (seconds < 1 || seconds > MAX_RECORDING_SECONDS) {
+      throw new HttpProblem(400, "?seconds must be 1 to " + MAX_RECORDING_SECONDS);
     }
     if (!recording.compareAndSet(false, true)) {
       throw new HttpProblem(409, "another recording is in progress");
@@ -92,7 +92,7 @@ public final class DiagnosticsApi {
    */
   private static final class FlightRecording {
     // The size is capped because the response is built in memory.
-    private static final long BYTES_MAX = 8 << 20;
+    private static final long MAX_BYTES = 8 << 20;
 
     /**
      * Events that are excluded because they could leak secrets, such as a Consul token in the
@@ -115,7 +115,7 @@ public final class DiagnosticsApi {
       try {
         Recording recording = new Recording(Configuration.getConfiguration("profile"));
         EVENTS_WITH_SECRETS.forEach(recording::disable);
-        recording.setMaxSize(BYTES_MAX);
+        recording.setMaxSize(MAX_BYTES);
         recording.start();
         return new FlightRecording(recording);
       } catch (IOException | ParseException e) {

@@ -28,7 +28,7 @@ public final class OverviewApi {
    * diagnosis runs on the gossip thread and the status page requests the overview after every
    * change.
    */
-  private static final int CAUSES_MAX = 32;
+  private static final int MAX_CAUSES = 32;
 
   private final DefaultGossipNode node;
   private final CatalogFront catalog;
@@ -81,7 +81,7 @@ public final class OverviewApi {
     List<CompletableFuture<FailureJson>> each =
         node.serfMembers().stream()
             .filter(member -> member.status() == MemberStatus.FAILED || member.crashed())
-            .limit(CAUSES_MAX)
+            .limit(MAX_CAUSES)
             .map(Member::name)
             .map(
                 name ->

@@ -34,9 +34,9 @@ public final class ServiceHistory {
 
   // The history is bounded because peers can create any number of names. When a limit is reached,
   // the oldest entry is evicted.
-  static final int SERVICES_MAX = 1_024;
-  private static final int LOST_MAX = 4_096;
-  private static final int EVENTS_MAX = 256;
+  static final int MAX_SERVICES = 1_024;
+  private static final int MAX_LOST_INSTANCES = 4_096;
+  private static final int MAX_EVENTS = 256;
 
   /**
    * A service that has no instances left. Records the node that ran the last instance, and when
@@ -148,7 +148,7 @@ public final class ServiceHistory {
             .findFirst()
             .ifPresent(
                 entry ->
-                    add(down, SERVICES_MAX, new Down(view.service(), entry.node().name(), now)));
+                    add(down, MAX_SERVICES, new Down(view.service(), entry.node().name(), now)));
       }
     }
     previous = current;
@@ -164,9 +164,9 @@ public final class ServiceHistory {
     if (after == null) {
       unhealthy.remove(key);
       if (lostItsMember(entry, current)) {
-        add(lost, LOST_MAX, change.apply("lost"));
+        add(lost, MAX_LOST_INSTANCES, change.apply("lost"));
       } else {
-        add(events, EVENTS_MAX, change.apply("deregistered"));
+        add(events, MAX_EVENTS, change.apply("deregistered"));
       }
       return;
     }
@@ -182,7 +182,7 @@ public final class ServiceHistory {
     // Don't record an event for instances that appear during the initial sync or when their member
     // joins, because they are not new registrations.
     if (!previous.freshness().isUnknown() && isPresent(key.node(), previous)) {
-      add(events, EVENTS_MAX, change.apply(before == null ? "registered" : status));
+      add(events, MAX_EVENTS, change.apply(before == null ? "registered" : status));
     }
   }
 

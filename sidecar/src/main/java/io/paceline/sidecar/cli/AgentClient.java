@@ -36,10 +36,10 @@ import org.jspecify.annotations.Nullable;
  * java.net.http}. Load time matters most, because a command makes only a few requests.
  */
 final class AgentClient {
-  private static final Duration CONNECT_MAX = Duration.ofSeconds(5);
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
   /** The response timeout. It is long enough for an agent to finish leaving the cluster. */
-  private static final Duration ANSWER_MAX = Duration.ofSeconds(30);
+  private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(30);
 
   private final ConsulAddress agent;
   private final String token;
@@ -66,7 +66,7 @@ final class AgentClient {
    * user cannot read that token.
    */
   AgentClient asOwner() {
-    Response response = exchange("GET", OwnerTokenApi.PATH, "", ANSWER_MAX);
+    Response response = exchange("GET", OwnerTokenApi.PATH, "", RESPONSE_TIMEOUT);
     // Ignore an error response. If a token is required, the command's actual request will report
     // that.
     Optional<Path> file = response.status < 400 ? ownerTokenFile(response.body) : Optional.empty();
@@ -91,7 +91,7 @@ final class AgentClient {
    * standard error if the response is stale.
    */
   String get(String path) {
-    Response response = exchange("GET", path, "", ANSWER_MAX);
+    Response response = exchange("GET", path, "", RESPONSE_TIMEOUT);
     if (response.stale) {
       System.err.println(
           "warning: this result may be incomplete or out of date; see 'paceline status'");
@@ -101,7 +101,7 @@ final class AgentClient {
 
   /** Sends a GET request and returns the response body, or empty if the status is 404. */
   Optional<String> find(String path) {
-    Response response = exchange("GET", path, "", ANSWER_MAX);
+    Response response = exchange("GET", path, "", RESPONSE_TIMEOUT);
     return response.status == HttpURLConnection.HTTP_NOT_FOUND
         ? Optional.empty()
         : Optional.of(requireSuccess(response));
@@ -120,7 +120,7 @@ final class AgentClient {
    *     that did not acknowledge
    */
   String putAndAwait(String path, Duration delay) {
-    Response response = exchange("PUT", path, "", ANSWER_MAX.plus(delay));
+    Response response = exchange("PUT", path, "", RESPONSE_TIMEOUT.plus(delay));
     return response.status == HttpURLConnection.HTTP_GATEWAY_TIMEOUT
         ? response.body
         : requireSuccess(response);
@@ -132,7 +132,7 @@ final class AgentClient {
   }
 
   String request(String method, String path, String body) {
-    return requireSuccess(exchange(method, path, body, ANSWER_MAX));
+    return requireSuccess(exchange(method, path, body, RESPONSE_TIMEOUT));
   }
 
   private Response exchange(String method, String path, String body, Duration timeout) {
@@ -149,11 +149,11 @@ final class AgentClient {
    * Reads a streaming response line by line until the stream ends or standard output is closed. A
    * closed pipe must be detected explicitly, because the JVM ignores SIGPIPE.
    *
-   * @param silenceMax the read timeout, or zero to wait indefinitely
+   * @param readTimeout the read timeout, or zero to wait indefinitely
    */
-  void follow(String path, Duration silenceMax, Consumer<String> line) {
+  void follow(String path, Duration readTimeout, Consumer<String> line) {
     try {
-      HttpURLConnection connection = open("GET", path, silenceMax);
+      HttpURLConnection connection = open("GET", path, readTimeout);
       if (connection.getResponseCode() >= 400) {
         requireSuccess(Response.read(connection));
       }
@@ -172,7 +172,7 @@ final class AgentClient {
     }
   }
 
-  private HttpURLConnection open(String method, String path, Duration silenceMax)
+  private HttpURLConnection open(String method, String path, Duration readTimeout)
       throws IOException {
     HttpURLConnection connection =
         (HttpURLConnection) URI.create(agent + path).toURL().openConnection(Proxy.NO_PROXY);
@@ -184,8 +184,8 @@ final class AgentClient {
       connection.setRequestProperty("X-Consul-Token", token);
     }
     connection.setInstanceFollowRedirects(false);
-    connection.setConnectTimeout((int) CONNECT_MAX.toMillis());
-    connection.setReadTimeout((int) silenceMax.toMillis());
+    connection.setConnectTimeout((int) CONNECT_TIMEOUT.toMillis());
+    connection.setReadTimeout((int) readTimeout.toMillis());
     return connection;
   }
 
@@ -213,7 +213,7 @@ final class AgentClient {
 
   /** Returns whether the server is a Paceline agent, as opposed to Consul or any other server. */
   boolean isAgent() {
-    return exchange("GET", "/healthz", "", ANSWER_MAX).body.equals("ok\n");
+    return exchange("GET", "/healthz", "", RESPONSE_TIMEOUT).body.equals("ok\n");
   }
 
   /** Returns the body, or fails the command if the response is an error or is not an agent's. */

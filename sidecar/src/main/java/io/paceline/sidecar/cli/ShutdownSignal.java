@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  */
 final class ShutdownSignal {
   /** The shutdown timeout, slightly longer than the agent's own leave timeout. */
-  private static final long SECONDS_MAX = 10;
+  private static final long TIMEOUT_SECONDS = 10;
 
   private volatile boolean leave;
   private final CompletableFuture<Optional<Agent>> started = new CompletableFuture<>();
@@ -51,14 +51,14 @@ final class ShutdownSignal {
     try {
       return !Runtime.getRuntime().removeShutdownHook(hook);
     } catch (IllegalStateException shuttingDown) {
-      hook.join(TimeUnit.SECONDS.toMillis(SECONDS_MAX));
+      hook.join(TimeUnit.SECONDS.toMillis(TIMEOUT_SECONDS));
       return true;
     }
   }
 
   private void end() {
     started
-        .completeOnTimeout(Optional.empty(), SECONDS_MAX, TimeUnit.SECONDS)
+        .completeOnTimeout(Optional.empty(), TIMEOUT_SECONDS, TimeUnit.SECONDS)
         .join()
         .ifPresent(this::end);
     AgentLog.flush();
@@ -66,10 +66,10 @@ final class ShutdownSignal {
 
   private void end(Agent agent) {
     if (leave) {
-      agent.leave().completeOnTimeout(null, SECONDS_MAX, TimeUnit.SECONDS).join();
+      agent.leave().completeOnTimeout(null, TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
     } else {
       LoggerFactory.getLogger(ShutdownSignal.class).info("stopping without leaving the cluster");
-      agent.announceRestart().completeOnTimeout(null, SECONDS_MAX, TimeUnit.SECONDS).join();
+      agent.announceRestart().completeOnTimeout(null, TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
     }
     agent.close();
   }

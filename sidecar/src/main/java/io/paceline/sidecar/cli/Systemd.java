@@ -23,7 +23,7 @@ final class Systemd {
   /**
    * Limits the wait for readiness, so that an unreachable cluster does not hold up the host's boot.
    */
-  private static final Duration READY_WAIT_MAX = Duration.ofSeconds(5);
+  private static final Duration READY_TIMEOUT = Duration.ofSeconds(5);
 
   private Systemd() {}
 
@@ -36,7 +36,7 @@ final class Systemd {
     if (socket == null || socket.isEmpty()) {
       return;
     }
-    agent.awaitReady(READY_WAIT_MAX);
+    agent.awaitReady(READY_TIMEOUT);
     try {
       Sender.send(socket, "READY=1");
     } catch (IOException | LinkageError e) {

@@ -33,7 +33,7 @@ import picocli.CommandLine.Parameters;
     footer = {"paceline watch services web"})
 final class WatchCommand implements Runnable {
   /** The read timeout. The agent sends a keep-alive every 10 s. */
-  private static final Duration SILENCE_MAX = Duration.ofSeconds(30);
+  private static final Duration READ_TIMEOUT = Duration.ofSeconds(30);
 
   private static final List<String> TOPICS = List.of("members", "services", "events");
   private static final String EVENT = "event: ";
@@ -66,7 +66,7 @@ final class WatchCommand implements Runnable {
     String only = Names.hasWildcard(pattern) ? "" : "&service=" + AgentClient.encode(pattern);
     String path = "/v1/paceline/changes?topic=" + topic + only;
     WatchTable table = new WatchTable(topic, System.out::println);
-    agent.client().follow(path, SILENCE_MAX, line -> onLine(line, pattern, table));
+    agent.client().follow(path, READ_TIMEOUT, line -> onLine(line, pattern, table));
   }
 
   private void requireTopic() {

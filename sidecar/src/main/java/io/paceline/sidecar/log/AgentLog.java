@@ -41,7 +41,7 @@ public final class AgentLog extends ContextAwareBase implements Configurator {
    */
   private static final int BUFFER_BYTES = 256 << 10;
 
-  private static final long FLUSH_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
+  private static final long FLUSH_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   // This state is static, because the process has only one log.
   private static final Map<Appender<ILoggingEvent>, Level> followers = new HashMap<>();
@@ -112,7 +112,7 @@ public final class AgentLog extends ContextAwareBase implements Configurator {
     BackgroundOutput output = background;
     try {
       if (output != null) {
-        output.awaitWritten(FLUSH_NANOS_MAX);
+        output.awaitWritten(FLUSH_TIMEOUT_NANOS);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

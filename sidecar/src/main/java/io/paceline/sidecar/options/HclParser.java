@@ -97,7 +97,7 @@ final class HclParser {
     if (isJson) {
       throw expected("':'");
     }
-    if (peek() == '{' || depth > SourceFile.NESTING_MAX) {
+    if (peek() == '{' || depth > SourceFile.MAX_NESTING) {
       return value(depth);
     }
     if (peek() != '"' && !Character.isLetter(peek())) {
@@ -118,8 +118,8 @@ final class HclParser {
 
   private Node value(int depth) {
     Mark start = startNode();
-    if (depth > SourceFile.NESTING_MAX) {
-      throw expected("at most " + SourceFile.NESTING_MAX + " levels of nesting");
+    if (depth > SourceFile.MAX_NESTING) {
+      throw expected("at most " + SourceFile.MAX_NESTING + " levels of nesting");
     } else if (accept('{')) {
       return closed(members(start, depth), '}');
     } else if (accept('[')) {

@@ -35,11 +35,11 @@ public final class SourceFile {
   /** Matches the names of files in Consul's formats. */
   private static final Pattern OF_CONSUL = Pattern.compile(".*\\.(json|hcl)");
 
-  private static final int BYTES_MAX = 1 << 20;
-  static final int NESTING_MAX = 16;
+  private static final int MAX_BYTES = 1 << 20;
+  static final int MAX_NESTING = 16;
 
   /** The maximum number of keys and values. A node takes about 200 bytes, however short it is. */
-  private static final int NODES_MAX = 100_000;
+  private static final int MAX_NODES = 100_000;
 
   private final Path path;
 
@@ -70,7 +70,7 @@ public final class SourceFile {
 
   private @Nullable Node parseYaml(String text) {
     LoaderOptions limits = new LoaderOptions();
-    limits.setNestingDepthLimit(NESTING_MAX);
+    limits.setNestingDepthLimit(MAX_NESTING);
     Yaml yaml = new Yaml(limits);
     int nodes = 0;
     for (Event event : yaml.parse(new StringReader(text))) {
@@ -85,14 +85,14 @@ public final class SourceFile {
   }
 
   void requireNodeCount(int nodes, Mark at) {
-    if (nodes > NODES_MAX) {
-      throw invalidAt(at, "the file has more than " + NODES_MAX + " keys and values");
+    if (nodes > MAX_NODES) {
+      throw invalidAt(at, "the file has more than " + MAX_NODES + " keys and values");
     }
   }
 
   private String text() throws IOException {
-    if (Files.size(path) > BYTES_MAX) {
-      throw new IllegalArgumentException(path + " exceeds " + BYTES_MAX + " bytes");
+    if (Files.size(path) > MAX_BYTES) {
+      throw new IllegalArgumentException(path + " exceeds " + MAX_BYTES + " bytes");
     }
     // Decode leniently, because Consul tolerates invalid UTF-8, such as a comment in Latin-1.
     return StandardCharsets.UTF_8.decode(ByteBuffer.wrap(Files.readAllBytes(path))).toString();

@@ -72,12 +72,12 @@ class ServiceHistoryTest {
 
   @Test
   void oldest_service_is_dropped_at_the_limit() {
-    for (int i = 0; i <= ServiceHistory.SERVICES_MAX; i++) {
+    for (int i = 0; i <= ServiceHistory.MAX_SERVICES; i++) {
       register("s" + i, "a");
       removeWithNode("s" + i, "a");
     }
     assertThat(history.down())
-        .hasSize(ServiceHistory.SERVICES_MAX)
+        .hasSize(ServiceHistory.MAX_SERVICES)
         .extracting(Down::service)
         .startsWith("s1");
   }

@@ -28,7 +28,7 @@ import org.openqa.selenium.logging.LoggingPreferences;
  * A headless Chromium instance for testing an agent's web UI. It doesn't contact any other host.
  */
 final class HeadlessBrowser implements AutoCloseable {
-  private static final Duration SEEN_MAX = Duration.ofSeconds(60);
+  private static final Duration RENDER_TIMEOUT = Duration.ofSeconds(60);
 
   private final ChromeDriver chromium;
 
@@ -84,7 +84,7 @@ final class HeadlessBrowser implements AutoCloseable {
   /** Waits until the element's text matches. */
   void awaitText(String selector, Predicate<String> wanted) {
     await()
-        .atMost(SEEN_MAX)
+        .atMost(RENDER_TIMEOUT)
         .pollInterval(Duration.ofMillis(100))
         .until(() -> text(selector), wanted);
   }

@@ -54,21 +54,21 @@ public final class FaultInjection implements Callable<Integer> {
    * The minimum time to keep running after the last fault. It lets every client query twice after
    * guarantee 6's recovery deadline has passed.
    */
-  private static final long AFTER_HEAL_MILLIS_MIN = Bounds.RECOVERY_MILLIS + 5_000;
+  private static final long MIN_RECOVERY_MILLIS = Bounds.RECOVERY_MILLIS + 5_000;
 
   /** The startup timeout. It is generous because six JVMs start at once on a possibly busy host. */
-  private static final long SETTLE_MILLIS_MAX = 480_000;
+  private static final long SETTLE_TIMEOUT_MILLIS = 480_000;
 
   /**
    * The maximum time to wait for resource usage to settle. It allows for thread pools, which keep
    * idle threads for a minute.
    */
-  private static final long RESOURCES_MILLIS_MAX = 75_000;
+  private static final long RESOURCE_SETTLE_TIMEOUT_MILLIS = 75_000;
 
   /** The maximum time to wait for a minute in which the machine starves no process of CPU. */
-  private static final long TRAFFIC_MILLIS_MAX = 180_000;
+  private static final long MAX_TRAFFIC_MILLIS = 180_000;
 
-  private static final int LONE_CRASHES_MAX = 3;
+  private static final int MAX_LONE_CRASHES = 3;
   private static final int TIMELINES_PRINTED = 5;
 
   @Option(
@@ -203,7 +203,7 @@ public final class FaultInjection implements Callable<Integer> {
    */
   private void crashUntilChecked(Nemesis nemesis, Plan plan) {
     for (int i = 0;
-        i < LONE_CRASHES_MAX && new CrashIsHidden().check(truth()).checked() == 0;
+        i < MAX_LONE_CRASHES && new CrashIsHidden().check(truth()).checked() == 0;
         i++) {
       nemesis.play(plan.loneCrash());
     }
@@ -229,7 +229,7 @@ public final class FaultInjection implements Callable<Integer> {
 
   private void awaitEqualViews() throws InterruptedException {
     long healedMillis = recorder.nowMillis();
-    Thread.sleep(AFTER_HEAL_MILLIS_MIN);
+    Thread.sleep(MIN_RECOVERY_MILLIS);
     awaitViews(healedMillis, new ViewsConverge()::check);
   }
 
@@ -241,7 +241,7 @@ public final class FaultInjection implements Callable<Integer> {
       GroundTruth truth = truth();
       Findings findings = check.apply(truth);
       long endMillis =
-          Math.min(fromMillis + SETTLE_MILLIS_MAX, ViewsConverge.deadline(truth, fromMillis));
+          Math.min(fromMillis + SETTLE_TIMEOUT_MILLIS, ViewsConverge.deadline(truth, fromMillis));
       if (findings.hold() || recorder.nowMillis() > endMillis) {
         return findings;
       }
@@ -249,7 +249,7 @@ public final class FaultInjection implements Callable<Integer> {
   }
 
   private void awaitResources(Testbed testbed) throws IOException, InterruptedException {
-    long endMillis = recorder.nowMillis() + RESOURCES_MILLIS_MAX;
+    long endMillis = recorder.nowMillis() + RESOURCE_SETTLE_TIMEOUT_MILLIS;
     testbed.recordResources();
     while (!new NoResourceLeaks().check(truth()).hold() && recorder.nowMillis() < endMillis) {
       Thread.sleep(POLL.multipliedBy(10).toMillis());
@@ -259,7 +259,7 @@ public final class FaultInjection implements Callable<Integer> {
 
   /** Waits until every member's traffic has been measured a minute after the last outage. */
   private void awaitTraffic() throws InterruptedException {
-    long endMillis = recorder.nowMillis() + TRAFFIC_MILLIS_MAX;
+    long endMillis = recorder.nowMillis() + MAX_TRAFFIC_MILLIS;
     while (!new WorkSubsides().check(truth()).gaps().isEmpty()
         && recorder.nowMillis() < endMillis) {
       Thread.sleep(POLL.multipliedBy(5).toMillis());

@@ -26,7 +26,7 @@ record Nemesis(Testbed testbed, Recorder recorder, Coverage coverage, Background
   private static final Duration POLL = Duration.ofSeconds(5);
 
   /** Limits a rest, because on an overloaded machine the members' minute keeps starting again. */
-  private static final int POLLS_MAX = 12;
+  private static final int MAX_POLLS = 12;
 
   /** Injects a round's faults and blocks until all of them have ended. */
   void play(Round round) {
@@ -45,7 +45,7 @@ record Nemesis(Testbed testbed, Recorder recorder, Coverage coverage, Background
   private boolean rest(Round round) {
     boolean isLong = round.rest().toMillis() >= Bounds.RECOVERY_MILLIS;
     boolean isRunning = run.sleep(round.rest());
-    for (int i = 0; isLong && isRunning && i < POLLS_MAX && isWorkUndecided(); i++) {
+    for (int i = 0; isLong && isRunning && i < MAX_POLLS && isWorkUndecided(); i++) {
       isRunning = run.sleep(POLL);
     }
     return isRunning;

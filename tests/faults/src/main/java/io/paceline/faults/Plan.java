@@ -57,7 +57,7 @@ final class Plan {
 
   private static final Duration SHORT_REST = Duration.ofSeconds(5);
   private static final Duration RECOVERY = Duration.ofMillis(Bounds.RECOVERY_MILLIS).plusSeconds(8);
-  private static final int DELAY_MILLIS_MAX = 4_000;
+  private static final int MAX_DELAY_MILLIS = 4_000;
   private static final int LONG_ONE_IN = 8;
 
   private final Random random;
@@ -120,7 +120,7 @@ final class Plan {
     if (first.isEmpty()) {
       return;
     }
-    Duration delay = Duration.ofMillis(random.nextInt(DELAY_MILLIS_MAX));
+    Duration delay = Duration.ofMillis(random.nextInt(MAX_DELAY_MILLIS));
     strikes.add(strike(first.get(), datacenter, Duration.ZERO, delay));
     Fault partner = first.get().fault();
     Comparator<Fault> order =

@@ -72,8 +72,8 @@ final class Scene {
    * Returns a step that sleeps for a random time, or until the run ends. The fault's first sleep
    * also includes any extension assigned by the plan.
    */
-  Machine.Step hold(int secondsMin, int secondsMax) {
-    Duration time = Duration.ofMillis(between(secondsMin * 1000, secondsMax * 1000));
+  Machine.Step hold(int minSeconds, int maxSeconds) {
+    Duration time = Duration.ofMillis(between(minSeconds * 1000, maxSeconds * 1000));
     return () -> {
       run.sleep(time.plus(extension));
       extension = Duration.ZERO;

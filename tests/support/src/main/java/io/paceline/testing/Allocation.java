@@ -14,22 +14,22 @@ public final class Allocation {
   private Allocation() {}
 
   /**
-   * Runs the code and asserts that it allocates at most {@code bytesMax} bytes. Makes several
+   * Runs the code and asserts that it allocates at most {@code maxBytes} bytes. Makes several
    * attempts, because class loading and fuzzer instrumentation also allocate.
    *
    * @throws AssertionError if every attempt exceeds the limit
    */
-  public static <T extends @Nullable Object> T within(long bytesMax, Callable<T> code)
+  public static <T extends @Nullable Object> T within(long maxBytes, Callable<T> code)
       throws Exception {
     long least = Long.MAX_VALUE;
     for (int i = 0; i < ATTEMPTS; i++) {
       long before = THREADS.getCurrentThreadAllocatedBytes();
       T result = code.call();
       least = Math.min(least, THREADS.getCurrentThreadAllocatedBytes() - before);
-      if (least <= bytesMax) {
+      if (least <= maxBytes) {
         return result;
       }
     }
-    throw new AssertionError("allocated " + least + " bytes, at most " + bytesMax);
+    throw new AssertionError("allocated " + least + " bytes, at most " + maxBytes);
   }
 }

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ChildProcess {
   /** A generous timeout, because tests run concurrently on one machine. */
-  private static final Duration WAIT_MAX = Duration.ofMinutes(3);
+  private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
   private static final int QUOTED_LINES = 50;
@@ -176,7 +176,7 @@ public final class ChildProcess {
 
   /** Waits until a condition holds. Fails immediately if the process exits first. */
   public void await(String what, Condition condition) {
-    long deadline = System.nanoTime() + WAIT_MAX.toNanos();
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
     // Check once more after the process exits, because its final output may satisfy the condition.
     for (boolean ended = false; !holds(what, condition); ended = endsWithin(POLL_INTERVAL)) {
       if (ended || System.nanoTime() - deadline > 0) {
@@ -229,7 +229,7 @@ public final class ChildProcess {
 
   /** Waits for the process to exit and returns its exit status. */
   public int awaitExit() {
-    if (!endsWithin(WAIT_MAX)) {
+    if (!endsWithin(TIMEOUT)) {
       throw failure("did not end");
     }
     int status = run.exit.join();

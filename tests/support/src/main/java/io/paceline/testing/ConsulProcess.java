@@ -26,7 +26,7 @@ import java.util.Optional;
  * timing tests.
  */
 public final class ConsulProcess implements AutoCloseable {
-  private static final Duration UP_MAX = Duration.ofSeconds(60);
+  private static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(60);
   private static final Optional<String> IMAGE =
       Optional.ofNullable(System.getProperty("paceline.consul.image"));
   private static final String SETTINGS =
@@ -130,7 +130,7 @@ public final class ConsulProcess implements AutoCloseable {
 
   private ConsulProcess ready() {
     try {
-      await().atMost(UP_MAX).pollInterval(Duration.ofMillis(100)).until(this::isReady);
+      await().atMost(STARTUP_TIMEOUT).pollInterval(Duration.ofMillis(100)).until(this::isReady);
       return this;
     } catch (RuntimeException e) {
       String output = log();

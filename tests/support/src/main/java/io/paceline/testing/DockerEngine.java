@@ -20,7 +20,7 @@ import org.testcontainers.utility.TestcontainersConfiguration;
  * any missing {@link RealProgram}.
  */
 public final class DockerEngine {
-  private static final Duration UP_MAX = Duration.ofSeconds(60);
+  private static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(60);
 
   private static boolean started;
 
@@ -65,7 +65,7 @@ public final class DockerEngine {
             .redirectOutput(log.toFile())
             .start();
     Path socket = folder.resolve("socket");
-    await().atMost(UP_MAX).until(() -> Files.exists(socket) || !engine.isAlive());
+    await().atMost(STARTUP_TIMEOUT).until(() -> Files.exists(socket) || !engine.isAlive());
     assertThat(engine.isAlive())
         .as("Docker's engine runs; its log: %s", Files.readString(log))
         .isTrue();

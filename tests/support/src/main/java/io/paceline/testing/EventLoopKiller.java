@@ -10,7 +10,7 @@ import java.util.concurrent.Executor;
  * that. A second such task aborts the loop's shutdown, so that its channels stay open.
  */
 public final class EventLoopKiller {
-  private static final int THREAD_LOCALS_MAX = 1 << 16;
+  private static final int MAX_THREAD_LOCALS = 1 << 16;
 
   private static final class Unloggable extends OutOfMemoryError {
     private static final long serialVersionUID = 1L;
@@ -53,7 +53,7 @@ public final class EventLoopKiller {
   private static Executor loopOf(Thread thread) throws ReflectiveOperationException {
     Object locals = thread.getClass().getMethod("threadLocalMap").invoke(thread);
     Method variable = locals.getClass().getMethod("indexedVariable", int.class);
-    for (int i = 0; i < THREAD_LOCALS_MAX; i++) {
+    for (int i = 0; i < MAX_THREAD_LOCALS; i++) {
       if (variable.invoke(locals, i) instanceof Executor loop) {
         return loop;
       }

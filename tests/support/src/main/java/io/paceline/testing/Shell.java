@@ -22,7 +22,7 @@ public final class Shell implements AutoCloseable {
    */
   private static final Path JAVA_BIN = Path.of(System.getProperty("java.home"), "bin");
 
-  private static final Duration TIME_MAX = Duration.ofMinutes(10);
+  private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
   /** A started command; its standard output and error go to one file. */
   public record Job(Process process, Path file) {
@@ -31,17 +31,17 @@ public final class Shell implements AutoCloseable {
     }
 
     public String awaitOutput(String text) throws IOException {
-      await().atMost(TIME_MAX).until(() -> !process.isAlive() || output().contains(text));
+      await().atMost(TIMEOUT).until(() -> !process.isAlive() || output().contains(text));
       assertThat(output()).contains(text);
       return output();
     }
 
     public String awaitExit(int status) throws IOException {
-      return awaitExit(status, TIME_MAX);
+      return awaitExit(status, TIMEOUT);
     }
 
-    public String awaitExit(int status, Duration timeMax) throws IOException {
-      await().atMost(timeMax).until(() -> !process.isAlive());
+    public String awaitExit(int status, Duration maxTime) throws IOException {
+      await().atMost(maxTime).until(() -> !process.isAlive());
       assertThat(process.exitValue()).as(output()).isEqualTo(status);
       return output();
     }

@@ -72,7 +72,7 @@ public final class TestOutput implements TestExecutionListener {
    */
   private static final class ClassRun {
     /** The maximum length of a skip reason, so that long reasons do not flood the console. */
-    private static final int REASON_MAX = 300;
+    private static final int MAX_REASON_LENGTH = 300;
 
     final List<String> skipped = new ArrayList<>();
     private final TestIdentifier testClass;
@@ -119,7 +119,7 @@ public final class TestOutput implements TestExecutionListener {
           .distinct()
           .map(
               reason ->
-                  reason.length() > REASON_MAX ? reason.substring(0, REASON_MAX) + " ..." : reason)
+                  reason.length() > MAX_REASON_LENGTH ? reason.substring(0, MAX_REASON_LENGTH) + " ..." : reason)
           .forEach(reason -> console.println("Skipped in " + name + ": " + reason));
       if (failed) {
         console.println("--- " + file + "\n" + endOfOutput() + "---");

@@ -63,7 +63,7 @@ final class Backlog {
   void receive(Runnable input) {
     if (!holding && inputs.isEmpty()) {
       input.run();
-    } else if (inputs.size() < VirtualNode.INBOX_MAX
+    } else if (inputs.size() < VirtualNode.MAX_INBOX_PACKETS
         || !(input instanceof VirtualNetwork.Datagram)) {
       inputs.add(input);
     }

@@ -18,7 +18,7 @@ import java.util.List;
  */
 final class CodecWire implements Wire {
   private static final int CHECKSUM_BYTES = 5;
-  private static final int PIECES_MAX = 4;
+  private static final int MAX_PIECES = 4;
 
   private final SeededRandom random;
   private final PacketCodec packets;
@@ -40,7 +40,7 @@ final class CodecWire implements Wire {
   @Override
   public List<Message> packet(List<Message> parts, boolean checksum) {
     byte[] bytes = packets.encode(parts, checksum);
-    if (bytes.length > DATAGRAM_BYTES_MAX + (checksum ? CHECKSUM_BYTES : 0)) {
+    if (bytes.length > MAX_DATAGRAM_BYTES + (checksum ? CHECKSUM_BYTES : 0)) {
       throw new InvariantViolation("a datagram has " + bytes.length + " bytes: " + parts);
     }
     try {
@@ -58,7 +58,7 @@ final class CodecWire implements Wire {
     StreamDecoder decoder = streams.decoder(byOpener, CodecWire::refuse);
     try {
       for (int from = 0; from < bytes.length; ) {
-        int to = Math.min(bytes.length, from + 1 + bytes.length / (1 + random.nextInt(PIECES_MAX)));
+        int to = Math.min(bytes.length, from + 1 + bytes.length / (1 + random.nextInt(MAX_PIECES)));
         Message read = decoder.feed(Arrays.copyOfRange(bytes, from, to));
         if (read != null) {
           requireEqual(message, read);

@@ -62,8 +62,8 @@ interface Engines {
     }
 
     @Override
-    public int packetBytesMax() {
-      return Wire.DATAGRAM_BYTES_MAX - wire.overheadBytes();
+    public int maxPacketBytes() {
+      return Wire.MAX_DATAGRAM_BYTES - wire.overheadBytes();
     }
   }
 }

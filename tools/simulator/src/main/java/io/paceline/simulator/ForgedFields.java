@@ -27,7 +27,7 @@ final class ForgedFields {
    * The maximum number of header bytes before a msgpack body. Catalog messages have the longest
    * header.
    */
-  private static final int HEADER_BYTES_MAX = 3;
+  private static final int MAX_HEADER_BYTES = 3;
 
   private final Simulation simulation;
   private final SeededRandom random;
@@ -132,7 +132,7 @@ final class ForgedFields {
    * name or opaque data.
    */
   private byte[] bytes(byte[] value) {
-    for (int header = 0; header <= HEADER_BYTES_MAX && header < value.length; header++) {
+    for (int header = 0; header <= MAX_HEADER_BYTES && header < value.length; header++) {
       if (isMap(value[header] & 0xff)) {
         try {
           MsgpackWriter out = new MsgpackWriter();

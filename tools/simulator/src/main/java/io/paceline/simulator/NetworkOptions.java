@@ -5,7 +5,7 @@ import java.time.Duration;
 /**
  * The virtual network's baseline behavior, before any faults are injected.
  *
- * @param delayMin the minimum packet delay; each link's base delay is between one and two times
+ * @param minDelay the minimum packet delay; each link's base delay is between one and two times
  *     this value
  * @param delayMean the mean of an additional, exponentially distributed delay
  * @param loss the probability that a packet is lost
@@ -14,7 +14,7 @@ import java.time.Duration;
  * @param streamFailure the probability that a stream fails partway through
  */
 public record NetworkOptions(
-    Duration delayMin,
+    Duration minDelay,
     Duration delayMean,
     double loss,
     double duplication,
@@ -22,7 +22,7 @@ public record NetworkOptions(
     double streamFailure) {
 
   public NetworkOptions {
-    if (delayMin.isNegative() || delayMean.isNegative()) {
+    if (minDelay.isNegative() || delayMean.isNegative()) {
       throw new IllegalArgumentException("delays must not be negative");
     }
     requireProbability("loss", loss);
@@ -37,7 +37,7 @@ public record NetworkOptions(
   }
 
   public NetworkOptions withLoss(double value) {
-    return new NetworkOptions(delayMin, delayMean, value, duplication, reorder, streamFailure);
+    return new NetworkOptions(minDelay, delayMean, value, duplication, reorder, streamFailure);
   }
 
   public NetworkOptions withDelay(Duration min, Duration mean) {

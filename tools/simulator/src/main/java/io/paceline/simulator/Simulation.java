@@ -99,8 +99,8 @@ public final class Simulation {
   }
 
   /** Returns the maximum packet size before encryption and labels are added. */
-  public int packetBytesMax() {
-    return Wire.DATAGRAM_BYTES_MAX - network.wire().overheadBytes();
+  public int maxPacketBytes() {
+    return Wire.MAX_DATAGRAM_BYTES - network.wire().overheadBytes();
   }
 
   /** Returns the number of packet, timer and stream events processed so far. */

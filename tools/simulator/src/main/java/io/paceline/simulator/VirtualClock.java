@@ -15,12 +15,12 @@ record VirtualClock(long startNanos, int driftPpm) {
    * Returns a clock with a random origin and drift. One in four clocks starts close enough to the
    * maximum value to overflow early in the run.
    */
-  static VirtualClock drawn(SeededRandom random, int driftPpmMax) {
+  static VirtualClock drawn(SeededRandom random, int maxDriftPpm) {
     long start = random.nextLong();
     if (random.nextInt(4) == 0) {
       start = Long.MAX_VALUE - random.nextLong(WRAP_WITHIN_NANOS);
     }
-    return new VirtualClock(start, random.nextInt(-driftPpmMax, driftPpmMax + 1));
+    return new VirtualClock(start, random.nextInt(-maxDriftPpm, maxDriftPpm + 1));
   }
 
   /** Converts a virtual time to this clock's reading. */

@@ -18,9 +18,9 @@ import java.util.Map;
  */
 final class VirtualNetwork {
   private static final long REORDER_FACTOR = 10;
-  private static final long REORDER_NANOS_MIN = 1_000_000;
+  private static final long MIN_REORDER_NANOS = 1_000_000;
   private static final long RETRANSMIT_NANOS = 200_000_000;
-  private static final int RETRANSMITS_MAX = 6;
+  private static final int MAX_RETRANSMITS = 6;
   private static final List<VirtualStream.BreakPoint> BREAKS =
       List.of(
           VirtualStream.BreakPoint.BEFORE_REQUEST,
@@ -38,7 +38,7 @@ final class VirtualNetwork {
   private final List<Traffic> meters = new ArrayList<>();
 
   private NetworkOptions options;
-  private long delayMinNanos;
+  private long minDelayNanos;
   private long delayMeanNanos;
 
   VirtualNetwork(Simulation simulation, SeededRandom random, Wire wire, NetworkOptions options) {
@@ -52,7 +52,7 @@ final class VirtualNetwork {
 
   void use(NetworkOptions newOptions) {
     options = newOptions;
-    delayMinNanos = newOptions.delayMin().toNanos();
+    minDelayNanos = newOptions.minDelay().toNanos();
     delayMeanNanos = newOptions.delayMean().toNanos();
   }
 
@@ -119,7 +119,7 @@ final class VirtualNetwork {
     long waited = 0;
     long timeout = RETRANSMIT_NANOS;
     for (int i = 0; random.happens(options.loss()); i++) {
-      if (i == RETRANSMITS_MAX) {
+      if (i == MAX_RETRANSMITS) {
         return -1;
       }
       waited += timeout;
@@ -131,18 +131,18 @@ final class VirtualNetwork {
   private void deliver(VirtualNode from, VirtualNode to, List<Message> parts) {
     long arrival = simulation.nowNanos() + delay(from, to);
     if (random.happens(options.reorder())) {
-      arrival += random.exponential(REORDER_NANOS_MIN + REORDER_FACTOR * delayMeanNanos);
+      arrival += random.exponential(MIN_REORDER_NANOS + REORDER_FACTOR * delayMeanNanos);
     }
     arrival = reachability.arrival(from.index(), to.index(), arrival);
     simulation.at(arrival, new Datagram(from, to, parts));
   }
 
   private long delay(VirtualNode from, VirtualNode to) {
-    long delay = delayMinNanos + random.exponential(delayMeanNanos);
-    if (delayMinNanos > 0) {
+    long delay = minDelayNanos + random.exponential(delayMeanNanos);
+    if (minDelayNanos > 0) {
       // The formula is symmetric so that both directions get the same base delay.
       long link = (long) from.index() * to.index() + from.index() + to.index();
-      delay += (SeededRandom.mix(linkSalt ^ link) >>> 1) % delayMinNanos;
+      delay += (SeededRandom.mix(linkSalt ^ link) >>> 1) % minDelayNanos;
     }
     return delay + from.distanceNanos() + to.distanceNanos();
   }

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class VirtualNode {
   /** The number of packets that a paused process's socket buffer can hold. */
-  static final int INBOX_MAX = 512;
+  static final int MAX_INBOX_PACKETS = 512;
 
   private enum RunState {
     DOWN,
@@ -403,7 +403,7 @@ public final class VirtualNode {
     if (runState == RunState.UP) {
       Backlog backlog = process().backlog();
       simulation.cpu().runInput(this, () -> backlog.receive(input));
-    } else if (runState == RunState.PAUSED && inbox.size() < INBOX_MAX) {
+    } else if (runState == RunState.PAUSED && inbox.size() < MAX_INBOX_PACKETS) {
       inbox.add(input);
     }
   }

@@ -9,7 +9,7 @@ interface Wire {
   /**
    * memberlist's datagram size limit, which includes labels and encryption but not the checksum.
    */
-  int DATAGRAM_BYTES_MAX = 1400;
+  int MAX_DATAGRAM_BYTES = 1400;
 
   /**
    * Transmits one packet.

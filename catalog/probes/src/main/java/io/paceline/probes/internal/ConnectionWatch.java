@@ -28,15 +28,15 @@ final class ConnectionWatch {
    * The number of consecutive short-lived connections to tolerate. Several are allowed because a
    * dying process briefly keeps accepting connections.
    */
-  private static final int SHORT_LIVES_MAX = 3;
+  private static final int MAX_SHORT_LIVES = 3;
 
   /**
    * The minimum timeout for testing whether a server handles concurrent connections. The test
    * blocks a single-threaded server for this long plus twice its response time.
    */
-  private static final long TEST_MIN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+  private static final long MIN_TEST_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  private static final long TEST_MAX_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
+  private static final long MAX_TEST_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
 
   private final Probe probe;
   private final Duration timeout;
@@ -79,7 +79,7 @@ final class ConnectionWatch {
     shortLives = lifeNanos < SHORT_LIFE_NANOS ? shortLives + 1 : 0;
     if (!wasOpen) {
       end.complete(established ? WatchEnd.LOST : WatchEnd.UNSUITABLE);
-    } else if (shortLives > SHORT_LIVES_MAX) {
+    } else if (shortLives > MAX_SHORT_LIVES) {
       end.complete(WatchEnd.UNSUITABLE);
     } else {
       connect();
@@ -113,7 +113,7 @@ final class ConnectionWatch {
         .thenCompose(
             first -> {
               long limit =
-                  Math.min(TEST_MIN_NANOS + 2 * (System.nanoTime() - begun), TEST_MAX_NANOS);
+                  Math.min(MIN_TEST_NANOS + 2 * (System.nanoTime() - begun), MAX_TEST_NANOS);
               Future<?> unblock = loop.schedule(() -> first.close(), limit, TimeUnit.NANOSECONDS);
               Connection second =
                   new Connection(

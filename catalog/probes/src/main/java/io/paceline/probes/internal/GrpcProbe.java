@@ -32,16 +32,16 @@ import java.util.Optional;
  */
 final class GrpcProbe extends Http2Exchange {
   private static final int PREFIX_BYTES = 5;
-  private static final int RESPONSE_BYTES_MAX = 1_024;
+  private static final int MAX_RESPONSE_BYTES = 1_024;
   // Grpc-timeout allows at most eight digits.
-  private static final int TIMEOUT_MILLIS_MAX = 99_999_999;
+  private static final int MAX_TIMEOUT_MILLIS = 99_999_999;
 
   private static final int SERVICE_FIELD = 0x0a;
   private static final int STATUS_FIELD = 0x08;
 
   private final Probe.Grpc probe;
   private final int timeoutMillis;
-  private final ByteBuf response = Unpooled.wrappedBuffer(new byte[RESPONSE_BYTES_MAX]).clear();
+  private final ByteBuf response = Unpooled.wrappedBuffer(new byte[MAX_RESPONSE_BYTES]).clear();
 
   GrpcProbe(Probe.Grpc probe, int timeoutMillis) {
     this.probe = probe;
@@ -70,7 +70,7 @@ final class GrpcProbe extends Http2Exchange {
                 : tls.serverName())
         .set("content-type", "application/grpc")
         .set("te", "trailers")
-        .set("grpc-timeout", Math.min(timeoutMillis, TIMEOUT_MILLIS_MAX) + "m");
+        .set("grpc-timeout", Math.min(timeoutMillis, MAX_TIMEOUT_MILLIS) + "m");
   }
 
   private ByteBuf message() {
@@ -93,7 +93,7 @@ final class GrpcProbe extends Http2Exchange {
   Optional<CheckResult> onFrame(Http2Frame frame) throws IOException {
     if (frame instanceof Http2DataFrame data) {
       if (data.content().readableBytes() > response.writableBytes()) {
-        throw new IOException("the response exceeds " + RESPONSE_BYTES_MAX + " bytes");
+        throw new IOException("the response exceeds " + MAX_RESPONSE_BYTES + " bytes");
       }
       response.writeBytes(data.content());
       if (response.readableBytes() - PREFIX_BYTES >= response.getUnsignedInt(1)) {

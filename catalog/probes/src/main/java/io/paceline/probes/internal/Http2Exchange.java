@@ -59,7 +59,7 @@ abstract class Http2Exchange extends Http2ChannelDuplexHandler {
 
   final ChannelHandler[] handlers() {
     Http2Settings settings =
-        new Http2Settings().pushEnabled(false).maxHeaderListSize(ResponseLimit.BYTES_MAX);
+        new Http2Settings().pushEnabled(false).maxHeaderListSize(ResponseLimit.MAX_BYTES);
     return new ChannelHandler[] {
       new ResponseLimit("frames"),
       Http2FrameCodecBuilder.forClient()

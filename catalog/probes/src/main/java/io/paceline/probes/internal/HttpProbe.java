@@ -45,8 +45,8 @@ final class HttpProbe {
   private static final Set<Integer> REDIRECTS = Set.of(301, 302, 303, 307, 308);
   private static final Set<String> METHODS_WITH_BODY = Set.of("POST", "PUT", "PATCH");
 
-  private static final int REDIRECTS_MAX = 10; // as in Consul
-  private static final int DISCARD_MILLIS_MAX = 100;
+  private static final int MAX_REDIRECTS = 10; // as in Consul
+  private static final int DISCARD_TIMEOUT_MILLIS = 100;
 
   private final Probe.Http probe;
   private final ProbeRun run;
@@ -61,9 +61,9 @@ final class HttpProbe {
   }
 
   private CompletableFuture<CheckResult> follow(HttpCheckRequest request, int redirects) {
-    if (redirects > REDIRECTS_MAX) {
+    if (redirects > MAX_REDIRECTS) {
       return CompletableFuture.completedFuture(
-          CheckResult.critical(probe.request() + ": more than " + REDIRECTS_MAX + " redirects"));
+          CheckResult.critical(probe.request() + ": more than " + MAX_REDIRECTS + " redirects"));
     }
     return send(request)
         .thenCompose(
@@ -189,7 +189,7 @@ final class HttpProbe {
    * written as shell scripts.
    */
   private static HttpResponseDecoder decoder() {
-    int max = ResponseLimit.BYTES_MAX;
+    int max = ResponseLimit.MAX_BYTES;
     try {
       return new HttpResponseDecoder(
           new HttpDecoderConfig()
@@ -207,7 +207,7 @@ final class HttpProbe {
    * with unread data resets the connection, which servers log as an error.
    */
   private CompletableFuture<Void> discardBody(Channel channel) {
-    int millis = Math.min(1 + run.timeoutMillis() / 20, DISCARD_MILLIS_MAX);
+    int millis = Math.min(1 + run.timeoutMillis() / 20, DISCARD_TIMEOUT_MILLIS);
     Future<?> limit =
         channel.eventLoop().schedule(() -> channel.close(), millis, TimeUnit.MILLISECONDS);
     return ProbeRun.toFuture(channel.closeFuture()).thenRun(() -> limit.cancel(false));

@@ -34,7 +34,7 @@ public final class NettyProber implements Prober {
    * The maximum number of watches, each of which uses a file descriptor. Checks beyond this limit
    * rely on polling alone.
    */
-  private static final int WATCHES_MAX = 1_024;
+  private static final int MAX_WATCHES = 1_024;
 
   private static final Logger log = LoggerFactory.getLogger(NettyProber.class);
 
@@ -90,12 +90,12 @@ public final class NettyProber implements Prober {
 
   @Override
   public synchronized CompletableFuture<WatchEnd> watch(Probe probe, Duration timeout) {
-    if (watches.get() >= WATCHES_MAX) {
+    if (watches.get() >= MAX_WATCHES) {
       if (watchesRefused.getAndIncrement() == 0) {
         log.warn(
             "the limit of {} idle connections for health checks is reached; further checks will detect"
                 + " a crash only at their next run, so shorten their interval if that is too late",
-            WATCHES_MAX);
+            MAX_WATCHES);
       }
       return CompletableFuture.completedFuture(WatchEnd.UNSUITABLE);
     }

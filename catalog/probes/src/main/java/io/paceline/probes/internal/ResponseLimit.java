@@ -6,11 +6,11 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.io.IOException;
 
 /**
- * Fails the probe if the server sends more than {@value #BYTES_MAX} bytes. Codecs limit the size of
+ * Fails the probe if the server sends more than {@value #MAX_BYTES} bytes. Codecs limit the size of
  * each message, but not the number of messages.
  */
 final class ResponseLimit extends ChannelInboundHandlerAdapter {
-  static final int BYTES_MAX = 64 << 10;
+  static final int MAX_BYTES = 64 << 10;
 
   private final String what;
   private long bytes;
@@ -29,12 +29,12 @@ final class ResponseLimit extends ChannelInboundHandlerAdapter {
     bytes += ((ByteBuf) message).readableBytes();
     // Forward the bytes before checking the limit, because they may complete the response.
     context.fireChannelRead(message);
-    if (bytes > BYTES_MAX) {
+    if (bytes > MAX_BYTES) {
       context.fireExceptionCaught(exceeded(what));
     }
   }
 
   static IOException exceeded(String what) {
-    return new IOException("the response's " + what + " exceed " + BYTES_MAX + " bytes");
+    return new IOException("the response's " + what + " exceed " + MAX_BYTES + " bytes");
   }
 }

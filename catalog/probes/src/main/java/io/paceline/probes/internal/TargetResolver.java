@@ -38,7 +38,7 @@ final class TargetResolver {
    * The maximum number of concurrent lookups. A limit is needed because HTTP API clients can submit
    * arbitrary names, and each hung lookup ties up a thread.
    */
-  static final int THREADS_MAX = 1_024;
+  static final int MAX_THREADS = 1_024;
 
   private static final long IDLE_SECONDS = 30;
 
@@ -56,7 +56,7 @@ final class TargetResolver {
     // Don't queue lookups, because the queue would fill up with probes that have timed out.
     this.workers =
         new ThreadPoolExecutor(
-            0, THREADS_MAX, IDLE_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(), threads);
+            0, MAX_THREADS, IDLE_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(), threads);
   }
 
   /**

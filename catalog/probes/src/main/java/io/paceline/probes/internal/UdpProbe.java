@@ -23,7 +23,7 @@ final class UdpProbe extends SimpleChannelInboundHandler<Object> {
    * The maximum time to wait for an ICMP error. It can be short, because the error arrives within
    * one round trip.
    */
-  private static final int WAIT_MILLIS_MAX = 1_000;
+  private static final int MAX_WAIT_MILLIS = 1_000;
 
   private final HostAndPort target;
   private final CompletableFuture<CheckResult> result = new CompletableFuture<>();
@@ -33,7 +33,7 @@ final class UdpProbe extends SimpleChannelInboundHandler<Object> {
   }
 
   CompletableFuture<CheckResult> execute(ProbeRun run) {
-    int waitMillis = Math.min(1 + run.timeoutMillis() / 2, WAIT_MILLIS_MAX);
+    int waitMillis = Math.min(1 + run.timeoutMillis() / 2, MAX_WAIT_MILLIS);
     return run.resolve(target)
         .thenCompose(addresses -> send(run.open(NioDatagramChannel::new), addresses.get(0)))
         .thenCompose(

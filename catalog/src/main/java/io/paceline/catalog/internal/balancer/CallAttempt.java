@@ -25,7 +25,7 @@ public final class CallAttempt implements Attempt {
    * The retry limit for a request that may have been sent. Without it, one redirect to a dead host
    * would end up ejecting every instance.
    */
-  private static final int UNPROVEN_RETRIES_MAX = 3;
+  private static final int MAX_UNPROVEN_RETRIES = 3;
 
   /** Begins the suppressed exception that names the instance of a call's final connect failure. */
   private static final String LAST_ATTEMPT = "the last attempt went to ";
@@ -89,7 +89,7 @@ public final class CallAttempt implements Attempt {
     end(result);
     boolean isSafe =
         delivery == Delivery.UNSENT
-            || (delivery == Delivery.IDEMPOTENT && retries < UNPROVEN_RETRIES_MAX);
+            || (delivery == Delivery.IDEMPOTENT && retries < MAX_UNPROVEN_RETRIES);
     Optional<Attempt> next = isSafe ? retry().map(Attempt.class::cast) : Optional.empty();
     if (next.isEmpty() && result == CallOutcome.CONNECT_FAILURE && !namesLastAttempt(failure)) {
       failure.addSuppressed(new IOException(LAST_ATTEMPT + this));

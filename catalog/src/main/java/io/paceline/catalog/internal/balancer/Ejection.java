@@ -16,7 +16,7 @@ final class Ejection {
    * The number of consecutive failures needed to eject an instance when the rest of the service is
    * healthy.
    */
-  private static final int FAILURES_MIN = 5;
+  private static final int MIN_FAILURES = 5;
 
   /**
    * To cause an ejection, a failure streak must be this many times longer than any recent streak
@@ -24,13 +24,13 @@ final class Ejection {
    */
   private static final int RUN_MARGIN = 4;
 
-  private static final long NANOS_MIN = SECONDS.toNanos(5);
+  private static final long MIN_DURATION_NANOS = SECONDS.toNanos(5);
 
   /**
    * The maximum ejection time, chosen so that a recovered instance regains its share of traffic
    * within 30 s.
    */
-  private static final long NANOS_MAX = SECONDS.toNanos(20);
+  private static final long MAX_DURATION_NANOS = SECONDS.toNanos(20);
 
   /** How a call's outcome changed the ejection state. */
   enum Change {
@@ -85,23 +85,23 @@ final class Ejection {
     }
     // After readmission, a single error ejects the instance again, unless it or the service is
     // busy.
-    failuresInARow = FAILURES_MIN;
-    return eject(NANOS_MIN, nowNanos);
+    failuresInARow = MIN_FAILURES;
+    return eject(MIN_DURATION_NANOS, nowNanos);
   }
 
   /** Records a call during which the instance was unresponsive. This counts as five failures. */
   Change onSilence(long nowNanos) {
-    failuresInARow += FAILURES_MIN;
+    failuresInARow += MIN_FAILURES;
     return failuresInARow >= failuresNeeded() ? onUnreachable(nowNanos) : Change.NONE;
   }
 
   /** Ejects the instance, doubling the previous ejection time up to the maximum. */
   Change onUnreachable(long nowNanos) {
-    return eject(Math.max(NANOS_MIN, Math.min(2 * lengthNanos, NANOS_MAX)), nowNanos);
+    return eject(Math.max(MIN_DURATION_NANOS, Math.min(2 * lengthNanos, MAX_DURATION_NANOS)), nowNanos);
   }
 
   private long failuresNeeded() {
-    return FAILURES_MIN + RUN_MARGIN * baseline.longestHarmlessRun();
+    return MIN_FAILURES + RUN_MARGIN * baseline.longestHarmlessRun();
   }
 
   private Change eject(long nanos, long nowNanos) {

@@ -64,7 +64,7 @@ final class InstanceLoad {
    * Caps the penalty for not responding, so that a single long poll does not divert calls from an
    * instance while the others are overloaded.
    */
-  private static final double SILENCE_FACTOR_MAX = 1_000;
+  private static final double MAX_SILENCE_FACTOR = 1_000;
 
   /**
    * How long a failed call keeps counting as in flight, as a multiple of the mean call duration.
@@ -79,13 +79,13 @@ final class InstanceLoad {
   private static final long TRIAL_NANOS = TimeUnit.SECONDS.toNanos(25);
 
   /** The minimum time before a call is overdue, so that a GC pause does not look like a hang. */
-  private static final double OVERDUE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(250);
+  private static final double MIN_OVERDUE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
   /**
    * The number of consecutive unanswered calls before an instance is considered hung. With fewer,
    * the calls may just be slow.
    */
-  private static final int HUNG_CALLS_MIN = 3;
+  private static final int MIN_HUNG_CALLS = 3;
 
   /** A call to the instance. Calls are numbered in the order they start, beginning at 1. */
   record Call(long number, long beganNanos) {}
@@ -174,7 +174,7 @@ final class InstanceLoad {
   }
 
   private double overdueNanos() {
-    return Math.max(OVERDUE_NANOS_MIN, 2 * baseline.longNanos());
+    return Math.max(MIN_OVERDUE_NANOS, 2 * baseline.longNanos());
   }
 
   /** Returns this instance's error rate as a multiple of the service's. */
@@ -198,7 +198,7 @@ final class InstanceLoad {
       return 1;
     }
     double factor = (nowNanos - silentSinceNanos) / baseline.longNanos();
-    return Math.max(1, Math.min(factor, SILENCE_FACTOR_MAX));
+    return Math.max(1, Math.min(factor, MAX_SILENCE_FACTOR));
   }
 
   private double heldErrors(long nowNanos) {
@@ -236,7 +236,7 @@ final class InstanceLoad {
     synchronized (this) {
       boolean isNew =
           outstanding > 0
-              && lastBegun - lastBegunBeforeResponse >= HUNG_CALLS_MIN
+              && lastBegun - lastBegunBeforeResponse >= MIN_HUNG_CALLS
               && nowNanos - lastBegunNanos < TRIAL_NANOS
               && ejectionLeftNanos(nowNanos) == 0;
       if (isNew) {

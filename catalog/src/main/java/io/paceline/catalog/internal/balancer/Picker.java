@@ -17,7 +17,7 @@ interface Picker {
   /**
    * The maximum number of instances compared per pick. This keeps picks cheap in large services.
    */
-  int CANDIDATES_MAX = 8;
+  int MAX_CANDIDATES = 8;
 
   /**
    * Returns the index of the chosen instance.
@@ -71,12 +71,12 @@ interface Picker {
     int best = owner;
     double bestCost = loads.cost(owner, nowNanos);
     int skipped = 0;
-    int candidates = Math.min(shares.size(), CANDIDATES_MAX);
+    int candidates = Math.min(shares.size(), MAX_CANDIDATES);
     for (int step = 0; step < candidates && bestCost > Loads.IDLE; step++) {
       // In a large service, pick half the candidates pseudorandomly, because adjacent instances
       // often fail together.
-      boolean isInTurn = candidates == shares.size() || step < CANDIDATES_MAX / 2;
-      long position = isInTurn ? turn + step : StableHash.mix(turn * CANDIDATES_MAX + step) >>> 1;
+      boolean isInTurn = candidates == shares.size() || step < MAX_CANDIDATES / 2;
+      long position = isInTurn ? turn + step : StableHash.mix(turn * MAX_CANDIDATES + step) >>> 1;
       int other = (int) (position % shares.size());
       // Scale up the cost of low-weight instances. They are often idle and would otherwise receive
       // more than their share of calls.

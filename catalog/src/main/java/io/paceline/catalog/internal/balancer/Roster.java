@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("ReferenceEquality") // an entry is replaced only when it has changed
 final class Roster {
   /** Limits the filter cache, because filters may come from request headers. */
-  private static final int FILTERS_MAX = 64;
+  private static final int MAX_FILTERS = 64;
 
   private record Filters(
       Optional<Predicate<ServiceEntry>> required, Optional<Predicate<ServiceEntry>> preferred) {}
@@ -114,7 +114,7 @@ final class Roster {
     Candidates known = filtered.get(filters);
     if (known == null || !isValid(known)) {
       known = matching(filters);
-      if (filtered.size() >= FILTERS_MAX) {
+      if (filtered.size() >= MAX_FILTERS) {
         filtered.clear();
       }
       filtered.put(filters, known);

@@ -25,7 +25,7 @@ public final class Shares {
    * Slot owners aren't cached for this many instances or fewer, because recomputing them is just as
    * cheap.
    */
-  private static final int UNCACHED_MAX = 8;
+  private static final int MAX_UNCACHED_INSTANCES = 8;
 
   private final List<ServiceEntry> entries;
   private final double[] cumulative;
@@ -160,7 +160,7 @@ public final class Shares {
       slots = known;
     }
     int slot = Math.floorMod(StableHash.mix(keyHash), PAGE * PAGE);
-    return size() <= UNCACHED_MAX ? known.computeOwner(slot) : known.owner(slot);
+    return size() <= MAX_UNCACHED_INSTANCES ? known.computeOwner(slot) : known.owner(slot);
   }
 
   /** Caches each slot's owner. No lock is needed, because racing threads compute the same value. */

@@ -79,7 +79,7 @@ public final class HeapSize {
   }
 
   private static long of(Map<String, String> map) {
-    boolean isIndexed = map.size() > OrderedMap.SCANNED_MAX;
+    boolean isIndexed = map.size() > OrderedMap.MAX_LINEAR_SEARCH_SIZE;
     long bytes = map.isEmpty() ? 0 : MAP;
     for (Map.Entry<String, String> entry : map.entrySet()) {
       bytes += isIndexed ? pair(entry.getKey(), entry.getValue()) : REFERENCE + of(entry);

@@ -10,7 +10,7 @@ package io.paceline.catalog.internal.registry;
  */
 public record CheckTimes(long epochMillis, long validMillis, long criticalMillis) {
   /** The largest backward clock adjustment that is tolerated. */
-  private static final long CORRECTION_MILLIS_MAX = 1_000;
+  private static final long MAX_CORRECTION_MILLIS = 1_000;
 
   /**
    * Advances the timers to the given time. If the clock was set back, the downtime is unknown, so
@@ -18,7 +18,7 @@ public record CheckTimes(long epochMillis, long validMillis, long criticalMillis
    */
   CheckTimes at(long nowMillis) {
     long passed = nowMillis - epochMillis;
-    return passed < -CORRECTION_MILLIS_MAX
+    return passed < -MAX_CORRECTION_MILLIS
         ? new CheckTimes(nowMillis, Math.min(validMillis, 0), criticalMillis)
         : new CheckTimes(nowMillis, validMillis - passed, criticalMillis + passed);
   }

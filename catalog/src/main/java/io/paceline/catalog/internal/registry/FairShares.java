@@ -25,7 +25,7 @@ final class FairShares {
    * The total memory available to tenants. The budget is halved because the registry and the log
    * each keep a copy of every record. Peers accept up to 16 MiB per member.
    */
-  static final long BYTES_MAX = HeapShare.REGISTRATIONS.bytesUpTo(32 << 20) / 2;
+  static final long MAX_BYTES = HeapShare.REGISTRATIONS.bytesUpTo(32 << 20) / 2;
 
   private static final int OUTPUT_BYTES = 2 * CheckReport.MAX_OUTPUT_BYTES;
 
@@ -79,7 +79,7 @@ final class FairShares {
         others += size(service.instance());
       }
     }
-    long share = FairBudget.room(0, others, BYTES_MAX);
+    long share = FairBudget.room(0, others, MAX_BYTES);
     if (own > share) {
       throw new IllegalArgumentException(
           ("the services of this client would take %s bytes of memory, but its share of the"

@@ -35,7 +35,7 @@ record LocalService(
     Optional<RegistrationHandle> handle)
     implements RegisteredService {
   private static final String MAINTENANCE = "maintenance";
-  private static final int DEFINITION_CHARS_MAX = 8_192;
+  private static final int MAX_DEFINITION_CHARS = 8_192;
 
   LocalService {
     checks = List.copyOf(checks);
@@ -146,7 +146,7 @@ record LocalService(
   /** Verifies that the checks have unique IDs and are within the count and size limits. */
   static void requireValid(String key, List<HealthCheck> wanted) {
     boolean ofNode = key.equals(NODE);
-    int max = ofNode ? NODE_CHECKS_MAX : CHECKS_MAX;
+    int max = ofNode ? MAX_NODE_CHECKS : MAX_CHECKS;
     if (wanted.size() > max) {
       throw new IllegalArgumentException(
           "%s has %s checks, at most %s are allowed"
@@ -159,10 +159,10 @@ record LocalService(
             "two checks of a service have the id \"" + check.id() + "\"");
       }
       int chars = chars(check.definition().orElse(Map.of()));
-      if (chars > DEFINITION_CHARS_MAX) {
+      if (chars > MAX_DEFINITION_CHARS) {
         throw new IllegalArgumentException(
             "the definition of check \"%s\" has %s characters, at most %s are allowed"
-                .formatted(check.id(), chars, DEFINITION_CHARS_MAX));
+                .formatted(check.id(), chars, MAX_DEFINITION_CHARS));
       }
     }
   }

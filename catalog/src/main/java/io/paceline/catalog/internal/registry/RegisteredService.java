@@ -17,10 +17,10 @@ public interface RegisteredService {
    * The maximum number of local checks per service. The number is limited because all results must
    * fit in the service's record.
    */
-  int CHECKS_MAX = 24;
+  int MAX_CHECKS = 24;
 
   /** The maximum number of local node checks; each is copied into every service. */
-  int NODE_CHECKS_MAX = 24;
+  int MAX_NODE_CHECKS = 24;
 
   /** Returns the service's id, or {@link #NODE}. */
   String key();

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 final class RegistryLog {
   private static final Logger log = LoggerFactory.getLogger(ServiceRegistry.class);
 
-  private static final int LABEL_BYTES_MAX = 63;
+  private static final int MAX_LABEL_BYTES = 63;
 
   private RegistryLog() {}
 
@@ -51,12 +51,12 @@ final class RegistryLog {
    * Warns if the service name is not a valid DNS label. As in Consul, the name is still accepted.
    */
   private static void warnIfNoLabel(String service) {
-    if (service.contains(".") || service.getBytes(UTF_8).length > LABEL_BYTES_MAX) {
+    if (service.contains(".") || service.getBytes(UTF_8).length > MAX_LABEL_BYTES) {
       log.warn(
           "DNS cannot find the service {} under its name: use a name without dots, of at most {}"
               + " bytes",
           DisplayText.excerpt(service),
-          LABEL_BYTES_MAX);
+          MAX_LABEL_BYTES);
     }
   }
 

@@ -10,7 +10,7 @@ import java.security.MessageDigest;
  */
 @AutoValue
 public abstract class ServiceToken {
-  private static final int LENGTH_MAX = 1_024;
+  private static final int MAX_LENGTH = 1_024;
 
   ServiceToken() {}
 
@@ -21,9 +21,9 @@ public abstract class ServiceToken {
    *     the secret
    */
   public static ServiceToken of(String secret) {
-    if (!secret.matches("[!-~]{1," + LENGTH_MAX + "}")) {
+    if (!secret.matches("[!-~]{1," + MAX_LENGTH + "}")) {
       throw new IllegalArgumentException(
-          "an ACL token must be 1 to " + LENGTH_MAX + " printable ASCII characters without spaces");
+          "an ACL token must be 1 to " + MAX_LENGTH + " printable ASCII characters without spaces");
     }
     return new AutoValue_ServiceToken(secret);
   }

@@ -16,7 +16,7 @@ final class TargetWatch {
    * The maximum backoff between connection attempts, in check runs. A server that appears
    * single-threaded may just be busy, so the watch is retried after 1, 4, 16, ... runs.
    */
-  private static final int RUNS_BETWEEN_TRIES_MAX = 4_096;
+  private static final int MAX_RUNS_BETWEEN_TRIES = 4_096;
 
   private final Probe probe;
   private final Duration timeout;
@@ -74,7 +74,7 @@ final class TargetWatch {
       onLost.run();
     } else {
       runsToSkip = runsBetweenTries - 1;
-      runsBetweenTries = Math.min(4 * runsBetweenTries, RUNS_BETWEEN_TRIES_MAX);
+      runsBetweenTries = Math.min(4 * runsBetweenTries, MAX_RUNS_BETWEEN_TRIES);
     }
   }
 }

@@ -9,7 +9,7 @@ import java.net.InetSocketAddress;
 
 /** Explains why a server could not bind to its address, and what to do about it. */
 public final class ListenFailure {
-  private static final int UNPRIVILEGED_PORT_MIN = 1024;
+  private static final int MIN_UNPRIVILEGED_PORT = 1024;
 
   private ListenFailure() {}
 
@@ -36,7 +36,7 @@ public final class ListenFailure {
       return "this host does not have that address; choose another address";
     }
     String reason = SocketErrors.describe(cause);
-    if (address.getPort() > 0 && address.getPort() < UNPRIVILEGED_PORT_MIN) {
+    if (address.getPort() > 0 && address.getPort() < MIN_UNPRIVILEGED_PORT) {
       return reason
           + "; ports below 1024 are privileged; grant CAP_NET_BIND_SERVICE, or choose a higher port";
     }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class OrderedMap<K, V> extends AbstractMap<K, V> {
   /** Maps up to this size are searched linearly; larger ones use a hash table. */
-  public static final int SCANNED_MAX = 16;
+  public static final int MAX_LINEAR_SEARCH_SIZE = 16;
 
   private static final OrderedMap<?, ?> EMPTY = new OrderedMap<>(List.of());
 
@@ -36,7 +36,7 @@ public final class OrderedMap<K, V> extends AbstractMap<K, V> {
   @SuppressWarnings("unchecked") // the array holds only the list's elements
   private OrderedMap(List<Entry<K, V>> list) {
     entries = (Entry<K, V>[]) list.toArray(new Entry<?, ?>[0]);
-    index = list.size() > SCANNED_MAX ? list.stream().collect(toMap(Entry::getKey, e -> e)) : null;
+    index = list.size() > MAX_LINEAR_SEARCH_SIZE ? list.stream().collect(toMap(Entry::getKey, e -> e)) : null;
   }
 
   /** Returns an immutable copy in the map's iteration order. */

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * <p>[1] S. Sen, R. Tarjan, "Deletion Without Rebalancing in Multiway Search Trees", ISAAC 2009.
  */
 public final class SortedTree<K extends Comparable<K>, V> {
-  private static final int WIDTH_MAX = 32;
+  private static final int MAX_WIDTH = 32;
   private static final Object[] NOTHING = {};
   private static final Node EMPTY = new Node(true, NOTHING, NOTHING, 0);
 
@@ -53,7 +53,7 @@ public final class SortedTree<K extends Comparable<K>, V> {
     if (values instanceof Values<?, ?> view && view.part == Function.identity()) {
       return new SortedTree<>(view.root);
     }
-    if (values.size() <= WIDTH_MAX) {
+    if (values.size() <= MAX_WIDTH) {
       Object[] keys = new Object[values.size()];
       int at = 0;
       for (V value : values) {
@@ -203,13 +203,13 @@ public final class SortedTree<K extends Comparable<K>, V> {
 
   /**
    * Returns up to {@code count} random values that match the filter, examining at most {@code
-   * drawsMax} values.
+   * maxDraws} values.
    */
-  public List<V> random(RandomGenerator random, int count, Predicate<V> filter, int drawsMax) {
+  public List<V> random(RandomGenerator random, int count, Predicate<V> filter, int maxDraws) {
     List<V> values = values();
     List<V> chosen = new ArrayList<>(Math.min(count, size()));
     Map<Integer, Integer> swapped = new HashMap<>();
-    for (int i = 0; i < Math.min(drawsMax, size()) && chosen.size() < count; i++) {
+    for (int i = 0; i < Math.min(maxDraws, size()) && chosen.size() < count; i++) {
       int drawn = i + random.nextInt(size() - i);
       V value = values.get(swapped.getOrDefault(drawn, drawn));
       swapped.put(drawn, swapped.getOrDefault(i, i));
@@ -305,7 +305,7 @@ public final class SortedTree<K extends Comparable<K>, V> {
 
     Node[] splitIfWide() {
       int width = items.length;
-      return width <= WIDTH_MAX
+      return width <= MAX_WIDTH
           ? new Node[] {this}
           : new Node[] {range(0, width / 2), range(width / 2, width)};
     }

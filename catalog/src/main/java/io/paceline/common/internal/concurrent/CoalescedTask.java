@@ -24,7 +24,7 @@ public final class CoalescedTask {
   private static final Logger log = LoggerFactory.getLogger(CoalescedTask.class);
 
   /** The timeout for {@link #flush}, which keeps a blocked listener from stalling callers. */
-  private static final Duration FLUSH_MAX = Duration.ofMillis(500);
+  private static final Duration FLUSH_TIMEOUT = Duration.ofMillis(500);
 
   private final String listener;
   private final Runnable task;
@@ -87,7 +87,7 @@ public final class CoalescedTask {
     }
     // Force another run, because the current one may have started before the latest change.
     wake();
-    return SharedThreads.completeAfter(FLUSH_MAX, mine, null);
+    return SharedThreads.completeAfter(FLUSH_TIMEOUT, mine, null);
   }
 
   /** Calls the listener from within the task, unless the task is closed. Exceptions are logged. */

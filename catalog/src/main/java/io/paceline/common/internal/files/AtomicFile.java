@@ -37,10 +37,10 @@ public final class AtomicFile {
     return path;
   }
 
-  /** Reads at most {@code bytesMax} bytes. Returns an empty array if the file does not exist. */
-  public byte[] read(int bytesMax) throws IOException {
+  /** Reads at most {@code maxBytes} bytes. Returns an empty array if the file does not exist. */
+  public byte[] read(int maxBytes) throws IOException {
     try (InputStream in = Files.newInputStream(path)) {
-      return in.readNBytes(bytesMax);
+      return in.readNBytes(maxBytes);
     } catch (NoSuchFileException e) {
       return new byte[0];
     }

@@ -20,8 +20,8 @@ import org.slf4j.LoggerFactory;
 public final class SecretFile {
   private static final Logger log = LoggerFactory.getLogger(SecretFile.class);
 
-  private static final int BYTES_MAX = 64 << 10;
-  private static final int HASHES_BYTES_MAX = 1 << 20;
+  private static final int MAX_BYTES = 64 << 10;
+  private static final int MAX_HASH_BYTES = 1 << 20;
   private static final Set<PosixFilePermission> OWNER_ONLY =
       PosixFilePermissions.fromString("rwx------");
 
@@ -36,12 +36,12 @@ public final class SecretFile {
    * @param what a description of the file, for error messages
    */
   public static String read(String what, Path file) throws KeyFileException {
-    return read(what, file, BYTES_MAX, SecretFile::checkSecret);
+    return read(what, file, MAX_BYTES, SecretFile::checkSecret);
   }
 
   /** Reads a file of hashes, which other users may read but not write. */
   public static String readHashes(String what, Path file) throws KeyFileException {
-    return read(what, file, HASHES_BYTES_MAX, SecretFile::requireProtected);
+    return read(what, file, MAX_HASH_BYTES, SecretFile::requireProtected);
   }
 
   /**
@@ -57,15 +57,15 @@ public final class SecretFile {
     void require(String what, Path file, Set<PosixFilePermission> mode) throws IOException;
   }
 
-  private static String read(String what, Path file, int bytesMax, ModeRule rule)
+  private static String read(String what, Path file, int maxBytes, ModeRule rule)
       throws KeyFileException {
     try {
       PosixFileAttributeView view = Files.getFileAttributeView(file, PosixFileAttributeView.class);
       if (view != null) { // null on a file system without POSIX permissions
         rule.require(what, file, view.readAttributes().permissions());
       }
-      if (Files.size(file) > bytesMax) {
-        throw unusable(what, file, "it has more than " + bytesMax + " bytes");
+      if (Files.size(file) > maxBytes) {
+        throw unusable(what, file, "it has more than " + maxBytes + " bytes");
       }
       return readText(file);
     } catch (KeyFileException e) {

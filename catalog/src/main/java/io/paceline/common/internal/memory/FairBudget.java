@@ -23,8 +23,8 @@ public final class FairBudget<K> {
   }
 
   /** Returns how many more bytes a sender may reserve, for callers that track their own totals. */
-  public static long room(long held, long total, long bytesMax) {
-    return Math.max(0, (bytesMax - total - held) / 2);
+  public static long room(long held, long total, long maxBytes) {
+    return Math.max(0, (maxBytes - total - held) / 2);
   }
 
   /** Returns how many more bytes a sender may reserve. */

@@ -6,15 +6,15 @@ import java.util.function.DoubleSupplier;
 public final class HeapAccount {
   private final HeapBudget budget;
   private final HeapShare share;
-  private final long bytesMax;
+  private final long maxBytes;
 
   private volatile long bytes; // written under this account's lock
   private volatile DoubleSupplier utilization = () -> 0;
 
-  HeapAccount(HeapBudget budget, HeapShare share, long bytesMax) {
+  HeapAccount(HeapBudget budget, HeapShare share, long maxBytes) {
     this.budget = budget;
     this.share = share;
-    this.bytesMax = bytesMax;
+    this.maxBytes = maxBytes;
   }
 
   public long bytes() {
@@ -22,12 +22,12 @@ public final class HeapAccount {
   }
 
   public long limit() {
-    return bytesMax;
+    return maxBytes;
   }
 
   /** Sets the size, unless it would grow beyond the limit. Returns whether it was set. */
   public synchronized boolean tryResize(long newBytes) {
-    boolean fits = newBytes <= bytes || newBytes <= bytesMax;
+    boolean fits = newBytes <= bytes || newBytes <= maxBytes;
     if (fits) {
       resize(newBytes);
     }
@@ -42,7 +42,7 @@ public final class HeapAccount {
 
   /** Returns the given number of bytes as a fraction of the limit. */
   public double partOfLimit(long someBytes) {
-    return (double) someBytes / Math.max(1, bytesMax);
+    return (double) someBytes / Math.max(1, maxBytes);
   }
 
   /**

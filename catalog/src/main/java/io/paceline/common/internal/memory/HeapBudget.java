@@ -26,8 +26,8 @@ public final class HeapBudget {
    * Opens an account with a custom limit. This limit overrides the share's size, which may be too
    * small for a configured value or for the largest message.
    */
-  public HeapAccount open(HeapShare share, long bytesMax) {
-    return new HeapAccount(this, share, bytesMax);
+  public HeapAccount open(HeapShare share, long maxBytes) {
+    return new HeapAccount(this, share, maxBytes);
   }
 
   /** Returns the part of the heap that is not charged to any share. */

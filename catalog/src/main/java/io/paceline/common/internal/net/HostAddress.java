@@ -43,7 +43,7 @@ public final class HostAddress {
   private static final int DISCARD_PORT = 9;
 
   /** How long an unresponsive DNS server may delay startup. */
-  private static final Duration RESOLVE_MAX = Duration.ofSeconds(3);
+  private static final Duration RESOLVE_TIMEOUT = Duration.ofSeconds(3);
 
   private final List<InetAddress> candidates;
   private final Function<InetAddress, Optional<InetAddress>> routes;
@@ -123,7 +123,7 @@ public final class HostAddress {
     Map<String, List<InetAddress>> found = new ConcurrentHashMap<>();
     OwnedThreads threads = new OwnedThreads("paceline-lookup");
     hosts.forEach(host -> threads.newThread(() -> found.put(host, lookUp(host))).start());
-    threads.join(RESOLVE_MAX);
+    threads.join(RESOLVE_TIMEOUT);
     Map<String, List<InetAddress>> ordered = new LinkedHashMap<>();
     hosts.forEach(host -> ordered.put(host, found.getOrDefault(host, List.of())));
     return ordered;

@@ -43,7 +43,7 @@ public final class Backoff {
   }
 
   /** Returns whether the delay has stopped growing. */
-  public boolean hasReachedLongest() {
+  public boolean hasReachedMax() {
     return delayNanos == longestNanos;
   }
 

@@ -38,25 +38,25 @@ public final class ConnectionSlots {
   private final int prefixBytes;
 
   /** Computes the per-address limit from the number of free slots. */
-  private final IntUnaryOperator perAddressMax;
+  private final IntUnaryOperator maxPerAddress;
 
   // guarded by this
   private final Map<Connection, ByteBuffer> sources = new HashMap<>();
   private final Map<ByteBuffer, Set<Connection>> bySource = new HashMap<>();
 
   private ConnectionSlots(
-      HeapAccount heap, int connectionBytes, int prefixBytes, IntUnaryOperator perAddressMax) {
+      HeapAccount heap, int connectionBytes, int prefixBytes, IntUnaryOperator maxPerAddress) {
     this.heap = heap;
     this.connectionBytes = connectionBytes;
     this.prefixBytes = prefixBytes;
-    this.perAddressMax = perAddressMax;
+    this.maxPerAddress = maxPerAddress;
     heap.utilization(this::utilization);
   }
 
   /** Creates an instance with a fixed per-address limit. */
   public static ConnectionSlots withLimitPerAddress(
-      HeapAccount heap, int connectionBytes, int perAddressMax) {
-    return new ConnectionSlots(heap, connectionBytes, Integer.MAX_VALUE, free -> perAddressMax);
+      HeapAccount heap, int connectionBytes, int maxPerAddress) {
+    return new ConnectionSlots(heap, connectionBytes, Integer.MAX_VALUE, free -> maxPerAddress);
   }
 
   /**
@@ -75,7 +75,7 @@ public final class ConnectionSlots {
     ByteBuffer source = ByteBuffer.wrap(address, 0, Math.min(address.length, prefixBytes));
     Set<Connection> own = bySource.getOrDefault(source, Set.of());
     int free = max() - sources.size();
-    boolean atOwnLimit = own.size() >= perAddressMax.applyAsInt(free);
+    boolean atOwnLimit = own.size() >= maxPerAddress.applyAsInt(free);
     if ((atOwnLimit || free == 0) && !evictLongestIdle(atOwnLimit ? own : sources.keySet())) {
       return false;
     }
@@ -108,7 +108,7 @@ public final class ConnectionSlots {
     }
     return Math.max(
         heap.partOfLimit((long) busy * connectionBytes),
-        (double) busiestSource / perAddressMax.applyAsInt(max() - busy));
+        (double) busiestSource / maxPerAddress.applyAsInt(max() - busy));
   }
 
   private boolean evictLongestIdle(Set<Connection> candidates) {

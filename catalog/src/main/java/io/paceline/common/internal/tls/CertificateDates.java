@@ -13,7 +13,7 @@ import java.util.Optional;
  * @param name how messages refer to the certificate, such as {@code the certificate in cert.pem}
  */
 record CertificateDates(String name, Instant notBefore, Instant notAfter) {
-  private static final Duration NOTICE_MAX = Duration.ofDays(30);
+  private static final Duration MAX_NOTICE_PERIOD = Duration.ofDays(30);
 
   /** Returns the period in which all certificates of a chain are valid. */
   static CertificateDates ofChain(String name, List<X509Certificate> chain) {
@@ -41,7 +41,7 @@ record CertificateDates(String name, Instant notBefore, Instant notAfter) {
    */
   Optional<String> warning(Instant now) {
     Duration quarter = Duration.between(notBefore, notAfter).dividedBy(4);
-    Instant notice = notAfter.minus(Collections.min(List.of(quarter, NOTICE_MAX)));
+    Instant notice = notAfter.minus(Collections.min(List.of(quarter, MAX_NOTICE_PERIOD)));
     return now.isBefore(notice) || now.isAfter(notAfter)
         ? problem(now)
         : Optional.of(name + " expires at " + notAfter + "; renew it");

@@ -32,7 +32,7 @@ record PemBundle(@Nullable PemFile ca, @Nullable PemFile certificate, @Nullable 
   private static final char[] NO_PASSWORD = new char[0];
 
   /** The session cache size. The JDK default of 20,480 would let clients fill a small heap. */
-  private static final int SESSIONS_MAX = 1_024;
+  private static final int MAX_SESSIONS = 1_024;
 
   /** Parses the files. If one is invalid, the exception message identifies it. */
   LoadedTls load() throws IOException {
@@ -43,7 +43,7 @@ record PemBundle(@Nullable PemFile ca, @Nullable PemFile certificate, @Nullable 
           certificate == null || key == null ? null : keys(certificate, key),
           trust == null ? null : new TrustManager[] {trust},
           null);
-      context.getServerSessionContext().setSessionCacheSize(SESSIONS_MAX);
+      context.getServerSessionContext().setSessionCacheSize(MAX_SESSIONS);
       return new LoadedTls(
           this, context, certificate == null ? List.of() : certificate.certificates(), trust);
     } catch (GeneralSecurityException e) {

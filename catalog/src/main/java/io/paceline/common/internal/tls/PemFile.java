@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 /** A snapshot of the contents of a PEM file (RFC 7468). */
 record PemFile(Path path, String text) {
   /** The maximum file size. For comparison, Debian's public CA bundle is about 220 KB. */
-  private static final int BYTES_MAX = 1 << 20;
+  private static final int MAX_BYTES = 1 << 20;
 
   private static final String BEGIN = "-----BEGIN CERTIFICATE-----";
 
@@ -42,9 +42,9 @@ record PemFile(Path path, String text) {
 
   private static PemFile readFile(Path path) throws IOException {
     try (InputStream in = Files.newInputStream(path)) {
-      byte[] bytes = in.readNBytes(BYTES_MAX);
+      byte[] bytes = in.readNBytes(MAX_BYTES);
       if (in.read() >= 0) {
-        throw new IOException("it has more than " + BYTES_MAX + " bytes");
+        throw new IOException("it has more than " + MAX_BYTES + " bytes");
       }
       return new PemFile(path, new String(bytes, ISO_8859_1));
     } catch (IOException e) {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * bidirectional controls, could make one name look like another (Unicode TR 36, section 2.5).
  */
 public final class DisplayText {
-  private static final int EXCERPT_MAX = 200;
+  private static final int MAX_EXCERPT_LENGTH = 200;
   private static final Pattern ZERO_GROUPS = Pattern.compile("(?:^|:)(0(?::0)+):?");
 
   private DisplayText() {}
@@ -99,7 +99,7 @@ public final class DisplayText {
    * Like {@link #line}, but truncated to 200 characters so that remote input cannot flood a log.
    */
   public static String excerpt(String text) {
-    return text.length() <= EXCERPT_MAX ? line(text) : line(text.substring(0, EXCERPT_MAX)) + "...";
+    return text.length() <= MAX_EXCERPT_LENGTH ? line(text) : line(text.substring(0, MAX_EXCERPT_LENGTH)) + "...";
   }
 
   /** Like {@link #line}, but keeps line feeds and tabs, for multi-line text. */

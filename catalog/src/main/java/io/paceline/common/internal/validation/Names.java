@@ -18,7 +18,7 @@ import java.util.Comparator;
  */
 public final class Names {
   /** The maximum length of a name, in UTF-8 bytes. */
-  public static final int BYTES_MAX = 255;
+  public static final int MAX_BYTES = 255;
 
   /** Orders names by their {@link #lowerCase} form. Consistent with {@link #equal}. */
   public static final Comparator<String> ORDER = Names::compare;
@@ -45,7 +45,7 @@ public final class Names {
   public static String require(String what, String name) {
     if (!hasValidLength(requireNonNull(name, what))) {
       throw new IllegalArgumentException(
-          what + " must have 1 to " + BYTES_MAX + " bytes, has " + bytes(name));
+          what + " must have 1 to " + MAX_BYTES + " bytes, has " + bytes(name));
     }
     if (!hasValidCharacters(name)) {
       throw new IllegalArgumentException(
@@ -141,7 +141,7 @@ public final class Names {
   }
 
   private static boolean hasValidLength(String name) {
-    return !name.isEmpty() && (name.length() <= BYTES_MAX / 3 || bytes(name) <= BYTES_MAX);
+    return !name.isEmpty() && (name.length() <= MAX_BYTES / 3 || bytes(name) <= MAX_BYTES);
   }
 
   private static int bytes(String name) {

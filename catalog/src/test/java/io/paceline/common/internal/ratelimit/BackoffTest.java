@@ -17,9 +17,9 @@ class BackoffTest {
     Backoff backoff = Backoff.withoutJitter(FIRST, LONGEST);
 
     assertThat(next(backoff, 6)).containsExactly(250L, 500L, 1_000L, 2_000L, 3_000L, 3_000L);
-    assertThat(backoff.hasReachedLongest()).isTrue();
+    assertThat(backoff.hasReachedMax()).isTrue();
     backoff.reset();
-    assertThat(backoff.hasReachedLongest()).isFalse();
+    assertThat(backoff.hasReachedMax()).isFalse();
     assertThat(next(backoff, 2)).containsExactly(250L, 500L);
   }
 

@@ -79,14 +79,14 @@ final class InProcessHttpClient extends CloseableHttpClient {
     if (response.stream().isEmpty()) {
       return response.body().toByteArray();
     }
-    int bodyBytesMax = agent.bodyBytesMax();
+    int maxBodyBytes = agent.maxBodyBytes();
     BodyStream stream = response.stream().get();
     ByteArrayOutputStream body = new ByteArrayOutputStream();
     try {
       for (Bytes part = stream.next().join(); !part.isEmpty(); part = stream.next().join()) {
-        if (part.size() > bodyBytesMax - body.size()) {
+        if (part.size() > maxBodyBytes - body.size()) {
           throw new IOException(
-              "the response of Consul exceeds the limit of " + bodyBytesMax + " bytes");
+              "the response of Consul exceeds the limit of " + maxBodyBytes + " bytes");
         }
         body.writeBytes(part.toByteArray());
       }

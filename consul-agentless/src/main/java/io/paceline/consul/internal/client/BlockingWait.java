@@ -21,8 +21,8 @@ import java.util.OptionalLong;
  * <p>The caller supplies the time. This class is confined to the driver thread.
  */
 final class BlockingWait {
-  private static final long WAIT_MIN_NANOS = Duration.ofSeconds(10).toNanos();
-  private static final long PROXY_TIMEOUT_MIN_NANOS = Duration.ofSeconds(5).toNanos();
+  private static final long MIN_WAIT_NANOS = Duration.ofSeconds(10).toNanos();
+  private static final long MIN_PROXY_TIMEOUT_NANOS = Duration.ofSeconds(5).toNanos();
   private static final long WAIT_AFTER_ABANDONING_NANOS = Duration.ofSeconds(30).toNanos();
 
   private final long configuredNanos;
@@ -73,7 +73,7 @@ final class BlockingWait {
   /** Records that a query has failed before its deadline. */
   void onEarlyFailure(long sentAt, long nowNanos) {
     long tookNanos = nowNanos - sentAt;
-    if (tookNanos < PROXY_TIMEOUT_MIN_NANOS) {
+    if (tookNanos < MIN_PROXY_TIMEOUT_NANOS) {
       return;
     }
     if (Math.abs(tookNanos - failedAfterNanos) >= failedAfterNanos / 5) {
@@ -81,7 +81,7 @@ final class BlockingWait {
       failedAt = nowNanos;
     } else if (sentAt - failedAt >= 0) {
       belowProxyTimeoutNanos =
-          Math.min(longestNanos(nowNanos), Math.max(tookNanos / 5 * 4, WAIT_MIN_NANOS));
+          Math.min(longestNanos(nowNanos), Math.max(tookNanos / 5 * 4, MIN_WAIT_NANOS));
       longWaits.onFailure(nowNanos);
     }
   }

@@ -6,12 +6,12 @@ import java.io.InputStream;
 /** A response body that throws {@link IOException} if it exceeds a size limit. Not thread-safe. */
 final class BoundedInput extends InputStream {
   private final InputStream body;
-  private final long bytesMax;
+  private final long maxBytes;
   private long bytes;
 
-  BoundedInput(InputStream body, long bytesMax) {
+  BoundedInput(InputStream body, long maxBytes) {
     this.body = body;
-    this.bytesMax = bytesMax;
+    this.maxBytes = maxBytes;
   }
 
   @Override
@@ -35,12 +35,12 @@ final class BoundedInput extends InputStream {
 
   private void count(int read) throws IOException {
     bytes += read;
-    if (bytes > bytesMax) {
-      throw tooLarge(bytesMax);
+    if (bytes > maxBytes) {
+      throw tooLarge(maxBytes);
     }
   }
 
-  static IOException tooLarge(long bytesMax) {
-    return new IOException("the response has more than " + bytesMax + " bytes");
+  static IOException tooLarge(long maxBytes) {
+    return new IOException("the response has more than " + maxBytes + " bytes");
   }
 }

@@ -21,10 +21,10 @@ final class ConnectionPool {
    * The idle timeout for spare connections. It is short because other processes may share the
    * server's connection limit, but long enough to span the pause between two blocking queries.
    */
-  private static final Duration SPARE_IDLE_MAX = Duration.ofSeconds(3);
+  private static final Duration SPARE_IDLE_TIMEOUT = Duration.ofSeconds(3);
 
   /** How long a forwarded request may be queued. Its deadline starts when it leaves the queue. */
-  static final Duration FORWARDED_QUEUE_MAX = Duration.ofSeconds(30);
+  static final Duration FORWARDED_QUEUE_TIMEOUT = Duration.ofSeconds(30);
 
   private record Waiting(Exchange exchange, Future<?> timeout) {}
 
@@ -33,7 +33,7 @@ final class ConnectionPool {
 
   private final LoadedConfig config;
   private final Dialer dialer;
-  private final Duration idleMax;
+  private final Duration idleTimeout;
   private final Runnable onEmpty;
 
   private final Deque<ServerConnection> connections = new ArrayDeque<>();
@@ -43,12 +43,12 @@ final class ConnectionPool {
   ConnectionPool(
       LoadedConfig config,
       Dialer dialer,
-      Duration idleMax,
+      Duration idleTimeout,
       CircuitBreaker pipelining,
       Runnable onEmpty) {
     this.config = config;
     this.dialer = dialer;
-    this.idleMax = idleMax;
+    this.idleTimeout = idleTimeout;
     this.pipelining = pipelining;
     this.onEmpty = onEmpty;
   }
@@ -72,7 +72,7 @@ final class ConnectionPool {
     Duration maxWait = config.connectTimeout();
     if (exchange.request.pool().isForwarded()) {
       exchange.stopDeadline();
-      maxWait = FORWARDED_QUEUE_MAX;
+      maxWait = FORWARDED_QUEUE_TIMEOUT;
     }
     Future<?> timeout = exchange.after(maxWait, () -> failQueued(exchange));
     Waiting place = new Waiting(exchange, timeout);
@@ -96,9 +96,9 @@ final class ConnectionPool {
   void onIdle(ServerConnection connection) {
     connections.remove(connection);
     boolean spare = !connections.stream().allMatch(ServerConnection::isIdle);
-    connections.forEach(other -> other.expireWithin(SPARE_IDLE_MAX));
+    connections.forEach(other -> other.expireWithin(SPARE_IDLE_TIMEOUT));
     connections.addFirst(connection);
-    connection.expireWithin(spare ? SPARE_IDLE_MAX : idleMax);
+    connection.expireWithin(spare ? SPARE_IDLE_TIMEOUT : idleTimeout);
     serveWaiting();
   }
 

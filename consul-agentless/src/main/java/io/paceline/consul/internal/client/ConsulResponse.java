@@ -26,13 +26,13 @@ public final class ConsulResponse {
   /** The multiplier applied to the body size limit when a response is parsed as a stream. */
   private static final long STREAM_FACTOR = 4;
 
-  private static final int ERROR_BYTES_MAX = 4_096;
+  private static final int MAX_ERROR_BYTES = 4_096;
 
   private final int status;
   private final Headers headers;
   private final byte[] content;
   private final boolean gzipped;
-  private final int bytesMax;
+  private final int maxBytes;
   private final Optional<String> agentReason;
 
   /** Creates a response whose body is not compressed. */
@@ -45,23 +45,23 @@ public final class ConsulResponse {
       Headers headers,
       byte[] content,
       boolean gzipped,
-      int bytesMax,
+      int maxBytes,
       Optional<String> agentReason) {
     this.status = status;
     this.headers = headers;
     this.content = content;
     this.gzipped = gzipped;
-    this.bytesMax = bytesMax;
+    this.maxBytes = maxBytes;
     this.agentReason = agentReason;
   }
 
-  static ConsulResponse of(RelayedResponse whole, int bytesMax) {
+  static ConsulResponse of(RelayedResponse whole, int maxBytes) {
     boolean gzipped = "gzip".equalsIgnoreCase(whole.headers().get("Content-Encoding"));
     Headers headers = Headers.parse(whole.headers()::get);
     Optional<String> reason =
         Optional.ofNullable(whole.headers().get(AgentReason.HEADER)).map(AgentReason::fromHeader);
     return new ConsulResponse(
-        whole.status(), headers, whole.body().toByteArray(), gzipped, bytesMax, reason);
+        whole.status(), headers, whole.body().toByteArray(), gzipped, maxBytes, reason);
   }
 
   /**
@@ -109,7 +109,7 @@ public final class ConsulResponse {
             headers.lastContactMillis,
             headers.filteredByAcls,
             headers.defaultDeny);
-    return new ConsulResponse(status, reset, content, gzipped, bytesMax, agentReason);
+    return new ConsulResponse(status, reset, content, gzipped, maxBytes, agentReason);
   }
 
   public boolean isSuccess() {
@@ -136,7 +136,7 @@ public final class ConsulResponse {
    * body exceeds four times the normal size limit. The caller must close the stream.
    */
   public InputStream open() throws IOException {
-    return open(STREAM_FACTOR * bytesMax);
+    return open(STREAM_FACTOR * maxBytes);
   }
 
   private InputStream open(long limit) throws IOException {
@@ -150,7 +150,7 @@ public final class ConsulResponse {
    * @throws ConsulException if it is too large, or cannot be decompressed
    */
   public String body() throws ConsulException {
-    try (InputStream body = open(bytesMax)) {
+    try (InputStream body = open(maxBytes)) {
       return new String(body.readAllBytes(), UTF_8);
     } catch (IOException e) {
       throw new ConsulException(Kind.BAD_RESPONSE, String.valueOf(e.getMessage()), e);
@@ -173,7 +173,7 @@ public final class ConsulResponse {
 
   private String errorText() {
     try (InputStream body = open(Long.MAX_VALUE)) {
-      return new String(body.readNBytes(ERROR_BYTES_MAX), UTF_8);
+      return new String(body.readNBytes(MAX_ERROR_BYTES), UTF_8);
     } catch (IOException e) {
       return "the response cannot be decompressed";
     }

@@ -47,14 +47,14 @@ public final class HttpTransport implements AutoCloseable {
    * The idle timeout. It is longer than the session renewal interval, and shorter than the servers'
    * 120 s idle timeout.
    */
-  private static final Duration IDLE_MAX = Duration.ofSeconds(30);
+  private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(30);
 
-  private static final Duration CLOSE_MAX = Duration.ofSeconds(2);
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
   private record Route(ConsulAddress server, Pool pool) {}
 
   private final LoadedConfig config;
-  private final Duration idleMax;
+  private final Duration idleTimeout;
   private final FailStop failStop = new FailStop();
   private final OwnedThreads thread =
       new OwnedThreads(
@@ -74,14 +74,14 @@ public final class HttpTransport implements AutoCloseable {
 
   /** Creates the client and starts its thread. */
   public HttpTransport(LoadedConfig config) {
-    this(config, IDLE_MAX);
+    this(config, IDLE_TIMEOUT);
   }
 
   // NioEventLoopGroup is deprecated in Netty 4.2, but 4.1 lacks its replacement (ADR 21).
   @SuppressWarnings("deprecation")
-  HttpTransport(LoadedConfig config, Duration idleMax) {
+  HttpTransport(LoadedConfig config, Duration idleTimeout) {
     this.config = config;
-    this.idleMax = idleMax;
+    this.idleTimeout = idleTimeout;
     this.group = new NioEventLoopGroup(1, thread);
     this.loop = group.next();
     this.dialer = new Dialer(config, loop);
@@ -100,14 +100,14 @@ public final class HttpTransport implements AutoCloseable {
    *     It fails with {@link ConsulException} if there is no complete response
    */
   public CompletableFuture<ConsulResponse> fetch(ConsulAddress server, ConsulRequest request) {
-    int bytesMax = config.bodyBytesMax();
+    int maxBytes = config.maxBodyBytes();
     CompletableFuture<RelayedResponse> received =
         start(
             server,
             request.toWire(),
-            new Receiver(this, new AtomicLong(), OptionalInt.of(bytesMax)));
+            new Receiver(this, new AtomicLong(), OptionalInt.of(maxBytes)));
     CompletableFuture<ConsulResponse> response =
-        received.thenApply(whole -> ConsulResponse.of(whole, bytesMax));
+        received.thenApply(whole -> ConsulResponse.of(whole, maxBytes));
     response.whenComplete((value, failure) -> received.cancel(false));
     return response;
   }
@@ -190,7 +190,7 @@ public final class HttpTransport implements AutoCloseable {
         .computeIfAbsent(
             new Route(exchange.server, exchange.request.pool()),
             route ->
-                new ConnectionPool(config, dialer, idleMax, pipelining, () -> pools.remove(route)))
+                new ConnectionPool(config, dialer, idleTimeout, pipelining, () -> pools.remove(route)))
         .send(exchange);
   }
 
@@ -202,7 +202,7 @@ public final class HttpTransport implements AutoCloseable {
       onLoop(() -> List.copyOf(exchanges).forEach(Exchange::cancel));
       closed = true;
     }
-    group.shutdownGracefully(0, CLOSE_MAX.toSeconds(), TimeUnit.SECONDS);
-    thread.join(CLOSE_MAX);
+    group.shutdownGracefully(0, CLOSE_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+    thread.join(CLOSE_TIMEOUT);
   }
 }

@@ -9,14 +9,14 @@ import java.util.function.Supplier;
  */
 public final class Lane {
   private final ConsulDriver driver;
-  private final int runningMax;
+  private final int maxRunning;
 
   /** One future per request, running ones first. Completing the future starts its request. */
   private final Set<Pending<Pending.Done>> turns = new LinkedHashSet<>();
 
-  public Lane(ConsulDriver driver, int runningMax) {
+  public Lane(ConsulDriver driver, int maxRunning) {
     this.driver = driver;
-    this.runningMax = runningMax;
+    this.maxRunning = maxRunning;
   }
 
   /** Starts the request as soon as there is room for it. */
@@ -33,6 +33,6 @@ public final class Lane {
   }
 
   private void startQueued() {
-    turns.stream().limit(runningMax).toList().forEach(turn -> turn.complete(Pending.Done.DONE));
+    turns.stream().limit(maxRunning).toList().forEach(turn -> turn.complete(Pending.Done.DONE));
   }
 }

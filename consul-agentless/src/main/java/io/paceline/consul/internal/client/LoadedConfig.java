@@ -71,7 +71,7 @@ public abstract class LoadedConfig {
         .requestTimeout(Duration.ofSeconds(10))
         .blockingQueryWait(Duration.ofMinutes(5))
         .idle(Duration.ofMinutes(10))
-        .bodyBytesMax(32 << 20);
+        .maxBodyBytes(32 << 20);
   }
 
   /** Returns a builder that is initialized with these settings. */
@@ -101,8 +101,8 @@ public abstract class LoadedConfig {
   /** See {@link Builder#idle}. */
   public abstract Duration idle();
 
-  /** See {@link Builder#bodyBytesMax}. */
-  public abstract int bodyBytesMax();
+  /** See {@link Builder#maxBodyBytes}. */
+  public abstract int maxBodyBytes();
 
   /** A builder for {@link LoadedConfig}. Not thread-safe. */
   @AutoValue.Builder
@@ -154,7 +154,7 @@ public abstract class LoadedConfig {
      * Sets the maximum size of a buffered response. A response with 1,000 instances takes about 2
      * MB. Default: 32 MiB.
      */
-    public abstract Builder bodyBytesMax(int value);
+    public abstract Builder maxBodyBytes(int value);
 
     /** Builds the configuration. */
     public abstract LoadedConfig build();

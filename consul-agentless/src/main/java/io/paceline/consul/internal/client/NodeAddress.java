@@ -25,8 +25,8 @@ public final class NodeAddress {
   /** The address of a process whose callers are all on its own host. */
   public static final String LOOPBACK = "127.0.0.1";
 
-  private static final Duration WAIT_MAX = Duration.ofSeconds(3);
-  private static final int PEERS_MAX = 8;
+  private static final Duration MAX_WAIT = Duration.ofSeconds(3);
+  private static final int MAX_PEERS = 8;
   private static final int RAFT_PORT = 8300;
 
   private NodeAddress() {}
@@ -139,8 +139,8 @@ public final class NodeAddress {
   }
 
   private static List<String> raftPeers(LoadedConfig consul) {
-    ConsulRequest request = ConsulRequest.get(WAIT_MAX, "status", "peers");
-    return ConsulConnection.ask(consul, request, NodeAddress::parsePeers, WAIT_MAX)
+    ConsulRequest request = ConsulRequest.get(MAX_WAIT, "status", "peers");
+    return ConsulConnection.ask(consul, request, NodeAddress::parsePeers, MAX_WAIT)
         .orElse(List.of());
   }
 
@@ -148,7 +148,7 @@ public final class NodeAddress {
     List<String> hosts = new ArrayList<>();
     if (response.json() instanceof JsonArray peers) {
       for (JsonElement peer : peers) {
-        if (peer.isJsonPrimitive() && hosts.size() < PEERS_MAX) {
+        if (peer.isJsonPrimitive() && hosts.size() < MAX_PEERS) {
           hosts.add(HostAndPort.parse(peer.getAsString(), RAFT_PORT).host());
         }
       }

@@ -40,7 +40,7 @@ final class Receiver implements RelayedResponse.BodyStream {
 
   private final HttpTransport transport;
   private final AtomicLong allBufferedBytes;
-  private final OptionalInt bytesMax;
+  private final OptionalInt maxBytes;
   private final Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
   private final Queue<byte[]> parts = new ArrayDeque<>();
   private int status;
@@ -56,12 +56,12 @@ final class Receiver implements RelayedResponse.BodyStream {
   /**
    * Creates a receiver.
    *
-   * @param bytesMax the size above which the body is rejected. If present, it is never streamed
+   * @param maxBytes the size above which the body is rejected. If present, it is never streamed
    */
-  Receiver(HttpTransport transport, AtomicLong allBufferedBytes, OptionalInt bytesMax) {
+  Receiver(HttpTransport transport, AtomicLong allBufferedBytes, OptionalInt maxBytes) {
     this.transport = transport;
     this.allBufferedBytes = allBufferedBytes;
-    this.bytesMax = bytesMax;
+    this.maxBytes = maxBytes;
   }
 
   void onHead(HttpResponse head) throws IOException {
@@ -72,8 +72,8 @@ final class Receiver implements RelayedResponse.BodyStream {
   }
 
   private void requireRoomFor(long bytes) throws IOException {
-    if (bytesMax.isPresent() && bytes > bytesMax.getAsInt() - bufferedBytes) {
-      throw BoundedInput.tooLarge(bytesMax.getAsInt());
+    if (maxBytes.isPresent() && bytes > maxBytes.getAsInt() - bufferedBytes) {
+      throw BoundedInput.tooLarge(maxBytes.getAsInt());
     }
   }
 
@@ -87,9 +87,9 @@ final class Receiver implements RelayedResponse.BodyStream {
     charge(part.readableBytes());
     if (streaming != null) {
       deliver();
-    } else if (bytesMax.isEmpty()
+    } else if (maxBytes.isEmpty()
         && bufferedBytes > SMALL_BYTES
-        && allBufferedBytes.get() > RelayedResponse.BUFFER_BYTES_MAX) {
+        && allBufferedBytes.get() > RelayedResponse.MAX_BUFFER_BYTES) {
       streaming = exchange;
       exchange.stopDeadline();
       restartStallTimer();

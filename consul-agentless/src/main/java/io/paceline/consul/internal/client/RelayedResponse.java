@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 public record RelayedResponse(
     int status, Map<String, String> headers, Bytes body, Optional<BodyStream> stream) {
   /** The limit on the memory for all the responses that are being received at the same time. */
-  public static final long BUFFER_BYTES_MAX =
+  public static final long MAX_BUFFER_BYTES =
       Math.min(Runtime.getRuntime().maxMemory() / 16, 64 << 20);
 
   /** Returns a copy in which the given headers are added or replaced. */

@@ -47,10 +47,10 @@ final class ServerConnection extends SimpleChannelInboundHandler<HttpObject> {
    * The limit on a response's headers. A redirect repeats the escaped URL of a forwarded request,
    * and a client must not be able to make a server's response count as invalid.
    */
-  private static final int HEADER_BYTES_MAX = 64 << 10;
+  private static final int MAX_HEADER_BYTES = 64 << 10;
 
-  private static final int LINE_BYTES_MAX = 4 << 10;
-  private static final int CHUNK_BYTES_MAX = 8 << 10;
+  private static final int MAX_LINE_BYTES = 4 << 10;
+  private static final int MAX_CHUNK_BYTES = 8 << 10;
 
   private final ConnectionPool pool;
   private final LoadedConfig config;
@@ -88,7 +88,7 @@ final class ServerConnection extends SimpleChannelInboundHandler<HttpObject> {
     channel = connected;
     connected
         .pipeline()
-        .addLast(new HttpClientCodec(LINE_BYTES_MAX, HEADER_BYTES_MAX, CHUNK_BYTES_MAX), this);
+        .addLast(new HttpClientCodec(MAX_LINE_BYTES, MAX_HEADER_BYTES, MAX_CHUNK_BYTES), this);
     writeQueued(connected);
   }
 

@@ -14,7 +14,7 @@ import java.util.List;
  */
 final class ServerName {
   private static final long REFRESH_NANOS = Duration.ofSeconds(30).toNanos();
-  private static final int ADDRESSES_MAX = 64;
+  private static final int MAX_ADDRESSES = 64;
 
   private final ConsulAddress configured;
   private final ConsulDriver driver;
@@ -67,7 +67,7 @@ final class ServerName {
     List<ConsulAddress> found =
         ips.stream()
             .filter(ip -> Dialer.isSameFamily(ip, ips.get(0)))
-            .limit(ADDRESSES_MAX)
+            .limit(MAX_ADDRESSES)
             .map(configured::at)
             .toList();
     if (!found.isEmpty()) { // keep the known servers during a DNS outage

@@ -18,11 +18,11 @@ import java.util.random.RandomGenerator;
 
 /** Runs the engines on a dedicated thread, with the real clock and the real network. */
 final class ThreadDriver implements ConsulDriver {
-  private static final Duration RESOLVE_MAX = Duration.ofSeconds(2);
-  private static final Duration CLOSE_MAX = Duration.ofSeconds(2);
+  private static final Duration RESOLVE_TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
   /** How long after its deadline a request counts as lost. It may have been queued first. */
-  private static final Duration LOST_AFTER = ConnectionPool.FORWARDED_QUEUE_MAX.plusSeconds(5);
+  private static final Duration LOST_AFTER = ConnectionPool.FORWARDED_QUEUE_TIMEOUT.plusSeconds(5);
 
   private final HttpTransport transport;
   private final Runnable onOutOfMemory;
@@ -114,7 +114,7 @@ final class ThreadDriver implements ConsulDriver {
   @Override
   public Pending<List<String>> resolve(String host) {
     Pending<List<String>> result = new Pending<>();
-    Subscription timeout = schedule(RESOLVE_MAX.toNanos(), () -> result.complete(List.of()));
+    Subscription timeout = schedule(RESOLVE_TIMEOUT.toNanos(), () -> result.complete(List.of()));
     transport
         .resolve(host)
         .thenApply(found -> found.stream().map(InetAddress::getHostAddress).toList())
@@ -128,6 +128,6 @@ final class ThreadDriver implements ConsulDriver {
   public void close() {
     thread.shutdown();
     transport.close();
-    owned.join(CLOSE_MAX);
+    owned.join(CLOSE_TIMEOUT);
   }
 }

@@ -31,7 +31,7 @@ public final class ConsulJson {
    * The maximum number of JSON values per request. A megabyte of tiny values would take 30 MB once
    * parsed.
    */
-  public static final int REQUEST_VALUES_MAX = 20_000;
+  public static final int MAX_REQUEST_VALUES = 20_000;
 
   private static final Gson EXACT = builder().create();
   private static final Gson LENIENT =
@@ -120,7 +120,7 @@ public final class ConsulJson {
       throw Normalizer.invalid("EOF");
     }
     if (hasTooManyValues(text)) {
-      throw Normalizer.invalid("more than " + REQUEST_VALUES_MAX + " values");
+      throw Normalizer.invalid("more than " + MAX_REQUEST_VALUES + " values");
     }
     try (JsonReader reader = JsonText.strictReader(text)) {
       JsonElement value = JsonText.read(reader);
@@ -145,7 +145,7 @@ public final class ConsulJson {
       escaped = c == '\\' && !escaped;
       values += !quoted && (c == ',' || c == '[' || c == '{') ? 1 : 0;
     }
-    return values > REQUEST_VALUES_MAX;
+    return values > MAX_REQUEST_VALUES;
   }
 
   static JsonObject toTree(Record value) {

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
  */
 public final class GoDuration {
   /** The longest text that is parsed. Go never prints more than 25 characters. */
-  private static final int LENGTH_MAX = 128;
+  private static final int MAX_LENGTH = 128;
 
   // Go accepts both the micro sign and the Greek letter mu.
   private static final Pattern PART =
@@ -39,7 +39,7 @@ public final class GoDuration {
     Matcher part = PART.matcher(parts);
     BigInteger sum = BigInteger.ZERO;
     int end = 0;
-    while (parts.length() <= LENGTH_MAX && part.find()) {
+    while (parts.length() <= MAX_LENGTH && part.find()) {
       BigDecimal unitNanos = BigDecimal.valueOf(unit(part.group(2)).toNanos(1));
       sum = sum.add(new BigDecimal(part.group(1)).multiply(unitNanos).toBigInteger());
       end = part.end();

@@ -21,8 +21,8 @@ import java.util.stream.StreamSupport;
  * Thread-safe.
  */
 public final class JsonText {
-  private static final int REQUEST_NESTING_MAX = 32;
-  private static final int RESPONSE_NESTING_MAX = 255;
+  private static final int MAX_REQUEST_NESTING = 32;
+  private static final int MAX_RESPONSE_NESTING = 255;
 
   private static final Gson GSON = new Gson();
   private static final TypeAdapter<JsonElement> TREE = GSON.getAdapter(JsonElement.class);
@@ -31,13 +31,13 @@ public final class JsonText {
 
   /** Returns a reader for a response. */
   public static JsonReader reader(Reader response) {
-    return new LimitedReader(response, RESPONSE_NESTING_MAX);
+    return new LimitedReader(response, MAX_RESPONSE_NESTING);
   }
 
   /** Returns a reader for a client's request, which accepts only the syntax of RFC 8259. */
   public static JsonReader strictReader(String request) throws MalformedJsonException {
     rejectGsonExtensions(request);
-    return new LimitedReader(new StringReader(request), REQUEST_NESTING_MAX);
+    return new LimitedReader(new StringReader(request), MAX_REQUEST_NESTING);
   }
 
   /**
@@ -94,17 +94,17 @@ public final class JsonText {
 
   /** Limits the nesting depth, because Gson reads and writes trees recursively. */
   private static final class LimitedReader extends JsonReader {
-    private final int depthMax;
+    private final int maxDepth;
     private int depth;
 
-    LimitedReader(Reader in, int depthMax) {
+    LimitedReader(Reader in, int maxDepth) {
       super(in);
-      this.depthMax = depthMax;
+      this.maxDepth = maxDepth;
     }
 
     private void descend() throws MalformedJsonException {
-      if (++depth > depthMax) {
-        throw new MalformedJsonException("nested more than " + depthMax + " levels deep");
+      if (++depth > maxDepth) {
+        throw new MalformedJsonException("nested more than " + maxDepth + " levels deep");
       }
     }
 

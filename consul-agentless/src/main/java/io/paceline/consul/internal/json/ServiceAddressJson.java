@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /** An entry in a service's {@code TaggedAddresses} (Consul: {@code ServiceAddress}). */
 public record ServiceAddressJson(String address, int port) {
-  private static final int PORT_MAX = 65_535;
+  private static final int MAX_PORT = 65_535;
 
   /** Returns the tagged addresses that the instance was registered with. */
   static Map<String, ServiceAddressJson> registered(ServiceInstance instance) {
@@ -42,7 +42,7 @@ public record ServiceAddressJson(String address, int port) {
     Map<String, HostAndPort> all = new LinkedHashMap<>();
     json.forEach(
         (tag, at) -> {
-          if (Hosts.isValid(at.address) && at.port >= 0 && at.port <= PORT_MAX) {
+          if (Hosts.isValid(at.address) && at.port >= 0 && at.port <= MAX_PORT) {
             all.put(tag, HostAndPort.of(at.address, at.port));
           }
         });

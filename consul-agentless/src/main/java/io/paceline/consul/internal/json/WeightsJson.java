@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The weights of a service. Each defaults to 1. */
 public record WeightsJson(@Nullable Integer passing, @Nullable Integer warning) {
-  private static final int WEIGHT_MAX = 65_535;
+  private static final int MAX_WEIGHT = 65_535;
 
   /** Converts the weights of an instance. */
   public static WeightsJson of(Weights weights) {
@@ -23,7 +23,7 @@ public record WeightsJson(@Nullable Integer passing, @Nullable Integer warning) 
   }
 
   private static int clamp(@Nullable Integer weight) {
-    return weight == null ? 1 : Math.max(0, Math.min(WEIGHT_MAX, weight));
+    return weight == null ? 1 : Math.max(0, Math.min(MAX_WEIGHT, weight));
   }
 
   /**

@@ -39,7 +39,7 @@ public final class HealthResponse {
    * The maximum number of instances per response. This is more than DNS or a load balancer could
    * use.
    */
-  public static final int INSTANCES_MAX = 100_000;
+  public static final int MAX_INSTANCES = 100_000;
 
   private HealthResponse() {}
 
@@ -81,8 +81,8 @@ public final class HealthResponse {
     try (JsonReader in = JsonText.reader(body)) {
       in.beginArray();
       for (int count = 0; in.hasNext(); count++) {
-        if (count == INSTANCES_MAX) {
-          throw new IOException("more than " + INSTANCES_MAX + " entries");
+        if (count == MAX_INSTANCES) {
+          throw new IOException("more than " + MAX_INSTANCES + " entries");
         }
         action.accept(ConsulJson.readResponse(in, type));
       }

@@ -23,7 +23,7 @@ public record NodeIdentity(String name, String id) {
   /** The ID of the check that Consul servers maintain for each LAN pool member. */
   public static final String SERF_HEALTH = "serfHealth";
 
-  private static final int LABEL_MAX = 63;
+  private static final int MAX_LABEL_LENGTH = 63;
   private static final int HASH_DIGITS = 8;
 
   /**
@@ -33,8 +33,8 @@ public record NodeIdentity(String name, String id) {
   public static NodeIdentity of(String member) {
     String plain = PREFIX + "-" + member;
     String label = plain.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9-]", "-");
-    if (!label.equals(plain) || label.length() > LABEL_MAX || label.endsWith("-")) {
-      int room = Math.min(label.length(), LABEL_MAX - HASH_DIGITS - 1);
+    if (!label.equals(plain) || label.length() > MAX_LABEL_LENGTH || label.endsWith("-")) {
+      int room = Math.min(label.length(), MAX_LABEL_LENGTH - HASH_DIGITS - 1);
       label = label.substring(0, room) + "-" + Sha256.hex(plain).substring(0, HASH_DIGITS);
     }
     UUID id = UUID.nameUUIDFromBytes(label.getBytes(StandardCharsets.US_ASCII));

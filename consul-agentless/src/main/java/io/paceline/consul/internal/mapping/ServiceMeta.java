@@ -49,10 +49,10 @@ public final class ServiceMeta {
   private static final HexFormat HEX = HexFormat.of().withPrefix("_");
 
   /** Consul's limits for service metadata. */
-  private static final int PAIRS_MAX = 64;
+  private static final int MAX_PAIRS = 64;
 
-  private static final int KEY_MAX = 128;
-  private static final int VALUE_MAX = 512;
+  private static final int MAX_KEY_LENGTH = 128;
+  private static final int MAX_VALUE = 512;
 
   private ServiceMeta() {}
 
@@ -85,15 +85,15 @@ public final class ServiceMeta {
    * @throws IllegalArgumentException if it breaks Consul's rules
    */
   public static void check(Map<String, String> meta) {
-    if (meta.size() > PAIRS_MAX) {
+    if (meta.size() > MAX_PAIRS) {
       throw new IllegalArgumentException(
-          "Consul allows at most " + PAIRS_MAX + " meta pairs, not " + meta.size());
+          "Consul allows at most " + MAX_PAIRS + " meta pairs, not " + meta.size());
     }
     meta.forEach(ServiceMeta::checkPair);
   }
 
   private static void checkPair(String key, String value) {
-    if (key.isEmpty() || key.length() > KEY_MAX || !KEY_CHARACTERS.matcher(key).matches()) {
+    if (key.isEmpty() || key.length() > MAX_KEY_LENGTH || !KEY_CHARACTERS.matcher(key).matches()) {
       throw new IllegalArgumentException(
           "Consul's meta keys must be 1 to 128 letters, digits, '-' and '_', not \"" + key + "\"");
     }
@@ -102,7 +102,7 @@ public final class ServiceMeta {
           "Consul reserves meta keys that begin with \"consul-\", such as \"" + key + "\"");
     }
     int bytes = value.getBytes(StandardCharsets.UTF_8).length;
-    if (bytes > VALUE_MAX) {
+    if (bytes > MAX_VALUE) {
       throw new IllegalArgumentException(
           "the meta value of \"" + key + "\" has " + bytes + " bytes; Consul allows at most 512");
     }

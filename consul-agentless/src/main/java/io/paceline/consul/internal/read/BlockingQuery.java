@@ -67,7 +67,7 @@ final class BlockingQuery {
   static final Freshness DENIED = Cause.UNAVAILABLE.unknown(ServerKind.CONSUL.denied());
 
   private static final String UNCONFIRMED = "Consul's leader has not confirmed the result";
-  private static final int IDLE_RESPONSES_MAX = 10;
+  private static final int MAX_IDLE_RESPONSES = 10;
   private static final long MINUTE = Duration.ofMinutes(1).toNanos();
 
   private final ServerKind kind;
@@ -142,7 +142,7 @@ final class BlockingQuery {
       idleSince = nowNanos;
       idleResponses = 0;
     }
-    return idleResponses > IDLE_RESPONSES_MAX
+    return idleResponses > MAX_IDLE_RESPONSES
         ? idleRateLimit.reserve(nowNanos)
         : rateLimit.reserve(nowNanos);
   }

@@ -30,10 +30,10 @@ final class Interest {
    * Caps the tracked names, because DNS clients can query any name. An evicted name is reloaded on
    * its next lookup.
    */
-  static final int LOOKUPS_MAX = 4_096;
+  static final int MAX_LOOKUPS = 4_096;
 
   /** Names are evicted in batches, because ranking them takes a pass over all of them. */
-  private static final int EVICTED_AT_ONCE = LOOKUPS_MAX / 8;
+  private static final int EVICTED_AT_ONCE = MAX_LOOKUPS / 8;
 
   /** A recently looked-up name. */
   private static final class Usage {
@@ -91,7 +91,7 @@ final class Interest {
   private synchronized @Nullable Usage addIfAbsent(String name, long nowNanos) {
     Usage known = recent(name, nowNanos);
     if (known == null) {
-      if (lookups.size() >= LOOKUPS_MAX) {
+      if (lookups.size() >= MAX_LOOKUPS) {
         makeRoom(nowNanos);
       }
       lookups.put(name, new Usage(nowNanos));
@@ -111,7 +111,7 @@ final class Interest {
         (name, usage) -> ranks.add(new Rank(name, usage.count.sum(), usage.lastNanos - nowNanos)));
     ranks.stream()
         .sorted(comparingLong(Rank::count).thenComparingLong(Rank::recencyNanos))
-        .limit(Math.max(0, ranks.size() - (LOOKUPS_MAX - EVICTED_AT_ONCE)))
+        .limit(Math.max(0, ranks.size() - (MAX_LOOKUPS - EVICTED_AT_ONCE)))
         .forEach(rank -> lookups.remove(rank.name));
   }
 

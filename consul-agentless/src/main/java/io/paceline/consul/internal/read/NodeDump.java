@@ -57,8 +57,8 @@ final class NodeDump {
     if (json.peerName().isEmpty()) {
       skipIfInvalid(() -> add(json.in(datacenter).toEntry(), json));
     }
-    if (entries.size() > HealthResponse.INSTANCES_MAX) {
-      throw new IllegalStateException("more than " + HealthResponse.INSTANCES_MAX + " instances");
+    if (entries.size() > HealthResponse.MAX_INSTANCES) {
+      throw new IllegalStateException("more than " + HealthResponse.MAX_INSTANCES + " instances");
     }
   }
 

@@ -18,7 +18,7 @@ record OneService(String name, ServerGroup servers) implements CatalogPart {
 
   /** Matches printable names. The servers reject a path that contains any other character. */
   private static final Pattern PRINTABLE =
-      Pattern.compile("[\\p{L}\\p{M}\\p{N}\\p{P}\\p{S} ]{1," + Names.BYTES_MAX + "}");
+      Pattern.compile("[\\p{L}\\p{M}\\p{N}\\p{P}\\p{S} ]{1," + Names.MAX_BYTES + "}");
 
   /**
    * Matches a dot segment. A proxy may resolve such a segment, which would let a client reach

@@ -10,15 +10,15 @@ import java.util.Map;
  */
 final class MassFailureGuard {
   private static final long WINDOW_NANOS = Duration.ofSeconds(60).toNanos();
-  private static final int DEATHS_MIN = 2;
+  private static final int MIN_DEATHS = 2;
   private static final int DEATHS_PERCENT = 30;
-  private static final int REMEMBERED_MAX = 10_000;
+  private static final int MAX_REMEMBERED_NODES = 10_000;
 
   private final Map<String, Long> deaths = new LinkedHashMap<>(); // oldest first
 
   void onDeath(long nowNanos, String member) {
     deaths.put(member, nowNanos);
-    if (deaths.size() > REMEMBERED_MAX) {
+    if (deaths.size() > MAX_REMEMBERED_NODES) {
       deaths.remove(deaths.keySet().iterator().next());
     }
   }
@@ -36,7 +36,7 @@ final class MassFailureGuard {
   boolean isTripped(long nowNanos, int alive) {
     deaths.values().removeIf(diedAt -> nowNanos - diedAt > WINDOW_NANOS);
     int known = alive + deaths.size();
-    int tolerated = Math.max(DEATHS_MIN, known * DEATHS_PERCENT / 100);
+    int tolerated = Math.max(MIN_DEATHS, known * DEATHS_PERCENT / 100);
     return deaths.size() > tolerated || alive * 2 < known;
   }
 }

@@ -30,7 +30,7 @@ final class SessionQueue implements AutoCloseable {
    * The maximum wait time for a blocking query. A process without a session notices a hung server
    * only when its watch times out.
    */
-  private static final Duration WAIT_MAX = Duration.ofSeconds(55);
+  private static final Duration MAX_WAIT = Duration.ofSeconds(55);
 
   private final ServerGroup servers;
   private final PeerNodes peers;
@@ -84,7 +84,7 @@ final class SessionQueue implements AutoCloseable {
     if (watch == null || !next.equals(path)) {
       stopWatching();
       path = next;
-      watch = new ChangeWatch(servers, path, WAIT_MAX, this::onSessions);
+      watch = new ChangeWatch(servers, path, MAX_WAIT, this::onSessions);
     }
   }
 

@@ -55,8 +55,8 @@ public final class RegistrationEngine implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(RegistrationEngine.class);
 
   private static final long SECOND = Duration.ofSeconds(1).toNanos();
-  private static final Duration BACKOFF_FIRST = Duration.ofMillis(250);
-  private static final Duration BACKOFF_LONGEST = Duration.ofSeconds(30);
+  private static final Duration INITIAL_BACKOFF = Duration.ofMillis(250);
+  private static final Duration MAX_BACKOFF = Duration.ofSeconds(30);
   private static final long VERIFY_NANOS = 30 * SECOND;
 
   /** The grace period after a restart, in which a previous run's services may be re-registered. */
@@ -84,8 +84,8 @@ public final class RegistrationEngine implements AutoCloseable {
   private static final int WRITES_PER_REPAIR = 2;
 
   private static final long JITTER_PER_WRITE_NANOS = SECOND / 100;
-  private static final long JITTER_MAX_NANOS = 30 * SECOND;
-  private static final long START_JITTER_MAX_NANOS = 5 * SECOND;
+  private static final long MAX_JITTER_NANOS = 30 * SECOND;
+  private static final long MAX_START_JITTER_NANOS = 5 * SECOND;
 
   /**
    * How long to wait for an in-flight write when leaving. If the write were aborted, it could still
@@ -94,7 +94,7 @@ public final class RegistrationEngine implements AutoCloseable {
   private static final long LAST_WRITE_NANOS = SECOND;
 
   /** The request timeout during a leave. It is short enough to fail over past two hung servers. */
-  private static final Duration LEAVE_REQUEST_MAX = Duration.ofMillis(1_300);
+  private static final Duration LEAVE_REQUEST_TIMEOUT = Duration.ofMillis(1_300);
 
   private enum Stage {
     /** No node is needed, but a previous run may have left one that must be reclaimed. */
@@ -117,7 +117,7 @@ public final class RegistrationEngine implements AutoCloseable {
     final BooleanSupplier needed;
     final Supplier<Pending<Done>> work;
     final Backoff backoff =
-        Backoff.withFullJitter(BACKOFF_FIRST, BACKOFF_LONGEST, servers.random());
+        Backoff.withFullJitter(INITIAL_BACKOFF, MAX_BACKOFF, servers.random());
     long dueAt = servers.nanoTime();
     @Nullable ConsulException problem;
 
@@ -203,7 +203,7 @@ public final class RegistrationEngine implements AutoCloseable {
     }
     recoveries = servers.onRecovery(() -> servers.driver().execute(this::onRecovery));
     graceStartedAt = servers.nanoTime();
-    write.dueIn(jitter(1, START_JITTER_MAX_NANOS));
+    write.dueIn(jitter(1, MAX_START_JITTER_NANOS));
     scheduleRound();
   }
 
@@ -233,7 +233,7 @@ public final class RegistrationEngine implements AutoCloseable {
    * or lost data during the outage, and readers are about to trust it again.
    */
   private void onRecovery() {
-    long soon = jitter(1, JITTER_MAX_NANOS);
+    long soon = jitter(1, MAX_JITTER_NANOS);
     tasks.forEach(task -> task.dueNoLaterThan(soon));
     session.retryWithin(soon);
     syncer.retryAt(servers.nanoTime() + soon);
@@ -643,7 +643,7 @@ public final class RegistrationEngine implements AutoCloseable {
     nodeLost = false;
     session.forget();
     syncer.onNodeLost();
-    write.dueIn(jitter(WRITES_PER_REPAIR, JITTER_MAX_NANOS));
+    write.dueIn(jitter(WRITES_PER_REPAIR, MAX_JITTER_NANOS));
   }
 
   /** Returns a random delay, up to the time needed for every process to make this many writes. */
@@ -684,7 +684,7 @@ public final class RegistrationEngine implements AutoCloseable {
     if (stage == Stage.UNKNOWN || stage == Stage.ABSENT) {
       return Pending.of(true);
     }
-    NodeClient last = new NodeClient(servers, claim, LEAVE_REQUEST_MAX);
+    NodeClient last = new NodeClient(servers, claim, LEAVE_REQUEST_TIMEOUT);
     // The first read is stale, so that a process can leave during an election.
     return last.readNode(ReadConsistency.STALE)
         .then(

@@ -41,8 +41,8 @@ import org.slf4j.LoggerFactory;
 final class ServiceSyncer {
   private static final Logger log = LoggerFactory.getLogger(ServiceSyncer.class);
 
-  private static final Duration RETRY_FIRST = Duration.ofSeconds(1);
-  private static final Duration RETRY_LONGEST = Duration.ofSeconds(30);
+  private static final Duration INITIAL_BACKOFF = Duration.ofSeconds(1);
+  private static final Duration MAX_BACKOFF = Duration.ofSeconds(30);
 
   /**
    * A pending write.
@@ -254,9 +254,9 @@ final class ServiceSyncer {
     }
     Backoff backoff =
         last == null
-            ? Backoff.withFullJitter(RETRY_FIRST, RETRY_LONGEST, driver.random())
+            ? Backoff.withFullJitter(INITIAL_BACKOFF, MAX_BACKOFF, driver.random())
             : last.backoff();
-    long retryAt = driver.nanoTime() + Math.max(RETRY_FIRST.toNanos(), backoff.nextNanos());
+    long retryAt = driver.nanoTime() + Math.max(INITIAL_BACKOFF.toNanos(), backoff.nextNanos());
     failures.put(change.action(), new Failure(change.content(), e, backoff, retryAt));
   }
 

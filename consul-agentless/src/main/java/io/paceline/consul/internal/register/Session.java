@@ -25,15 +25,15 @@ import org.slf4j.LoggerFactory;
  */
 final class Session {
   private static final Logger log = LoggerFactory.getLogger(Session.class);
-  private static final Duration RETRY_FIRST = Duration.ofSeconds(1);
-  private static final Duration RETRY_LONGEST = Duration.ofSeconds(4);
+  private static final Duration INITIAL_BACKOFF = Duration.ofSeconds(1);
+  private static final Duration MAX_BACKOFF = Duration.ofSeconds(4);
 
   private final ServerGroup servers;
   private final NodeConfig config;
   private final long ttlNanos;
   private final Runnable onEnded;
   private final Alarm nextRenewal;
-  private final Backoff backoff = Backoff.withoutJitter(RETRY_FIRST, RETRY_LONGEST);
+  private final Backoff backoff = Backoff.withoutJitter(INITIAL_BACKOFF, MAX_BACKOFF);
 
   private @Nullable String id;
   private long renewedAt;

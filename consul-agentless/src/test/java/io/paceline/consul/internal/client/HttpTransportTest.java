@@ -59,7 +59,7 @@ final class HttpTransportTest {
         new HttpTransport(
             LoadedConfig.builder(server.address().toString())
                 .token(ConsulToken.of(SECRET))
-                .bodyBytesMax(64 * 1024)
+                .maxBodyBytes(64 * 1024)
                 .build());
   }
 

@@ -131,7 +131,7 @@ final class AclAuthorizerTest {
   @Promise("L8")
   void decisions_about_long_names_do_not_outgrow_the_cache() {
     respond(200, "[{\"Allow\":false}]");
-    String padding = "x".repeat((int) AclAuthorizer.DECISIONS_BYTES_MAX / 16);
+    String padding = "x".repeat((int) AclAuthorizer.MAX_DECISION_CACHE_BYTES / 16);
     List<Set<AclPermission>> questions =
         IntStream.range(0, 10)
             .mapToObj(i -> Set.of(AclPermission.readService(i + padding)))
@@ -186,13 +186,13 @@ final class AclAuthorizerTest {
     servers.driver().execute(released::join);
 
     List<CompletableFuture<Set<AclPermission>>> flood =
-        IntStream.rangeClosed(0, AclAuthorizer.WAITING_MAX)
+        IntStream.rangeClosed(0, AclAuthorizer.MAX_WAITING_REQUESTS)
             .mapToObj(i -> authorizer.denied(ConsulToken.of("invented" + i), Set.of(WEB)))
             .toList();
     var ofAccepted = authorizer.denied(ConsulToken.of("a"), Set.of(WEB));
     released.complete(null);
 
-    assertThatThrownBy(flood.get(AclAuthorizer.WAITING_MAX)::join)
+    assertThatThrownBy(flood.get(AclAuthorizer.MAX_WAITING_REQUESTS)::join)
         .hasMessageContaining("are waiting");
     assertThat(ofAccepted.join()).isEmpty();
   }

@@ -32,12 +32,12 @@ class InterestTest {
   void a_flood_of_names_is_bounded_and_does_not_displace_a_name_that_is_in_use() {
     lookUp("web");
     lookUp("web");
-    for (int i = 0; i < 3 * Interest.LOOKUPS_MAX; i++) {
+    for (int i = 0; i < 3 * Interest.MAX_LOOKUPS; i++) {
       nowNanos++;
       lookUp("random-" + i);
       assertThat(interest.contains("random-" + i)).isTrue();
     }
-    assertThat(interest.names()).hasSizeLessThanOrEqualTo(Interest.LOOKUPS_MAX).contains("web");
+    assertThat(interest.names()).hasSizeLessThanOrEqualTo(Interest.MAX_LOOKUPS).contains("web");
   }
 
   private void lookUp(String name) {

@@ -44,7 +44,7 @@ final class Browser {
   private static final Logger log = LoggerFactory.getLogger(Browser.class);
 
   /** Caps the number of instances, since any host on the link can announce arbitrarily many. */
-  static final int INSTANCES_MAX = 1_000;
+  static final int MAX_INSTANCES = 1_000;
 
   /** How long after a query a unicast response is accepted (RFC 6762 section 6). */
   private static final long UNICAST_MILLIS = 2_000;
@@ -60,7 +60,7 @@ final class Browser {
    *
    * @param complete true if hosts have had time to respond on the current link; always false at the
    *     instance limit
-   * @param beyondLimit the instances in excess of {@link #INSTANCES_MAX}
+   * @param beyondLimit the instances in excess of {@link #MAX_INSTANCES}
    */
   record Scan(
       List<DiscoveredInstance> instances, boolean complete, List<DiscoveredInstance> beyondLimit) {}
@@ -141,7 +141,7 @@ final class Browser {
     }
     List<DiscoveredInstance> instances =
         resolved.values().stream().map(Resolved::instance).toList();
-    return new Scan(instances, now >= completeAt && instances.size() < INSTANCES_MAX, beyondLimit);
+    return new Scan(instances, now >= completeAt && instances.size() < MAX_INSTANCES, beyondLimit);
   }
 
   /** Returns how many records were dropped because the cache was full. */
@@ -234,7 +234,7 @@ final class Browser {
       return null;
     }
     String label = name.substring(0, end);
-    boolean valid = InstanceName.isLegal(label) && Bytes.utf8(label).size() <= Labels.BYTES_MAX;
+    boolean valid = InstanceName.isLegal(label) && Bytes.utf8(label).size() <= Labels.MAX_BYTES;
     return valid ? label : null;
   }
 
@@ -279,7 +279,7 @@ final class Browser {
     List<DiscoveredInstance> beyondLimit = new ArrayList<>();
     all.forEach(
         (id, added) -> {
-          if (accepted.size() < INSTANCES_MAX) {
+          if (accepted.size() < MAX_INSTANCES) {
             accepted.put(id, added);
           } else {
             beyondLimit.add(added.instance);

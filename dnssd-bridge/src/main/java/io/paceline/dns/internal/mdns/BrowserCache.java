@@ -23,10 +23,10 @@ import javax.jmdns.impl.constants.DNSRecordType;
  */
 final class BrowserCache {
   /** The maximum number of records, allowing for eight per instance. */
-  static final int RECORDS_MAX = 8 * Browser.INSTANCES_MAX;
+  static final int MAX_RECORDS = 8 * Browser.MAX_INSTANCES;
 
   /** The maximum total size of record data, allowing for one full packet per instance. */
-  private static final int DATA_BYTES_MAX = MdnsMessage.BYTES_MAX * Browser.INSTANCES_MAX;
+  private static final int MAX_DATA_BYTES = MdnsMessage.MAX_BYTES * Browser.MAX_INSTANCES;
 
   /** The grace period for goodbyes and cache flushes (RFC 6762 sections 10.1 and 10.2). */
   private static final long GRACE_MILLIS = 1_000;
@@ -159,7 +159,7 @@ final class BrowserCache {
   }
 
   boolean isFull() {
-    return records >= RECORDS_MAX || dataBytes >= DATA_BYTES_MAX;
+    return records >= MAX_RECORDS || dataBytes >= MAX_DATA_BYTES;
   }
 
   /** Returns how many records were rejected because the cache was full. */

@@ -24,14 +24,14 @@ final class Claims {
   private static final int TIE_LOST_MILLIS = 1_000;
 
   // Section 8.1: after 15 conflicts in 10 s, each attempt waits for 5 s.
-  private static final int CONFLICTS_MAX = 15;
+  private static final int MAX_CONFLICTS = 15;
   private static final int CONFLICT_PERIOD_MILLIS = 10_000;
   private static final int BACKOFF_MILLIS = 5_000;
 
   private final RandomGenerator random;
   private final Map<Name, Claim> byPublication = new LinkedHashMap<>();
   private final Map<Name, Claim> byName = new HashMap<>();
-  private final RateWindow conflicts = new RateWindow(CONFLICTS_MAX, CONFLICT_PERIOD_MILLIS);
+  private final RateWindow conflicts = new RateWindow(MAX_CONFLICTS, CONFLICT_PERIOD_MILLIS);
   private long backoffUntil;
   private Set<Bytes> hostAddresses = Set.of();
 

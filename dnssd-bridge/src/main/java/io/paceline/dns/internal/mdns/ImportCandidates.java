@@ -29,7 +29,7 @@ final class ImportCandidates {
    * The maximum number of hosts to remember. Twice the instance limit, to leave room for hosts that
    * have left.
    */
-  private static final int MEMBER_HOSTS_MAX = 2 * Browser.INSTANCES_MAX;
+  private static final int MAX_MEMBER_HOSTS = 2 * Browser.MAX_INSTANCES;
 
   /** Matches the suffix appended to a host name after a conflict. */
   private static final Pattern ATTEMPT = Pattern.compile("-[0-9]+(?=\\.local\\.$)");
@@ -50,7 +50,7 @@ final class ImportCandidates {
   /** Records that a host name on the link belongs to a cluster member. */
   void addMemberHost(String host) {
     memberHosts.add(Names.lowerCase(host));
-    if (memberHosts.size() > MEMBER_HOSTS_MAX) {
+    if (memberHosts.size() > MAX_MEMBER_HOSTS) {
       memberHosts.remove(memberHosts.iterator().next());
     }
   }

@@ -31,7 +31,7 @@ final class Importer {
    * How long to keep an import restored from a previous run if it is not rediscovered. Matches the
    * usual SRV record TTL.
    */
-  static final long RESTORED_MILLIS_MAX = 120_000;
+  static final long RESTORED_TIMEOUT_MILLIS = 120_000;
 
   /**
    * The delay before retrying failed imports. Without it, a full catalog would reject the same
@@ -82,11 +82,11 @@ final class Importer {
       return;
     }
     scan.instances().forEach(instance -> restored.remove(instance.id()));
-    if (scan.complete() || now >= RESTORED_MILLIS_MAX) {
+    if (scan.complete() || now >= RESTORED_TIMEOUT_MILLIS) {
       restored.clear();
     }
     Map<DiscoveredInstance, String> failures = new ConcurrentHashMap<>();
-    String limit = "the link has more than " + Browser.INSTANCES_MAX + " instances";
+    String limit = "the link has more than " + Browser.MAX_INSTANCES + " instances";
     scan.beyondLimit().forEach(instance -> failures.put(instance, limit));
 
     List<CompletableFuture<?>> started = new ArrayList<>();

@@ -40,7 +40,7 @@ public final class LinkMembers implements AutoCloseable {
   private static final long POLL_MILLIS = 2_000;
 
   /** The publish timeout. On a usable interface, probing takes up to 1 s (RFC 6762 section 8.1). */
-  private static final Duration PUBLISH_MAX = Duration.ofSeconds(5);
+  private static final Duration PUBLISH_TIMEOUT = Duration.ofSeconds(5);
 
   private final InetSocketAddress self;
   private final List<Publication> publications;
@@ -92,7 +92,7 @@ public final class LinkMembers implements AutoCloseable {
    * @throws IOException if the interface cannot be used
    */
   public List<HostAndPort> find() throws IOException, InterruptedException {
-    if (!published.await(PUBLISH_MAX.toMillis(), TimeUnit.MILLISECONDS) || subnets.isEmpty()) {
+    if (!published.await(PUBLISH_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS) || subnets.isEmpty()) {
       throw new IOException(
           "mDNS is not available on an interface with the advertised address "
               + DisplayText.of(self.getAddress()));

@@ -49,11 +49,11 @@ final class LinkSockets implements MdnsOutbox, AutoCloseable {
   private static final int BUFFER_BYTES = 1 << 20;
 
   /** The read limit per wake-up, which keeps a packet flood from starving the timers. */
-  private static final int READS_MAX = 256;
+  private static final int MAX_READS = 256;
 
   private final Selector selector;
   private final BiConsumer<PacketSource, byte[]> receiver;
-  private final ByteBuffer buffer = ByteBuffer.allocate(MdnsMessage.BYTES_MAX);
+  private final ByteBuffer buffer = ByteBuffer.allocate(MdnsMessage.MAX_BYTES);
 
   private final List<DatagramChannel> channels = new ArrayList<>();
   private final Map<LinkAddress, DatagramChannel> byAddress = new LinkedHashMap<>();
@@ -161,7 +161,7 @@ final class LinkSockets implements MdnsOutbox, AutoCloseable {
 
   private void read(DatagramChannel channel, InetAddress destination) {
     try {
-      for (int i = 0; i < READS_MAX; i++) {
+      for (int i = 0; i < MAX_READS; i++) {
         if (!(channel.receive(buffer.clear()) instanceof InetSocketAddress from)) {
           return;
         }
@@ -184,7 +184,7 @@ final class LinkSockets implements MdnsOutbox, AutoCloseable {
   }
 
   @Override
-  public int packetBytesMax() {
+  public int maxPacketBytes() {
     return mtu - IPV6_AND_UDP_HEADER_BYTES;
   }
 

@@ -55,7 +55,7 @@ public final class MdnsDriver implements AutoCloseable {
   /** The delay before a scan, so that a burst of responses causes only one full cache scan. */
   private static final long SCAN_DELAY_MILLIS = 200;
 
-  private static final long CLOSE_MILLIS_MAX = 15_000;
+  private static final long CLOSE_TIMEOUT_MILLIS = 15_000;
 
   private final MdnsConfig config;
   private final String node;
@@ -293,6 +293,6 @@ public final class MdnsDriver implements AutoCloseable {
     watch.close();
     closed = true;
     selector.wakeup();
-    thread.join(Duration.ofMillis(CLOSE_MILLIS_MAX));
+    thread.join(Duration.ofMillis(CLOSE_TIMEOUT_MILLIS));
   }
 }

@@ -28,7 +28,7 @@ record MdnsMessage(
   static final int PORT = 5353;
 
   /** The maximum message size (section 17). */
-  static final int BYTES_MAX = 9_000;
+  static final int MAX_BYTES = 9_000;
 
   static final int RESPONSE = 0x8000;
   static final int AUTHORITATIVE = 0x0400;

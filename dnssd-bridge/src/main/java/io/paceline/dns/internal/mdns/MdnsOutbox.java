@@ -6,7 +6,7 @@ package io.paceline.dns.internal.mdns;
  */
 interface MdnsOutbox {
   /** Returns the largest packet that the link can carry without fragmentation. */
-  int packetBytesMax();
+  int maxPacketBytes();
 
   /** Sends a packet to the multicast group of each address family on the link. */
   void multicast(byte[] packet);

@@ -21,7 +21,7 @@ final class MdnsQueries {
    * The maximum number of queriers that can be waiting for a delayed response. Any others are
    * answered immediately.
    */
-  static final int DELAYED_MAX = 32;
+  static final int MAX_DELAYED_RESPONSES = 32;
 
   private static final int SHARED_DELAY_MILLIS = 20;
   private static final int TRUNCATED_DELAY_MILLIS = 400;
@@ -110,7 +110,7 @@ final class MdnsQueries {
       earlier.answers.keySet().removeIf(group -> known.containsAll(group.records()));
       earlier.answers.forEach((group, qu) -> answers.merge(group, qu, Boolean::logicalAnd));
     }
-    if (answers.isEmpty() || delayed.size() == DELAYED_MAX) {
+    if (answers.isEmpty() || delayed.size() == MAX_DELAYED_RESPONSES) {
       respond(now, from, answers);
     } else if (truncated) {
       delayed.put(from, new Delayed(answers, jittered(now + TRUNCATED_DELAY_MILLIS)));

@@ -100,7 +100,7 @@ final class MdnsResponder {
 
   private void probe(long now, List<Claim> due) {
     if (!due.isEmpty()) {
-      PacketWriter.probes(due, outbox.packetBytesMax()).forEach(outbox::multicast);
+      PacketWriter.probes(due, outbox.maxPacketBytes()).forEach(outbox::multicast);
       due.forEach(claim -> claim.onProbeSent(now));
     }
   }
@@ -199,7 +199,7 @@ final class MdnsResponder {
 
     List<RecordGroup> goodbyes =
         withdrawn.stream().filter(record -> !isReplaced(record)).map(RecordGroup::new).toList();
-    PacketWriter.split(PacketWriter.Kind.GOODBYE, goodbyes, outbox.packetBytesMax())
+    PacketWriter.split(PacketWriter.Kind.GOODBYE, goodbyes, outbox.maxPacketBytes())
         .forEach(packet -> outbox.multicast(packet.toBytes()));
   }
 

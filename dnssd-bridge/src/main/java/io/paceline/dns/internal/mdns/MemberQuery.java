@@ -37,7 +37,7 @@ final class MemberQuery {
    * The maximum number of responses to read. This exceeds the node's own limit, so that the node
    * hits that limit first and reports it.
    */
-  private static final int MEMBERS_MAX = 2_048;
+  private static final int MAX_MEMBERS = 2_048;
 
   private final InetSocketAddress self;
   private final List<LinkAddress> subnets;
@@ -70,9 +70,9 @@ final class MemberQuery {
   }
 
   private void receive(MulticastSocket socket, long deadlineNanos) throws IOException {
-    byte[] buffer = new byte[MdnsMessage.BYTES_MAX];
+    byte[] buffer = new byte[MdnsMessage.MAX_BYTES];
     // Keep reading past the deadline, in case responses arrived while this process was paused.
-    for (int late = 0; late < MEMBERS_MAX && found.size() < MEMBERS_MAX; ) {
+    for (int late = 0; late < MAX_MEMBERS && found.size() < MAX_MEMBERS; ) {
       long leftMillis = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime());
       late += leftMillis <= 0 ? 1 : 0;
       socket.setSoTimeout((int) Math.max(1, leftMillis));

@@ -33,7 +33,7 @@ final class PacketWriter {
   private static final int LEGACY_BYTES = 512;
 
   private final Kind kind;
-  private final int bytesMax;
+  private final int maxBytes;
   private final DNSOutput out = new DNSOutput();
   private final Compression names = new Compression();
   private final int[] counts = new int[4];
@@ -45,9 +45,9 @@ final class PacketWriter {
    */
   private boolean full;
 
-  PacketWriter(Kind kind, int bytesMax) {
+  PacketWriter(Kind kind, int maxBytes) {
     this.kind = kind;
-    this.bytesMax = bytesMax;
+    this.maxBytes = maxBytes;
     flags = kind == Kind.PROBE ? 0 : MdnsMessage.RESPONSE | MdnsMessage.AUTHORITATIVE;
     out.writeByteArray(new byte[HEADER_BYTES]);
   }
@@ -56,13 +56,13 @@ final class PacketWriter {
    * Splits answers across as many response or goodbye packets as needed. The returned packets may
    * have room for more records.
    */
-  static List<PacketWriter> split(Kind kind, Collection<RecordGroup> answers, int bytesMax) {
+  static List<PacketWriter> split(Kind kind, Collection<RecordGroup> answers, int maxBytes) {
     List<PacketWriter> packets = new ArrayList<>();
     PacketWriter last = null;
     for (RecordGroup answer : answers) {
       for (LinkRecord record : answer.records()) {
         if (last == null || !last.add(Section.ANSWER, List.of(record))) {
-          last = new PacketWriter(kind, bytesMax);
+          last = new PacketWriter(kind, maxBytes);
           last.addUnchecked(Section.ANSWER, record); // section 17: send oversized records alone
           packets.add(last);
         }
@@ -75,27 +75,27 @@ final class PacketWriter {
    * Returns the next probe packets for the given claims. Records with the same name are never split
    * across packets (section 8.2).
    */
-  static List<byte[]> probes(List<Claim> claims, int bytesMax) {
-    PacketWriter packet = new PacketWriter(Kind.PROBE, bytesMax);
+  static List<byte[]> probes(List<Claim> claims, int maxBytes) {
+    PacketWriter packet = new PacketWriter(Kind.PROBE, maxBytes);
     claims.forEach(claim -> packet.add(claim.nextProbe()));
     for (Claim claim : claims) {
       claim.uniqueRecords().forEach(record -> packet.addUnchecked(Section.AUTHORITY, record));
     }
-    if (packet.out.current() <= bytesMax || claims.size() == 1) {
+    if (packet.out.current() <= maxBytes || claims.size() == 1) {
       return List.of(packet.toBytes());
     }
     int half = claims.size() / 2;
-    List<byte[]> packets = new ArrayList<>(probes(claims.subList(0, half), bytesMax));
-    packets.addAll(probes(claims.subList(half, claims.size()), bytesMax));
+    List<byte[]> packets = new ArrayList<>(probes(claims.subList(0, half), maxBytes));
+    packets.addAll(probes(claims.subList(half, claims.size()), maxBytes));
     return packets;
   }
 
   /** Returns a legacy unicast response, or empty if even the questions don't fit. */
   static Optional<byte[]> legacy(
-      MdnsMessage query, List<RecordGroup> answers, Set<RecordGroup> additional, int bytesMax) {
+      MdnsMessage query, List<RecordGroup> answers, Set<RecordGroup> additional, int maxBytes) {
     boolean edns = query.ednsBytes() > 0;
-    byte[] opt = edns ? new OPTRecord(bytesMax, 0, 0).toWire(Section.ADDITIONAL) : new byte[0];
-    int room = Math.max(LEGACY_BYTES, Math.min(query.ednsBytes(), bytesMax)) - opt.length;
+    byte[] opt = edns ? new OPTRecord(maxBytes, 0, 0).toWire(Section.ADDITIONAL) : new byte[0];
+    int room = Math.max(LEGACY_BYTES, Math.min(query.ednsBytes(), maxBytes)) - opt.length;
     PacketWriter packet = new PacketWriter(Kind.LEGACY, room);
     packet.out.writeU16At(query.id(), 0);
     packet.flags |= query.flags() & MdnsMessage.RECURSION_DESIRED;
@@ -118,7 +118,7 @@ final class PacketWriter {
     }
     int start = out.current();
     records.forEach(record -> addUnchecked(section, record));
-    if (out.current() > bytesMax) {
+    if (out.current() > maxBytes) {
       out.jump(start);
       counts[section] -= records.size();
       full = true;

@@ -30,7 +30,7 @@ record Publication(Name name, List<LinkRecord> records) {
     }
     String suffix = isHost(name) ? "-" + attempt : " (" + attempt + ")";
     String label = firstLabel(name);
-    while (Bytes.utf8(label + suffix).size() > Labels.BYTES_MAX) {
+    while (Bytes.utf8(label + suffix).size() > Labels.MAX_BYTES) {
       label = label.substring(0, label.offsetByCodePoints(label.length(), -1));
     }
     return requireNonNull(Labels.prepend(label + suffix, new Name(name, 1)));

@@ -11,14 +11,14 @@ import java.util.Set;
  * an hour (RFC 6762 section 5.2). Times are in milliseconds. Not thread-safe.
  */
 final class QuerySchedule<Q> {
-  private static final long INTERVAL_MILLIS_MIN = 1_000;
-  private static final long INTERVAL_MILLIS_MAX = 3_600_000;
+  private static final long MIN_INTERVAL_MILLIS = 1_000;
+  private static final long MAX_INTERVAL_MILLIS = 3_600_000;
 
   /**
    * Caps the questions sent at once, so that announcements with missing records cannot trigger a
    * flood of queries.
    */
-  static final int DUE_MAX = 256;
+  static final int MAX_DUE_QUESTIONS = 256;
 
   private record Retry(long due, long intervalMillis) {}
 
@@ -33,11 +33,11 @@ final class QuerySchedule<Q> {
     List<Q> due = new ArrayList<>();
     for (Q question : open) {
       Retry last = asked.get(question);
-      if (due.size() < DUE_MAX && (last == null || now >= last.due)) {
+      if (due.size() < MAX_DUE_QUESTIONS && (last == null || now >= last.due)) {
         long interval =
             last == null
-                ? INTERVAL_MILLIS_MIN
-                : Math.min(2 * last.intervalMillis, INTERVAL_MILLIS_MAX);
+                ? MIN_INTERVAL_MILLIS
+                : Math.min(2 * last.intervalMillis, MAX_INTERVAL_MILLIS);
         asked.put(question, new Retry(now + interval, interval));
         due.add(question);
       }

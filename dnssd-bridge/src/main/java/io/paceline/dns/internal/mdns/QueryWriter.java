@@ -21,7 +21,7 @@ final class QueryWriter {
 
   QueryWriter(MdnsOutbox outbox) {
     this.outbox = outbox;
-    packet = new DNSOutgoing(0, true, outbox.packetBytesMax());
+    packet = new DNSOutgoing(0, true, outbox.maxPacketBytes());
   }
 
   void addQuestion(DNSQuestion question) {
@@ -53,6 +53,6 @@ final class QueryWriter {
   /** Sends the current packet and starts a new one. */
   void flush() {
     outbox.multicast(packet.data());
-    packet = new DNSOutgoing(0, true, outbox.packetBytesMax());
+    packet = new DNSOutgoing(0, true, outbox.maxPacketBytes());
   }
 }

@@ -5,17 +5,17 @@ import java.util.Deque;
 
 /** A sliding-window rate limiter. Not thread-safe. */
 final class RateWindow {
-  private final int eventsMax;
+  private final int maxEvents;
   private final long periodMillis;
   private final Deque<Long> times = new ArrayDeque<>();
 
-  RateWindow(int eventsMax, long periodMillis) {
-    this.eventsMax = eventsMax;
+  RateWindow(int maxEvents, long periodMillis) {
+    this.maxEvents = maxEvents;
     this.periodMillis = periodMillis;
   }
 
   void add(long now) {
-    if (times.size() == eventsMax) {
+    if (times.size() == maxEvents) {
       times.removeFirst();
     }
     times.addLast(now);
@@ -23,7 +23,7 @@ final class RateWindow {
 
   /** Returns the earliest time at which another event is allowed. */
   long next(long now) {
-    return times.size() < eventsMax ? now : Math.max(now, times.getFirst() + periodMillis);
+    return times.size() < maxEvents ? now : Math.max(now, times.getFirst() + periodMillis);
   }
 
   boolean isFull(long now) {

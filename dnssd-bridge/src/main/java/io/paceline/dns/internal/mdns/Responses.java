@@ -21,10 +21,10 @@ final class Responses {
    * Limits how much traffic an attacker can reflect by spoofing a source address. Not required by
    * the RFC.
    */
-  static final int UNICASTS_PER_SECOND_MAX = 1_000;
+  static final int MAX_UNICASTS_PER_SECOND = 1_000;
 
   private final MdnsOutbox outbox;
-  private final RateWindow unicasts = new RateWindow(UNICASTS_PER_SECOND_MAX, 1_000);
+  private final RateWindow unicasts = new RateWindow(MAX_UNICASTS_PER_SECOND, 1_000);
 
   // Both maps are bounded because they only hold records that are in the zone.
   private final Map<RecordGroup, Long> due = new LinkedHashMap<>();
@@ -100,7 +100,7 @@ final class Responses {
     List<RecordGroup> positive = answers.stream().filter(g -> !isNegative(g)).toList();
     Set<RecordGroup> additional = zone.additional(positive);
     additional.removeIf(Responses::isNegative);
-    PacketWriter.legacy(query, positive, additional, outbox.packetBytesMax())
+    PacketWriter.legacy(query, positive, additional, outbox.maxPacketBytes())
         .ifPresent(packet -> sendLimited(now, to, packet));
   }
 
@@ -130,7 +130,7 @@ final class Responses {
       List<RecordGroup> batch = rest.subList(0, count);
       rest = rest.subList(count, rest.size());
       List<PacketWriter> packets =
-          PacketWriter.split(PacketWriter.Kind.RESPONSE, batch, outbox.packetBytesMax());
+          PacketWriter.split(PacketWriter.Kind.RESPONSE, batch, outbox.maxPacketBytes());
       for (RecordGroup group : additional(batch, mayAdd)) {
         if (packets.get(packets.size() - 1).add(Section.ADDITIONAL, group.records())) {
           sent.add(group);
@@ -142,7 +142,7 @@ final class Responses {
   }
 
   private boolean fitsOnePacket(List<RecordGroup> answers, Predicate<RecordGroup> mayAdd) {
-    PacketWriter packet = new PacketWriter(PacketWriter.Kind.RESPONSE, outbox.packetBytesMax());
+    PacketWriter packet = new PacketWriter(PacketWriter.Kind.RESPONSE, outbox.maxPacketBytes());
     return answers.stream().allMatch(group -> packet.add(Section.ANSWER, group.records()))
         && additional(answers, mayAdd).stream()
             .allMatch(group -> packet.add(Section.ADDITIONAL, group.records()));

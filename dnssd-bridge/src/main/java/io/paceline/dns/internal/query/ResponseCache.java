@@ -26,7 +26,7 @@ public final class ResponseCache {
    * Entries expire because their service may be gone, and because the catalog does not see hits and
    * would consider a service unused.
    */
-  public static final Duration AGE_MAX = Duration.ofMinutes(1);
+  public static final Duration MAX_AGE = Duration.ofMinutes(1);
 
   /** Only a client on loopback gets the loopback addresses of host names. */
   private record Key(Name name, int type, boolean overLoopback) {
@@ -46,7 +46,7 @@ public final class ResponseCache {
         Caffeine.newBuilder()
             .executor(Runnable::run) // no other thread may outlive the server (ADR 20)
             .ticker(ticker)
-            .expireAfterWrite(AGE_MAX)
+            .expireAfterWrite(MAX_AGE)
             .maximumWeight(heap.limit())
             .weigher((Key key, Entry entry) -> entry.found.heapBytes())
             .build();

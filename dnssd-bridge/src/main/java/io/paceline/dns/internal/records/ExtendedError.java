@@ -13,7 +13,7 @@ public final class ExtendedError {
    * The maximum text length, chosen so that a response with the longest question and all options
    * still fits in 512 bytes.
    */
-  private static final int TEXT_BYTES_MAX = 150;
+  private static final int MAX_TEXT_BYTES = 150;
 
   private static final int NOT_READY_CODE = 14; // section 4.15
   private static final int NO_REACHABLE_AUTHORITY_CODE = 22; // section 4.23
@@ -38,7 +38,7 @@ public final class ExtendedError {
   public final byte[] data;
 
   private ExtendedError(int code, String text) {
-    ByteBuffer out = ByteBuffer.allocate(Short.BYTES + TEXT_BYTES_MAX).putShort((short) code);
+    ByteBuffer out = ByteBuffer.allocate(Short.BYTES + MAX_TEXT_BYTES).putShort((short) code);
     // Truncates at a character boundary.
     UTF_8.newEncoder().encode(CharBuffer.wrap(text), out, true);
     this.data = Arrays.copyOf(out.array(), out.position());

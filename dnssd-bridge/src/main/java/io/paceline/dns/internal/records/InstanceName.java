@@ -108,10 +108,10 @@ public final class InstanceName {
   /** Truncates a long name at a code point boundary and appends a digest to keep it unique. */
   private static String shortened(String name) {
     byte[] utf8 = name.getBytes(StandardCharsets.UTF_8);
-    if (utf8.length <= Labels.BYTES_MAX) {
+    if (utf8.length <= Labels.MAX_BYTES) {
       return name;
     }
-    int end = Labels.BYTES_MAX - 1 - 2 * DIGEST_BYTES;
+    int end = Labels.MAX_BYTES - 1 - 2 * DIGEST_BYTES;
     while ((utf8[end] & 0xc0) == 0x80) {
       end--;
     }

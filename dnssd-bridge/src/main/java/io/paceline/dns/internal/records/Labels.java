@@ -15,9 +15,9 @@ import org.xbill.DNS.TextParseException;
  */
 public final class Labels {
   /** The maximum length of a label. */
-  public static final int BYTES_MAX = 63;
+  public static final int MAX_BYTES = 63;
 
-  private static final int NAME_BYTES_MAX = 255;
+  private static final int MAX_NAME_BYTES = 255;
 
   private Labels() {}
 
@@ -42,12 +42,12 @@ public final class Labels {
    * would parse every intermediate name.
    */
   public static @Nullable Name prepend(List<String> labels, Name name) {
-    byte[] wire = new byte[NAME_BYTES_MAX];
+    byte[] wire = new byte[MAX_NAME_BYTES];
     int at = 0;
     for (String label : labels) {
       byte[] text = label.getBytes(StandardCharsets.UTF_8);
       int end = at + 1 + text.length;
-      if (text.length == 0 || text.length > BYTES_MAX || end + name.length() > NAME_BYTES_MAX) {
+      if (text.length == 0 || text.length > MAX_BYTES || end + name.length() > MAX_NAME_BYTES) {
         return null;
       }
       wire[at] = (byte) text.length;

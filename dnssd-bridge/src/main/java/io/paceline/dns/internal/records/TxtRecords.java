@@ -16,7 +16,7 @@ import org.xbill.DNS.Type;
 /** Creates TXT records from raw bytes, because the dnsjava constructor expects escaped text. */
 public final class TxtRecords {
   /** The maximum length of a TXT string (RFC 1035 section 3.3). */
-  static final int STRING_BYTES_MAX = 255;
+  static final int MAX_STRING_BYTES = 255;
 
   /** For meta keys with this prefix, only the value is returned, as in Consul. */
   private static final String VERBATIM_PREFIX = "rfc1035-";
@@ -35,8 +35,8 @@ public final class TxtRecords {
     String text = verbatim ? value : quoted(key) + "=" + value;
     byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
     List<Bytes> strings = new ArrayList<>();
-    for (int at = 0; at < utf8.length; at += STRING_BYTES_MAX) {
-      int end = Math.min(utf8.length, at + STRING_BYTES_MAX);
+    for (int at = 0; at < utf8.length; at += MAX_STRING_BYTES) {
+      int end = Math.min(utf8.length, at + MAX_STRING_BYTES);
       strings.add(Bytes.wrap(Arrays.copyOfRange(utf8, at, end)));
     }
     return strings;

@@ -14,7 +14,7 @@ import org.xbill.DNS.Name;
  * Confined to one event loop.
  */
 public final class HostCache {
-  static final int ENTRIES_MAX = 4_096;
+  static final int MAX_ENTRIES = 4_096;
 
   /**
    * A strict LRU map, so that new lookup results are still here when the waiting query resumes.
@@ -27,7 +27,7 @@ public final class HostCache {
 
         @Override
         protected boolean removeEldestEntry(Map.Entry<HostQuery, HostRecords> eldest) {
-          return size() > ENTRIES_MAX;
+          return size() > MAX_ENTRIES;
         }
       };
 

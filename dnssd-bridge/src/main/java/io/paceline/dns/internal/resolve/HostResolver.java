@@ -39,11 +39,11 @@ public final class HostResolver {
   private static final Logger log = LoggerFactory.getLogger(HostResolver.class);
 
   /** The lookup timeout, which is shorter than the 5-second retry interval of libc resolvers. */
-  private static final long LOOKUP_MILLIS_MAX = 4_000;
+  private static final long LOOKUP_TIMEOUT_MILLIS = 4_000;
 
   private static final int ATTEMPTS = 2;
-  private static final int WAITING_MAX = 4_096;
-  private static final int UDP_PAYLOAD_MAX = 1_232;
+  private static final int MAX_WAITING_LOOKUPS = 4_096;
+  private static final int MAX_UDP_PAYLOAD = 1_232;
 
   /** The maximum delay before a change to the hosts file takes effect. */
   private static final long HOSTS_FILE_TTL_SECONDS = 5;
@@ -86,7 +86,7 @@ public final class HostResolver {
    *     are already waiting
    */
   public void resolve(Set<HostQuery> wanted, boolean optional, Runnable done) {
-    if (waiting >= WAITING_MAX) {
+    if (waiting >= MAX_WAITING_LOOKUPS) {
       done.run();
       return;
     }
@@ -114,7 +114,7 @@ public final class HostResolver {
     List<Future<?>> timers =
         List.of(
             schedule(optionalTimeout.toMillis(), () -> onOverdue(query)),
-            schedule(LOOKUP_MILLIS_MAX, () -> onResponse(query, null)));
+            schedule(LOOKUP_TIMEOUT_MILLIS, () -> onResponse(query, null)));
     var lookup = new Lookup(new ArrayList<>(), new ArrayList<>(), timers);
     lookup.add(done, optional);
     lookups.put(query, lookup);
@@ -177,7 +177,7 @@ public final class HostResolver {
     message.getHeader().setFlag(Flags.RD);
     Record question = Record.newRecord(query.name(), query.type(), DClass.IN);
     message.addRecord(question, Section.QUESTION);
-    message.addRecord(new OPTRecord(UDP_PAYLOAD_MAX, 0, 0), Section.ADDITIONAL);
+    message.addRecord(new OPTRecord(MAX_UDP_PAYLOAD, 0, 0), Section.ADDITIONAL);
     return message.toWire();
   }
 

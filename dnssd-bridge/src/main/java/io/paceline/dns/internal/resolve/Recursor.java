@@ -1,6 +1,6 @@
 package io.paceline.dns.internal.resolve;
 
-import static io.paceline.dns.internal.wire.DnsQuery.TCP_BYTES_MAX;
+import static io.paceline.dns.internal.wire.DnsQuery.MAX_TCP_BYTES;
 import static io.paceline.dns.internal.wire.DnsQuery.TCP_LENGTH_BYTES;
 
 import io.netty.bootstrap.Bootstrap;
@@ -44,7 +44,7 @@ import org.xbill.DNS.config.ResolvConfResolverConfigProvider;
  */
 public final class Recursor {
   /** The maximum number of in-flight queries. Each one holds a socket. */
-  private static final int IN_FLIGHT_MAX = 512;
+  private static final int MAX_IN_FLIGHT = 512;
 
   private final Duration timeout;
   private final List<RecursorAddress> configured;
@@ -102,7 +102,7 @@ public final class Recursor {
 
     List<InetSocketAddress> servers =
         new ArrayList<>(usesSystem() ? systemServers() : configuredServers());
-    if (inFlight >= IN_FLIGHT_MAX) {
+    if (inFlight >= MAX_IN_FLIGHT) {
       servers.clear();
     }
     inFlight++;
@@ -159,7 +159,7 @@ public final class Recursor {
                         .pipeline()
                         .addLast(
                             new LengthFieldBasedFrameDecoder(
-                                TCP_BYTES_MAX + TCP_LENGTH_BYTES,
+                                MAX_TCP_BYTES + TCP_LENGTH_BYTES,
                                 0,
                                 TCP_LENGTH_BYTES,
                                 0,

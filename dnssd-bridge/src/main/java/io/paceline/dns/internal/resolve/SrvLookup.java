@@ -33,7 +33,7 @@ import org.xbill.DNS.config.ResolvConfResolverConfigProvider;
  */
 public final class SrvLookup {
   private static final int TIMEOUT_MILLIS = 2_000;
-  private static final int UDP_BYTES_MAX = 4_096;
+  private static final int MAX_UDP_BYTES = 4_096;
 
   private final Name name;
   private final Optional<HostAndPort> server;
@@ -155,7 +155,7 @@ public final class SrvLookup {
       socket.connect(server);
       socket.setSoTimeout(TIMEOUT_MILLIS);
       socket.send(new DatagramPacket(query, query.length));
-      DatagramPacket response = new DatagramPacket(new byte[UDP_BYTES_MAX], UDP_BYTES_MAX);
+      DatagramPacket response = new DatagramPacket(new byte[MAX_UDP_BYTES], MAX_UDP_BYTES);
       socket.receive(response);
       return Arrays.copyOf(response.getData(), response.getLength());
     }

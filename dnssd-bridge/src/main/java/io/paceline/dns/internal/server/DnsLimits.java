@@ -12,11 +12,11 @@ import java.time.Duration;
  * @param recursorTimeout how long to wait for an upstream resolver
  * @param idleTimeout how long a TCP connection may stay open without progress (RFC 7766 section
  *     6.2.3)
- * @param connectionsMax the maximum number of TCP connections. A single client address may use up
+ * @param maxConnections the maximum number of TCP connections. A single client address may use up
  *     to a quarter of them
  */
 public record DnsLimits(
-    int eventLoops, Duration recursorTimeout, Duration idleTimeout, int connectionsMax) {
+    int eventLoops, Duration recursorTimeout, Duration idleTimeout, int maxConnections) {
   /** The limits that suit this process's processors and heap. */
   public static final DnsLimits DEFAULT =
       new DnsLimits(
@@ -36,18 +36,18 @@ public record DnsLimits(
   }
 
   public DnsLimits withEventLoops(int value) {
-    return new DnsLimits(value, recursorTimeout, idleTimeout, connectionsMax);
+    return new DnsLimits(value, recursorTimeout, idleTimeout, maxConnections);
   }
 
   public DnsLimits withRecursorTimeout(Duration value) {
-    return new DnsLimits(eventLoops, value, idleTimeout, connectionsMax);
+    return new DnsLimits(eventLoops, value, idleTimeout, maxConnections);
   }
 
   public DnsLimits withIdleTimeout(Duration value) {
-    return new DnsLimits(eventLoops, recursorTimeout, value, connectionsMax);
+    return new DnsLimits(eventLoops, recursorTimeout, value, maxConnections);
   }
 
-  public DnsLimits withConnectionsMax(int value) {
+  public DnsLimits withMaxConnections(int value) {
     return new DnsLimits(eventLoops, recursorTimeout, idleTimeout, value);
   }
 }

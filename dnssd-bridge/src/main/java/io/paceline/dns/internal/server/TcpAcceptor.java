@@ -55,12 +55,12 @@ final class TcpAcceptor extends ChannelInboundHandlerAdapter {
     this.limits = limits;
     this.counters = counters;
     this.backlogs = new FairBudget<>(heap.open(HeapShare.DNS_BACKLOGS));
-    long bytesMax = (long) limits.connectionsMax() * HeapSize.DNS_CONNECTION;
+    long maxBytes = (long) limits.maxConnections() * HeapSize.DNS_CONNECTION;
     this.slots =
         ConnectionSlots.withLimitPerAddress(
-            heap.open(HeapShare.DNS_CONNECTIONS, bytesMax),
+            heap.open(HeapShare.DNS_CONNECTIONS, maxBytes),
             HeapSize.DNS_CONNECTION,
-            limits.connectionsMax() / 4);
+            limits.maxConnections() / 4);
   }
 
   @Override

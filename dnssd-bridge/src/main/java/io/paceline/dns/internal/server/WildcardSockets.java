@@ -41,7 +41,7 @@ final class WildcardSockets extends ChannelInboundHandlerAdapter {
   private static final Logger log = LoggerFactory.getLogger(WildcardSockets.class);
 
   /** The maximum number of addresses to bind. Each uses one file descriptor per event loop. */
-  private static final int ADDRESSES_MAX = 1_024;
+  private static final int MAX_ADDRESSES = 1_024;
 
   private static final long LIST_EVERY_SECONDS = 5;
   private static final long LIST_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -141,7 +141,7 @@ final class WildcardSockets extends ChannelInboundHandlerAdapter {
     if (known != null) {
       return known;
     }
-    if (open.size() >= ADDRESSES_MAX && !closeUnlisted()) {
+    if (open.size() >= MAX_ADDRESSES && !closeUnlisted()) {
       warn(address);
       return List.of();
     }
@@ -183,7 +183,7 @@ final class WildcardSockets extends ChannelInboundHandlerAdapter {
           "could not open a UDP socket for {}: the limit of {} addresses is reached; DNS"
               + " queries to further addresses are answered over TCP only; bind the server to the address that clients use",
           DisplayText.of(address),
-          ADDRESSES_MAX);
+          MAX_ADDRESSES);
     }
   }
 

@@ -18,7 +18,7 @@ import org.xbill.DNS.TcpKeepaliveOption;
 /** Builds OPT records (RFC 6891). Immutable. */
 public final class EdnsWriter {
   /** The size limit of a UDP response, except over loopback (DNS Flag Day 2020). */
-  public static final int UDP_PAYLOAD_MAX = 1_232;
+  public static final int MAX_UDP_PAYLOAD = 1_232;
 
   private final int keepAliveTenths;
 
@@ -66,6 +66,6 @@ public final class EdnsWriter {
   private static OPTRecord opt(DnsQuery query, int rcode, List<EDNSOption> options) {
     OPTRecord received = query.opt();
     int flags = received == null ? 0 : received.getFlags() & ExtendedFlags.DO;
-    return new OPTRecord(UDP_PAYLOAD_MAX, rcode >> 4, 0, flags, options);
+    return new OPTRecord(MAX_UDP_PAYLOAD, rcode >> 4, 0, flags, options);
   }
 }

@@ -33,9 +33,9 @@ public final class IndexedResponse {
    *
    * @param record the record
    * @param weight the relative probability of being listed first
-   * @param bytesMax the encoded size if its data cannot be compressed
+   * @param maxBytes the encoded size if its data cannot be compressed
    */
-  record Answer(Record record, int weight, int bytesMax) {}
+  record Answer(Record record, int weight, int maxBytes) {}
 
   private final DnsResponse response;
 
@@ -57,7 +57,7 @@ public final class IndexedResponse {
     Set<Name> targets = new HashSet<>();
     for (Record each : response.answers()) {
       int weight = response.weights().isEmpty() ? 1 : response.weights().get(answers.size());
-      answers.add(new Answer(each, weight, bytesMax(each)));
+      answers.add(new Answer(each, weight, maxBytes(each)));
       targets.add(target(each));
     }
     positiveWeights = answers.size() - Collections.frequency(response.weights(), 0);
@@ -76,7 +76,7 @@ public final class IndexedResponse {
         List.of(
             response.aliases(), response.answers(), response.authority(), additional(answers))) {
       for (Record each : section) {
-        heap += RECORD_HEAP_BYTES + bytesMax(each);
+        heap += RECORD_HEAP_BYTES + maxBytes(each);
       }
     }
     heapBytes = heap;
@@ -175,7 +175,7 @@ public final class IndexedResponse {
   }
 
   /** Returns the encoded size of a record whose owner is a compression pointer. */
-  static int bytesMax(Record record) {
+  static int maxBytes(Record record) {
     return RECORD_HEADER_BYTES + record.rdataToWireCanonical().length;
   }
 }

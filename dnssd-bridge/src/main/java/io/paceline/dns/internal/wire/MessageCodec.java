@@ -21,7 +21,7 @@ public final class MessageCodec {
    * How many labels and pointers may be read through compression pointers, per byte of a message.
    * Real messages need fewer than three. A crafted chain of pointers needs thousands.
    */
-  private static final int STEPS_PER_BYTE_MAX = 8;
+  private static final int MAX_STEPS_PER_BYTE = 8;
 
   /**
    * The types whose data takes hundreds of times its size on the heap, because dnsjava creates an
@@ -30,11 +30,11 @@ public final class MessageCodec {
   private static final Set<Integer> EXPANDING_TYPES =
       Set.of(Type.WKS, Type.NSEC, Type.NSEC3, Type.CSYNC, Type.HIP);
 
-  private static final int EXPANDING_BYTES_MAX = 4_096;
+  private static final int MAX_EXPANDING_BYTES = 4_096;
 
   private static final int POINTER = 0xc0;
-  private static final int LABEL_BYTES_MAX = 63;
-  private static final int NAME_BYTES_MAX = 255;
+  private static final int MAX_LABEL_BYTES = 63;
+  private static final int MAX_NAME_BYTES = 255;
 
   private MessageCodec() {}
 
@@ -47,7 +47,7 @@ public final class MessageCodec {
   public static Message decode(byte[] wire) throws IOException {
     try {
       limitCompression(wire);
-      if (wire.length > EXPANDING_BYTES_MAX) {
+      if (wire.length > MAX_EXPANDING_BYTES) {
         limitExpandingRecords(wire);
       }
       return new Message(wire);
@@ -74,10 +74,10 @@ public final class MessageCodec {
    * Encodes a message, omitting the RRsets at its end that do not fit. TC is set unless only
    * additional records are omitted (RFC 2181 section 9). The OPT record is always kept.
    */
-  public static byte[] encode(Message message, int bytesMax) {
+  public static byte[] encode(Message message, int maxBytes) {
     // dnsjava 3.7 counts the header twice, but older versions do not.
-    byte[] wire = message.toWire(bytesMax + Header.LENGTH);
-    return wire.length <= bytesMax ? wire : message.toWire(bytesMax);
+    byte[] wire = message.toWire(maxBytes + Header.LENGTH);
+    return wire.length <= maxBytes ? wire : message.toWire(maxBytes);
   }
 
   /** Returns the header of a message that is long enough to have one. */
@@ -91,7 +91,7 @@ public final class MessageCodec {
 
   /** Follows everything that looks like a pointer, and so needs to know no record's layout. */
   private static void limitCompression(byte[] wire) throws WireParseException {
-    int stepsLeft = STEPS_PER_BYTE_MAX * wire.length;
+    int stepsLeft = MAX_STEPS_PER_BYTE * wire.length;
     for (int at = Header.LENGTH; at < wire.length; at++) {
       if ((wire[at] & POINTER) == POINTER) {
         stepsLeft -= stepsToRead(wire, at);
@@ -106,12 +106,12 @@ public final class MessageCodec {
   private static int stepsToRead(byte[] wire, int start) {
     int steps = 0;
     int nameBytes = 0;
-    for (int at = start; at + 1 < wire.length && nameBytes <= NAME_BYTES_MAX; steps++) {
+    for (int at = start; at + 1 < wire.length && nameBytes <= MAX_NAME_BYTES; steps++) {
       int first = wire[at] & 0xff;
       int target = ((first & ~POINTER) << 8) | (wire[at + 1] & 0xff);
       if (first >= POINTER && target < at) {
         at = target;
-      } else if (first > 0 && first <= LABEL_BYTES_MAX) {
+      } else if (first > 0 && first <= MAX_LABEL_BYTES) {
         at += 1 + first;
         nameBytes += 1 + first;
       } else {
@@ -135,7 +135,7 @@ public final class MessageCodec {
         bytes += EXPANDING_TYPES.contains(type) ? data.length : 0;
       }
     }
-    if (bytes > EXPANDING_BYTES_MAX) {
+    if (bytes > MAX_EXPANDING_BYTES) {
       throw new WireParseException("too many bitmaps or lists of names");
     }
   }

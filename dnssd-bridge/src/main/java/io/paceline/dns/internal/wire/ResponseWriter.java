@@ -29,15 +29,15 @@ import org.xbill.DNS.Section;
  */
 public final class ResponseWriter {
   private final IndexedResponse records;
-  private final int bytesMax;
+  private final int maxBytes;
   private final long serial;
   private final RandomGenerator random;
 
   /** Creates a writer. The catalog's version becomes the serial number of any SOA record. */
   public ResponseWriter(
-      IndexedResponse records, int bytesMax, long catalogVersion, RandomGenerator random) {
+      IndexedResponse records, int maxBytes, long catalogVersion, RandomGenerator random) {
     this.records = records;
-    this.bytesMax = bytesMax;
+    this.maxBytes = maxBytes;
     this.serial = catalogVersion & 0xffff_ffffL;
     this.random = random;
   }
@@ -49,12 +49,12 @@ public final class ResponseWriter {
    */
   public byte @Nullable [] writeAll(Message empty) {
     List<Answer> all = records.answers();
-    if (all.size() > Math.min(records.response().limit(), bytesMax / RECORD_HEADER_BYTES)) {
+    if (all.size() > Math.min(records.response().limit(), maxBytes / RECORD_HEADER_BYTES)) {
       return null;
     }
     List<Answer> order = IndexedResponse.shuffled(all, random);
     Message message = message(empty, order, records.additional(order));
-    byte[] wire = MessageCodec.encode(message, bytesMax);
+    byte[] wire = MessageCodec.encode(message, maxBytes);
     Header written = MessageCodec.header(wire);
     if (written.getFlag(Flags.TC)) {
       return null;
@@ -74,7 +74,7 @@ public final class ResponseWriter {
   public byte[] writeSubset(Message empty, double offset) {
     int wanted = Math.min(records.answers().size(), records.response().limit());
     List<Answer> kept =
-        fitting(empty, records.subset(offset, Math.min(wanted, bytesMax / RECORD_HEADER_BYTES)));
+        fitting(empty, records.subset(offset, Math.min(wanted, maxBytes / RECORD_HEADER_BYTES)));
     boolean truncated = kept.size() < wanted;
     List<Answer> order = IndexedResponse.shuffled(kept, random);
     if (!truncated) {
@@ -82,7 +82,7 @@ public final class ResponseWriter {
     }
     Message message = message(empty, order, List.of());
     message.getHeader().setFlag(Flags.TC);
-    return MessageCodec.encode(message, bytesMax);
+    return MessageCodec.encode(message, maxBytes);
   }
 
   /**
@@ -97,14 +97,14 @@ public final class ResponseWriter {
     additional.forEach(each -> (seen.add(each) ? distinct : copies).add(each));
 
     Message message = message(empty, answers, distinct);
-    int room = copies.isEmpty() ? 0 : bytesMax - message.toWire().length;
+    int room = copies.isEmpty() ? 0 : maxBytes - message.toWire().length;
     for (Record copy : copies) {
-      room -= IndexedResponse.bytesMax(copy);
+      room -= IndexedResponse.maxBytes(copy);
       if (room >= 0) {
         message.addRecord(copy, Section.ADDITIONAL);
       }
     }
-    return MessageCodec.encode(message, bytesMax);
+    return MessageCodec.encode(message, maxBytes);
   }
 
   /**
@@ -117,12 +117,12 @@ public final class ResponseWriter {
   private List<Answer> fitting(Message empty, List<Answer> answers) {
     int kept = 0;
     for (int tried = 0; tried <= answers.size(); tried = kept + 1) {
-      int room = bytesMax - message(empty, answers.subList(0, tried), List.of()).toWire().length;
+      int room = maxBytes - message(empty, answers.subList(0, tried), List.of()).toWire().length;
       if (room < 0) {
         break;
       }
-      for (kept = tried; kept < answers.size() && answers.get(kept).bytesMax() <= room; kept++) {
-        room -= answers.get(kept).bytesMax();
+      for (kept = tried; kept < answers.size() && answers.get(kept).maxBytes() <= room; kept++) {
+        room -= answers.get(kept).maxBytes();
       }
     }
     return answers.subList(0, kept);

@@ -295,7 +295,7 @@ final class BrowsingNames {
     }
 
     Record txt() {
-      return InstanceTxt.of(owner, ttl, lookup.txtMeta(entry, txtKeys), InstanceTxt.BYTES_MAX);
+      return InstanceTxt.of(owner, ttl, lookup.txtMeta(entry, txtKeys), InstanceTxt.MAX_BYTES);
     }
 
     List<Record> addresses() {

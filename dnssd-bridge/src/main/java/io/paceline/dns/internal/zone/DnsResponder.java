@@ -295,7 +295,7 @@ public final class DnsResponder {
      * The maximum number of host names to resolve for an SRV response. Clients look up the rest
      * themselves.
      */
-    private static final int SERVERS_MAX = 100;
+    private static final int MAX_SERVERS = 100;
 
     /**
      * How long to cache a response that contains upstream records. Limited to one second because
@@ -370,14 +370,14 @@ public final class DnsResponder {
       int resolved = 0;
       for (Record each : servers) {
         if (each instanceof SRVRecord server
-            && resolved < SERVERS_MAX
+            && resolved < MAX_SERVERS
             && done.add(server.getTarget())) {
           resolved++;
           // Use the target as the owner even if it is an alias, since clients only match that name.
           for (int type : new int[] {Type.A, Type.AAAA}) {
             follow(server.getTarget(), type, Name.root);
             records.stream()
-                .limit(HostRecords.RECORDS_MAX)
+                .limit(HostRecords.MAX_RECORDS)
                 .forEach(address -> found.add(address.withName(server.getTarget())));
           }
         }
@@ -397,7 +397,7 @@ public final class DnsResponder {
       authorities = List.of();
       Set<Name> seen = new HashSet<>(List.of(from));
       @Nullable Name next = first;
-      while (next != null && seen.add(next) && seen.size() <= HostRecords.ALIASES_MAX) {
+      while (next != null && seen.add(next) && seen.size() <= HostRecords.MAX_ALIASES) {
         Located own = locate(next, question, catalog);
         next = own == null ? resolved(next, type) : own(next, own, type);
       }

@@ -33,7 +33,7 @@ import java.util.stream.Stream;
  */
 record SelectedInstances(
     List<ServiceEntry> entries, List<Integer> weights, long validUntilEpochMillis) {
-  private static final int WEIGHT_MAX = 65_535;
+  private static final int MAX_WEIGHT = 65_535;
 
   /** Ratios above this threshold are treated as 1, to allow for floating-point rounding. */
   private static final double EXACT = 1 - 1e-9;
@@ -107,7 +107,7 @@ record SelectedInstances(
       weights.add(
           asConfigured
               ? configuredWeight(selection.entries().get(i))
-              : Math.max(1, (int) Math.round(selection.share(i) / greatest * WEIGHT_MAX)));
+              : Math.max(1, (int) Math.round(selection.share(i) / greatest * MAX_WEIGHT)));
     }
     return weights;
   }

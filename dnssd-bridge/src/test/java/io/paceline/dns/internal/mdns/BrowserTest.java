@@ -58,13 +58,13 @@ class BrowserTest implements MdnsOutbox {
   }
 
   @Override
-  public int packetBytesMax() {
+  public int maxPacketBytes() {
     return VirtualLink.PACKET_BYTES;
   }
 
   @Override
   public void multicast(byte[] packet) {
-    assertThat(packet.length).isLessThanOrEqualTo(packetBytesMax());
+    assertThat(packet.length).isLessThanOrEqualTo(maxPacketBytes());
     try {
       sent.add(new Message(packet));
     } catch (IOException e) {
@@ -269,13 +269,13 @@ class BrowserTest implements MdnsOutbox {
 
   @Test
   void at_the_limit_known_instances_stay_and_known_answers_span_packets() throws IOException {
-    announceMany(0, Browser.INSTANCES_MAX);
+    announceMany(0, Browser.MAX_INSTANCES);
     scanAt(0);
-    announceMany(Browser.INSTANCES_MAX, Browser.INSTANCES_MAX + 1);
+    announceMany(Browser.MAX_INSTANCES, Browser.MAX_INSTANCES + 1);
     Browser.Scan scan = scanAt(3_000);
     assertThat(scan.complete()).isFalse();
     assertThat(scan.beyondLimit()).map(DiscoveredInstance::label).containsExactly("printer-1000");
-    assertThat(knownAnswers()).hasSize(Browser.INSTANCES_MAX);
+    assertThat(knownAnswers()).hasSize(Browser.MAX_INSTANCES);
     assertThat(sent.subList(sent.size() - 2, sent.size()))
         .map(query -> query.getHeader().getFlag(Flags.TC))
         .containsExactly(true, false);
@@ -285,7 +285,7 @@ class BrowserTest implements MdnsOutbox {
   void a_flood_is_counted_and_neither_evicts_an_instance_nor_blocks_later_ones()
       throws IOException {
     announce(POINTER, SERVICE, TEXT, ADDRESS);
-    for (int i = 0; i < BrowserCache.RECORDS_MAX; i += 200) {
+    for (int i = 0; i < BrowserCache.MAX_RECORDS; i += 200) {
       Message flood = response();
       for (int j = i; j < i + 200; j++) {
         with(flood, Section.ANSWER, j + "._ipp._tcp.local. TXT 4500 x");
@@ -302,7 +302,7 @@ class BrowserTest implements MdnsOutbox {
   void large_txt_records_fill_the_cache_before_the_limit_on_records() throws IOException {
     announce(POINTER, SERVICE, TEXT, ADDRESS);
     Record large = VirtualLink.record("large.local. TXT 4500" + (" " + "x".repeat(255)).repeat(32));
-    for (int i = 0; i < BrowserCache.RECORDS_MAX / 4; i++) {
+    for (int i = 0; i < BrowserCache.MAX_RECORDS / 4; i++) {
       Message message = response();
       message.addRecord(large.withName(Name.fromString(i + "._ipp._tcp.local.")), Section.ANSWER);
       receive(DEVICE, message);

@@ -74,7 +74,7 @@ class ImporterTest {
     new OriginRegistry(node.registry(), Origin.Kind.MDNS).register(A.toInstance()).join();
     reconcileUntil(
         importer(),
-        Importer.RESTORED_MILLIS_MAX,
+        Importer.RESTORED_TIMEOUT_MILLIS,
         scan(false),
         () -> assertThat(registered()).isEmpty());
   }

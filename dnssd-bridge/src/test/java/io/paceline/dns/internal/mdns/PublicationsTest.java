@@ -145,8 +145,8 @@ class PublicationsTest {
 
   @Test
   void instances_beyond_the_limit_are_rejected() {
-    IntStream.rangeClosed(0, Publications.INSTANCES_MAX).forEach(i -> add(OWN, web("i" + i)));
-    assertThat(targets()).hasSize(Publications.INSTANCES_MAX);
+    IntStream.rangeClosed(0, Publications.MAX_INSTANCES).forEach(i -> add(OWN, web("i" + i)));
+    assertThat(targets()).hasSize(Publications.MAX_INSTANCES);
     assertThat(publications().rejected()).hasSize(1);
   }
 

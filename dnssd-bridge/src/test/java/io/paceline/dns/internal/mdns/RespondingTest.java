@@ -52,11 +52,11 @@ class RespondingTest {
    * Asserts that exactly one packet is sent in the next two seconds, after a delay within the given
    * range. Returns that packet.
    */
-  private Sent responseAfter(long millisMin, long millisMax) {
+  private Sent responseAfter(long minMillis, long maxMillis) {
     long start = link.now();
     List<Sent> sent = link.run(2_000);
     assertThat(sent).hasSize(1);
-    assertThat(sent.get(0).time() - start).isBetween(millisMin, millisMax);
+    assertThat(sent.get(0).time() - start).isBetween(minMillis, maxMillis);
     return sent.get(0);
   }
 
@@ -247,7 +247,7 @@ class RespondingTest {
 
   @ParameterizedTest
   @CsvSource({"30, 512, true", "700, 700, true", "65000, 1452, false"})
-  void a_legacy_response_has_the_edns_size(int size, int bytesMax, boolean truncated) {
+  void a_legacy_response_has_the_edns_size(int size, int maxBytes, boolean truncated) {
     host.publish(
         IntStream.range(0, 50).mapToObj(i -> web("i" + i).build()).toArray(ServiceInstance[]::new));
     link.run(5_000);
@@ -255,7 +255,7 @@ class RespondingTest {
     query.addRecord(new OPTRecord(size, 0, 0), Section.ADDITIONAL);
     link.receive(LEGACY, query);
     Sent sent = responseAfter(0, 0);
-    assertThat(sent.bytes().length).isBetween(bytesMax - 40, bytesMax);
+    assertThat(sent.bytes().length).isBetween(maxBytes - 40, maxBytes);
     assertThat(sent.message().getHeader().getFlag(Flags.TC)).isEqualTo(truncated);
     assertThat(sent.message().getOPT()).isNotNull();
   }
@@ -275,10 +275,10 @@ class RespondingTest {
   @Test
   void unicast_responses_and_delayed_queries_are_limited() {
     IntStream.range(0, 1_100).forEach(i -> link.receive(LEGACY, query("h.local. A")));
-    assertThat(link.run(1_000)).hasSize(Responses.UNICASTS_PER_SECOND_MAX);
+    assertThat(link.run(1_000)).hasSize(Responses.MAX_UNICASTS_PER_SECOND);
     IntStream.range(0, 100)
         .forEach(i -> link.receive(source("10.9.0." + i, 5353), query(BROWSE + " QU")));
-    assertThat(link.run(0)).hasSize(100 - MdnsQueries.DELAYED_MAX);
-    assertThat(link.run(120)).hasSize(MdnsQueries.DELAYED_MAX);
+    assertThat(link.run(0)).hasSize(100 - MdnsQueries.MAX_DELAYED_RESPONSES);
+    assertThat(link.run(120)).hasSize(MdnsQueries.MAX_DELAYED_RESPONSES);
   }
 }

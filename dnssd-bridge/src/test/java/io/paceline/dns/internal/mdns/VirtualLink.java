@@ -114,7 +114,7 @@ final class VirtualLink {
     }
 
     @Override
-    public int packetBytesMax() {
+    public int maxPacketBytes() {
       return PACKET_BYTES;
     }
 

@@ -52,8 +52,8 @@ public final class DnsQueryFuzz {
       return false;
     }
     OPTRecord opt = query.opt();
-    int udpBytesMax = Math.max(512, opt == null ? 0 : opt.getPayloadSize());
-    assertThat(requireNonNull(response).length).isLessThanOrEqualTo(tcp ? 65_535 : udpBytesMax);
+    int maxUdpBytes = Math.max(512, opt == null ? 0 : opt.getPayloadSize());
+    assertThat(requireNonNull(response).length).isLessThanOrEqualTo(tcp ? 65_535 : maxUdpBytes);
     assertThat(response).startsWith(packet[0], packet[1]);
     Header header = WireExchange.parse(response).getHeader();
     assertThat(header.getFlag(Flags.QR)).isTrue();

@@ -55,7 +55,7 @@ public final class DnsResponseFuzz {
         HostRecords.of(new HostQuery(WireExchange.name(HOST), type, false), response, 0);
     for (List<Record> cached : List.of(host.aliases(), host.records(), host.authority())) {
       assertThat(host.withTtl(cached, 0))
-          .hasSizeLessThanOrEqualTo(HostRecords.RECORDS_MAX)
+          .hasSizeLessThanOrEqualTo(HostRecords.MAX_RECORDS)
           .doesNotContainNull();
     }
   }

@@ -96,7 +96,7 @@ class HostCacheTest {
   @Test
   void full_cache_keeps_all_new_hosts_of_a_query_however_popular_the_old_ones_were() {
     HostRecords records = HostRecords.of(QUESTION, response(20, 20), NOW);
-    List<HostQuery> old = hosts("old", HostCache.ENTRIES_MAX);
+    List<HostQuery> old = hosts("old", HostCache.MAX_ENTRIES);
     old.forEach(host -> cache.put(host, records, NOW));
     for (int i = 0; i < 8; i++) {
       old.forEach(host -> cache.find(host, NOW));

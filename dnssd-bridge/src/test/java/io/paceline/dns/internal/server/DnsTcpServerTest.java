@@ -117,7 +117,7 @@ class DnsTcpServerTest {
   @Promise("L8")
   void connection_beyond_the_limit_of_an_address_replaces_an_idle_one(NettyTransport transport)
       throws IOException {
-    var narrow = LoopbackDns.LIMITS.withConnectionsMax(4);
+    var narrow = LoopbackDns.LIMITS.withMaxConnections(4);
     byte[] query = WireExchange.query("web.service.consul", Type.A);
     try (UnicastServer server = start(transport, narrow);
         Socket idle = connect(server)) {

@@ -56,7 +56,7 @@ class ResponseWriterTest {
   @ParameterizedTest
   @CsvSource({"9, 1, 100", "24, 1, 100", "24, 6, 100", "40, 1, 12", "40, 6, 12"})
   void addresses_fill_the_room_and_none_is_repeated_while_another_is_missing(
-      int instances, int hosts, int answersMax) {
+      int instances, int hosts, int maxAnswers) {
     var catalog = new FakeSource().node("n1", "10.0.0.1", Map.of());
     for (int i = 0; i < instances; i++) {
       catalog.instance(
@@ -67,7 +67,7 @@ class ResponseWriterTest {
               .port(i + 1));
     }
     var server =
-        new WireExchange(DnsConfig.builder().recordLimit(answersMax).build(), catalog.front());
+        new WireExchange(DnsConfig.builder().recordLimit(maxAnswers).build(), catalog.front());
 
     for (int limit = 512; limit <= 1_232; limit++) {
       Message response =

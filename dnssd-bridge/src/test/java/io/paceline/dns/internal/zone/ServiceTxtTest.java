@@ -219,7 +219,7 @@ class ServiceTxtTest {
     catalog.instance(web(80).meta(meta));
 
     Record txt = server.tcp(WireExchange.query(WEB, Type.TXT)).getSection(Section.ANSWER).get(0);
-    assertThat(txt.rdataToWireCanonical().length).isBetween(8_600, InstanceTxt.BYTES_MAX);
+    assertThat(txt.rdataToWireCanonical().length).isBetween(8_600, InstanceTxt.MAX_BYTES);
   }
 
   @Test

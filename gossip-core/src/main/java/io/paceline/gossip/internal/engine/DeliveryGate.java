@@ -13,7 +13,7 @@ final class DeliveryGate {
    * The maximum number of deferred steps. Dropping one is safe, because it only sends an ack and
    * the peer retries its request.
    */
-  private static final int STEPS_MAX = 16_384;
+  private static final int MAX_STEPS = 16_384;
 
   private final Outbox out;
   private List<Runnable> current = List.of();
@@ -25,7 +25,7 @@ final class DeliveryGate {
 
   /** Defers an ack. Returns false if it was dropped because the queue is full. */
   boolean add(Runnable ack) {
-    if (next.size() == STEPS_MAX) {
+    if (next.size() == MAX_STEPS) {
       return false;
     }
     next.add(ack);

@@ -12,7 +12,7 @@ import java.util.Map;
  */
 public final class RestartingPeers {
   /** Limits how long a forged or mistaken tag can hide a crash. */
-  public static final Duration GRACE_MAX = Duration.ofMinutes(1);
+  public static final Duration MAX_GRACE_PERIOD = Duration.ofMinutes(1);
 
   private final Map<String, Long> deadlinesNanos = new HashMap<>();
 
@@ -26,7 +26,7 @@ public final class RestartingPeers {
     String seconds = tags.get(CatalogProtocol.RESTART_TAG);
     if (seconds != null && seconds.matches("[0-9]{1,9}")) {
       long graceNanos = Duration.ofSeconds(Long.parseLong(seconds)).toNanos();
-      deadlinesNanos.putIfAbsent(peer, nowNanos + Math.min(graceNanos, GRACE_MAX.toNanos()));
+      deadlinesNanos.putIfAbsent(peer, nowNanos + Math.min(graceNanos, MAX_GRACE_PERIOD.toNanos()));
     } else {
       deadlinesNanos.remove(peer);
     }

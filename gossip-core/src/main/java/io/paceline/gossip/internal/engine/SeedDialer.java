@@ -37,7 +37,7 @@ final class SeedDialer {
    */
   private static final Duration PAUSE = SeedJoiner.REFRESH.minusSeconds(1);
 
-  private static final int PAUSE_DOUBLINGS_MAX = 2;
+  private static final int MAX_PAUSE_DOUBLINGS = 2;
 
   /**
    * The redial interval for an address that responds but is not advertised by any member, such as a
@@ -55,9 +55,9 @@ final class SeedDialer {
    * The minimum time between dials to the same address. Prevents duplicate dials when two seeds
    * share an address.
    */
-  private static final Duration PAUSE_MIN = Duration.ofMillis(100);
+  private static final Duration MIN_PAUSE = Duration.ofMillis(100);
 
-  private static final int DIALS_AT_ONCE_MAX = 8;
+  private static final int MAX_CONCURRENT_DIALS = 8;
 
   /**
    * Orders failed addresses by how much they tell an operator. The address breaks a tie, so that
@@ -233,7 +233,7 @@ final class SeedDialer {
    */
   void dial(long nowNanos, PeerAddress address, boolean urgent, boolean first) {
     Target target = targets.computeIfAbsent(address, Target::new);
-    if (target.inProgress >= (first ? 1 : DIALS_AT_ONCE_MAX)
+    if (target.inProgress >= (first ? 1 : MAX_CONCURRENT_DIALS)
         || swim.isTransferring(address)
         || (target.dialed && nowNanos - target.dialedNanos < pauseNanos(target, urgent))) {
       return;
@@ -265,8 +265,8 @@ final class SeedDialer {
     if (leadsToPeer(target)) {
       return (urgent ? REVISIT : REVISIT_WITH_PEERS).toNanos();
     }
-    int doublings = Math.min(PAUSE_DOUBLINGS_MAX, Math.max(0, target.failures - 1));
-    return urgent ? PAUSE_MIN.toNanos() : PAUSE.toNanos() << doublings;
+    int doublings = Math.min(MAX_PAUSE_DOUBLINGS, Math.max(0, target.failures - 1));
+    return urgent ? MIN_PAUSE.toNanos() : PAUSE.toNanos() << doublings;
   }
 
   private void onPushPullDone(

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  */
 final class AdvertisedAddress {
   /** Limits the route lookups for a seed that lists a whole cluster. */
-  private static final int DESTINATIONS_MAX = 8;
+  private static final int MAX_DESTINATIONS = 8;
 
   private final Map<String, List<InetAddress>> bySeed = new LinkedHashMap<>();
   private List<InetAddress> otherHosts = List.of();
@@ -57,7 +57,7 @@ final class AdvertisedAddress {
 
   /** Replaces the hosts whose routes count if no seed has one. */
   void setOtherHosts(List<InetAddress> others) {
-    otherHosts = others.stream().limit(DESTINATIONS_MAX).toList();
+    otherHosts = others.stream().limit(MAX_DESTINATIONS).toList();
   }
 
   /** Takes the route to a seed into account from now on. */
@@ -83,7 +83,7 @@ final class AdvertisedAddress {
             .sorted(
                 Comparator.comparingInt((InetAddress ip) -> ip.getAddress().length)
                     .thenComparing(InetAddress::getAddress, Arrays::compareUnsigned))
-            .limit(DESTINATIONS_MAX)
+            .limit(MAX_DESTINATIONS)
             .toList();
     return addresses.stream().filter(lowest::contains).distinct().toList();
   }

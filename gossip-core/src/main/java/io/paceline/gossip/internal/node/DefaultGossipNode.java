@@ -580,7 +580,7 @@ public final class DefaultGossipNode implements GossipNode {
    */
   public CompletableFuture<Void> announceRestart(Duration grace) {
     Arguments.require(
-        grace.toSeconds() >= 1 && grace.compareTo(RestartingPeers.GRACE_MAX) <= 0,
+        grace.toSeconds() >= 1 && grace.compareTo(RestartingPeers.MAX_GRACE_PERIOD) <= 0,
         "restart grace",
         grace,
         "be from 1s to 1m");

@@ -248,7 +248,7 @@ public abstract class GossipConfig {
     if (agent()) {
       Map<String, String> restarting = new LinkedHashMap<>(all);
       restarting.put(
-          CatalogProtocol.RESTART_TAG, Long.toString(RestartingPeers.GRACE_MAX.toSeconds()));
+          CatalogProtocol.RESTART_TAG, Long.toString(RestartingPeers.MAX_GRACE_PERIOD.toSeconds()));
       requireTags(restarting);
     }
     return requireTags(all);
@@ -514,7 +514,7 @@ public abstract class GossipConfig {
           swim()
               .withProbe(
                   new SwimConfig.Probe(
-                      interval, timeout, old.indirectChecks(), old.healthMultiplierMax())));
+                      interval, timeout, old.indirectChecks(), old.maxHealthMultiplier())));
     }
 
     /** Sets how often the cluster tries to reconnect to a failed member. For tests only. */

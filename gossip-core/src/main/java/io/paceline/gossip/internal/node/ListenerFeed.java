@@ -19,11 +19,11 @@ import java.util.function.Consumer;
  * listener's executor delivers them serially.
  *
  * <p>The queue is bounded by the number of members, even if the listener blocks. When it grows
- * beyond {@link #EVENTS_MAX}, only the latest event for each member is kept.
+ * beyond {@link #MAX_EVENTS}, only the latest event for each member is kept.
  */
 final class ListenerFeed implements Subscription {
 
-  static final int EVENTS_MAX = 1024;
+  static final int MAX_EVENTS = 1024;
 
   private final Consumer<? super SerfMemberEvent> listener;
   private final CoalescedTask task;
@@ -31,7 +31,7 @@ final class ListenerFeed implements Subscription {
 
   // guarded by this
   private List<SerfMemberEvent> waiting = new ArrayList<>();
-  private int coalesceAt = EVENTS_MAX;
+  private int coalesceAt = MAX_EVENTS;
 
   ListenerFeed(
       Consumer<? super SerfMemberEvent> listener,
@@ -47,7 +47,7 @@ final class ListenerFeed implements Subscription {
       waiting.add(event);
       if (waiting.size() > coalesceAt) {
         waiting = coalesce(waiting);
-        coalesceAt = Math.max(EVENTS_MAX, 2 * waiting.size());
+        coalesceAt = Math.max(MAX_EVENTS, 2 * waiting.size());
       }
     }
     task.wake();
@@ -62,7 +62,7 @@ final class ListenerFeed implements Subscription {
   private synchronized List<SerfMemberEvent> take() {
     List<SerfMemberEvent> batch = waiting;
     waiting = new ArrayList<>();
-    coalesceAt = EVENTS_MAX;
+    coalesceAt = MAX_EVENTS;
     return batch;
   }
 

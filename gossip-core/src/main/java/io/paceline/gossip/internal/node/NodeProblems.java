@@ -13,7 +13,7 @@ import java.util.Map;
 /** Describes a node's connectivity problems and any limits that it is close to reaching. */
 final class NodeProblems {
   /** The maximum number of seeds to report. They usually all fail for the same reason. */
-  private static final int EXAMPLES_MAX = 3;
+  private static final int MAX_EXAMPLES = 3;
 
   /** The threshold of the PacelineLimitAlmostReached alert. */
   private static final int ALMOST_FULL_PERCENT = 70;
@@ -46,7 +46,7 @@ final class NodeProblems {
    */
   static List<String> warnings(SeedLog seeds, NettyDriver driver) {
     List<String> warnings = new ArrayList<>();
-    seeds.failures().stream().limit(EXAMPLES_MAX).forEach(warnings::add);
+    seeds.failures().stream().limit(MAX_EXAMPLES).forEach(warnings::add);
     for (Map.Entry<Reason, String> mismatch : MISMATCHES) {
       driver
           .rejectedSender(mismatch.getKey())

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 final class PayloadListeners<T> {
   private static final Logger log = LoggerFactory.getLogger(PayloadListeners.class);
 
-  static final int QUEUED_BYTES_MAX = 8 << 20;
+  static final int MAX_QUEUED_BYTES = 8 << 20;
 
   /** The approximate heap size of a queued item, apart from its content. */
   static final int ITEM_BYTES = 128;
@@ -68,7 +68,7 @@ final class PayloadListeners<T> {
     private final Consumer<? super T> listener;
     private final CoalescedTask task = new CoalescedTask(description, this::deliver, executor);
     private final Queue<T> waiting = new ConcurrentLinkedQueue<>();
-    private final Semaphore room = new Semaphore(QUEUED_BYTES_MAX);
+    private final Semaphore room = new Semaphore(MAX_QUEUED_BYTES);
 
     /** Whether an overflow has been logged since the listener last caught up. */
     private volatile boolean warned;
@@ -86,7 +86,7 @@ final class PayloadListeners<T> {
         log.warn(
             "{} is {} MiB behind; dropping whatever does not fit in its queue; make it return sooner, or send less",
             description,
-            QUEUED_BYTES_MAX >> 20);
+            MAX_QUEUED_BYTES >> 20);
       }
       task.wake();
       return fits;

@@ -26,7 +26,7 @@ final class SeedLog {
    * The maximum number of distinct errors to log per seed. The count resets when the seed is
    * reached.
    */
-  private static final int ERRORS_MAX = 8;
+  private static final int MAX_ERRORS = 8;
 
   private enum Outcome {
     /** The seed has not been tried yet, or all attempts have failed. */
@@ -131,7 +131,7 @@ final class SeedLog {
       seed.warns = true;
       seed.errors.clear();
     }
-    if (seed.errors.size() < ERRORS_MAX && seed.errors.add(error)) {
+    if (seed.errors.size() < MAX_ERRORS && seed.errors.add(error)) {
       String line = what + "; retrying in the background: " + DisplayText.excerpt(error);
       if (seed.warns) {
         log.warn("{}", line);

@@ -227,8 +227,8 @@ final class AntiEntropy {
 
   private void compare(
       CatalogPeer sender, HashRange part, boolean theirsIsEmpty, List<HashRange> toList) {
-    int listedMax = CatalogLimits.LISTED_OWNERS;
-    boolean tooManyOwners = replicas.shownIn(part, listedMax + 1).size() > listedMax;
+    int maxListedOwners = CatalogLimits.LISTED_OWNERS;
+    boolean tooManyOwners = replicas.shownIn(part, maxListedOwners + 1).size() > maxListedOwners;
     if (tooManyOwners && !theirsIsEmpty && !part.isTiny()) {
       transmitter.send(sender, digest(part, false));
     } else {
@@ -421,16 +421,16 @@ final class AntiEntropy {
     private static final int RANGE_BYTES = 17;
 
     private final String sender;
-    private final int bytesMax;
+    private final int maxBytes;
     private final List<Summary> summaries = new ArrayList<>();
 
     private List<HashRange> ranges = new ArrayList<>();
     private List<LogState> states = new ArrayList<>();
     private int bytes;
 
-    SummaryPacker(String sender, int bytesMax) {
+    SummaryPacker(String sender, int maxBytes) {
       this.sender = sender;
-      this.bytesMax = bytesMax;
+      this.maxBytes = maxBytes;
       this.bytes = headBytes();
     }
 
@@ -444,7 +444,7 @@ final class AntiEntropy {
       bytes += RANGE_BYTES;
       for (OwnerLog log : logs) {
         int more = CatalogCodec.stateBytes(log.owner());
-        if (bytes + more > bytesMax && log.hash() != first) {
+        if (bytes + more > maxBytes && log.hash() != first) {
           ranges.add(new HashRange(first, log.hash() - 1));
           close();
           first = log.hash();

@@ -15,19 +15,19 @@ final class BlockPacker {
   static final int HEAD_BYTES = 16;
 
   private final boolean broadcast;
-  private final int bytesMax;
+  private final int maxBytes;
   private final List<Bytes> bodies = new ArrayList<>();
 
   private List<LogBlock> open = new ArrayList<>();
   private int openBytes = HEAD_BYTES;
 
-  private BlockPacker(boolean broadcast, int bytesMax) {
+  private BlockPacker(boolean broadcast, int maxBytes) {
     this.broadcast = broadcast;
-    this.bytesMax = bytesMax;
+    this.maxBytes = maxBytes;
   }
 
-  static List<Bytes> pack(List<LogBlock> blocks, boolean broadcast, int bytesMax) {
-    BlockPacker packer = new BlockPacker(broadcast, bytesMax);
+  static List<Bytes> pack(List<LogBlock> blocks, boolean broadcast, int maxBytes) {
+    BlockPacker packer = new BlockPacker(broadcast, maxBytes);
     for (LogBlock block : blocks) {
       packer.add(block);
     }
@@ -45,7 +45,7 @@ final class BlockPacker {
   }
 
   private void add(LogBlock block) {
-    if (block.whole() || openBytes + bytes(block) <= bytesMax) {
+    if (block.whole() || openBytes + bytes(block) <= maxBytes) {
       addUncut(block);
     } else {
       addInPieces(block);
@@ -54,7 +54,7 @@ final class BlockPacker {
 
   private void addUncut(LogBlock block) {
     long bytes = bytes(block);
-    if (openBytes + bytes > bytesMax) {
+    if (openBytes + bytes > maxBytes) {
       close();
     }
     open.add(block);
@@ -67,7 +67,7 @@ final class BlockPacker {
     long bytes = CatalogCodec.headBytes(block);
     for (CatalogRecord record : block.records()) {
       int more = CatalogCodec.recordBytes(record);
-      if (!piece.isEmpty() && HEAD_BYTES + bytes + more > bytesMax) {
+      if (!piece.isEmpty() && HEAD_BYTES + bytes + more > maxBytes) {
         long to = piece.get(piece.size() - 1).version();
         addUncut(piece(block, from, to, piece));
         from = to;

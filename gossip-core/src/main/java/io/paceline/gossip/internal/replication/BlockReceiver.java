@@ -199,7 +199,7 @@ final class BlockReceiver {
      * The maximum age of a buffered block. An owner that takes longer to appear may have been
      * partitioned, and its log may have changed since.
      */
-    private static final long AGE_MAX_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long MAX_AGE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private record Received(long atNanos, LogBlock block) {}
 
@@ -232,7 +232,7 @@ final class BlockReceiver {
         bytes -= BlockPacker.bytes(received.block());
       }
       return blocks.stream()
-          .filter(received -> nowNanos - received.atNanos() <= AGE_MAX_NANOS)
+          .filter(received -> nowNanos - received.atNanos() <= MAX_AGE_NANOS)
           .map(Received::block)
           .toList();
     }

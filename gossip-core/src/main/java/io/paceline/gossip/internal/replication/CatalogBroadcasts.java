@@ -109,8 +109,8 @@ final class CatalogBroadcasts {
   private void onTick(long nowNanos) {
     isTicking = false;
     // Drop broadcasts older than the digest interval; anti-entropy has delivered them by now.
-    long ageMaxNanos = DigestSchedule.INTERVAL.toNanos();
-    waiting.removeIf(broadcast -> nowNanos - broadcast.queuedNanos > ageMaxNanos);
+    long maxAgeNanos = DigestSchedule.INTERVAL.toNanos();
+    waiting.removeIf(broadcast -> nowNanos - broadcast.queuedNanos > maxAgeNanos);
     retransmit(nowNanos);
     scheduleTick(nowNanos);
   }
@@ -146,13 +146,13 @@ final class CatalogBroadcasts {
    * Returns a body to piggyback on a packet to a catalog-capable member; empty if there is nothing
    * to send.
    */
-  Bytes piggyback(long nowNanos, int bytesMax) {
+  Bytes piggyback(long nowNanos, int maxBytes) {
     if (waiting.isEmpty() || !budget.hasCredit(nowNanos)) {
       return Bytes.EMPTY;
     }
-    int bytes = Math.min(bytesMax, CatalogLimits.PIGGYBACK_BYTES);
+    int bytes = Math.min(maxBytes, CatalogLimits.PIGGYBACK_BYTES);
     List<Bytes> bodies = BlockPacker.pack(take(bytes, 1), true, bytes);
-    if (bodies.size() != 1 || bodies.get(0).size() > bytesMax) {
+    if (bodies.size() != 1 || bodies.get(0).size() > maxBytes) {
       return Bytes.EMPTY;
     }
     budget.charge(nowNanos, bodies.get(0).size());
@@ -160,12 +160,12 @@ final class CatalogBroadcasts {
   }
 
   /**
-   * Returns as many of the newest broadcasts as fit in {@code bytesMax}. Broadcasts that reach the
+   * Returns as many of the newest broadcasts as fit in {@code maxBytes}. Broadcasts that reach the
    * retransmit limit are removed from the queue.
    */
-  private List<LogBlock> take(int bytesMax, int copies) {
+  private List<LogBlock> take(int maxBytes, int copies) {
     List<LogBlock> blocks = new ArrayList<>();
-    long left = bytesMax - HEAD_BYTES;
+    long left = maxBytes - HEAD_BYTES;
     ListIterator<Broadcast> newestFirst = waiting.listIterator(waiting.size());
     while (newestFirst.hasPrevious()) {
       Broadcast broadcast = newestFirst.previous();

@@ -395,15 +395,15 @@ public final class CatalogProtocol {
    * Returns the body of a user message to piggyback on a packet to a member, or an empty body if
    * there is nothing to send. The call counts as a transmission.
    */
-  public Bytes piggyback(long nowNanos, String member, int bytesMax) {
+  public Bytes piggyback(long nowNanos, String member, int maxBytes) {
     if (peers.capable(member) == null) {
       return Bytes.EMPTY;
     }
-    Bytes body = broadcasts.piggyback(nowNanos, bytesMax);
+    Bytes body = broadcasts.piggyback(nowNanos, maxBytes);
     if (body.isEmpty()
         && digests.mayPiggyback(nowNanos)
         && !isLoading()
-        && antiEntropy.digestOfAll().size() <= bytesMax) {
+        && antiEntropy.digestOfAll().size() <= maxBytes) {
       expireState(nowNanos);
       counters.increment(CatalogCounter.DIGESTS_SENT);
       body = antiEntropy.digestOfAll();

@@ -80,9 +80,9 @@ final class LocalLog {
   }
 
   private double utilization() {
-    double ofHeap = (double) log.heapBytes() / config.localHeapMax();
-    double ofBytes = (double) log.bytes() / config.ownerBytesMax();
-    double ofRecords = (double) log.services() / config.ownerRecordsMax();
+    double ofHeap = (double) log.heapBytes() / config.maxLocalHeapBytes();
+    double ofBytes = (double) log.bytes() / config.maxOwnerBytes();
+    double ofRecords = (double) log.services() / config.maxOwnerRecords();
     return Math.max(ofHeap, Math.max(ofBytes, ofRecords));
   }
 
@@ -226,7 +226,7 @@ final class LocalLog {
       ServiceInstance own = InstanceBuilder.from(instance).node(node).build();
       // Never set the limit below current usage. A status change needs no extra memory and must
       // succeed even if the log is already over its limit.
-      long heapMax = Math.max(config.localHeapMax(), heapBytes);
+      long maxHeapBytes = Math.max(config.maxLocalHeapBytes(), heapBytes);
       remove(own.id());
       services++;
       if (log.record(own.id()) == null) {
@@ -234,9 +234,9 @@ final class LocalLog {
         bytes += CatalogRecord.tombstone(own.id(), 0).bytes();
       }
       Bytes body = RecordCodec.encode(own);
-      long free = config.ownerBytesMax() - bytes - reserved.bytes;
+      long free = config.maxOwnerBytes() - bytes - reserved.bytes;
       if (body.size() > Math.min(CatalogLimits.RECORD_BYTES, free)
-          || heapBytes + heapBytes(own, body) > heapMax) {
+          || heapBytes + heapBytes(own, body) > maxHeapBytes) {
         List<CheckReport> silent =
             own.checks().stream().map(check -> check.toBuilder().output("").build()).toList();
         body = RecordCodec.encode(InstanceBuilder.from(own).checkReports(silent).build());
@@ -245,10 +245,10 @@ final class LocalLog {
       requireLimits(own.id(), body);
       ServiceInstance replicated = asReplicated(own, body);
       heapBytes += heapBytes(replicated, body);
-      if (heapBytes > heapMax) {
+      if (heapBytes > maxHeapBytes) {
         throw new IllegalArgumentException(
             "the services of this node would take %s bytes of memory, its heap allows %s"
-                .formatted(heapBytes, config.localHeapMax()));
+                .formatted(heapBytes, config.maxLocalHeapBytes()));
       }
       return new Encoded(instance, body, replicated);
     }
@@ -263,15 +263,15 @@ final class LocalLog {
             "service \"%s\" takes %s bytes, at most %s are allowed"
                 .formatted(id, body.size(), CatalogLimits.RECORD_BYTES));
       }
-      if (services > config.ownerRecordsMax() && services > log.services()) {
+      if (services > config.maxOwnerRecords() && services > log.services()) {
         throw new IllegalArgumentException(
             "this node would own %s services, at most %s are allowed"
-                .formatted(services, config.ownerRecordsMax()));
+                .formatted(services, config.maxOwnerRecords()));
       }
-      if (bytes > config.ownerBytesMax()) {
+      if (bytes > config.maxOwnerBytes()) {
         throw new IllegalArgumentException(
             "the services of this node would take %s bytes, at most %s are allowed"
-                .formatted(bytes, config.ownerBytesMax()));
+                .formatted(bytes, config.maxOwnerBytes()));
       }
     }
   }

@@ -18,7 +18,7 @@ import java.util.function.ObjLongConsumer;
  */
 final class PageFetches {
   /** The maximum number of concurrent fetches. Excess fetches are retried after the next digest. */
-  private static final int RUNNING_MAX = 16;
+  private static final int MAX_CONCURRENT_FETCHES = 16;
 
   private record Running(String peer, Set<String> owners) {}
 
@@ -46,7 +46,7 @@ final class PageFetches {
             .filter(
                 state -> peers.capable(state.owner()) != null && !isFetching(state.owner(), peer))
             .toList();
-    if (wanted.isEmpty() || running.size() >= RUNNING_MAX) {
+    if (wanted.isEmpty() || running.size() >= MAX_CONCURRENT_FETCHES) {
       return;
     }
     Running fetch = new Running(peer.name(), wanted.stream().map(LogState::owner).collect(toSet()));

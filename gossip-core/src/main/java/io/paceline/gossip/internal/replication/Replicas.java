@@ -88,7 +88,7 @@ final class Replicas {
     this.peers = peers;
     this.view = view;
     this.counters = counters;
-    this.account = heap.open(HeapShare.REPLICAS, config.replicasHeapMax());
+    this.account = heap.open(HeapShare.REPLICAS, config.maxReplicaHeapBytes());
     account.utilization(this::utilization);
   }
 
@@ -348,8 +348,8 @@ final class Replicas {
     // Enforce the limits only if the log grows, so that an owner that is over a limit can still
     // remove services.
     if (ownerBytes > (log == null ? 0 : log.bytes())
-        && (ownerBytes > config.ownerBytesMax()
-            || base.sizeWith(block) > config.ownerRecordsMax() + CatalogLimits.TOMBSTONES)) {
+        && (ownerBytes > config.maxOwnerBytes()
+            || base.sizeWith(block) > config.maxOwnerRecords() + CatalogLimits.TOMBSTONES)) {
       return null;
     }
     OwnerLog.Decoded decoded = base.decode(block, this::makeRoomToDecode);

@@ -5,15 +5,15 @@ import io.paceline.common.internal.memory.HeapShare;
 /**
  * Capacity limits for the catalog.
  *
- * @param ownerRecordsMax the maximum number of services per member
- * @param ownerBytesMax the maximum encoded size of one member's records. A whole log is sent as a
+ * @param maxOwnerRecords the maximum number of services per member
+ * @param maxOwnerBytes the maximum encoded size of one member's records. A whole log is sent as a
  *     single reliable user message, which memberlist limits to 20 MiB
- * @param replicasHeapMax the combined memory limit for all other members' logs; a single member may
+ * @param maxReplicaHeapBytes the combined memory limit for all other members' logs; a single member may
  *     use at most half of it
- * @param localHeapMax the memory limit for the local log
+ * @param maxLocalHeapBytes the memory limit for the local log
  */
 public record ReplicationConfig(
-    int ownerRecordsMax, int ownerBytesMax, long replicasHeapMax, long localHeapMax) {
+    int maxOwnerRecords, int maxOwnerBytes, long maxReplicaHeapBytes, long maxLocalHeapBytes) {
   public static final ReplicationConfig DEFAULT =
       new ReplicationConfig(
           10_000,

@@ -18,7 +18,7 @@ import java.util.random.RandomGenerator;
 final class ClockSync {
   private static final long LEAP = EventBuffer.SLOTS / 2;
   private static final int PEERS = 4;
-  private static final long DELAY_NANOS_MIN = TimeUnit.SECONDS.toNanos(2);
+  private static final long MIN_DELAY_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private final SwimView swim;
   private final MemberDirectory directory;
@@ -49,7 +49,7 @@ final class ClockSync {
             || queryClock.getAsLong() - queriesShared > LEAP;
     if (leapt && !scheduled) {
       scheduled = true;
-      swim.timers().at(nowNanos + DELAY_NANOS_MIN + random.nextLong(DELAY_NANOS_MIN), this::sync);
+      swim.timers().at(nowNanos + MIN_DELAY_NANOS + random.nextLong(MIN_DELAY_NANOS), this::sync);
     }
   }
 

@@ -25,12 +25,12 @@ final class EventBuffer {
   static final int SLOTS = 512;
 
   /** Members that fire events concurrently give them the same Lamport time. */
-  static final int EVENTS_PER_SLOT_MAX = 256;
+  static final int MAX_EVENTS_PER_SLOT = 256;
 
   /** Peers reject a push/pull state with more events than this. */
-  static final int EVENTS_MAX = WireLimits.SERF_STATE_EVENTS;
+  static final int MAX_EVENTS = WireLimits.SERF_STATE_EVENTS;
 
-  static final int BYTES_MAX = 4 << 20;
+  static final int MAX_BYTES = 4 << 20;
 
   /** The classification of a received event. */
   enum Verdict {
@@ -68,13 +68,13 @@ final class EventBuffer {
     if (slot.containsKey(event)) {
       return Verdict.DUPLICATE;
     }
-    if (slot.size() == EVENTS_PER_SLOT_MAX) {
+    if (slot.size() == MAX_EVENTS_PER_SLOT) {
       return Verdict.EXCESS;
     }
     slot.put(event, firedNanos);
     count++;
     bytes += size(event);
-    while (count > EVENTS_MAX || bytes > BYTES_MAX || byTime.firstKey() < clock - SLOTS) {
+    while (count > MAX_EVENTS || bytes > MAX_BYTES || byTime.firstKey() < clock - SLOTS) {
       Map.Entry<Long, Map<Content, Long>> oldest = byTime.pollFirstEntry();
       count -= oldest.getValue().size();
       bytes -= oldest.getValue().keySet().stream().mapToInt(EventBuffer::size).sum();

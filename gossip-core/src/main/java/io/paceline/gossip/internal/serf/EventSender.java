@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  */
 final class EventSender {
-  static final int WAITING_MAX = 4_096;
+  static final int MAX_WAITING_EVENTS = 4_096;
 
   /** The broadcast queue length at which events wait. So many small events fill a gossip packet. */
   static final int WINDOW = 32;
@@ -39,7 +39,7 @@ final class EventSender {
    * The maximum number of peers that get an event directly. In a larger LAN cluster, each member
    * retransmits an event at least 12 times, so gossip misses a member with a probability of e^-12.
    */
-  static final int DIRECT_PEERS_MAX = 128;
+  static final int MAX_DIRECT_PEERS = 128;
 
   private record Waiting(long token, String name, Bytes payload) {}
 
@@ -77,8 +77,8 @@ final class EventSender {
   /** See {@link SerfProtocol#fireEvent}. */
   void fire(long nowNanos, long token, String name, Bytes payload) {
     requireFits(name, payload);
-    if (waiting.size() == WAITING_MAX) {
-      throw new IllegalStateException(WAITING_MAX + " events are already waiting to be sent");
+    if (waiting.size() == MAX_WAITING_EVENTS) {
+      throw new IllegalStateException(MAX_WAITING_EVENTS + " events are already waiting to be sent");
     }
     waiting.add(new Waiting(token, name, payload));
     if (waiting.size() == 1) {
@@ -89,9 +89,9 @@ final class EventSender {
   /** Rejects a user event that could be oversized, depending on the Lamport time that it gets. */
   static void requireFits(String name, Bytes payload) {
     int bytes = SerfCodec.encode(new UserEventMessage(Long.MAX_VALUE, name, payload, false)).size();
-    if (bytes > UserEvents.BYTES_MAX) {
+    if (bytes > UserEvents.MAX_BYTES) {
       throw new IllegalArgumentException(
-          "user event takes " + bytes + " bytes, at most " + UserEvents.BYTES_MAX + " allowed");
+          "user event takes " + bytes + " bytes, at most " + UserEvents.MAX_BYTES + " allowed");
     }
   }
 
@@ -110,7 +110,7 @@ final class EventSender {
     }
     if (!bodies.isEmpty()) {
       directory
-          .random(random, DIRECT_PEERS_MAX, this::isCurrentPeer)
+          .random(random, MAX_DIRECT_PEERS, this::isCurrentPeer)
           .forEach(peer -> swim.sendUserBatch(peer.swim().address(), bodies));
       onSent.accept(tokens);
     }

@@ -26,7 +26,7 @@ final class Intents {
    * How long a peer may remain in the leaving status. The SWIM leave message normally follows the
    * intent within Serf's 5 s broadcast timeout.
    */
-  private static final long LEAVING_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
+  private static final long LEAVING_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   private final String localName;
   private final MemberDirectory directory;
@@ -175,7 +175,7 @@ final class Intents {
       MemberEntry entry = directory.get(name);
       if (entry == null || entry.status() != MemberStatus.LEAVING) {
         leavingSince.remove(name);
-      } else if (nowNanos - leavingSince.getOrDefault(name, nowNanos) >= LEAVING_NANOS_MAX
+      } else if (nowNanos - leavingSince.getOrDefault(name, nowNanos) >= LEAVING_TIMEOUT_NANOS
           && !entry.view().suspect()) {
         states.onJoinIntent(entry, entry.statusLTime());
       }

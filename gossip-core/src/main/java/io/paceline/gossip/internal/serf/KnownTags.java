@@ -11,7 +11,7 @@ import java.util.Map;
  * so they can share one map. Not thread-safe.
  */
 final class KnownTags {
-  private static final int REMEMBERED_MAX = 64;
+  private static final int MAX_ENTRIES = 64;
 
   private final Map<Bytes, Map<String, String>> byMeta =
       new LinkedHashMap<>(16, 0.75f, true) {
@@ -19,7 +19,7 @@ final class KnownTags {
 
         @Override
         protected boolean removeEldestEntry(Map.Entry<Bytes, Map<String, String>> eldest) {
-          return size() > REMEMBERED_MAX;
+          return size() > MAX_ENTRIES;
         }
       };
 

@@ -17,7 +17,7 @@ final class ListedMembers {
    */
   static final Duration RECENT = Duration.ofMinutes(10);
 
-  static final int OLD_MAX = 32;
+  static final int MAX_OLD_MEMBERS = 32;
 
   private final MemberDirectory directory;
   private int turn;
@@ -28,19 +28,19 @@ final class ListedMembers {
 
   /** Returns the members for the next push/pull, ordered by name. */
   List<MemberEntry> next(long nowNanos) {
-    if (directory.size() - directory.up() <= OLD_MAX) {
+    if (directory.size() - directory.up() <= MAX_OLD_MEMBERS) {
       return directory.entries();
     }
     long recentNanos = RECENT.toNanos();
     Predicate<MemberEntry> isOld =
         entry -> entry.isFailedOrLeft() && nowNanos - entry.departedAtNanos() > recentNanos;
     int old = directory.matching(isOld).size();
-    turn = (turn + OLD_MAX) % Math.max(1, old);
+    turn = (turn + MAX_OLD_MEMBERS) % Math.max(1, old);
 
     List<MemberEntry> listed = new ArrayList<>();
     int position = 0;
     for (MemberEntry entry : directory.entries()) {
-      if (!isOld.test(entry) || Math.floorMod(position++ - turn, old) < OLD_MAX) {
+      if (!isOld.test(entry) || Math.floorMod(position++ - turn, old) < MAX_OLD_MEMBERS) {
         listed.add(entry);
       }
     }

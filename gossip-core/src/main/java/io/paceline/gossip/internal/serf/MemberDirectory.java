@@ -101,13 +101,13 @@ final class MemberDirectory {
    * Returns the fraction of the member limit or heap limit in use, whichever is higher. Departed
    * members are excluded because they can be evicted.
    */
-  double utilization(int membersMax) {
+  double utilization(int maxMembers) {
     double upBytes =
         entries().stream()
             .filter(entry -> !entry.isFailedOrLeft())
             .mapToLong(entry -> MemberSize.of(entry.swim()))
             .sum();
-    return Math.max(upBytes / MemberSize.admittedOf(heap.limit()), (double) up() / membersMax);
+    return Math.max(upBytes / MemberSize.admittedOf(heap.limit()), (double) up() / maxMembers);
   }
 
   List<MemberEntry> entries() {

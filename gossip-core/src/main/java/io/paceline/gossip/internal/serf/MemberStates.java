@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 final class MemberStates {
   private final MemberDirectory directory;
   private final KnownTags tags;
-  private final int membersMax;
+  private final int maxMembers;
   private final Consumer<SerfMemberEvent> events;
   private final Consumer<String> forgotten;
 
@@ -47,12 +47,12 @@ final class MemberStates {
   MemberStates(
       MemberDirectory directory,
       KnownTags tags,
-      int membersMax,
+      int maxMembers,
       Consumer<SerfMemberEvent> events,
       Consumer<String> forgotten) {
     this.directory = directory;
     this.tags = tags;
-    this.membersMax = membersMax;
+    this.maxMembers = maxMembers;
     this.events = events;
     this.forgotten = forgotten;
   }
@@ -175,7 +175,7 @@ final class MemberStates {
    */
   private void makeRoom() {
     while (directory.up() < directory.size()
-        && (directory.size() >= membersMax || directory.exceedsHeap())) {
+        && (directory.size() >= maxMembers || directory.exceedsHeap())) {
       forget(directory.firstDeparted().orElseThrow());
     }
   }

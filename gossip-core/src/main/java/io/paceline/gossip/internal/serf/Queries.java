@@ -36,7 +36,7 @@ final class Queries {
    * The maximum encoded size of a query or response. Small enough to fit in a packet regardless of
    * label length.
    */
-  static final int BYTES_MAX = 1_024;
+  static final int MAX_BYTES = 1_024;
 
   /**
    * The multiplier for the query timeout. With n members, the timeout is this value × ceil(log10(n
@@ -45,7 +45,7 @@ final class Queries {
   private static final int TIMEOUT_GOSSIP_INTERVALS = 16;
 
   /** The maximum number of outgoing queries that can be in flight at once. */
-  static final int RUNNING_MAX = 256;
+  static final int MAX_CONCURRENT_QUERIES = 256;
 
   private static final String CONFLICT = "_serf_conflict";
 
@@ -95,8 +95,8 @@ final class Queries {
    *     effect
    */
   void ask(long nowNanos, String name, Bytes payload, Consumer<Map<String, Bytes>> onFinished) {
-    if (running.size() >= RUNNING_MAX) {
-      throw new IllegalArgumentException(RUNNING_MAX + " queries are already running");
+    if (running.size() >= MAX_CONCURRENT_QUERIES) {
+      throw new IllegalArgumentException(MAX_CONCURRENT_QUERIES + " queries are already running");
     }
     int id = random.nextInt() & Integer.MAX_VALUE; // Serf agents use 31-bit query IDs
     QueryMessage query = query(id, 0, name, payload);
@@ -151,7 +151,7 @@ final class Queries {
      */
     private void resend(Bytes body) {
       directory
-          .random(random, EventSender.DIRECT_PEERS_MAX, this::isSilentPeer)
+          .random(random, EventSender.MAX_DIRECT_PEERS, this::isSilentPeer)
           .forEach(peer -> swim.sendUser(peer.swim().address(), body));
     }
 
@@ -278,7 +278,7 @@ final class Queries {
     QueryResponse response =
         new QueryResponse(query.lTime(), query.id(), local.name(), flags, payload);
     Bytes body = SerfCodec.encode(response);
-    if (body.size() > BYTES_MAX) {
+    if (body.size() > MAX_BYTES) {
       drops.increment(SerfDrop.OVERSIZED);
     } else if (query.source().equals(local.address())) {
       onResponse(response);
@@ -294,7 +294,7 @@ final class Queries {
   boolean fits(QueryMessage query, Bytes payload) {
     QueryResponse response =
         new QueryResponse(query.lTime(), query.id(), swim.local().name(), 0, payload);
-    return SerfCodec.encode(response).size() <= BYTES_MAX;
+    return SerfCodec.encode(response).size() <= MAX_BYTES;
   }
 
   private void relay(QueryMessage query, Bytes body) {
@@ -303,7 +303,7 @@ final class Queries {
       return;
     }
     Bytes relayed = SerfCodec.encode(new Relay(query.source(), query.sourceNode(), body));
-    if (relayed.size() <= BYTES_MAX) {
+    if (relayed.size() <= MAX_BYTES) {
       directory
           .random(random, copies, this::isRelay)
           .forEach(entry -> swim.sendUser(entry.swim().address(), relayed));
@@ -318,7 +318,7 @@ final class Queries {
 
   /** Relays a message for a peer. */
   void onRelay(Relay relay) {
-    if (relay.message().size() <= BYTES_MAX
+    if (relay.message().size() <= MAX_BYTES
         && isMember(relay.destinationName(), relay.destination())) {
       swim.sendUser(relay.destination(), relay.message());
     } else {
@@ -364,7 +364,7 @@ final class Queries {
    */
   private static final class QueryBuffer {
     static final int SLOTS = 512;
-    static final int IDS_PER_SLOT_MAX = 64;
+    static final int MAX_IDS_PER_SLOT = 64;
 
     private final long[] lTimes = new long[SLOTS];
     private final long[][] ids = new long[SLOTS][];
@@ -389,7 +389,7 @@ final class Queries {
         ids[index] = new long[0];
       }
       long[] seen = ids[index];
-      if (seen.length == IDS_PER_SLOT_MAX || Arrays.stream(seen).anyMatch(known -> known == id)) {
+      if (seen.length == MAX_IDS_PER_SLOT || Arrays.stream(seen).anyMatch(known -> known == id)) {
         return false;
       }
       ids[index] = Arrays.copyOf(seen, seen.length + 1);

@@ -13,11 +13,11 @@ final class RecentIntents {
   /** The latest intent for a name. */
   record Recent(boolean leave, long lTime, long receivedNanos) {}
 
-  private final int namesMax;
+  private final int maxNames;
   private final Map<String, Recent> byName = new LinkedHashMap<>();
 
-  RecentIntents(int namesMax) {
-    this.namesMax = namesMax;
+  RecentIntents(int maxNames) {
+    this.maxNames = maxNames;
   }
 
   /**
@@ -33,7 +33,7 @@ final class RecentIntents {
     }
     // Reinsert the entry at the end of the map, so that it is evicted last.
     byName.put(name, new Recent(leave, lTime, nowNanos));
-    if (byName.size() > namesMax) {
+    if (byName.size() > maxNames) {
       byName.remove(byName.keySet().iterator().next());
     }
     return true;

@@ -25,7 +25,7 @@ final class Reconnects {
    * The maximum number of reconnect attempts per round. A member that is partitioned from a large
    * cluster needs to reach only a few peers.
    */
-  private static final int DIALS_MAX = 16;
+  private static final int MAX_DIALS = 16;
 
   private final MemberDirectory directory;
   private final SwimView swim;
@@ -51,14 +51,14 @@ final class Reconnects {
     }
     double share = (double) failed / Math.max(1, directory.up());
     int dials = (int) Math.floor(share + random.nextDouble());
-    if (dials <= DIALS_MAX) {
+    if (dials <= MAX_DIALS) {
       pingAtRandom(nowNanos, dials);
       // Spend half the attempts on the most recent failures. Otherwise thousands of long-dead
       // members
       // could crowd out the other side of a partition.
     } else {
-      pingLatest(nowNanos, DIALS_MAX / 2);
-      pingAtRandom(nowNanos, DIALS_MAX / 2);
+      pingLatest(nowNanos, MAX_DIALS / 2);
+      pingAtRandom(nowNanos, MAX_DIALS / 2);
     }
   }
 

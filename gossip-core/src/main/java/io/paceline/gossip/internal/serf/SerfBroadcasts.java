@@ -15,7 +15,7 @@ import java.util.Map;
  */
 final class SerfBroadcasts {
   /** The maximum length of each queue, the same as in Serf. */
-  static final int LENGTH_MAX = 4096;
+  static final int MAX_LENGTH = 4096;
 
   private final MessageSizer sizer;
   private final BroadcastQueue intents;
@@ -24,9 +24,9 @@ final class SerfBroadcasts {
 
   SerfBroadcasts(MessageSizer sizer) {
     this.sizer = sizer;
-    this.intents = new BroadcastQueue(sizer, LENGTH_MAX);
-    this.queries = new BroadcastQueue(sizer, LENGTH_MAX);
-    this.events = new BroadcastQueue(sizer, LENGTH_MAX);
+    this.intents = new BroadcastQueue(sizer, MAX_LENGTH);
+    this.queries = new BroadcastQueue(sizer, MAX_LENGTH);
+    this.events = new BroadcastQueue(sizer, MAX_LENGTH);
   }
 
   /** Queues an intent for broadcast, replacing any queued intent for the same member. */
@@ -52,13 +52,13 @@ final class SerfBroadcasts {
    * too large for a packet, in which case it is applied but not rebroadcast.
    */
   boolean fits(Bytes body) {
-    return sizer.bytes(new UserMessage(body)) <= intents.packetBytesMax();
+    return sizer.bytes(new UserMessage(body)) <= intents.maxPacketBytes();
   }
 
-  void fill(PacketBuilder packet, int transmitsMax) {
-    intents.fill(packet, transmitsMax);
-    queries.fill(packet, transmitsMax);
-    events.fill(packet, transmitsMax);
+  void fill(PacketBuilder packet, int maxTransmits) {
+    intents.fill(packet, maxTransmits);
+    queries.fill(packet, maxTransmits);
+    events.fill(packet, maxTransmits);
   }
 
   /** Returns the length of each queue, keyed by queue name. */

@@ -24,16 +24,16 @@ import java.util.function.Consumer;
 final class UserEvents {
 
   /** The maximum encoded size of an outgoing event. */
-  static final int BYTES_MAX = 512;
+  static final int MAX_BYTES = 512;
 
   /**
    * The maximum size of an incoming event. Matches the largest limit that Serf can be configured
    * with.
    */
-  private static final int RECEIVED_BYTES_MAX = 9 * 1024;
+  private static final int MAX_RECEIVED_BYTES = 9 * 1024;
 
   /** Greater ages are reduced to this, so that a forged one cannot overflow the engine's time. */
-  private static final long AGE_MILLIS_MAX = TimeUnit.DAYS.toMillis(10_000);
+  private static final long MAX_AGE_MILLIS = TimeUnit.DAYS.toMillis(10_000);
 
   private final SerfBroadcasts broadcasts;
 
@@ -99,7 +99,7 @@ final class UserEvents {
   /** Estimates when an event was fired. Serf sends no ages, which leaves only the Lamport time. */
   private long firedNanos(long nowNanos, long lTime, long ageMillis) {
     if (ageMillis > 0) {
-      return nowNanos - TimeUnit.MILLISECONDS.toNanos(Math.min(ageMillis, AGE_MILLIS_MAX));
+      return nowNanos - TimeUnit.MILLISECONDS.toNanos(Math.min(ageMillis, MAX_AGE_MILLIS));
     }
     return lTime < joinLTime ? startNanos - 1 : nowNanos;
   }
@@ -109,7 +109,7 @@ final class UserEvents {
   }
 
   private boolean handleUserEvent(long nowNanos, UserEventMessage event, long firedNanos) {
-    if (event.name().length() + event.payload().size() > RECEIVED_BYTES_MAX) {
+    if (event.name().length() + event.payload().size() > MAX_RECEIVED_BYTES) {
       drops.increment(SerfDrop.OVERSIZED);
       return false;
     }

@@ -27,19 +27,19 @@ import java.util.random.RandomGenerator;
 public final class Vivaldi {
   static final int DIMENSIONS = 8;
 
-  private static final double ERROR_MAX = 1.5;
-  private static final double HEIGHT_MIN = 1e-5;
+  private static final double MAX_ERROR = 1.5;
+  private static final double MIN_HEIGHT = 1e-5;
   private static final double CE = 0.25;
   private static final double CC = 0.25;
   private static final double GRAVITY_RHO = 150;
   private static final double ZERO = 1e-6;
-  private static final double RTT_SECONDS_MAX = 10;
+  private static final double MAX_RTT_SECONDS = 10;
   private static final int ADJUSTMENT_WINDOW = 20;
   private static final int FILTER_SAMPLES = 3;
 
   /** The initial coordinate of every member, and the point that gravity pulls toward. */
   static final Coordinate ORIGIN =
-      new Coordinate(Vector.of(new double[DIMENSIONS]), ERROR_MAX, 0, HEIGHT_MIN);
+      new Coordinate(Vector.of(new double[DIMENSIONS]), MAX_ERROR, 0, MIN_HEIGHT);
 
   private final RandomGenerator random;
   private final double[] adjustments = new double[ADJUSTMENT_WINDOW];
@@ -71,7 +71,7 @@ public final class Vivaldi {
    */
   boolean update(String peer, Coordinate other, long rttNanos) {
     double measured = rttNanos / 1e9;
-    if (!isPlausible(other) || measured < 0 || measured > RTT_SECONDS_MAX) {
+    if (!isPlausible(other) || measured < 0 || measured > MAX_RTT_SECONDS) {
       return false;
     }
     double rtt = median(peer, measured);
@@ -104,7 +104,7 @@ public final class Vivaldi {
     double distance = distanceSeconds(coordinate, other);
     double wrongness = Math.abs(distance - rtt) / rtt;
     double weight = error / Math.max(error + other.error(), ZERO);
-    error = Math.min(ERROR_MAX, CE * weight * wrongness + error * (1 - CE * weight));
+    error = Math.min(MAX_ERROR, CE * weight * wrongness + error * (1 - CE * weight));
     move(CC * weight * (rtt - distance), other, error);
   }
 
@@ -138,7 +138,7 @@ public final class Vivaldi {
     double height = coordinate.height();
     double distance = euclidean(coordinate.vector(), other.vector());
     if (distance > ZERO) {
-      height = Math.max(HEIGHT_MIN, (height + other.height()) * force / distance + height);
+      height = Math.max(MIN_HEIGHT, (height + other.height()) * force / distance + height);
       double share = force / distance;
       for (int i = 0; i < DIMENSIONS; i++) {
         vector[i] += (vector[i] - other.vector().at(i)) * share;
@@ -203,8 +203,8 @@ public final class Vivaldi {
         && Double.isFinite(coordinate.error())
         && coordinate.error() >= 0
         && coordinate.height() >= 0
-        && Math.abs(coordinate.adjustment()) <= RTT_SECONDS_MAX
-        && euclidean(ORIGIN.vector(), coordinate.vector()) + coordinate.height() <= RTT_SECONDS_MAX;
+        && Math.abs(coordinate.adjustment()) <= MAX_RTT_SECONDS
+        && euclidean(ORIGIN.vector(), coordinate.vector()) + coordinate.height() <= MAX_RTT_SECONDS;
   }
 
   private static double euclidean(Vector a, Vector b) {

@@ -18,7 +18,7 @@ import java.util.zip.CRC32;
  */
 record CheckedLines(List<String> lines, int damaged) {
   private static final int CHECKSUM_CHARS = 8;
-  private static final int LINE_BYTES_MAX = 1 << 20;
+  private static final int MAX_LINE_BYTES = 1 << 20;
 
   /** Encodes lines with their checksums. The lines must not contain line breaks. */
   static byte[] format(List<String> lines) {
@@ -52,7 +52,7 @@ record CheckedLines(List<String> lines, int damaged) {
    * Decodes a line. Returns an empty string, without decoding, if the line is too long to be valid.
    */
   private static String line(byte[] content, int from, int length) {
-    return length > LINE_BYTES_MAX ? "" : new String(content, from, length, StandardCharsets.UTF_8);
+    return length > MAX_LINE_BYTES ? "" : new String(content, from, length, StandardCharsets.UTF_8);
   }
 
   private static boolean isWhole(String line) {

@@ -53,10 +53,10 @@ import org.slf4j.LoggerFactory;
 final class DataDirectory implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(DataDirectory.class);
 
-  private static final int SMALL_BYTES_MAX = 64 << 10;
-  private static final int PEERS_BYTES_MAX = 1 << 20;
+  private static final int MAX_SMALL_BYTES = 64 << 10;
+  private static final int MAX_PEERS_FILE_BYTES = 1 << 20;
 
-  private static final int REGISTRATIONS_BYTES_MAX =
+  private static final int MAX_TOTAL_REGISTRATION_BYTES =
       (int) Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 8);
 
   /**
@@ -134,7 +134,7 @@ final class DataDirectory implements AutoCloseable {
 
   /** Returns the last epoch, or 0 if none is known. */
   long epoch() throws IOException {
-    List<Long> found = readLines(epoch, SMALL_BYTES_MAX, Long::valueOf);
+    List<Long> found = readLines(epoch, MAX_SMALL_BYTES, Long::valueOf);
     return found.isEmpty() ? 0 : found.get(found.size() - 1);
   }
 
@@ -149,7 +149,7 @@ final class DataDirectory implements AutoCloseable {
   Map<String, StoredService> registrations(String nodeName) throws IOException {
     Map<String, StoredService> services = new LinkedHashMap<>();
     readLines(
-            registrations, REGISTRATIONS_BYTES_MAX, line -> RegistrationLine.parse(nodeName, line))
+            registrations, MAX_TOTAL_REGISTRATION_BYTES, line -> RegistrationLine.parse(nodeName, line))
         .forEach(service -> services.put(service.key(), service));
     return services;
   }
@@ -161,16 +161,16 @@ final class DataDirectory implements AutoCloseable {
    */
   void writeRegistrations(Collection<StoredService> services) throws IOException {
     byte[] content = CheckedLines.format(services.stream().map(RegistrationLine::format).toList());
-    if (content.length > REGISTRATIONS_BYTES_MAX) {
+    if (content.length > MAX_TOTAL_REGISTRATION_BYTES) {
       throw new IllegalArgumentException(
           "the services of this node take %s bytes in the data directory, at most %s are allowed"
-              .formatted(content.length, REGISTRATIONS_BYTES_MAX));
+              .formatted(content.length, MAX_TOTAL_REGISTRATION_BYTES));
     }
     registrations.write(content);
   }
 
   StoredPeers peers() throws IOException {
-    return StoredPeers.parse(readLines(peers, PEERS_BYTES_MAX, StoredPeers::requireValid));
+    return StoredPeers.parse(readLines(peers, MAX_PEERS_FILE_BYTES, StoredPeers::requireValid));
   }
 
   void writePeers(StoredPeers stored) throws IOException {
@@ -179,7 +179,7 @@ final class DataDirectory implements AutoCloseable {
 
   /** Returns the Lamport time of the last key change, or 0 if none is known. */
   long keyTime() throws IOException {
-    return readLines(keyTime, SMALL_BYTES_MAX, Long::valueOf).stream().findFirst().orElse(0L);
+    return readLines(keyTime, MAX_SMALL_BYTES, Long::valueOf).stream().findFirst().orElse(0L);
   }
 
   void writeKeyTime(long lTime) throws IOException {
@@ -197,7 +197,7 @@ final class DataDirectory implements AutoCloseable {
    * @throws DataDirectoryException if another user may have read or written it
    */
   Optional<Keyring> keyring() throws IOException {
-    byte[] content = read(keyring, SMALL_BYTES_MAX);
+    byte[] content = read(keyring, MAX_SMALL_BYTES);
     if (content.length == 0) {
       return Optional.empty();
     }
@@ -255,7 +255,7 @@ final class DataDirectory implements AutoCloseable {
    * unknown.
    */
   String configuredKeysHash() throws IOException {
-    List<String> found = readLines(keyFileHash, SMALL_BYTES_MAX, line -> line);
+    List<String> found = readLines(keyFileHash, MAX_SMALL_BYTES, line -> line);
     return found.isEmpty() ? "" : found.get(0);
   }
 
@@ -273,18 +273,18 @@ final class DataDirectory implements AutoCloseable {
     }
   }
 
-  private byte[] read(AtomicFile file, int bytesMax) throws IOException {
+  private byte[] read(AtomicFile file, int maxBytes) throws IOException {
     try {
-      return file.read(bytesMax);
+      return file.read(maxBytes);
     } catch (FileSystemException e) {
       throw unusable(directory, file.path(), e);
     }
   }
 
   /** Parses the intact lines. A line that {@code parse} rejects counts as damaged. */
-  private <T> List<T> readLines(AtomicFile file, int bytesMax, Function<String, T> parse)
+  private <T> List<T> readLines(AtomicFile file, int maxBytes, Function<String, T> parse)
       throws IOException {
-    CheckedLines read = CheckedLines.parse(read(file, bytesMax));
+    CheckedLines read = CheckedLines.parse(read(file, maxBytes));
     List<T> values = new ArrayList<>();
     int damaged = read.damaged();
     for (String line : read.lines()) {

@@ -22,7 +22,7 @@ import java.util.Optional;
  * peer. If it lost its peer list in that restart, it would stay isolated.
  */
 final class RememberedPeers {
-  static final int PEERS_MAX = 1024;
+  static final int MAX_PEERS = 1024;
 
   /** How long a peer is remembered after it was last seen. */
   static final Duration FORGET_AFTER = Duration.ofDays(7);
@@ -84,6 +84,6 @@ final class RememberedPeers {
         Comparator.comparing(
             peer -> peer.lastSeen().orElse(Instant.MAX), Comparator.reverseOrder()));
     return new StoredPeers(
-        List.copyOf(all.subList(0, Math.min(PEERS_MAX, all.size()))), left || hasLeft);
+        List.copyOf(all.subList(0, Math.min(MAX_PEERS, all.size()))), left || hasLeft);
   }
 }

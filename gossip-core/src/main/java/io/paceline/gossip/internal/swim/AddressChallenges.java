@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * rejects them, locking out a process that has restarted elsewhere.
  */
 final class AddressChallenges {
-  private static final int CHALLENGES_MAX = 256;
+  private static final int MAX_CHALLENGES = 256;
 
   private final PendingPings pings;
   private final Set<String> challenged = new HashSet<>();
@@ -44,7 +44,7 @@ final class AddressChallenges {
       boolean tcp,
       long waitNanos,
       ObjLongConsumer<Optional<Ack>> outcome) {
-    if (challenged.size() >= CHALLENGES_MAX || !challenged.add(name)) {
+    if (challenged.size() >= MAX_CHALLENGES || !challenged.add(name)) {
       return false;
     }
     PendingPing ping = pings.addForAddress(name, address);

@@ -34,7 +34,7 @@ final class BlockedProtocolDetector {
   private static final int TCP_PROBE_INTERVALS = 5;
 
   private static final int PAUSE_PROBE_INTERVALS = 10;
-  private static final int CHECKS_AT_ONCE_MAX = 16;
+  private static final int MAX_CONCURRENT_CHECKS = 16;
   private static final int OTHERS_CHECKED = 2;
 
   private static final class Check {
@@ -84,7 +84,7 @@ final class BlockedProtocolDetector {
    * recently.
    */
   void check(long nowNanos, PeerAddress peer) {
-    if (!tracked.contains(peer) && running < CHECKS_AT_ONCE_MAX) {
+    if (!tracked.contains(peer) && running < MAX_CONCURRENT_CHECKS) {
       begin(nowNanos, peer);
     }
   }
@@ -228,7 +228,7 @@ final class BlockedProtocolDetector {
    */
   private void onCheckDue(long nowNanos, PeerAddress peer) {
     if (fallback.hasDiverted(peer)
-        || context.random.nextInt(context.clusterSize()) < SwimLimits.SMALL_CLUSTER_MAX) {
+        || context.random.nextInt(context.clusterSize()) < SwimLimits.MAX_SMALL_CLUSTER_SIZE) {
       begin(nowNanos, peer);
     } else if (context.table.at(peer) == null) {
       forget(peer);

@@ -44,8 +44,8 @@ public final class BroadcastQueue {
     /**
      * Returns a search key for the first broadcast that fits and has the same transmission count.
      */
-    private Broadcast firstThatFits(int bytesMax) {
-      Broadcast place = new Broadcast(message, null, bytesMax, Long.MAX_VALUE);
+    private Broadcast firstThatFits(int maxBytes) {
+      Broadcast place = new Broadcast(message, null, maxBytes, Long.MAX_VALUE);
       place.transmits = transmits;
       return place;
     }
@@ -61,7 +61,7 @@ public final class BroadcastQueue {
   }
 
   private final MessageSizer sizer;
-  private final int lengthMax;
+  private final int maxLength;
   private final TreeSet<Broadcast> queue = new TreeSet<>(Broadcast::order);
   private final Map<String, Broadcast> byKey = new LinkedHashMap<>();
   private long sequence;
@@ -69,12 +69,12 @@ public final class BroadcastQueue {
   /**
    * Creates an empty queue.
    *
-   * @param lengthMax the maximum queue length; on overflow, the broadcasts that have been sent most
+   * @param maxLength the maximum queue length; on overflow, the broadcasts that have been sent most
    *     often are dropped
    */
-  public BroadcastQueue(MessageSizer sizer, int lengthMax) {
+  public BroadcastQueue(MessageSizer sizer, int maxLength) {
     this.sizer = sizer;
-    this.lengthMax = lengthMax;
+    this.maxLength = maxLength;
   }
 
   /**
@@ -86,9 +86,9 @@ public final class BroadcastQueue {
    */
   public Broadcast add(@Nullable String key, Message message) {
     int bytes = sizer.bytes(message);
-    if (bytes > packetBytesMax()) {
+    if (bytes > maxPacketBytes()) {
       throw new IllegalArgumentException(
-          "a broadcast of " + bytes + " bytes does not fit into a packet of " + packetBytesMax());
+          "a broadcast of " + bytes + " bytes does not fit into a packet of " + maxPacketBytes());
     }
     Broadcast broadcast = new Broadcast(message, key, bytes, sequence++);
     if (key != null) {
@@ -99,7 +99,7 @@ public final class BroadcastQueue {
       }
     }
     queue.add(broadcast);
-    while (queue.size() > lengthMax) {
+    while (queue.size() > maxLength) {
       drop(queue.last());
     }
     return broadcast;
@@ -114,22 +114,22 @@ public final class BroadcastQueue {
   }
 
   /** Returns the maximum message size that {@link #add} accepts. */
-  public int packetBytesMax() {
-    return sizer.packetBytesMax() - PacketBuilder.OVERHEAD_BYTES;
+  public int maxPacketBytes() {
+    return sizer.maxPacketBytes() - PacketBuilder.OVERHEAD_BYTES;
   }
 
   /**
    * Fills a packet with as many broadcasts as fit and increments their transmission counts.
    *
-   * @param transmitsMax how many times each broadcast may be sent in total
+   * @param maxTransmits how many times each broadcast may be sent in total
    */
-  public void fill(PacketBuilder packet, int transmitsMax) {
+  public void fill(PacketBuilder packet, int maxTransmits) {
     if (queue.isEmpty()) {
       return;
     }
     for (Broadcast broadcast : pick(packet)) {
       broadcast.transmits++;
-      if (broadcast.transmits >= transmitsMax) {
+      if (broadcast.transmits >= maxTransmits) {
         drop(broadcast);
       } else {
         queue.add(broadcast);

@@ -37,8 +37,8 @@ final class Dissemination {
 
   Dissemination(SwimContext context) {
     this.context = context;
-    int lengthMax = SwimLimits.BROADCASTS_PER_MEMBER_MAX * context.config.membersMax();
-    this.queue = new BroadcastQueue(context.sizer, lengthMax);
+    int maxLength = SwimLimits.MAX_BROADCASTS_PER_MEMBER * context.config.maxMembers();
+    this.queue = new BroadcastQueue(context.sizer, maxLength);
     this.intervalNanos = context.config.gossip().interval().toNanos();
   }
 
@@ -85,7 +85,7 @@ final class Dissemination {
       context.delegate.fill(nowNanos, packet);
     }
     if (!queue.isEmpty()) {
-      queue.fill(packet, transmitsMax());
+      queue.fill(packet, maxTransmits());
     }
     int parts = packet.parts().size();
     if (!delegateFirst) {
@@ -99,7 +99,7 @@ final class Dissemination {
   }
 
   private boolean isFull(PacketBuilder packet) {
-    return packet.remaining() < context.sizer.packetBytesMax() / 4;
+    return packet.remaining() < context.sizer.maxPacketBytes() / 4;
   }
 
   /** Returns whether the last gossip round filled its packets. */
@@ -107,7 +107,7 @@ final class Dissemination {
     return backlogged;
   }
 
-  private int transmitsMax() {
+  private int maxTransmits() {
     return SwimMath.retransmitLimit(
         context.config.gossip().retransmitMultiplier(), context.clusterSize());
   }
@@ -158,8 +158,8 @@ final class Dissemination {
   private void gossipRounds(long nowNanos, Predicate<SwimMember> filter) {
     int rounds =
         Math.min(
-            SwimLimits.GOSSIP_ROUNDS_MAX,
-            1 + (context.clusterSize() - 1) / SwimLimits.SMALL_CLUSTER_MAX);
+            SwimLimits.MAX_GOSSIP_ROUNDS,
+            1 + (context.clusterSize() - 1) / SwimLimits.MAX_SMALL_CLUSTER_SIZE);
     do {
       boolean full = false;
       for (SwimMember member :

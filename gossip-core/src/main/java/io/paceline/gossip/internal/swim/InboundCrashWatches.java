@@ -31,7 +31,7 @@ final class InboundCrashWatches {
   }
 
   void onPing(long nowNanos, StreamId stream, Ping ping) {
-    if (accepted.size() >= SwimLimits.WATCHES_MAX) {
+    if (accepted.size() >= SwimLimits.MAX_WATCHES) {
       evict(nowNanos);
     }
     // Expire the watch eventually. Watchers renew their watches, so the timer fires only if the
@@ -63,7 +63,7 @@ final class InboundCrashWatches {
     context.logLimit(
         nowNanos,
         "more than "
-            + SwimLimits.WATCHES_MAX
+            + SwimLimits.MAX_WATCHES
             + " peers watch this member; closing the oldest watch");
   }
 

@@ -20,7 +20,7 @@ final class IncarnationChecks {
    * The maximum number of attempts. It is generous because all peers may ask at once, and a member
    * sends only 128 replies per second.
    */
-  private static final int ATTEMPTS_MAX = 60;
+  private static final int MAX_ATTEMPTS = 60;
 
   private final SwimContext context;
 
@@ -37,7 +37,7 @@ final class IncarnationChecks {
    * @return false if the member was already asked within the last interval
    */
   boolean begin(long nowNanos, String member) {
-    boolean isFirst = attempts.put(member, ATTEMPTS_MAX) == null;
+    boolean isFirst = attempts.put(member, MAX_ATTEMPTS) == null;
     if (isFirst) {
       context.counters.increment(SwimCounter.INCARNATIONS_CHECKED);
       ask(nowNanos, member);

@@ -129,7 +129,7 @@ final class LocalMember {
   private long nextIncarnation(long claimed) {
     long current = context.localMember().incarnation();
     long above = Math.max(current, claimed) + 1;
-    if (above <= SwimLimits.ACCUSED_INCARNATION_MAX) {
+    if (above <= SwimLimits.MAX_ACCUSED_INCARNATION) {
       return above;
     }
     return SwimLimits.isInUpperHalf(current + 1) ? 1 : current + 1;

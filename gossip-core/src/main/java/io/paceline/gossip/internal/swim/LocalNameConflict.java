@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
  * against a Serf agent when there are no other members.
  */
 final class LocalNameConflict {
-  static final int MEMBERS_ASKED_MAX = 5;
+  static final int MAX_MEMBERS_TO_ASK = 5;
 
   /** The vote timeout. Members that don't respond in time are treated as not knowing the name. */
   private static final long VOTE_TIMEOUT_NANOS = Duration.ofSeconds(3).toNanos();
@@ -149,7 +149,7 @@ final class LocalNameConflict {
     current = vote;
     List<SwimMember> members =
         context.table.random(
-            MEMBERS_ASKED_MAX,
+            MAX_MEMBERS_TO_ASK,
             m ->
                 m.state() == SwimState.ALIVE
                     && !context.isLocal(m.name())

@@ -13,7 +13,7 @@ public final class MemberSize {
 
   private static final int FIXMAP = 0x80;
   private static final int FIXMAP_ENTRIES = 0x0f;
-  private static final int TAG_BYTES_MIN = 3;
+  private static final int MIN_TAG_BYTES = 3;
 
   private MemberSize() {}
 
@@ -44,7 +44,7 @@ public final class MemberSize {
       return meta.at(1) & FIXMAP_ENTRIES;
     }
     boolean map16 = meta.size() > 3 && meta.at(1) == 0xde;
-    int most = meta.size() / TAG_BYTES_MIN;
+    int most = meta.size() / MIN_TAG_BYTES;
     return map16 ? Math.min(most, meta.at(2) << 8 | meta.at(3)) : most;
   }
 }

@@ -317,10 +317,10 @@ final class MemberTable {
 
   /**
    * Returns up to {@code count} random members that match the filter, examining at most {@code
-   * drawsMax} candidates.
+   * maxDraws} candidates.
    */
-  List<SwimMember> random(int count, Predicate<SwimMember> filter, int drawsMax) {
-    return index.byName.random(random, count, slot -> filter.test(slot.member()), drawsMax).stream()
+  List<SwimMember> random(int count, Predicate<SwimMember> filter, int maxDraws) {
+    return index.byName.random(random, count, slot -> filter.test(slot.member()), maxDraws).stream()
         .map(Slot::member)
         .toList();
   }

@@ -192,10 +192,10 @@ final class Membership {
    * suspect members count toward the limit.
    */
   private boolean makeRoom(Alive alive) {
-    long heapMax =
+    long maxHeapBytes =
         MemberSize.admittedOf(context.heap.limit()) - MemberSize.of(alive.node(), alive.meta());
-    while (context.table.size() >= context.config.membersMax()
-        || context.table.heapBytes() > heapMax) {
+    while (context.table.size() >= context.config.maxMembers()
+        || context.table.heapBytes() > maxHeapBytes) {
       if (context.table.purgeLongestDown() == null) {
         return false;
       }
@@ -344,7 +344,7 @@ final class Membership {
   private boolean isOrderAmbiguous(
       long nowNanos, @Nullable PeerAddress sender, SwimMember known, long claimed) {
     if (SwimLimits.isInUpperHalf(claimed) == SwimLimits.isInUpperHalf(known.incarnation())
-        || claimed > SwimLimits.INCARNATION_MAX
+        || claimed > SwimLimits.MAX_INCARNATION
         || context.isLocal(known.name())
         || (claimed > known.incarnation() && !context.delegate.kindOf(known.meta()).isPaceline())) {
       return false;
@@ -703,7 +703,7 @@ final class Membership {
    * at least the known one, but low enough that the member can still refute it with a higher one.
    */
   private static boolean isCurrent(long accused, SwimMember known) {
-    return accused >= known.incarnation() && accused <= SwimLimits.ACCUSED_INCARNATION_MAX;
+    return accused >= known.incarnation() && accused <= SwimLimits.MAX_ACCUSED_INCARNATION;
   }
 
   /**

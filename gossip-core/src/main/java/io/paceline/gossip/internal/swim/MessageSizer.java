@@ -10,5 +10,5 @@ public interface MessageSizer {
   /**
    * Returns the maximum datagram payload size, after subtracting the label and encryption overhead.
    */
-  int packetBytesMax();
+  int maxPacketBytes();
 }

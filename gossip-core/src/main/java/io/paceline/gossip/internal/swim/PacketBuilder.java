@@ -33,7 +33,7 @@ public final class PacketBuilder {
     this.member = member;
     this.to = to;
     this.sizer = sizer;
-    this.remaining = sizer.packetBytesMax() - COMPOUND_BYTES;
+    this.remaining = sizer.maxPacketBytes() - COMPOUND_BYTES;
   }
 
   /** Returns the recipient, or null if it is not a known member. */

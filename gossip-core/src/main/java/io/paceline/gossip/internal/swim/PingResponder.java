@@ -206,7 +206,7 @@ final class PingResponder {
   }
 
   private boolean isWithinLimits(long nowNanos, boolean amongMembers) {
-    return indirectPingsRunning < SwimLimits.INDIRECT_PINGS_MAX
+    return indirectPingsRunning < SwimLimits.MAX_INDIRECT_PINGS
         && (amongMembers || nonMembers.tryTake(nowNanos));
   }
 

@@ -17,7 +17,7 @@ import java.util.function.Predicate;
  */
 final class ProbeSweep {
   /** The maximum number of peers in a sweep, which limits the number of its connections. */
-  private static final int PEERS_MAX = 128;
+  private static final int MAX_PEERS = 128;
 
   private final SwimContext context;
   private final Membership membership;
@@ -38,7 +38,7 @@ final class ProbeSweep {
     if (!pending.isEmpty()) {
       return;
     }
-    for (SwimMember target : context.table.random(PEERS_MAX, filter)) {
+    for (SwimMember target : context.table.random(MAX_PEERS, filter)) {
       PendingPing ping = pings.add(target.name(), target.address());
       ping.whenAcked((now, from, ack) -> onAck(target, ping));
       pending.add(target.name());
@@ -57,7 +57,7 @@ final class ProbeSweep {
    */
   private void step(long nowNanos, SwimMember target, PendingPing ping, int sent) {
     SwimConfig.Probe probe = context.config.probe();
-    if (sent == probe.healthMultiplierMax()) {
+    if (sent == probe.maxHealthMultiplier()) {
       end(target, ping);
       context.addToHistory(
           nowNanos,
@@ -72,7 +72,7 @@ final class ProbeSweep {
       return;
     }
     ping.sendUdp();
-    if (sent == probe.healthMultiplierMax() / 2) {
+    if (sent == probe.maxHealthMultiplier() / 2) {
       ping.sendTcp();
     }
     ping.timeoutAt(nowNanos + probe.interval().toNanos(), now -> step(now, target, ping, sent + 1));

@@ -9,14 +9,14 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * Keeps the last {@value #PER_MEMBER_MAX} suspicion events for each of the {@value #MEMBERS_MAX}
+ * Keeps the last {@value #MAX_EVENTS_PER_MEMBER} suspicion events for each of the {@value #MAX_MEMBERS}
  * most recently suspected members. A member's history outlives its entry in the member table.
  * Departed members are evicted first, so that a stream of short-lived members cannot displace the
  * history of current ones.
  */
 final class SuspicionHistory {
-  static final int PER_MEMBER_MAX = 32;
-  static final int MEMBERS_MAX = 256;
+  static final int MAX_EVENTS_PER_MEMBER = 32;
+  static final int MAX_MEMBERS = 256;
 
   private final Predicate<String> isUp;
   private final Map<String, Deque<SuspicionRecord>> byMember = new LinkedHashMap<>();
@@ -38,7 +38,7 @@ final class SuspicionHistory {
       // Of consecutive failed probes, keep only the first and the latest. A long suspicion has
       // hundreds, which would evict all other entries.
       entries.removeLast();
-    } else if (entries.size() == PER_MEMBER_MAX) {
+    } else if (entries.size() == MAX_EVENTS_PER_MEMBER) {
       entries.removeFirst();
     }
     entries.addLast(entry);
@@ -54,7 +54,7 @@ final class SuspicionHistory {
   }
 
   private void dropOldestMember() {
-    if (byMember.size() == MEMBERS_MAX) {
+    if (byMember.size() == MAX_MEMBERS) {
       String oldest = byMember.keySet().iterator().next();
       byMember.remove(byMember.keySet().stream().filter(isUp.negate()).findFirst().orElse(oldest));
     }

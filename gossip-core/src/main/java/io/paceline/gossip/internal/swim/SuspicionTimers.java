@@ -74,7 +74,7 @@ final class SuspicionTimers {
     // would impose the shortest timeout on the whole cluster (rule M23).
     Tuning tuning = context.tuningOf(context.table.get(message.node()));
     long minNanos = tuning.minSuspicionNanos(context.config, n);
-    long maxNanos = config.timeoutMaxMultiplier() * minNanos;
+    long maxNanos = config.maxTimeoutMultiplier() * minNanos;
     int expected = SwimMath.confirmationsExpected(config.multiplier(), n);
     return new SuspicionTimer(nowNanos, message.from(), expected, minNanos, maxNanos);
   }

@@ -11,15 +11,15 @@ import java.time.Duration;
  * @param suspicion how long a suspect is given to refute a suspicion
  * @param gossip how broadcasts are spread
  * @param pushPull how full state is exchanged
- * @param membersMax the maximum number of members, including the local one
+ * @param maxMembers the maximum number of members, including the local one
  */
 public record SwimConfig(
-    Probe probe, Suspicion suspicion, Gossip gossip, PushPull pushPull, int membersMax) {
+    Probe probe, Suspicion suspicion, Gossip gossip, PushPull pushPull, int maxMembers) {
   /**
    * The default member limit. It is twice the largest benchmarked cluster size, leaving room to
    * replace every member at once.
    */
-  private static final int MEMBERS_MAX = 20_000;
+  private static final int MAX_MEMBERS = 20_000;
 
   /**
    * Probe settings (SWIM section 3.1). One member is probed per protocol period, usually the least
@@ -29,21 +29,21 @@ public record SwimConfig(
    * @param timeout how long to wait for a direct ack before starting indirect probes; should be the
    *     99th percentile round-trip time
    * @param indirectChecks how many peers are asked to probe indirectly; 0 disables indirect probes
-   * @param healthMultiplierMax the maximum factor by which the interval grows while local health is
+   * @param maxHealthMultiplier the maximum factor by which the interval grows while local health is
    *     degraded (Lifeguard)
    */
   public record Probe(
-      Duration interval, Duration timeout, int indirectChecks, int healthMultiplierMax) {}
+      Duration interval, Duration timeout, int indirectChecks, int maxHealthMultiplier) {}
 
   /**
    * Suspicion settings (SWIM section 4.2, with Lifeguard's dynamic timeout).
    *
    * @param multiplier scales the default minimum timeout, which is multiplier × log10(n) × probe
    *     interval
-   * @param timeoutMaxMultiplier the maximum timeout as a multiple of the minimum; the maximum
+   * @param maxTimeoutMultiplier the maximum timeout as a multiple of the minimum; the maximum
    *     applies until the suspicion is confirmed
    */
-  public record Suspicion(int multiplier, int timeoutMaxMultiplier) {}
+  public record Suspicion(int multiplier, int maxTimeoutMultiplier) {}
 
   /**
    * Gossip settings (SWIM section 4.1). Broadcasts are piggybacked on probes and sent in gossip
@@ -74,7 +74,7 @@ public record SwimConfig(
         new Suspicion(4, 6),
         new Gossip(Duration.ofMillis(200), 3, Duration.ofSeconds(30), 4),
         new PushPull(Duration.ofSeconds(30), Duration.ofSeconds(10)),
-        MEMBERS_MAX);
+        MAX_MEMBERS);
   }
 
   /**
@@ -86,7 +86,7 @@ public record SwimConfig(
         new Suspicion(6, 6),
         new Gossip(Duration.ofMillis(500), 4, Duration.ofSeconds(60), 4),
         new PushPull(Duration.ofSeconds(60), Duration.ofSeconds(30)),
-        MEMBERS_MAX);
+        MAX_MEMBERS);
   }
 
   /**
@@ -100,26 +100,26 @@ public record SwimConfig(
         new Suspicion(3, 6),
         new Gossip(Duration.ofMillis(100), 3, Duration.ofSeconds(15), 2),
         new PushPull(Duration.ofSeconds(15), Duration.ofSeconds(10)),
-        MEMBERS_MAX);
+        MAX_MEMBERS);
   }
 
   public SwimConfig withProbe(Probe value) {
-    return new SwimConfig(value, suspicion, gossip, pushPull, membersMax);
+    return new SwimConfig(value, suspicion, gossip, pushPull, maxMembers);
   }
 
   public SwimConfig withSuspicion(Suspicion value) {
-    return new SwimConfig(probe, value, gossip, pushPull, membersMax);
+    return new SwimConfig(probe, value, gossip, pushPull, maxMembers);
   }
 
   public SwimConfig withGossip(Gossip value) {
-    return new SwimConfig(probe, suspicion, value, pushPull, membersMax);
+    return new SwimConfig(probe, suspicion, value, pushPull, maxMembers);
   }
 
   public SwimConfig withPushPull(PushPull value) {
-    return new SwimConfig(probe, suspicion, gossip, value, membersMax);
+    return new SwimConfig(probe, suspicion, gossip, value, maxMembers);
   }
 
-  public SwimConfig withMembersMax(int value) {
+  public SwimConfig withMaxMembers(int value) {
     return new SwimConfig(probe, suspicion, gossip, pushPull, value);
   }
 }

@@ -61,7 +61,7 @@ final class SwimContext {
     this.admission = admission;
     this.heap = heap;
     this.table = new MemberTable(random);
-    this.health = new LocalHealth(config.probe().healthMultiplierMax());
+    this.health = new LocalHealth(config.probe().maxHealthMultiplier());
     this.suspicionHistory = new SuspicionHistory(table::isUp);
   }
 
@@ -90,7 +90,7 @@ final class SwimContext {
   }
 
   boolean isSmallCluster() {
-    return clusterSize() <= SwimLimits.SMALL_CLUSTER_MAX;
+    return clusterSize() <= SwimLimits.MAX_SMALL_CLUSTER_SIZE;
   }
 
   /** See {@link SwimMath#shouldRetry}. */

@@ -9,13 +9,13 @@ import java.util.Arrays;
 /** Limits on how much state remote nodes can create, and sanity checks for their messages. */
 final class SwimLimits {
   /** The maximum size of a member's encoded tags, as in memberlist. */
-  static final int META_BYTES_MAX = 512;
+  static final int MAX_META_BYTES = 512;
 
   /**
    * The maximum number of queued SWIM broadcasts, as a multiple of the member limit. If it is
    * exceeded, the most transmitted broadcasts are dropped.
    */
-  static final int BROADCASTS_PER_MEMBER_MAX = 2;
+  static final int MAX_BROADCASTS_PER_MEMBER = 2;
 
   /**
    * The maximum number of new members verified per second when the node has no gossip key; see
@@ -24,7 +24,7 @@ final class SwimLimits {
   static final int UNVERIFIED_MEMBERS_PER_SECOND = 200;
 
   /** The maximum number of unverified members that are pinged concurrently. */
-  static final int UNVERIFIED_MEMBERS_MAX = 4_096;
+  static final int MAX_UNVERIFIED_MEMBERS = 4_096;
 
   /**
    * The maximum number of unverified members per second that are also pinged indirectly and over
@@ -39,13 +39,13 @@ final class SwimLimits {
   static final int FORWARDED_MEMBERS_PER_SECOND = 16;
 
   /** The largest cluster size at which all members may contact the same peer at once (rule M14). */
-  static final int SMALL_CLUSTER_MAX = 128;
+  static final int MAX_SMALL_CLUSTER_SIZE = 128;
 
   /** The maximum number of gossip rounds per interval. On a LAN, this amounts to 340 kB/s. */
-  static final int GOSSIP_ROUNDS_MAX = 16;
+  static final int MAX_GOSSIP_ROUNDS = 16;
 
   /** The maximum number of concurrent indirect pings sent on behalf of peers. */
-  static final int INDIRECT_PINGS_MAX = 1_024;
+  static final int MAX_INDIRECT_PINGS = 1_024;
 
   /**
    * The per-second limit on indirect pings for which the requester or the target is not a member.
@@ -56,7 +56,7 @@ final class SwimLimits {
    * The maximum number of incoming crash watches. A member normally has three, but may have more
    * while other members are joining.
    */
-  static final int WATCHES_MAX = 32;
+  static final int MAX_WATCHES = 32;
 
   /** The maximum number of checks per second that peers' crash reports may trigger. */
   static final int CRASH_CHECKS_PER_SECOND = 32;
@@ -70,14 +70,14 @@ final class SwimLimits {
    * The highest incarnation that a member may claim. Two more increments would overflow the counter
    * in Go implementations.
    */
-  static final long INCARNATION_MAX = 0xffff_fffeL;
+  static final long MAX_INCARNATION = 0xffff_fffeL;
 
   /**
    * The highest incarnation at which a peer's suspicion is accepted. It is one below {@link
-   * #INCARNATION_MAX}, so that a Go member can refute every accepted suspicion without wrapping
+   * #MAX_INCARNATION}, so that a Go member can refute every accepted suspicion without wrapping
    * around. The local incarnation never exceeds this value.
    */
-  static final long ACCUSED_INCARNATION_MAX = INCARNATION_MAX - 1;
+  static final long MAX_ACCUSED_INCARNATION = MAX_INCARNATION - 1;
 
   private static final byte[] BROADCAST = {-1, -1, -1, -1};
 
@@ -94,7 +94,7 @@ final class SwimLimits {
    * IncarnationChecks}.
    */
   static boolean isInUpperHalf(long incarnation) {
-    return incarnation > INCARNATION_MAX / 2;
+    return incarnation > MAX_INCARNATION / 2;
   }
 
   /**
@@ -103,8 +103,8 @@ final class SwimLimits {
    */
   static boolean isPlausible(Alive alive, Versions ours) {
     return alive.incarnation() >= 1
-        && alive.incarnation() <= INCARNATION_MAX
-        && alive.meta().size() <= META_BYTES_MAX
+        && alive.incarnation() <= MAX_INCARNATION
+        && alive.meta().size() <= MAX_META_BYTES
         && isCompatible(alive.versions(), ours)
         && isHost(alive.address().ip())
         && isName(alive.node());

@@ -46,7 +46,7 @@ public final class SwimMath {
    * Returns the minimum suspicion timeout: base × max(1, log10(n)). As in memberlist, the logarithm
    * is truncated to three decimals.
    */
-  public static long suspicionMinNanos(long baseNanos, int n) {
+  public static long minSuspicionNanos(long baseNanos, int n) {
     double scale = Math.max(1.0, Math.log10(Math.max(1.0, n)));
     return baseNanos * (long) (scale * 1000) / 1000;
   }

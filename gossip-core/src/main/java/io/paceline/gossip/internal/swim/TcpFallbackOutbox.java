@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  */
 final class TcpFallbackOutbox implements SwimOutbox {
   /** The maximum number of in-flight user messages per peer. Further messages are dropped. */
-  static final int STREAMS_PER_PEER_MAX = 32;
+  static final int MAX_STREAMS_PER_PEER = 32;
 
   private final SwimOutbox out;
   private final OutgoingStreams streams;
@@ -104,7 +104,7 @@ final class TcpFallbackOutbox implements SwimOutbox {
    * message and schedules a push/pull instead, since push/pull state includes recent events.
    */
   private void userMessage(PeerAddress to, Message message) {
-    if (streams.countTo(to) < STREAMS_PER_PEER_MAX) {
+    if (streams.countTo(to) < MAX_STREAMS_PER_PEER) {
       streams.send(to, message);
     } else {
       needPushPull.add(to);

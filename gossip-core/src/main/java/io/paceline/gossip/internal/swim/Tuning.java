@@ -98,7 +98,7 @@ public record Tuning(Optional<Duration> probeInterval, Optional<Duration> suspic
   /** Returns the member's minimum suspicion timeout in a cluster of {@code n} members. */
   public long minSuspicionNanos(SwimConfig profile, int n) {
     Duration byDefault = profile.probe().interval().multipliedBy(profile.suspicion().multiplier());
-    return SwimMath.suspicionMinNanos(suspicionTimeout.orElse(byDefault).toNanos(), n);
+    return SwimMath.minSuspicionNanos(suspicionTimeout.orElse(byDefault).toNanos(), n);
   }
 
   private static Optional<Duration> read(

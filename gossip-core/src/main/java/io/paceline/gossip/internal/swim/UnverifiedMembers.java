@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * gone.
  */
 final class UnverifiedMembers {
-  private static final int ATTEMPTS_MAX = 3;
+  private static final int MAX_ATTEMPTS = 3;
 
   private record Key(String name, PeerAddress address) {}
 
@@ -119,7 +119,7 @@ final class UnverifiedMembers {
     Candidate known = candidates.get(key);
     if (known != null) {
       known.claim = claim.incarnation() > known.claim.incarnation() ? claim : known.claim;
-    } else if (candidates.size() >= SwimLimits.UNVERIFIED_MEMBERS_MAX || !isWithinRate(nowNanos)) {
+    } else if (candidates.size() >= SwimLimits.MAX_UNVERIFIED_MEMBERS || !isWithinRate(nowNanos)) {
       context.counters.increment(SwimCounter.UNVERIFIED_MEMBERS_REFUSED);
     } else {
       Candidate candidate =
@@ -141,7 +141,7 @@ final class UnverifiedMembers {
   }
 
   private void attempt(long nowNanos, Candidate candidate) {
-    if (candidate.attempts == ATTEMPTS_MAX) {
+    if (candidate.attempts == MAX_ATTEMPTS) {
       end(candidate);
       context.counters.increment(SwimCounter.UNVERIFIED_MEMBERS_EXPIRED);
       releaseLeave(nowNanos, candidate.key.name);
@@ -156,7 +156,7 @@ final class UnverifiedMembers {
   private void onDirectTimeout(long nowNanos, Candidate candidate) {
     // The candidate may just be slow, and all members are verifying it at once. If they all added
     // indirect and TCP pings they would flood it, so most wait until their last attempt (rule M14).
-    if ((candidate.attempts == ATTEMPTS_MAX || context.shouldRetry())
+    if ((candidate.attempts == MAX_ATTEMPTS || context.shouldRetry())
         && fallbacks.tryTake(nowNanos)) {
       fallback(candidate);
     }

@@ -17,14 +17,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Netty's event loop alternates between polling sockets and running due tasks, so a task
  * scheduled from within another task runs only after the next poll. Draining works by rescheduling
- * a task until a poll reads no datagrams. {@link #ROUNDS_MAX} caps the number of rounds, so that a
+ * a task until a poll reads no datagrams. {@link #MAX_ROUNDS} caps the number of rounds, so that a
  * packet flood cannot postpone deadlines indefinitely.
  */
 final class EngineTimer {
   /** How late the timer must fire for the delay to count as a process pause. */
   private static final long LATE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-  private static final int ROUNDS_MAX = 256;
+  private static final int MAX_ROUNDS = 256;
   private static final long NEVER = Long.MAX_VALUE;
 
   private final EventLoop loop;
@@ -69,7 +69,7 @@ final class EngineTimer {
   private void onFired() {
     armed = null;
     if (System.nanoTime() - armedAtNanos > LATE_NANOS) {
-      drain(ROUNDS_MAX);
+      drain(MAX_ROUNDS);
     } else {
       onDeadline.run();
     }

@@ -4,13 +4,13 @@ import io.paceline.common.internal.validation.DisplayText;
 
 /** Makes a throwable safe to log. */
 final class EscapedThrowable {
-  private static final int CAUSES_MAX = 8;
+  private static final int MAX_CAUSES = 8;
 
   private EscapedThrowable() {}
 
   /** Returns a copy with the same stack trace, in which any text from a peer is escaped. */
   static Throwable of(Throwable thrown) {
-    return copy(thrown, CAUSES_MAX);
+    return copy(thrown, MAX_CAUSES);
   }
 
   private static Throwable copy(Throwable thrown, int causesLeft) {

@@ -42,11 +42,11 @@ import org.slf4j.LoggerFactory;
 final class SeedResolver implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(SeedResolver.class);
 
-  static final Duration TIME_LIMIT = Duration.ofSeconds(30);
-  static final int ADDRESSES_MAX = 1024;
+  static final Duration TIMEOUT = Duration.ofSeconds(30);
+  static final int MAX_ADDRESSES = 1024;
 
   private static final int THREADS_FOR_HOSTS = 4;
-  private static final int WAITING_MAX = 1024;
+  private static final int MAX_WAITING_LOOKUPS = 1024;
   private static final long IDLE_SECONDS = 5;
 
   /**
@@ -111,7 +111,7 @@ final class SeedResolver implements AutoCloseable {
             size,
             IDLE_SECONDS,
             TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(WAITING_MAX),
+            new LinkedBlockingQueue<>(MAX_WAITING_LOOKUPS),
             owned);
     threads.allowCoreThreadTimeOut(true);
   }
@@ -230,13 +230,13 @@ final class SeedResolver implements AutoCloseable {
 
   /** Caps the list's size, sampling at random so that every element is eventually tried. */
   private <T> List<T> limited(String seed, List<T> all) {
-    if (all.size() <= ADDRESSES_MAX) {
+    if (all.size() <= MAX_ADDRESSES) {
       return all;
     }
-    report(seed, "too many seeds", "using " + ADDRESSES_MAX + " of " + all.size() + "; list fewer");
+    report(seed, "too many seeds", "using " + MAX_ADDRESSES + " of " + all.size() + "; list fewer");
     List<T> shuffled = new ArrayList<>(all);
     Collections.shuffle(shuffled);
-    return new ArrayList<>(shuffled.subList(0, ADDRESSES_MAX));
+    return new ArrayList<>(shuffled.subList(0, MAX_ADDRESSES));
   }
 
   /**

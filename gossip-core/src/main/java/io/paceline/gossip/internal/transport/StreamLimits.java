@@ -22,10 +22,10 @@ final class StreamLimits {
    * The maximum number of concurrent incoming streams, modeled on memberlist's limit of 128
    * push/pulls.
    */
-  static final int STREAMS_MAX = 128;
+  static final int MAX_STREAMS = 128;
 
   /** The limit on concurrent streams from a single non-member address. */
-  static final int STREAMS_PER_NON_MEMBER_MAX = 8;
+  static final int MAX_STREAMS_PER_NON_MEMBER = 8;
 
   /** The number of slots reserved for members and the local host. */
   static final int STREAMS_RESERVED = 32;
@@ -35,7 +35,7 @@ final class StreamLimits {
    * largest message. The minimum lets replication messages fit in a small heap, or a lagging member
    * could not catch up.
    */
-  static final long BYTES_MAX = Math.max(6 << 20, HeapShare.GOSSIP_STREAMS.bytesUpTo(128L << 20));
+  static final long MAX_BYTES = Math.max(6 << 20, HeapShare.GOSSIP_STREAMS.bytesUpTo(128L << 20));
 
   private final Predicate<InetAddress> known;
 
@@ -57,9 +57,9 @@ final class StreamLimits {
   boolean open(InetAddress address) {
     ByteBuffer key = ByteBuffer.wrap(address.getAddress());
     boolean withinNonMemberLimit =
-        streams.count(key) < STREAMS_PER_NON_MEMBER_MAX
-            && streams.size() < STREAMS_MAX - STREAMS_RESERVED;
-    if (streams.size() >= STREAMS_MAX || !(withinNonMemberLimit || known.test(address))) {
+        streams.count(key) < MAX_STREAMS_PER_NON_MEMBER
+            && streams.size() < MAX_STREAMS - STREAMS_RESERVED;
+    if (streams.size() >= MAX_STREAMS || !(withinNonMemberLimit || known.test(address))) {
       return false;
     }
     streams = streams.plus(key, 1);

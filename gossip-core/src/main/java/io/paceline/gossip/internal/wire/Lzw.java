@@ -17,9 +17,9 @@ final class Lzw {
   /** The code that marks the end of the data. */
   static final int END = 257;
 
-  static final int WIDTH_MIN = 9;
-  static final int WIDTH_MAX = 12;
-  static final int CODES = 1 << WIDTH_MAX;
+  static final int MIN_WIDTH = 9;
+  static final int MAX_WIDTH = 12;
+  static final int CODES = 1 << MAX_WIDTH;
 
   private Lzw() {}
 
@@ -28,7 +28,7 @@ final class Lzw {
     private static final int CODE_MASK = CODES - 1;
 
     /** The counter value at which the table is cleared. */
-    private static final int COUNTER_MAX = CODES - 1;
+    private static final int MAX_COUNTER = CODES - 1;
 
     /**
      * The dictionary. Each entry packs the prefix code (12 bits), the last byte (8 bits) and the
@@ -55,7 +55,7 @@ final class Lzw {
       size = 0;
       bits = 0;
       bitCount = 0;
-      width = WIDTH_MIN;
+      width = MIN_WIDTH;
       sizeTable(length);
       clear();
       if (length > 0) {
@@ -75,7 +75,7 @@ final class Lzw {
      * stays at most a quarter full.
      */
     private void sizeTable(int length) {
-      tableBits = 2 + Integer.SIZE - Integer.numberOfLeadingZeros(Math.min(length, COUNTER_MAX));
+      tableBits = 2 + Integer.SIZE - Integer.numberOfLeadingZeros(Math.min(length, MAX_COUNTER));
       if (table.length < 1 << tableBits) {
         table = new int[1 << tableBits];
       }
@@ -92,7 +92,7 @@ final class Lzw {
         }
         put(code);
         if (count()) {
-          table[slot] = (((code << 8) | next) << WIDTH_MAX) | counter;
+          table[slot] = (((code << 8) | next) << MAX_WIDTH) | counter;
         }
         code = next;
       }
@@ -107,7 +107,7 @@ final class Lzw {
     private int find(int code, int next) {
       int key = (code << 8) | next;
       int slot = (key * 0x9E3779B1) >>> (Integer.SIZE - tableBits);
-      while (table[slot] != 0 && table[slot] >>> WIDTH_MAX != key) {
+      while (table[slot] != 0 && table[slot] >>> MAX_WIDTH != key) {
         slot = (slot + 1) & ((1 << tableBits) - 1);
       }
       return slot;
@@ -122,7 +122,7 @@ final class Lzw {
       if (counter == 1 << width) {
         width++;
       }
-      if (counter == COUNTER_MAX) {
+      if (counter == MAX_COUNTER) {
         clear();
         return false;
       }
@@ -132,7 +132,7 @@ final class Lzw {
     /** Writes the clear code at the current code width, then resets the width and the table. */
     private void clear() {
       put(CLEAR);
-      width = WIDTH_MIN;
+      width = MIN_WIDTH;
       counter = END;
       Arrays.fill(table, 0, 1 << tableBits, 0);
     }
@@ -236,7 +236,7 @@ final class Lzw {
     private void clear() {
       undefined = END + 1;
       counter = END;
-      width = WIDTH_MIN;
+      width = MIN_WIDTH;
       previousStart = -1;
     }
 
@@ -289,7 +289,7 @@ final class Lzw {
       if (counter < 1 << width) {
         return;
       }
-      if (width < WIDTH_MAX) {
+      if (width < MAX_WIDTH) {
         width++;
         // The table is full, so stop adding entries until it is cleared.
       } else {

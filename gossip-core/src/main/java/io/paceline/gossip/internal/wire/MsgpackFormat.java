@@ -5,11 +5,11 @@ package io.paceline.gossip.internal.wire;
  * their boundaries are listed.
  */
 final class MsgpackFormat {
-  static final int POSITIVE_FIXINT_MAX = 0x7f;
+  static final int MAX_POSITIVE_FIXINT = 0x7f;
   static final int FIXMAP = 0x80;
   static final int FIXARRAY = 0x90;
   static final int FIXRAW = 0xa0;
-  static final int FIXRAW_MAX = 0xbf;
+  static final int LAST_FIXRAW = 0xbf;
   static final int NIL = 0xc0;
   static final int FALSE = 0xc2;
   static final int TRUE = 0xc3;
@@ -33,7 +33,7 @@ final class MsgpackFormat {
   static final int ARRAY32 = 0xdd;
   static final int MAP16 = 0xde;
   static final int MAP32 = 0xdf;
-  static final int NEGATIVE_FIXINT_MIN = 0xe0;
+  static final int MIN_NEGATIVE_FIXINT = 0xe0;
 
   private MsgpackFormat() {}
 }

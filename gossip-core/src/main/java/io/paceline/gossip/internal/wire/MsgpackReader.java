@@ -19,13 +19,13 @@ import java.util.Map;
  * counts to size collections. All reads go through {@link #require}. Not thread-safe.
  */
 public final class MsgpackReader {
-  private static final long UINT32_MAX = 0xffff_ffffL;
+  private static final long MAX_UINT32 = 0xffff_ffffL;
 
   /**
    * The maximum length of a field name. Longer names are skipped without decoding, since none of
    * the protocols use them.
    */
-  private static final int FIELD_NAME_BYTES_MAX = 32;
+  private static final int MAX_FIELD_NAME_BYTES = 32;
 
   /** Reads one element of an array. */
   @FunctionalInterface
@@ -111,7 +111,7 @@ public final class MsgpackReader {
 
   /** Reads an unsigned 32-bit integer. */
   public long uint32() throws WireFormatException {
-    return uint(UINT32_MAX);
+    return uint(MAX_UINT32);
   }
 
   public int uint16() throws WireFormatException {
@@ -211,7 +211,7 @@ public final class MsgpackReader {
    */
   public String fieldName() throws WireFormatException {
     int length = skipBytes();
-    return length > FIELD_NAME_BYTES_MAX
+    return length > MAX_FIELD_NAME_BYTES
         ? ""
         : new String(in, at - length, length, StandardCharsets.ISO_8859_1);
   }
@@ -338,7 +338,7 @@ public final class MsgpackReader {
 
   /** Returns how many bytes follow the first byte of a number, bool or nil. */
   private int scalarBytes(int first) throws WireFormatException {
-    if (first <= POSITIVE_FIXINT_MAX || first >= NEGATIVE_FIXINT_MIN) {
+    if (first <= MAX_POSITIVE_FIXINT || first >= MIN_NEGATIVE_FIXINT) {
       return 0;
     }
     return switch (first) {
@@ -360,7 +360,7 @@ public final class MsgpackReader {
   }
 
   private static boolean isRaw(int first) {
-    return (first >= FIXRAW && first <= FIXRAW_MAX)
+    return (first >= FIXRAW && first <= LAST_FIXRAW)
         || (first >= BIN8 && first <= BIN32)
         || (first >= STR8 && first <= RAW32);
   }
@@ -393,7 +393,7 @@ public final class MsgpackReader {
   }
 
   private int rawLength(int first) throws WireFormatException {
-    if (first >= FIXRAW && first <= FIXRAW_MAX) {
+    if (first >= FIXRAW && first <= LAST_FIXRAW) {
       return first & 0x1f;
     }
     long length =
@@ -415,7 +415,7 @@ public final class MsgpackReader {
   }
 
   private long signed(int first) throws WireFormatException {
-    if (first <= POSITIVE_FIXINT_MAX || first >= NEGATIVE_FIXINT_MIN) {
+    if (first <= MAX_POSITIVE_FIXINT || first >= MIN_NEGATIVE_FIXINT) {
       return (byte) first;
     }
     return switch (first) {

@@ -14,8 +14,8 @@ import java.util.Map;
  * smallest possible unsigned format. The buffer grows as needed. Not thread-safe.
  */
 public final class MsgpackWriter {
-  private static final int FIXRAW_LENGTH_MAX = 31;
-  private static final int FIXCOUNT_MAX = 15;
+  private static final int MAX_FIXRAW_LENGTH = 31;
+  private static final int MAX_FIXCOUNT = 15;
 
   private byte[] out;
   private int size;
@@ -80,7 +80,7 @@ public final class MsgpackWriter {
 
   /** Writes the value as an unsigned 64-bit integer. */
   public MsgpackWriter uint64(long value) {
-    if (value >= 0 && value <= POSITIVE_FIXINT_MAX) {
+    if (value >= 0 && value <= MAX_POSITIVE_FIXINT) {
       return rawByte((int) value);
     }
     int widthLog2 = widthLog2(value);
@@ -142,16 +142,16 @@ public final class MsgpackWriter {
 
   /** Writes a map header. The caller must then write that many key-value pairs. */
   public MsgpackWriter mapHeader(int entries) {
-    return entries <= FIXCOUNT_MAX ? rawByte(FIXMAP | entries) : wideHeader(MAP16, entries);
+    return entries <= MAX_FIXCOUNT ? rawByte(FIXMAP | entries) : wideHeader(MAP16, entries);
   }
 
   /** Writes an array header. The caller must then write that many values. */
   public MsgpackWriter arrayHeader(int values) {
-    return values <= FIXCOUNT_MAX ? rawByte(FIXARRAY | values) : wideHeader(ARRAY16, values);
+    return values <= MAX_FIXCOUNT ? rawByte(FIXARRAY | values) : wideHeader(ARRAY16, values);
   }
 
   MsgpackWriter rawHeader(int length) {
-    return length <= FIXRAW_LENGTH_MAX ? rawByte(FIXRAW | length) : wideHeader(RAW16, length);
+    return length <= MAX_FIXRAW_LENGTH ? rawByte(FIXRAW | length) : wideHeader(RAW16, length);
   }
 
   /**

@@ -448,13 +448,13 @@ public final class SerfCodec {
     }
   }
 
-  private static EventsAt readEventsAt(MsgpackReader in, int eventsMax) throws WireFormatException {
+  private static EventsAt readEventsAt(MsgpackReader in, int maxEvents) throws WireFormatException {
     long lTime = 0;
     List<Event> events = List.of();
     for (int entries = in.mapHeader(); entries > 0; entries--) {
       switch (in.fieldName()) {
         case "LTime" -> lTime = in.uint64();
-        case "Events" -> events = in.list(eventsMax, SerfCodec::readEvent);
+        case "Events" -> events = in.list(maxEvents, SerfCodec::readEvent);
         default -> in.skip();
       }
     }

@@ -260,7 +260,7 @@ final class DialingEngine implements Outbox {
     }
 
     @Override
-    public int packetBytesMax() {
+    public int maxPacketBytes() {
       return 1400;
     }
   }

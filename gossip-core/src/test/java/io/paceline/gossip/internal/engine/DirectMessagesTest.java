@@ -39,7 +39,7 @@ final class DirectMessagesTest {
   void the_queue_is_bounded_and_failed_messages_free_their_room() {
     net.until(() -> a.sees("b") == MemberStatus.ALIVE, 5);
     net.crash(b);
-    Command send = new Command.Send(1, "b", Bytes.wrap(new byte[DirectMessages.PAYLOAD_BYTES_MAX]));
+    Command send = new Command.Send(1, "b", Bytes.wrap(new byte[DirectMessages.MAX_PAYLOAD_BYTES]));
     for (int i = 0; i < 7; i++) {
       a.command(send);
     }
@@ -64,7 +64,7 @@ final class DirectMessagesTest {
     net.until(() -> hung.stream().allMatch(name -> a.sees(name) == MemberStatus.ALIVE), 5);
     hung.forEach(this::fillQueue);
 
-    send(1, DirectMessages.PAYLOAD_BYTES_MAX / 2);
+    send(1, DirectMessages.MAX_PAYLOAD_BYTES / 2);
 
     assertThat(answerNext(1)).hasSize(1);
     assertThat(results()).containsExactly(new Sent(List.of(0L), Optional.empty()));
@@ -81,10 +81,10 @@ final class DirectMessagesTest {
 
   @Test
   void queued_messages_share_a_stream_up_to_the_limits_of_a_batch() {
-    send(1 + DirectMessages.BATCH_MESSAGES_MAX + 1, 0);
-    send(3, DirectMessages.BATCH_BYTES_MAX / 2);
+    send(1 + DirectMessages.MAX_BATCH_MESSAGES + 1, 0);
+    send(3, DirectMessages.MAX_BATCH_BYTES / 2);
 
-    for (int size : List.of(1, DirectMessages.BATCH_MESSAGES_MAX, 3, 1)) {
+    for (int size : List.of(1, DirectMessages.MAX_BATCH_MESSAGES, 3, 1)) {
       assertThat(answerNext(size)).hasSize(size);
     }
   }
@@ -111,7 +111,7 @@ final class DirectMessagesTest {
 
   @Test
   void a_malformed_batch_is_dropped_as_a_whole() {
-    String tooMany = "00000000".repeat(DirectMessages.BATCH_MESSAGES_MAX);
+    String tooMany = "00000000".repeat(DirectMessages.MAX_BATCH_MESSAGES);
     for (String rest : List.of("00", "00000002ff", "ffffffff", tooMany, "")) {
       byte[] batch = HexFormat.of().parseHex("c2016201610000000178" + rest);
       a.receive(b.address, new UserMessage(Bytes.wrap(batch)));

@@ -99,9 +99,9 @@ final class EngineNet {
   }
 
   /** Advances time until the condition holds. */
-  void until(BooleanSupplier condition, long secondsMax) {
-    if (!time.runUntil(condition, Duration.ofSeconds(secondsMax))) {
-      throw new AssertionError("not within " + secondsMax + " virtual seconds");
+  void until(BooleanSupplier condition, long maxSeconds) {
+    if (!time.runUntil(condition, Duration.ofSeconds(maxSeconds))) {
+      throw new AssertionError("not within " + maxSeconds + " virtual seconds");
     }
   }
 
@@ -295,7 +295,7 @@ final class EngineNet {
     }
 
     @Override
-    public int packetBytesMax() {
+    public int maxPacketBytes() {
       return 1400 - overheadBytes;
     }
   }

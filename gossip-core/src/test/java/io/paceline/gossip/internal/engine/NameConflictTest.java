@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * resolved within 30 seconds.
  */
 class NameConflictTest {
-  private static final int SECONDS_MAX = 30;
+  private static final int TIMEOUT_SECONDS = 30;
 
   private final EngineNet net = new EngineNet();
 
@@ -35,10 +35,10 @@ class NameConflictTest {
    * the winner keeps the name.
    */
   private void endOf(Node loser, Node winner) {
-    net.until(() -> winner(loser).isPresent(), SECONDS_MAX);
+    net.until(() -> winner(loser).isPresent(), TIMEOUT_SECONDS);
     assertThat(winner(loser)).contains(winner.address);
     net.crash(loser);
-    net.run(2 * SECONDS_MAX);
+    net.run(2 * TIMEOUT_SECONDS);
     assertThat(winner(winner)).isEmpty();
   }
 
@@ -111,7 +111,7 @@ class NameConflictTest {
     a.command(new Command.Join(List.of("b")));
     // Allow extra time. The conflict is only detected in a push/pull between the two clusters, and
     // push/pull partners are chosen at random.
-    net.until(() -> winner(one).isPresent() || winner(two).isPresent(), 10 * SECONDS_MAX);
+    net.until(() -> winner(one).isPresent() || winner(two).isPresent(), 10 * TIMEOUT_SECONDS);
     Node loser = winner(one).isPresent() ? one : two;
     Node winner = loser == one ? two : one;
     endOf(loser, winner);
@@ -125,7 +125,7 @@ class NameConflictTest {
     net.until(() -> a.sees("n") != null, 10);
     net.crash(before);
     Node after = net.startAt("two", "n", "a");
-    net.run(SECONDS_MAX);
+    net.run(TIMEOUT_SECONDS);
     assertThat(winner(after)).isEmpty();
     assertThat(a.engine.members())
         .filteredOn(member -> member.name().equals("n"))
@@ -158,7 +158,7 @@ class NameConflictTest {
     Node second = net.startAt("two", "n", "one");
     Node third = net.startAt("three", "n", "one");
 
-    net.until(() -> winner(second).isPresent() && winner(third).isPresent(), SECONDS_MAX);
+    net.until(() -> winner(second).isPresent() && winner(third).isPresent(), TIMEOUT_SECONDS);
     net.crash(third);
     endOf(second, member);
   }
@@ -189,7 +189,7 @@ class NameConflictTest {
     net.run(10);
 
     a.command(new Command.Join(List.of("b")));
-    net.until(() -> winner(one).isPresent() || winner(two).isPresent(), 10 * SECONDS_MAX);
+    net.until(() -> winner(one).isPresent() || winner(two).isPresent(), 10 * TIMEOUT_SECONDS);
     Node loser = winner(one).isPresent() ? one : two;
     Node winner = loser == one ? two : one;
     endOf(loser, winner);
@@ -208,7 +208,7 @@ class NameConflictTest {
 
     net.crash(before);
     Node after = net.startAt("one", "n", "a");
-    net.run(SECONDS_MAX);
+    net.run(TIMEOUT_SECONDS);
 
     assertThat(winner(after)).isEmpty();
     assertThat(a.sees("n")).isEqualTo(MemberStatus.ALIVE);

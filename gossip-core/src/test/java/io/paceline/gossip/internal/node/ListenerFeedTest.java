@@ -68,18 +68,18 @@ final class ListenerFeedTest {
   void events_for_a_blocked_listener_are_coalesced_by_member() {
     feed.offer(Joined.of(member("b", 0)));
     feed.offer(Joined.of(member("c", 0)));
-    for (int i = 1; i <= 10 * ListenerFeed.EVENTS_MAX; i++) {
+    for (int i = 1; i <= 10 * ListenerFeed.MAX_EVENTS; i++) {
       feed.offer(Updated.of(member("b", i)));
     }
     feed.offer(Failed.of(member("c", 1)));
 
     runAll();
 
-    assertThat(received).hasSizeLessThanOrEqualTo(ListenerFeed.EVENTS_MAX + 1);
+    assertThat(received).hasSizeLessThanOrEqualTo(ListenerFeed.MAX_EVENTS + 1);
     assertThat(received.get(0)).isInstanceOf(Joined.class);
     assertThat(received.get(received.size() - 1)).isEqualTo(Failed.of(member("c", 1)));
     assertThat(received.get(received.size() - 2))
-        .isEqualTo(Updated.of(member("b", 10 * ListenerFeed.EVENTS_MAX)));
+        .isEqualTo(Updated.of(member("b", 10 * ListenerFeed.MAX_EVENTS)));
   }
 
   @Test

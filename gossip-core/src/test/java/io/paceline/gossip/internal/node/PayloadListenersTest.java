@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 final class PayloadListenersTest {
   private static final int CAPACITY =
-      PayloadListeners.QUEUED_BYTES_MAX / PayloadListeners.ITEM_BYTES;
+      PayloadListeners.MAX_QUEUED_BYTES / PayloadListeners.ITEM_BYTES;
 
   private final Queue<Runnable> tasks = new ArrayDeque<>();
   private final List<Integer> received = new ArrayList<>();

@@ -202,7 +202,7 @@ class CatalogBoundsTest {
     cluster.announce(small);
     registerBig(node("n1"), 10);
     cluster.runFor(SETTLED);
-    cluster.streamBytesMax = THREE;
+    cluster.maxStreamBytes = THREE;
     // Modify the log, because an unchanged log would not be requested again.
     node("n1").register("web", "w1");
     cluster.runFor(SETTLED);
@@ -483,7 +483,7 @@ class CatalogBoundsTest {
   void a_peer_over_the_memory_limit_acknowledges_a_drain_in_a_log_that_is_too_large_to_receive() {
     Node owner = cluster.start("owner", 0, true, limited(ENOUGH, 16 << 20, 256L << 20));
     Node full = fullPeerOf(owner);
-    cluster.streamBytesMax = THREE;
+    cluster.maxStreamBytes = THREE;
     cluster.streamDelay = Duration.ofMillis(300);
     owner.register(padded("too-large-for-datagrams", 8_000));
     cluster.runFor(SETTLED);
@@ -586,7 +586,7 @@ class CatalogBoundsTest {
   }
 
   private static ReplicationConfig limited(int records, int bytes, long totalBytes) {
-    return limited(records, bytes, totalBytes, VirtualCatalogs.CONFIG.localHeapMax());
+    return limited(records, bytes, totalBytes, VirtualCatalogs.CONFIG.maxLocalHeapBytes());
   }
 
   private static ReplicationConfig limited(

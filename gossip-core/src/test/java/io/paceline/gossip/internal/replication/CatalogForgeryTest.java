@@ -121,7 +121,7 @@ class CatalogForgeryTest {
 
   @Test
   void a_log_beyond_the_limits_does_not_leave_the_catalog_stale() {
-    int count = VirtualCatalogs.CONFIG.ownerRecordsMax() + CatalogLimits.TOMBSTONES + 1;
+    int count = VirtualCatalogs.CONFIG.maxOwnerRecords() + CatalogLimits.TOMBSTONES + 1;
     List<CatalogRecord> records =
         LongStream.rangeClosed(1, count)
             .mapToObj(i -> CatalogRecord.tombstone("t" + i, i))

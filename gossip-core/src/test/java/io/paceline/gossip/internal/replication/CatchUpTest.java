@@ -84,11 +84,11 @@ class CatchUpTest {
   void a_lost_page_is_requested_again() {
     Node joiner = join();
     cluster.runUntil(unused -> joiner.showing() > 0, LONG);
-    cluster.streamBytesMax = 0;
+    cluster.maxStreamBytes = 0;
     cluster.runFor(Duration.ofMillis(500));
     assertThat(joiner.catalog.isCatchingUp()).isTrue();
 
-    cluster.streamBytesMax = Integer.MAX_VALUE;
+    cluster.maxStreamBytes = Integer.MAX_VALUE;
     cluster.runFor(Duration.ofSeconds(2));
 
     assertThat(joiner.showing()).isEqualTo(OWNERS * INSTANCES_EACH);
@@ -103,9 +103,9 @@ class CatchUpTest {
 
     for (int outage = 0; outage < 2; outage++) {
       int shown = joiner.showing();
-      cluster.streamBytesMax = Integer.MAX_VALUE;
+      cluster.maxStreamBytes = Integer.MAX_VALUE;
       cluster.runUntil(unused -> joiner.showing() > shown, LONG);
-      cluster.streamBytesMax = 0;
+      cluster.maxStreamBytes = 0;
       cluster.runFor(Duration.ofSeconds(9));
     }
 
@@ -116,7 +116,7 @@ class CatchUpTest {
   @Test
   void logs_that_are_too_large_to_receive_are_rejected_until_they_fit() {
     Node joiner = join();
-    cluster.streamBytesMax = 0;
+    cluster.maxStreamBytes = 0;
     for (int i = 0; i < 100 && joiner.catalog.isCatchingUp(); i++) {
       long sent = pagesSent();
       cluster.runUntil(unused -> pagesSent() > sent, LONG);
@@ -129,7 +129,7 @@ class CatchUpTest {
     cluster.runFor(Duration.ofMinutes(1));
     assertThat(pagesSent() - before).isLessThanOrEqualTo(2 * OWNERS);
 
-    cluster.streamBytesMax = Integer.MAX_VALUE;
+    cluster.maxStreamBytes = Integer.MAX_VALUE;
     cluster.runFor(Duration.ofSeconds(40));
     assertThat(joiner.showing()).isEqualTo(OWNERS * INSTANCES_EACH);
     assertThat(joiner.catalog.rejectedFreshness().isCurrent()).isTrue();

@@ -92,9 +92,9 @@ final class RandomServices {
     return checks;
   }
 
-  private String text(int lengthMin) {
+  private String text(int minLength) {
     StringBuilder text = new StringBuilder();
-    for (int i = lengthMin + random.nextInt(40); i > 0; i--) {
+    for (int i = minLength + random.nextInt(40); i > 0; i--) {
       text.appendCodePoint(random.nextInt(20) == 0 ? 0x1f600 : 'a' + random.nextInt(26));
     }
     return text.toString();

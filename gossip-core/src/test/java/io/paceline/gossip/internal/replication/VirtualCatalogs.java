@@ -191,7 +191,7 @@ final class VirtualCatalogs {
       from.streamsSent++;
       from.bytesSent += body.size();
       trace(from, to, body);
-      if (body.size() <= streamBytesMax) {
+      if (body.size() <= maxStreamBytes) {
         deliver(from, to, body, (int) streamDelay.toMillis() * 1_000 + random.nextInt(2_000), null);
       }
     }
@@ -208,7 +208,7 @@ final class VirtualCatalogs {
                 streamDelay.plus(from.download(page)),
                 () -> {
                   if (from.running) {
-                    response.accept(page.size() <= streamBytesMax ? page : Bytes.EMPTY, now());
+                    response.accept(page.size() <= maxStreamBytes ? page : Bytes.EMPTY, now());
                     from.snapshot();
                   }
                 });
@@ -270,7 +270,7 @@ final class VirtualCatalogs {
    * The maximum stream message size. Larger messages are dropped to simulate a receiver with a
    * small heap.
    */
-  int streamBytesMax = Integer.MAX_VALUE;
+  int maxStreamBytes = Integer.MAX_VALUE;
 
   private final VirtualTime time = new VirtualTime(1_000, this::nextDeadline, this::runDeadlines);
   private final Map<PeerAddress, Node> byAddress = new LinkedHashMap<>();

@@ -26,7 +26,7 @@ class EventBufferTest {
 
   @Test
   void the_events_per_lamport_time_are_limited() {
-    for (int i = 0; i < EventBuffer.EVENTS_PER_SLOT_MAX; i++) {
+    for (int i = 0; i < EventBuffer.MAX_EVENTS_PER_SLOT; i++) {
       assertThat(offer(3, i, 0)).isEqualTo(Verdict.NEW);
     }
     assertThat(offer(3, 1000, 0)).isEqualTo(Verdict.EXCESS);
@@ -37,11 +37,11 @@ class EventBufferTest {
   void at_the_byte_limit_the_oldest_events_are_evicted_and_become_stale() {
     int bytes = 9000;
     int lTime = 0;
-    for (int held = 0; held <= EventBuffer.BYTES_MAX; held += bytes) {
+    for (int held = 0; held <= EventBuffer.MAX_BYTES; held += bytes) {
       lTime++;
       assertThat(offer(lTime, 1, bytes)).isEqualTo(Verdict.NEW);
     }
-    assertThat(buffer.bytes()).isLessThanOrEqualTo(EventBuffer.BYTES_MAX);
+    assertThat(buffer.bytes()).isLessThanOrEqualTo(EventBuffer.MAX_BYTES);
     assertThat(buffer.events(0).get(0).lTime()).isGreaterThan(1);
     assertThat(buffer.offer(new UserEventMessage(1, "e1", Bytes.EMPTY, false), lTime, 0))
         .isEqualTo(Verdict.OLD);
@@ -49,11 +49,11 @@ class EventBufferTest {
 
   @Test
   void the_buffer_holds_no_more_events_than_peers_accept_in_a_push_pull() {
-    for (int i = 0; i < 2 * EventBuffer.EVENTS_MAX; i++) {
+    for (int i = 0; i < 2 * EventBuffer.MAX_EVENTS; i++) {
       assertThat(offer(1 + i / 100, i, 0)).isEqualTo(Verdict.NEW);
     }
     assertThat(buffer.events(0).stream().mapToInt(slot -> slot.events().size()).sum())
-        .isEqualTo(EventBuffer.EVENTS_MAX);
+        .isEqualTo(EventBuffer.MAX_EVENTS);
   }
 
   @Test

@@ -19,7 +19,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class ListedMembersTest {
-  private static final int FORMER = 3 * ListedMembers.OLD_MAX;
+  private static final int FORMER = 3 * ListedMembers.MAX_OLD_MEMBERS;
 
   private final MemberDirectory directory =
       new MemberDirectory(new HeapBudget().open(HeapShare.MEMBERS));
@@ -38,7 +38,7 @@ class ListedMembersTest {
     Set<String> seen = new HashSet<>();
     for (int i = 0; i < 3; i++) {
       List<String> names = listed.next(recentNanos + 1).stream().map(MemberEntry::name).toList();
-      assertThat(names).contains("alive").hasSize(ListedMembers.OLD_MAX + 1);
+      assertThat(names).contains("alive").hasSize(ListedMembers.MAX_OLD_MEMBERS + 1);
       seen.addAll(names);
     }
     assertThat(seen).hasSize(FORMER + 1);

@@ -227,7 +227,7 @@ class MemberStatesTest {
 
   @Test
   void at_the_limit_the_oldest_failed_or_left_member_is_evicted() {
-    TestSerf small = new TestSerf(SwimConfig.lan().withMembersMax(4), SerfConfig.DEFAULT, null);
+    TestSerf small = new TestSerf(SwimConfig.lan().withMaxMembers(4), SerfConfig.DEFAULT, null);
     small.knows("b", "c", "d");
     small.swim.down(1, "c", SwimState.DEAD);
     small.swim.down(2, "b", SwimState.DEAD);

@@ -260,7 +260,7 @@ class QueriesTest {
 
   @Test
   void a_limited_number_of_queries_runs_at_once() {
-    for (int i = 0; i < Queries.RUNNING_MAX; i++) {
+    for (int i = 0; i < Queries.MAX_CONCURRENT_QUERIES; i++) {
       listKeys();
     }
     assertThatThrownBy(this::listKeys).isInstanceOf(IllegalArgumentException.class);

@@ -76,7 +76,7 @@ final class TestSerf {
     }
 
     @Override
-    public int packetBytesMax() {
+    public int maxPacketBytes() {
       return 1400;
     }
   }

@@ -102,7 +102,7 @@ class UserEventsTest {
   @Test
   @Promise("M20")
   void events_wait_for_room_in_the_broadcast_queue_and_too_many_are_rejected() {
-    fire(EventSender.WINDOW + EventSender.WAITING_MAX);
+    fire(EventSender.WINDOW + EventSender.MAX_WAITING_EVENTS);
     assertThatThrownBy(() -> fire(1)).isInstanceOf(IllegalStateException.class);
     a.pass(Duration.ofSeconds(1));
     assertThat(a.events.eventsSent).hasSize(EventSender.WINDOW);

@@ -106,11 +106,11 @@ final class RememberedPeersTest {
   @Test
   void beyond_the_limit_the_most_recently_seen_peers_are_remembered() {
     List<RememberedPeer> kept = new ArrayList<>();
-    for (int i = 0; i <= RememberedPeers.PEERS_MAX; i++) {
+    for (int i = 0; i <= RememberedPeers.MAX_PEERS; i++) {
       kept.add(new RememberedPeer("m" + i, address("m"), Optional.of(START.minusSeconds(i))));
     }
     load(kept);
-    assertThat(remember()).isEqualTo(kept.subList(0, RememberedPeers.PEERS_MAX));
+    assertThat(remember()).isEqualTo(kept.subList(0, RememberedPeers.MAX_PEERS));
   }
 
   @Test

@@ -108,7 +108,7 @@ class BroadcastQueueTest {
   private record Waiting(Message message, int bytes, int transmits) {}
 
   /** A naive reference implementation of the queue's selection rule. */
-  private List<Message> walk(List<Waiting> waiting, int transmitsMax) {
+  private List<Message> walk(List<Waiting> waiting, int maxTransmits) {
     // The sort is stable, so ties stay in newest-first order.
     List<Waiting> order = new ArrayList<>(waiting);
     order.sort(
@@ -122,7 +122,7 @@ class BroadcastQueueTest {
         waiting.set(place, new Waiting(next.message, next.bytes, next.transmits + 1));
       }
     }
-    waiting.removeIf(w -> w.transmits >= transmitsMax);
+    waiting.removeIf(w -> w.transmits >= maxTransmits);
     return packet.parts();
   }
 
@@ -130,9 +130,9 @@ class BroadcastQueueTest {
     return new Alive(1, "b", TestEngine.B, Bytes.wrap(new byte[metaBytes]), Versions.SERF);
   }
 
-  private List<Message> fill(int transmitsMax) {
+  private List<Message> fill(int maxTransmits) {
     PacketBuilder packet = new PacketBuilder(null, TestEngine.B, sizer);
-    queue.fill(packet, transmitsMax);
+    queue.fill(packet, maxTransmits);
     return packet.parts();
   }
 }

@@ -319,12 +319,12 @@ class CrashDetectorTest {
   @Promise("L3")
   void beyond_the_budget_the_oldest_watch_of_a_non_member_is_closed() {
     a.swim.onStream(0, new StreamId(false, 0), new Ping(1, "a", "b", B, A, true));
-    IntStream.rangeClosed(1, SwimLimits.WATCHES_MAX)
+    IntStream.rangeClosed(1, SwimLimits.MAX_WATCHES)
         .forEach(
             i ->
                 a.swim.onStream(
                     0, new StreamId(false, i), new Ping(1, "a", "x" + i, null, A, true)));
-    assertThat(a.out.kept).hasSize(SwimLimits.WATCHES_MAX + 1);
+    assertThat(a.out.kept).hasSize(SwimLimits.MAX_WATCHES + 1);
     assertThat(a.out.closed).containsExactly(new StreamId(false, 1));
     assertThat(a.swim.counters().count(SwimCounter.WATCHES_EVICTED)).isEqualTo(1);
   }

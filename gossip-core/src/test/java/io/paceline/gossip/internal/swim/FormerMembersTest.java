@@ -126,7 +126,7 @@ class FormerMembersTest {
   @Promise("L2")
   void former_members_are_evicted_when_the_table_is_full() {
     SwimConfig lan = SwimConfig.lan();
-    TestEngine full = new TestEngine(lan.withMembersMax(3), 1).knows("b", "c");
+    TestEngine full = new TestEngine(lan.withMaxMembers(3), 1).knows("b", "c");
     full.receive(B, alive(1, "d"));
     assertThat(full.swim.member("d")).isNull();
     full.receive(C, new Dead(1, "c", "c"));

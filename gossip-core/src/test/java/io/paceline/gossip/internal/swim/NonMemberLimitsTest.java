@@ -104,9 +104,9 @@ class NonMemberLimitsTest {
   @Promise("L3")
   void indirect_pings_among_members_are_bounded_by_how_many_run() {
     a.knows("b", "c");
-    IntStream.range(0, SwimLimits.INDIRECT_PINGS_MAX + 1)
+    IntStream.range(0, SwimLimits.MAX_INDIRECT_PINGS + 1)
         .forEach(i -> a.receive(B, new IndirectPing(i, C, "c", false, "b", B)));
-    assertThat(a.out.messagesTo(C, Ping.class)).hasSize(SwimLimits.INDIRECT_PINGS_MAX);
+    assertThat(a.out.messagesTo(C, Ping.class)).hasSize(SwimLimits.MAX_INDIRECT_PINGS);
     assertThat(a.swim.counters().count(SwimCounter.INDIRECT_PINGS_REFUSED)).isEqualTo(1);
   }
 
@@ -139,7 +139,7 @@ class NonMemberLimitsTest {
   @Test
   @Promise("L2")
   void the_table_takes_as_many_members_as_configured_and_not_one_more() {
-    SwimConfig small = SwimConfig.lan().withMembersMax(3);
+    SwimConfig small = SwimConfig.lan().withMaxMembers(3);
     TestEngine full = new TestEngine(small, 1);
     full.receive(B, alive(1, "b"));
     full.receive(C, alive(1, "c"));

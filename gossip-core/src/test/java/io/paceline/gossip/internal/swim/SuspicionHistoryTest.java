@@ -9,10 +9,10 @@ class SuspicionHistoryTest {
 
   @Test
   void only_the_latest_entries_of_a_member_are_kept() {
-    for (int i = 0; i < SuspicionHistory.PER_MEMBER_MAX + 5; i++) {
+    for (int i = 0; i < SuspicionHistory.MAX_EVENTS_PER_MEMBER + 5; i++) {
       log.add("b", suspected(i));
     }
-    assertThat(log.of("b")).hasSize(SuspicionHistory.PER_MEMBER_MAX);
+    assertThat(log.of("b")).hasSize(SuspicionHistory.MAX_EVENTS_PER_MEMBER);
     assertThat(log.of("b").get(0).incarnation()).isEqualTo(5);
   }
 
@@ -30,7 +30,7 @@ class SuspicionHistoryTest {
     log.add("first", suspected(1));
     log.add("second", suspected(1));
     log.add("first", suspected(2));
-    for (int i = 0; i < SuspicionHistory.MEMBERS_MAX - 1; i++) {
+    for (int i = 0; i < SuspicionHistory.MAX_MEMBERS - 1; i++) {
       log.add("m" + i, suspected(1));
     }
     assertThat(log.of("second")).isEmpty();
@@ -40,7 +40,7 @@ class SuspicionHistoryTest {
   @Test
   void former_members_are_forgotten_before_those_that_are_alive() {
     log.add("living", suspected(1));
-    for (int i = 0; i < 3 * SuspicionHistory.MEMBERS_MAX; i++) {
+    for (int i = 0; i < 3 * SuspicionHistory.MAX_MEMBERS; i++) {
       log.add("former" + i, suspected(1));
     }
     assertThat(log.of("living")).hasSize(1);

@@ -26,10 +26,10 @@ class SwimMathTest {
 
   @Test
   void the_shortest_suspicion_is_four_intervals_up_to_ten_members() {
-    assertThat(SwimMath.suspicionMinNanos(4 * SECOND, 2)).isEqualTo(4 * SECOND);
-    assertThat(SwimMath.suspicionMinNanos(4 * SECOND, 10)).isEqualTo(4 * SECOND);
-    assertThat(SwimMath.suspicionMinNanos(4 * SECOND, 100)).isEqualTo(8 * SECOND);
-    assertThat(SwimMath.suspicionMinNanos(4 * SECOND, 50)).isEqualTo(6_792_000_000L);
+    assertThat(SwimMath.minSuspicionNanos(4 * SECOND, 2)).isEqualTo(4 * SECOND);
+    assertThat(SwimMath.minSuspicionNanos(4 * SECOND, 10)).isEqualTo(4 * SECOND);
+    assertThat(SwimMath.minSuspicionNanos(4 * SECOND, 100)).isEqualTo(8 * SECOND);
+    assertThat(SwimMath.minSuspicionNanos(4 * SECOND, 50)).isEqualTo(6_792_000_000L);
   }
 
   @Test

@@ -67,7 +67,7 @@ final class TestEngine {
     }
 
     @Override
-    public int packetBytesMax() {
+    public int maxPacketBytes() {
       return 1400;
     }
   }

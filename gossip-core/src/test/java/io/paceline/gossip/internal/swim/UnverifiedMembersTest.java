@@ -202,7 +202,7 @@ class UnverifiedMembersTest {
       patient.nowNanos += 5_000_000;
       patient.receive(NOWHERE, claim("fake-" + i, NOWHERE));
     }
-    assertThat(patient.out.messages(Ping.class)).hasSize(SwimLimits.UNVERIFIED_MEMBERS_MAX);
+    assertThat(patient.out.messages(Ping.class)).hasSize(SwimLimits.MAX_UNVERIFIED_MEMBERS);
   }
 
   @Test

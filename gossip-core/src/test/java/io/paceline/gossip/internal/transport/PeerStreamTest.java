@@ -378,7 +378,7 @@ final class PeerStreamTest {
   void streams_beyond_the_limit_are_rejected_and_slots_are_released() throws IOException {
     RunningDriver driver = driver();
     List<Socket> held = new ArrayList<>();
-    for (int i = 0; i < StreamLimits.STREAMS_MAX + 1; i++) {
+    for (int i = 0; i < StreamLimits.MAX_STREAMS + 1; i++) {
       held.add(connect(driver));
     }
 

@@ -111,7 +111,7 @@ class SeedResolverTest {
     List<String> many = IntStream.range(10_000, 60_000).mapToObj(p -> "127.0.0.1:" + p).toList();
     try (SeedResolver resolver = resolver(PATIENCE, self -> many)) {
       assertThat(resolve(resolver, "provider").join().others())
-          .hasSize(SeedResolver.ADDRESSES_MAX)
+          .hasSize(SeedResolver.MAX_ADDRESSES)
           .isNotEqualTo(resolve(resolver, "provider").join().others());
     }
     assertThat(faults.counts()).containsEntry("too many seeds", 2L);

@@ -97,11 +97,11 @@ class LzwTest {
   private static byte[] literals(byte[] plain) {
     BitWriter out = new BitWriter();
     int counter = Lzw.END;
-    int width = Lzw.WIDTH_MIN;
+    int width = Lzw.MIN_WIDTH;
     for (byte literal : plain) {
       out.put(literal & 0xff, width);
       counter++;
-      if (counter == 1 << width && width < Lzw.WIDTH_MAX) {
+      if (counter == 1 << width && width < Lzw.MAX_WIDTH) {
         width++;
       }
     }

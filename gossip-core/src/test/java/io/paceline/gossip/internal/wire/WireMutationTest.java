@@ -45,8 +45,8 @@ class WireMutationTest {
    * @return the decoded value, or null
    */
   private <T> @Nullable T attack(
-      WireVector vector, byte[] bytes, int decompressedMax, Decoding<T> decoding) {
-    long bound = ALLOCATED_ALWAYS + ALLOCATED_PER_BYTE * ((long) bytes.length + decompressedMax);
+      WireVector vector, byte[] bytes, int maxDecompressedBytes, Decoding<T> decoding) {
+    long bound = ALLOCATED_ALWAYS + ALLOCATED_PER_BYTE * ((long) bytes.length + maxDecompressedBytes);
     try {
       return Allocation.within(bound, () -> run(vector, bytes, decoding));
     } catch (Exception e) {

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 /** Accumulates the results for a guarantee that is checked one answer at a time. */
 final class AnswerTally {
   /** The minimum number of checked answers per client. A two-minute run checks at least 100. */
-  static final int CHECKED_MIN = 10;
+  static final int MIN_CHECKED_ANSWERS = 10;
 
   private final GroundTruth truth;
   private final Map<Observer, Long> checked = new HashMap<>();
@@ -44,7 +44,7 @@ final class AnswerTally {
         truth
             .facts(Watching.class)
             .map(Watching::observer)
-            .filter(observer -> observer.isMember() && checked(observer) < CHECKED_MIN)
+            .filter(observer -> observer.isMember() && checked(observer) < MIN_CHECKED_ANSWERS)
             .map(observer -> "it applied to only " + checked(observer) + " answers of " + observer)
             .toList();
     return new Findings(checked.values().stream().reduce(0L, Long::sum), violations, gaps);

@@ -25,14 +25,14 @@ import org.xbill.DNS.Type;
 /** Queries the DNS server on a machine's loopback interface. Thread-safe. */
 record LocalDns(Machine machine) implements Lookup {
   static final int PORT = 8600;
-  private static final int BYTES_MAX = 4096;
+  private static final int MAX_BYTES = 4096;
 
   @Override
   public Reply find(String service) throws IOException {
     String tag = Lookup.tagOf(service).map(one -> one + ".").orElse("");
     Name name = Name.fromString(tag + service + ".service.consul.");
     Message query = Message.newQuery(org.xbill.DNS.Record.newRecord(name, Type.SRV, DClass.IN));
-    query.addRecord(new OPTRecord(BYTES_MAX, 0, 0), Section.ADDITIONAL);
+    query.addRecord(new OPTRecord(MAX_BYTES, 0, 0), Section.ADDITIONAL);
     Message response = exchange(query);
     List<EDNSOption> errors =
         response.getOPT() == null
@@ -81,7 +81,7 @@ record LocalDns(Machine machine) implements Lookup {
       socket.connect(InetAddress.getLoopbackAddress(), PORT);
       byte[] wire = request.toWire();
       socket.send(new DatagramPacket(wire, wire.length));
-      DatagramPacket response = new DatagramPacket(new byte[BYTES_MAX], BYTES_MAX);
+      DatagramPacket response = new DatagramPacket(new byte[MAX_BYTES], MAX_BYTES);
       socket.receive(response);
       return new Message(Arrays.copyOf(response.getData(), response.getLength()));
     }

@@ -21,7 +21,7 @@ public final class MemberHost {
   }
 
   /** The maximum number of large instances to register. No testbed member accepts this many. */
-  private static final int BULK_MAX = 1_000;
+  private static final int MAX_BULK_INSTANCES = 1_000;
 
   private final Role role;
   private final Machine machine;
@@ -108,7 +108,7 @@ public final class MemberHost {
    */
   private List<Deployment> fill() throws IOException {
     List<Deployment> bulk = new ArrayList<>();
-    while (bulk.size() < BULK_MAX) {
+    while (bulk.size() < MAX_BULK_INSTANCES) {
       // Use many short tags, which take little space on the wire and on disk but a lot of memory on
       // peers.
       List<String> tags = new ArrayList<>(Collections.nCopies(3_000, "a"));

@@ -32,7 +32,7 @@ public final class PacelineJar {
    * The command timeout. It is long because building the launcher can take minutes when other tests
    * compete for CPU.
    */
-  private static final long COMMAND_SECONDS_MAX = 600;
+  private static final long COMMAND_TIMEOUT_SECONDS = 600;
 
   private static final List<String> JVM_OPTION_VARIABLES =
       List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS");
@@ -119,7 +119,7 @@ public final class PacelineJar {
     Process process = command.start();
     try {
       process.getOutputStream().close(); // send EOF on stdin
-      if (!process.waitFor(COMMAND_SECONDS_MAX, TimeUnit.SECONDS)) {
+      if (!process.waitFor(COMMAND_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
         throw new AssertionError(command.command() + " did not end");
       }
     } catch (InterruptedException e) {

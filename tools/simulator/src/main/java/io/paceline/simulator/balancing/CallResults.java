@@ -7,13 +7,13 @@ package io.paceline.simulator.balancing;
  *     instance would give
  * @param p99 the 99th percentile latency in seconds. A failed call counts as taking the full
  *     timeout, because otherwise a balancer could improve its p99 by failing calls quickly
- * @param p99Max the upper bound of the p99 confidence interval (three standard deviations)
+ * @param maxP99 the upper bound of the p99 confidence interval (three standard deviations)
  * @param sentToFaulty the number of attempts sent to an instance while it was faulty
  * @param imbalance the busiest healthy instance's call count divided by the mean across healthy
  *     instances
  */
 record CallResults(
-    int calls, int failed, double p99, double p99Max, int sentToFaulty, double imbalance) {
+    int calls, int failed, double p99, double maxP99, int sentToFaulty, double imbalance) {
   /** Differences of up to 10% are treated as noise. */
   private static final double NOISE = 1.1;
 
@@ -27,6 +27,6 @@ record CallResults(
   }
 
   boolean isSlowerThan(CallResults other) {
-    return p99 > other.p99Max * NOISE;
+    return p99 > other.maxP99 * NOISE;
   }
 }

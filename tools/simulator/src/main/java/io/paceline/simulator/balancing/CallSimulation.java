@@ -61,9 +61,9 @@ final class CallSimulation {
     Arrays.sort(durations);
     double slowest = durations.length * 0.01;
     double p99 = durations[(int) (durations.length - slowest)];
-    double p99Max =
+    double maxP99 =
         durations[(int) (durations.length - Math.max(1, slowest - 3 * Math.sqrt(slowest)))];
-    return new CallResults(situation.calls(), failed, p99, p99Max, sentToFaulty, imbalance());
+    return new CallResults(situation.calls(), failed, p99, maxP99, sentToFaulty, imbalance());
   }
 
   private Request request(double now, SeededRandom random) {

@@ -45,7 +45,7 @@ record Situation(
   static final int CALLS = 30_000;
 
   /** Caps concurrency so that a run lasts at least 30 times as long as a request. */
-  private static final double OUTSTANDING_MAX = CALLS / 30.0;
+  private static final double MAX_OUTSTANDING = CALLS / 30.0;
 
   /** Request duration distributions, each normalized to a mean of 1. */
   enum Work {
@@ -86,7 +86,7 @@ record Situation(
 
     // The worker count is an integer, so adjust the request duration to reach the target load. With
     // few requests and many instances, the duration hits its cap and the load is lower.
-    double longest = Math.min(5, OUTSTANDING_MAX / rate);
+    double longest = Math.min(5, MAX_OUTSTANDING / rate);
     double wanted = logUniform(random, 0.001, longest);
     int workers = (int) Math.max(1, Math.round(rate * wanted / load / instances));
     double meanWork = Math.min(longest, load * instances * workers / rate);

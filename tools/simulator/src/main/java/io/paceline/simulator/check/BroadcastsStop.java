@@ -36,7 +36,7 @@ public final class BroadcastsStop implements Checker {
    * The maximum number of broadcasts tracked per node. The counts are cleared at this size so that
    * finished broadcasts do not accumulate.
    */
-  private static final int COUNTED_MAX = 4096;
+  private static final int MAX_TRACKED_BROADCASTS = 4096;
 
   private final Simulation simulation;
   private final PerNode<Map<Message, Integer>> sent = new PerNode<>(IdentityHashMap::new);
@@ -64,11 +64,11 @@ public final class BroadcastsStop implements Checker {
 
   private void count(VirtualNode node, Message part) {
     Map<Message, Integer> counts = sent.of(node);
-    if (counts.size() >= COUNTED_MAX) {
+    if (counts.size() >= MAX_TRACKED_BROADCASTS) {
       counts.clear();
     }
     int times = counts.merge(part, 1, Integer::sum);
-    if (times > transmitsMin() && times > transmitsMax()) {
+    if (times > minTransmits() && times > maxTransmits()) {
       tooOften = part;
     }
   }
@@ -99,12 +99,12 @@ public final class BroadcastsStop implements Checker {
   }
 
   /** Returns the limit for a two-member cluster, a cheap lower bound that usually suffices. */
-  private int transmitsMin() {
+  private int minTransmits() {
     return 2 * SwimMath.retransmitLimit(multiplier(), 2);
   }
 
   /** Returns the retransmit limit for the full cluster size, an upper bound on any node's limit. */
-  private int transmitsMax() {
+  private int maxTransmits() {
     return 2 * SwimMath.retransmitLimit(multiplier(), simulation.nodes().size());
   }
 

@@ -17,7 +17,7 @@ public final class PacketsFit implements Checker {
 
   public PacketsFit(Simulation simulation) {
     this.simulation = simulation;
-    this.budgetBytes = simulation.packetBytesMax();
+    this.budgetBytes = simulation.maxPacketBytes();
   }
 
   @Override

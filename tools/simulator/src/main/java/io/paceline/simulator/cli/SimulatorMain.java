@@ -37,7 +37,7 @@ import picocli.CommandLine.TypeConversionException;
     footer = "%nExit code: 0 all passed, 1 a run failed, 2 wrong usage.")
 public final class SimulatorMain implements Callable<Integer> {
   private static final int FAILED = 1;
-  private static final int COUNT_MAX = 1_000_000;
+  private static final int MAX_COUNT = 1_000_000;
 
   @Option(
       names = {"--seed", "--seeds"},
@@ -158,7 +158,7 @@ public final class SimulatorMain implements Callable<Integer> {
               paramLabel = "N",
               defaultValue = "10000",
               description = "the largest cluster (default: 10000, which needs -Xmx8g)")
-          int membersMax,
+          int maxMembers,
       @Option(
               names = "--seed",
               paramLabel = "N",
@@ -167,9 +167,9 @@ public final class SimulatorMain implements Callable<Integer> {
           long seed,
       @Mixin Charts charts) {
     require(
-        membersMax >= ScaleReport.MEMBERS_MIN,
-        "--nodes must be at least " + ScaleReport.MEMBERS_MIN + " for scale, got " + membersMax);
-    return runExperiment(() -> ScaleReport.run(seed, membersMax, charts.folder, out), charts);
+        maxMembers >= ScaleReport.MIN_MEMBERS,
+        "--nodes must be at least " + ScaleReport.MIN_MEMBERS + " for scale, got " + maxMembers);
+    return runExperiment(() -> ScaleReport.run(seed, maxMembers, charts.folder, out), charts);
   }
 
   @Command(
@@ -188,8 +188,8 @@ public final class SimulatorMain implements Callable<Integer> {
               description = "the seed (default: 1)")
           long seed) {
     require(
-        members >= ScaleReport.MEMBERS_MIN,
-        "--nodes must be at least " + ScaleReport.MEMBERS_MIN + " for crash, got " + members);
+        members >= ScaleReport.MIN_MEMBERS,
+        "--nodes must be at least " + ScaleReport.MIN_MEMBERS + " for crash, got " + members);
     return runExperiment(() -> CrashRun.run(seed, members, out), new Charts());
   }
 
@@ -256,8 +256,8 @@ public final class SimulatorMain implements Callable<Integer> {
 
   private static int parseCount(String text) {
     long count = parseNumber(text);
-    if (count < 1 || count > COUNT_MAX) {
-      throw new TypeConversionException("must be 1 to " + COUNT_MAX + ", got " + text);
+    if (count < 1 || count > MAX_COUNT) {
+      throw new TypeConversionException("must be 1 to " + MAX_COUNT + ", got " + text);
     }
     return (int) count;
   }

@@ -50,7 +50,7 @@ public final class CrashRun implements Checker {
    * Caps the cluster size for the idle measurement. The per-member cost of watches does not depend
    * on size, and simulating 5,000 members would take over five minutes.
    */
-  private static final int IDLE_MEMBERS_MAX = 500;
+  private static final int MAX_IDLE_MEMBERS = 500;
 
   /** Time for a registration to reach every member. */
   private static final Duration SPREAD = Duration.ofSeconds(4);
@@ -95,7 +95,7 @@ public final class CrashRun implements Checker {
         "seed %d, %d members: hidden everywhere after %d ms, or %d ms if the address vanishes"
             + " too%n",
         seed, members, hidden.refused.toMillis(), hidden.silent.toMillis());
-    int idle = Math.min(members, IDLE_MEMBERS_MAX);
+    int idle = Math.min(members, MAX_IDLE_MEMBERS);
     MarkdownTable table = new MarkdownTable("members", "watches", "idle packets/s", "idle bytes/s");
     for (boolean watches : List.of(true, false)) {
       Idle sent = idle(seed, idle, watches);

@@ -20,9 +20,9 @@ import java.util.stream.Stream;
  */
 public final class ScaleReport {
   /** The minimum cluster size. In a smaller cluster, churn would outpace convergence. */
-  public static final int MEMBERS_MIN = 10;
+  public static final int MIN_MEMBERS = 10;
 
-  private static final List<Integer> SIZES = List.of(MEMBERS_MIN, 100, 1_000, 5_000, 10_000);
+  private static final List<Integer> SIZES = List.of(MIN_MEMBERS, 100, 1_000, 5_000, 10_000);
   private static final int WARM_UP_MEMBERS = 300;
 
   private final MarkdownTable times =
@@ -41,19 +41,19 @@ public final class ScaleReport {
   ScaleReport() {}
 
   /**
-   * Runs each standard cluster size below {@code membersMax}, then {@code membersMax} itself, and
+   * Runs each standard cluster size below {@code maxMembers}, then {@code maxMembers} itself, and
    * prints the tables.
    *
    * @param charts the directory for the SVG files; created if missing
    * @throws InvariantViolation if a cluster does not converge
    */
-  public static void run(long seed, int membersMax, Path charts, PrintStream out)
+  public static void run(long seed, int maxMembers, Path charts, PrintStream out)
       throws IOException {
     Files.createDirectories(charts);
     // Warm up the JIT compiler.
-    new ScaleRun(seed, Math.min(WARM_UP_MEMBERS, membersMax)).run();
+    new ScaleRun(seed, Math.min(WARM_UP_MEMBERS, maxMembers)).run();
     ScaleReport report = new ScaleReport();
-    Stream.concat(SIZES.stream().filter(size -> size < membersMax), Stream.of(membersMax))
+    Stream.concat(SIZES.stream().filter(size -> size < maxMembers), Stream.of(maxMembers))
         .forEach(
             members -> {
               out.println("seed " + seed + ": " + members + " members");

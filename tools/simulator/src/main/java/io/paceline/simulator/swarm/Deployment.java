@@ -15,7 +15,7 @@ record Deployment(
   /** The upper limits of the size. Small clusters are more common, and faster to simulate. */
   private static final List<Integer> SIZES = List.of(2, 3, 3, 5, 5, 8, 12, 12, 30, 100);
 
-  private static final int SEEDS_MAX = 3;
+  private static final int MAX_SEEDS = 3;
 
   /** The name of a replica's next process. */
   enum Names {
@@ -60,7 +60,7 @@ record Deployment(
         random.nextInt(3) == 0 ? Names.FIXED : Names.DEFAULT,
         random.pick(List.of(Addresses.values())),
         random.pick(List.of(Seeds.values())),
-        Math.min(size, 1 + random.nextInt(SEEDS_MAX)),
+        Math.min(size, 1 + random.nextInt(MAX_SEEDS)),
         random.nextBoolean() ? MissingSeed.NONE : random.pick(List.of(MissingSeed.values())));
   }
 }

@@ -16,7 +16,7 @@ import java.util.function.Predicate;
  * at a time, and nodes that go down may be restarted. Not thread-safe.
  */
 final class FaultInjector {
-  private static final int UP_MIN = 2;
+  private static final int MIN_NODES_UP = 2;
 
   private final Simulation simulation;
   private final SwarmPlan plan;
@@ -47,7 +47,7 @@ final class FaultInjector {
     later(
         plan.faultEvery(),
         () -> {
-          if (up().size() > UP_MIN) {
+          if (up().size() > MIN_NODES_UP) {
             inject(plan.faults().get(random.nextInt(plan.faults().size())));
           }
           scheduleNext();
@@ -107,7 +107,7 @@ final class FaultInjector {
 
   private void leave() {
     List<VirtualNode> running = nodes(node -> node.isUp() && !node.isPaused());
-    if (running.size() > UP_MIN) {
+    if (running.size() > MIN_NODES_UP) {
       VirtualNode node = random.pick(running);
       node.command(new Command.Leave());
       maybeRestart(node);

@@ -47,16 +47,16 @@ public final class OrdinaryLife {
   /** The number of series of changes. The property is checked after each. */
   private static final int SERIES = 2;
 
-  private static final int CHANGES_MAX = 3;
-  private static final int ROLLOUT_STEPS_MAX = 6;
+  private static final int MAX_CHANGES = 3;
+  private static final int MAX_ROLLOUT_STEPS = 6;
 
   /** The largest cluster in which the invariants are checked after every event too. */
-  private static final int CHECKED_SIZE_MAX = 12;
+  private static final int MAX_CHECKED_SIZE = 12;
 
   /** The number of events that make a cluster old, so that it rejects a new member's clock. */
   private static final int AGING_EVENTS = 600;
 
-  private static final int AGED_SIZE_MAX = 30;
+  private static final int MAX_AGED_SIZE = 30;
 
   private enum Change {
     SCALE,
@@ -83,7 +83,7 @@ public final class OrdinaryLife {
     this.seed = seed;
     random = new SeededRandom(SeededRandom.mix(seed));
     deployment = Deployment.draw(random);
-    boolean checksInvariants = deployment.size() <= CHECKED_SIZE_MAX;
+    boolean checksInvariants = deployment.size() <= MAX_CHECKED_SIZE;
     simulation =
         new Simulation(
             random.nextLong(),
@@ -106,11 +106,11 @@ public final class OrdinaryLife {
     try {
       orchestrator.start(firstReplicas(deployment.size()));
       for (int series = 0; series < SERIES; series++) {
-        if (series > 0 && deployment.size() <= AGED_SIZE_MAX && random.nextBoolean()) {
+        if (series > 0 && deployment.size() <= MAX_AGED_SIZE && random.nextBoolean()) {
           fireEvents(AGING_EVENTS);
           simulation.run(Duration.ofSeconds(30));
         }
-        for (int left = random.nextInt(series, CHANGES_MAX + 1); left > 0; left--) {
+        for (int left = random.nextInt(series, MAX_CHANGES + 1); left > 0; left--) {
           pause();
           apply(random.pick(List.of(Change.values())), random.pick(List.of(Ending.values())));
         }
@@ -171,7 +171,7 @@ public final class OrdinaryLife {
   }
 
   private void rollOut(List<Integer> replicas, Ending ending) {
-    int steps = 1 + random.nextInt(Math.min(replicas.size(), ROLLOUT_STEPS_MAX));
+    int steps = 1 + random.nextInt(Math.min(replicas.size(), MAX_ROLLOUT_STEPS));
     for (int step = 0; step < steps; step++) {
       pause();
       orchestrator.replace(

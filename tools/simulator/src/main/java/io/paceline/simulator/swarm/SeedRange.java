@@ -32,7 +32,7 @@ public final class SeedRange {
   /**
    * The combined result of a seed range.
    *
-   * @param agreedAfterMax the longest time that any seed took to converge
+   * @param maxAgreedAfter the longest time that any seed took to converge
    */
   public record Outcome(
       long passed,
@@ -40,7 +40,7 @@ public final class SeedRange {
       long events,
       Duration wallTime,
       Duration agreedAfterMedian,
-      Duration agreedAfterMax) {
+      Duration maxAgreedAfter) {
 
     public String text() {
       double seconds = Math.max(1, wallTime.toMillis()) / 1e3;
@@ -54,7 +54,7 @@ public final class SeedRange {
           (passed + failed) * 60 / seconds,
           events / seconds / 1e6,
           agreedAfterMedian.toMillis() / 1e3,
-          agreedAfterMax.toMillis() / 1e3);
+          maxAgreedAfter.toMillis() / 1e3);
     }
   }
 

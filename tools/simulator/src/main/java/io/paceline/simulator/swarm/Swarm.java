@@ -167,11 +167,11 @@ public final class Swarm {
   private static Duration livenessBound(SwarmPlan plan, int nodes) {
     SwimConfig swim = plan.options().swim();
     long interval = longest(plan, tuning -> tuning.probeIntervalNanos(swim));
-    long health = swim.probe().healthMultiplierMax();
+    long health = swim.probe().maxHealthMultiplier();
     long turns = interval * (2L * nodes + health * (health + 1) / 2);
     long suspicion =
         longest(plan, tuning -> tuning.minSuspicionNanos(swim, nodes))
-            * swim.suspicion().timeoutMaxMultiplier();
+            * swim.suspicion().maxTimeoutMultiplier();
     long rounds = 64L - Long.numberOfLeadingZeros(nodes);
     long pushPulls =
         rounds * SwimMath.pushPullIntervalNanos(swim.pushPull().interval().toNanos(), nodes);

@@ -126,7 +126,7 @@ record SwarmPlan(
         profile,
         tunings.stream().map(tuning -> tuning.addedTo(Map.of())).toList(),
         options.wire(),
-        net.delayMin().toNanos() / 1e6,
+        net.minDelay().toNanos() / 1e6,
         net.delayMean().toNanos() / 1e6,
         net.loss(),
         net.duplication(),

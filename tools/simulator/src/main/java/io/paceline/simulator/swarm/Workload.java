@@ -20,7 +20,7 @@ import java.util.Optional;
  * thread-safe.
  */
 final class Workload {
-  private static final int TAG_CHARS_MAX = 450;
+  private static final int MAX_TAG_CHARS = 450;
   private static final List<String> SERVICES = List.of("web", "db", "cache", "queue");
 
   private final Simulation simulation;
@@ -97,7 +97,7 @@ final class Workload {
 
   /** Sets random tags. Some are close to the size limit, so that few updates fit in a packet. */
   private void setTags(VirtualNode node) {
-    int length = random.nextInt(3) == 0 ? random.nextInt(TAG_CHARS_MAX) : 0;
+    int length = random.nextInt(3) == 0 ? random.nextInt(MAX_TAG_CHARS) : 0;
     Map<String, String> tags = Map.of("number", numbers++ + "x".repeat(length));
     node.command(new Command.SetTags(node.tuning().addedTo(tags)));
   }

@@ -25,10 +25,10 @@ import org.junit.jupiter.api.io.TempDir;
 class LifeguardTest {
   // These baselines are the "Paceline as shipped" results from `lifeguard --reduced --seed N` for N
   // = 1 to 10.
-  private static final double FALSE_POSITIVES_MAX = limit(2, 3, 25, 1, 10, 0, 40, 2, 1, 3);
-  private static final double FIRST_DETECTION_MAX =
+  private static final double MAX_FALSE_POSITIVES = limit(2, 3, 25, 1, 10, 0, 40, 2, 1, 3);
+  private static final double MAX_FIRST_DETECTION_TIME =
       limit(10.07, 10.09, 10.09, 10.53, 10.03, 10.42, 9.92, 10.35, 10.29, 10.02);
-  private static final double FULL_DISSEMINATION_MAX =
+  private static final double MAX_FULL_DISSEMINATION_TIME =
       limit(10.46, 10.48, 10.54, 10.87, 10.35, 10.86, 10.30, 10.68, 10.71, 10.40);
 
   /**
@@ -43,24 +43,24 @@ class LifeguardTest {
 
   @Test
   void false_positives_stay_within_the_recorded_spread() {
-    assertThat(falsePositives(Arm.SHIPPED)).isLessThan(FALSE_POSITIVES_MAX);
+    assertThat(falsePositives(Arm.SHIPPED)).isLessThan(MAX_FALSE_POSITIVES);
     assertThat(reduced.total(Arm.SHIPPED, Anomaly.BLOCKED, Counts::atHealthy)).isZero();
   }
 
   @Test
   void detection_stays_within_the_recorded_spread() {
     assertThat(reduced.seconds(Arm.SHIPPED, Detection::first).median())
-        .isLessThan(FIRST_DETECTION_MAX);
+        .isLessThan(MAX_FIRST_DETECTION_TIME);
     assertThat(reduced.seconds(Arm.SHIPPED, Detection::full).median())
-        .isLessThan(FULL_DISSEMINATION_MAX);
+        .isLessThan(MAX_FULL_DISSEMINATION_TIME);
   }
 
   @Test
   void a_worse_detector_exceeds_the_limits() {
     Arm worse = Arm.SHIPPED.without("lag awareness", Mechanism.LAG_AWARE_SUSPICION);
-    assertThat(falsePositives(worse)).isGreaterThan(FALSE_POSITIVES_MAX);
+    assertThat(falsePositives(worse)).isGreaterThan(MAX_FALSE_POSITIVES);
     assertThat(reduced.seconds(Arm.LIFEGUARD, Detection::first).median())
-        .isGreaterThan(FIRST_DETECTION_MAX);
+        .isGreaterThan(MAX_FIRST_DETECTION_TIME);
   }
 
   @Test

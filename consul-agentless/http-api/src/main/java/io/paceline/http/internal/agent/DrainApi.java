@@ -33,8 +33,8 @@ final class DrainApi {
    */
   private static final Duration STOP_TIME = Duration.ofSeconds(90);
 
-  private static final Duration LINGER_MAX = Duration.ofMinutes(10);
-  private static final Duration STOP_TIME_MAX = Duration.ofDays(1);
+  private static final Duration MAX_LINGER = Duration.ofMinutes(10);
+  private static final Duration MAX_STOP_TIME = Duration.ofDays(1);
 
   /** Returned when a drain has taken effect but some members have not acknowledged it. */
   private static final int GATEWAY_TIMEOUT = 504;
@@ -66,11 +66,11 @@ final class DrainApi {
   private CompletionStage<HttpReply> drain(
       HttpCall call, Function<RegistryDraft, List<String>> selection) {
     boolean enable = !call.has("enable") || ChecksApi.enable(call);
-    Duration linger = duration(call, "linger", Duration.ZERO, LINGER_MAX);
+    Duration linger = duration(call, "linger", Duration.ZERO, MAX_LINGER);
     Duration time =
         Acknowledgements.TIMEOUT
             .plus(linger)
-            .plus(duration(call, "stop-time", STOP_TIME, STOP_TIME_MAX));
+            .plus(duration(call, "stop-time", STOP_TIME, MAX_STOP_TIME));
     return new ScopedRegistry(registry, call)
         .change(
             draft -> {

@@ -50,7 +50,7 @@ public final class LeaseApi {
   private static final Logger log = LoggerFactory.getLogger(LeaseApi.class);
 
   private static final String CHECK_PREFIX = "_lease:";
-  private static final Duration HOLD_MAX = Duration.ofSeconds(5);
+  private static final Duration MAX_HOLD_TIME = Duration.ofSeconds(5);
   private static final Duration TTL = Duration.ofSeconds(15);
   private static final Duration REMOVE_AFTER = Duration.ofMinutes(1);
 
@@ -124,7 +124,7 @@ public final class LeaseApi {
     if (lease == null) {
       return CompletableFuture.completedStage(HttpReply.text(404, "no lease has the ID " + id));
     }
-    Duration wait = Collections.min(List.of(BlockingQueries.wait(call), HOLD_MAX));
+    Duration wait = Collections.min(List.of(BlockingQueries.wait(call), MAX_HOLD_TIME));
     CompletableFuture<HttpReply> reply = new CompletableFuture<>();
     call.caller().onDisconnect(() -> reply.complete(DISCONNECTED));
     ScopedRegistry scoped = new ScopedRegistry(registry, call);

@@ -40,7 +40,7 @@ public final class BlockingQueries {
   public static final String STALE_HEADER = ConsulProxy.STALE_HEADER;
 
   static final Duration WAIT_DEFAULT = Duration.ofMinutes(5);
-  public static final Duration WAIT_MAX = Duration.ofMinutes(10);
+  public static final Duration MAX_WAIT = Duration.ofMinutes(10);
 
   /**
    * A sentinel index that clients send to wait for the next change. Agents never return this value.
@@ -245,7 +245,7 @@ public final class BlockingQueries {
     if (wait.isZero() || wait.isNegative()) {
       return WAIT_DEFAULT; // as in Consul
     }
-    return wait.compareTo(WAIT_MAX) > 0 ? WAIT_MAX : wait;
+    return wait.compareTo(MAX_WAIT) > 0 ? MAX_WAIT : wait;
   }
 
   /** Returns how long the request may be held; zero unless it is a blocking query. */

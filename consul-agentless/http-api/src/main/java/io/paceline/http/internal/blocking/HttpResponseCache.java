@@ -21,11 +21,11 @@ final class HttpResponseCache {
    * The maximum cache size, which scales with the heap. A response that doesn't fit is rebuilt for
    * each read.
    */
-  static final int BYTES_MAX =
+  static final int MAX_BYTES =
       (int) Math.max(2 << 20, Math.min(Runtime.getRuntime().maxMemory() / 32, 16 << 20));
 
   /** Responses expire because one that is not read again, as for a deleted service, would stay. */
-  static final Duration AGE_MAX = Duration.ofMinutes(1);
+  static final Duration MAX_AGE = Duration.ofMinutes(1);
 
   private static final int HEADER_BYTES = 500;
 
@@ -46,8 +46,8 @@ final class HttpResponseCache {
             .executor(Runnable::run)
             .scheduler(Scheduler.systemScheduler())
             .ticker(nanoTime::getAsLong)
-            .expireAfterWrite(AGE_MAX)
-            .maximumWeight(BYTES_MAX)
+            .expireAfterWrite(MAX_AGE)
+            .maximumWeight(MAX_BYTES)
             .weigher(
                 (QueryKey key, Response cached) ->
                     key.bytes() + HEADER_BYTES + cached.reply().body().size())

@@ -22,15 +22,15 @@ public final class QueryIndexes {
   public static final String HEADER = "X-Consul-Index";
 
   /** The cap of 8 MiB is enough for 10,000 queries. */
-  private static final long BYTES_MAX = HeapShare.HTTP_INDEXES.bytesUpTo(8 << 20);
+  private static final long MAX_BYTES = HeapShare.HTTP_INDEXES.bytesUpTo(8 << 20);
 
   /**
    * How long an unused index is kept. It outlasts a blocked query, which does not use its index.
    */
-  static final Duration UNUSED_MAX = BlockingQueries.WAIT_MAX.multipliedBy(2);
+  static final Duration IDLE_TIMEOUT = BlockingQueries.MAX_WAIT.multipliedBy(2);
 
   /** How far a client can move the indexes ahead of this host's clock. */
-  private static final Duration SKEW_MAX = Duration.ofDays(1);
+  private static final Duration MAX_SKEW = Duration.ofDays(1);
 
   private record Indexed(String contentHash, boolean isStale, long index, long usedAtMillis) {}
 
@@ -48,13 +48,13 @@ public final class QueryIndexes {
   private long last; // guarded by this
 
   QueryIndexes(HeapBudget heap, InstantSource clock) {
-    this.account = heap.open(HeapShare.HTTP_INDEXES, BYTES_MAX);
+    this.account = heap.open(HeapShare.HTTP_INDEXES, MAX_BYTES);
     this.clock = clock;
   }
 
   /** Makes every new index higher than one that a client has sent. */
   synchronized void onSeen(long index) {
-    if (index > last && index - clock.millis() < SKEW_MAX.toMillis()) {
+    if (index > last && index - clock.millis() < MAX_SKEW.toMillis()) {
       last = index;
     }
   }
@@ -89,7 +89,7 @@ public final class QueryIndexes {
     for (var entries = known.entrySet().iterator(); entries.hasNext(); entries.remove()) {
       Map.Entry<QueryKey, Indexed> eldest = entries.next();
       long unusedMillis = indexed.usedAtMillis() - eldest.getValue().usedAtMillis();
-      if (bytes <= account.limit() && unusedMillis < UNUSED_MAX.toMillis()) {
+      if (bytes <= account.limit() && unusedMillis < IDLE_TIMEOUT.toMillis()) {
         break;
       }
       bytes -= eldest.getKey().bytes();

@@ -26,8 +26,8 @@ public final class Watchers {
 
   static final String PARAMETER = "watcher";
 
-  private static final int ID_CHARS_MAX = 64;
-  private static final int BEHIND_MAX = 10_000;
+  private static final int MAX_ID_CHARS = 64;
+  private static final int MAX_BACKLOG = 10_000;
 
   private final Duration patience;
 
@@ -50,8 +50,8 @@ public final class Watchers {
 
   private CompletionStage<HttpReply> track(HttpCall call, HttpHandler read) {
     String watcher = call.parameter(PARAMETER).orElse("");
-    if (watcher.length() > ID_CHARS_MAX) {
-      throw new HttpProblem(400, "?watcher may have at most " + ID_CHARS_MAX + " characters");
+    if (watcher.length() > MAX_ID_CHARS) {
+      throw new HttpProblem(400, "?watcher may have at most " + MAX_ID_CHARS + " characters");
     }
     CompletableFuture<HttpReply> reply = read.handle(call).toCompletableFuture();
     CompletionStage<HttpReply> noted = reply.thenApply(made -> onReply(watcher, made));
@@ -67,7 +67,7 @@ public final class Watchers {
   }
 
   private synchronized HttpReply onReply(String watcher, HttpReply reply) {
-    if (reply.status() == 200 && behind.size() < BEHIND_MAX && !behind.containsKey(watcher)) {
+    if (reply.status() == 200 && behind.size() < MAX_BACKLOG && !behind.containsKey(watcher)) {
       CompletableFuture<Void> caughtUp = new CompletableFuture<>();
       behind.put(watcher, caughtUp);
       SharedThreads.completeAfter(patience, caughtUp, null)

@@ -296,8 +296,8 @@ public final class CatalogRead {
     }
     // Limit the body to a quarter of the uncharged heap. Building it takes twice its size, and an
     // earlier response may still be waiting to be sent.
-    long bytesMax = agent.services().heap().unchargedBytes() / 4;
-    return HttpReply.json(call, body, bytesMax).withHeaders(headers);
+    long maxBytes = agent.services().heap().unchargedBytes() / 4;
+    return HttpReply.json(call, body, maxBytes).withHeaders(headers);
   }
 
   /** Returns a view that converts each entry lazily during serialization, to save memory. */

@@ -12,11 +12,11 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * Keeps the most recent member events and user events, up to {@value #KEPT_MAX} of each. They are
+ * Keeps the most recent member events and user events, up to {@value #MAX_ENTRIES} of each. They are
  * stored separately so that one kind cannot evict the other. Thread-safe.
  */
 public final class History {
-  static final int KEPT_MAX = 256;
+  static final int MAX_ENTRIES = 256;
 
   /**
    * One event.
@@ -53,7 +53,7 @@ public final class History {
   }
 
   private synchronized void add(Deque<Entry> to, String type, String name, String detail) {
-    if (to.size() == KEPT_MAX) {
+    if (to.size() == MAX_ENTRIES) {
       to.removeFirst();
     }
     Instant now = Instant.now().truncatedTo(ChronoUnit.MILLIS);

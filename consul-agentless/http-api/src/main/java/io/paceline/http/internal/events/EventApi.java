@@ -27,7 +27,7 @@ public final class EventApi {
    * How long to wait for a fired event to be delivered locally. The wait is limited because a
    * lagging listener can miss the event.
    */
-  private static final long DELIVERY_SECONDS_MAX = 10;
+  private static final long DELIVERY_TIMEOUT_SECONDS = 10;
 
   private final LocalAgent agent;
   private final GossipNode node;
@@ -62,7 +62,7 @@ public final class EventApi {
     // fireEvent throws.
     return CompletableFuture.completedFuture(name)
         .thenCompose(named -> node.fireEvent(named, call.body()))
-        .thenCompose(fired -> delivered.orTimeout(DELIVERY_SECONDS_MAX, TimeUnit.SECONDS))
+        .thenCompose(fired -> delivered.orTimeout(DELIVERY_TIMEOUT_SECONDS, TimeUnit.SECONDS))
         .whenComplete((entry, failure) -> delivered.cancel(false))
         .thenApply(entry -> HttpReply.json(call, Event.of(entry)))
         .exceptionallyCompose(EventApi::explain);

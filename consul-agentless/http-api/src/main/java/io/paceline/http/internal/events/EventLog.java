@@ -13,9 +13,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 
-/** The last {@value #EVENTS_MAX} user events, oldest first. Thread-safe. */
+/** The last {@value #MAX_EVENTS} user events, oldest first. Thread-safe. */
 final class EventLog {
-  static final int EVENTS_MAX = 256; // as in Consul
+  static final int MAX_EVENTS = 256; // as in Consul
 
   private final Deque<Entry> entries = new ArrayDeque<>(); // guarded by this
 
@@ -80,7 +80,7 @@ final class EventLog {
 
   private void add(Entry entry) {
     synchronized (this) {
-      if (entries.size() == EVENTS_MAX) {
+      if (entries.size() == MAX_EVENTS) {
         entries.removeFirst();
       }
       entries.addLast(entry);

@@ -17,7 +17,7 @@ import java.util.function.Predicate;
  */
 final class FilterParser<T> {
   /** The maximum nesting depth, which limits stack use. Real expressions are far shallower. */
-  private static final int NESTING_MAX = 64;
+  private static final int MAX_NESTING = 64;
 
   private final List<Token> tokens;
   private final FilterSchema<T> schema;
@@ -55,8 +55,8 @@ final class FilterParser<T> {
   }
 
   private Predicate<T> not() throws FilterException {
-    if (++nesting > NESTING_MAX) {
-      throw new FilterException("more than " + NESTING_MAX + " levels of parentheses and \"not\"");
+    if (++nesting > MAX_NESTING) {
+      throw new FilterException("more than " + MAX_NESTING + " levels of parentheses and \"not\"");
     }
     Predicate<T> inner;
     if (skipWord("not")) {

@@ -15,7 +15,7 @@ public final class BoundedPattern {
    * The maximum allowed cost. RE2/J recurses on every step that consumes no input, and overflowed a
    * 1 MiB stack at a cost of 4,000.
    */
-  static final int COST_MAX = 1_500;
+  static final int MAX_COST = 1_500;
 
   private BoundedPattern() {}
 
@@ -24,7 +24,7 @@ public final class BoundedPattern {
    * empty if the expression is malformed or too costly.
    */
   public static Optional<Predicate<String>> compile(String expression) {
-    if (ExpressionCost.of(expression) > COST_MAX) {
+    if (ExpressionCost.of(expression) > MAX_COST) {
       return Optional.empty();
     }
     try {

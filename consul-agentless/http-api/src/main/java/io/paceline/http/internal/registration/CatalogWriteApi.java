@@ -124,7 +124,7 @@ public final class CatalogWriteApi {
   }
 
   private static ServiceInstance withNodeCheck(ServiceInstance node, CheckReport check) {
-    int max = RegisteredService.NODE_CHECKS_MAX;
+    int max = RegisteredService.MAX_NODE_CHECKS;
     if (node.check(check.id()).isEmpty() && node.checks().size() >= max) {
       throw new HttpProblem(400, "the node may have at most " + max + " checks");
     }

@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  * messages. Rejects checks whose target address the operator has not allowed.
  */
 public final class CheckDefinitions {
-  private static final Duration INTERVAL_MIN = Duration.ofMillis(100);
-  private static final Duration REAP_MIN = Duration.ofMinutes(1); // as in Consul
+  private static final Duration MIN_INTERVAL = Duration.ofMillis(100);
+  private static final Duration MIN_DEREGISTER_AFTER = Duration.ofMinutes(1); // as in Consul
 
   private final CheckTypeJson json;
   private final String url;
@@ -100,7 +100,7 @@ public final class CheckDefinitions {
                     ? HealthStatus.CRITICAL
                     : CheckJson.parseStatus(json.status()));
     if (!json.deregisterCriticalServiceAfter().isZero()) {
-      check.deregisterAfter(atLeast(REAP_MIN, json.deregisterCriticalServiceAfter()));
+      check.deregisterAfter(atLeast(MIN_DEREGISTER_AFTER, json.deregisterCriticalServiceAfter()));
     }
     Optional.ofNullable(json.watchConnection()).ifPresent(check::watchConnection);
     if (json.failuresBeforeWarning() > 0) {
@@ -130,7 +130,7 @@ public final class CheckDefinitions {
           script == null ? CheckTypeJson.TIMEOUT_DEFAULT : CheckTypeJson.SCRIPT_TIMEOUT_DEFAULT;
       return probing
           .get()
-          .interval(atLeast(INTERVAL_MIN, json.interval()))
+          .interval(atLeast(MIN_INTERVAL, json.interval()))
           .timeout(json.timeout().isZero() ? timeout : json.timeout());
     }
     if (alias) {

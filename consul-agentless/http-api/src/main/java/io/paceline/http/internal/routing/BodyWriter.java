@@ -13,15 +13,15 @@ final class BodyWriter extends Writer {
   private static final int CHUNK_CHARS = 16 << 10;
 
   /** The hard limit on body size, well below the JVM's maximum array size. */
-  static final long BYTES_MAX = 1 << 30;
+  static final long MAX_BYTES = 1 << 30;
 
-  private final long bytesMax;
+  private final long maxBytes;
   private final StringBuilder pending = new StringBuilder();
   private final List<Bytes> chunks = new ArrayList<>();
   private int size;
 
-  BodyWriter(long bytesMax) {
-    this.bytesMax = Math.min(bytesMax, BYTES_MAX);
+  BodyWriter(long maxBytes) {
+    this.maxBytes = Math.min(maxBytes, MAX_BYTES);
   }
 
   @Override
@@ -74,12 +74,12 @@ final class BodyWriter extends Writer {
     pending.setLength(0);
     chunks.add(chunk);
     size += chunk.size();
-    if (size > bytesMax) {
+    if (size > maxBytes) {
       throw new HttpProblem(
           503,
           ("The response exceeds the %s bytes for which this agent has memory;"
                   + " ask for fewer services, or give the agent more memory")
-              .formatted(bytesMax));
+              .formatted(maxBytes));
     }
   }
 }

@@ -69,7 +69,7 @@ public abstract class HttpReply {
    *     becomes the JSON field {@code Name}
    */
   public static HttpReply json(HttpCall call, @Nullable Object value) {
-    return json(call, value, BodyWriter.BYTES_MAX);
+    return json(call, value, BodyWriter.MAX_BYTES);
   }
 
   /**
@@ -77,8 +77,8 @@ public abstract class HttpReply {
    *
    * @throws HttpProblem with status 503 if the JSON exceeds the limit
    */
-  public static HttpReply json(HttpCall call, @Nullable Object value, long bytesMax) {
-    BodyWriter writer = new BodyWriter(bytesMax);
+  public static HttpReply json(HttpCall call, @Nullable Object value, long maxBytes) {
+    BodyWriter writer = new BodyWriter(maxBytes);
     ConsulJson.write(value, call.has("pretty"), writer);
     return json(writer.body());
   }

@@ -8,12 +8,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A streaming response body. A producer offers parts, and the connection sends them as fast as the
- * client reads. A part that would exceed the buffer limit, {@link #BYTES_MAX}, is rejected, and the
+ * client reads. A part that would exceed the buffer limit, {@link #MAX_BYTES}, is rejected, and the
  * producer decides what to do with it. Thread-safe.
  */
 public final class HttpStream {
   /** The maximum number of bytes that a stream buffers for a slow client. */
-  public static final int BYTES_MAX = 128 << 10;
+  public static final int MAX_BYTES = 128 << 10;
 
   private final Consumer<HttpStream> onClosed;
 
@@ -50,7 +50,7 @@ public final class HttpStream {
   public boolean offer(Bytes part) {
     Runnable callback;
     synchronized (this) {
-      boolean full = waiting > 0 && waiting + part.size() > BYTES_MAX;
+      boolean full = waiting > 0 && waiting + part.size() > MAX_BYTES;
       if (ended || closed || full) {
         return false;
       }

@@ -248,7 +248,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     if (closing || !ctx.channel().isActive()) {
       stream.close();
       ctx.close();
-    } else if (streams.incrementAndGet() > HttpLimits.STREAMS_MAX) {
+    } else if (streams.incrementAndGet() > HttpLimits.MAX_STREAMS) {
       streams.decrementAndGet();
       stream.close();
       write(ctx, HttpReply.text(503, "too many open streams"), false);

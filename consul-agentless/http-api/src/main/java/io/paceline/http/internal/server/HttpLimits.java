@@ -10,13 +10,13 @@ final class HttpLimits {
    * The maximum size of a request body. A registration takes only a few KiB, so a body near this
    * limit is a mistake or an attack.
    */
-  static final int BODY_BYTES_MAX = 1 << 20;
+  static final int MAX_BODY_BYTES = 1 << 20;
 
   /**
    * The memory budget for in-flight requests, which is at least twice what the largest request
    * needs.
    */
-  static final long REQUESTS_BYTES_MAX =
+  static final long MAX_TOTAL_REQUEST_BYTES =
       Math.max(5 << 20, HeapShare.HTTP_REQUESTS.bytesUpTo(64 << 20));
 
   /** A client that reads nothing for this long is disconnected if memory runs short. */
@@ -34,17 +34,17 @@ final class HttpLimits {
    */
   static final int READ_BYTES = 2 << 10;
 
-  static final int HEADER_BYTES_MAX = 16 << 10;
+  static final int MAX_HEADER_BYTES = 16 << 10;
 
   /**
    * The maximum number of headers. A size limit alone is not enough, because each header has
    * significant heap overhead.
    */
-  static final int HEADERS_MAX = 100;
+  static final int MAX_HEADERS = 100;
 
-  static final int REQUEST_LINE_BYTES_MAX = 8 << 10;
+  static final int MAX_REQUEST_LINE_BYTES = 8 << 10;
 
-  static final int QUERY_PARAMETERS_MAX = 64;
+  static final int MAX_QUERY_PARAMETERS = 64;
 
   /** The estimated memory usage of a connection, including one small request. */
   static final int CONNECTION_BYTES = 5 << 10;
@@ -53,22 +53,22 @@ final class HttpLimits {
    * The maximum number of connections, each of which uses a file descriptor. A small heap lowers
    * the limit, and a single source address may hold at most half of the connections.
    */
-  static final int CONNECTIONS_MAX = 10_240;
+  static final int MAX_CONNECTIONS = 10_240;
 
   /** The connection limit for the metrics and probes listener. */
-  static final int METRICS_CONNECTIONS_MAX = 64;
+  static final int MAX_METRICS_CONNECTIONS = 64;
 
   /** The timeout for reading a request, measured from its first byte or from connection setup. */
   static final Duration READ_DEADLINE = Duration.ofSeconds(10);
 
   /** How long a connection may be idle between requests. */
-  static final Duration IDLE_MAX = Duration.ofSeconds(75);
+  static final Duration IDLE_TIMEOUT = Duration.ofSeconds(75);
 
   /** How long to keep discarding input after a rejection, so the client can read the response. */
   static final Duration LINGER = Duration.ofMillis(500);
 
   /** The limit on concurrent streams, such as log monitors, change feeds and status pages. */
-  static final int STREAMS_MAX = 256;
+  static final int MAX_STREAMS = 256;
 
   private HttpLimits() {}
 }

@@ -53,7 +53,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * response nor send a PUT.
  */
 public final class HttpServer implements AutoCloseable {
-  private static final Duration CLOSE_MAX = Duration.ofSeconds(2);
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
   private final FailStop failStop = new FailStop();
   private final Protocol protocol;
@@ -83,10 +83,10 @@ public final class HttpServer implements AutoCloseable {
       Duration idle,
       HeapBudget heap)
       throws IOException {
-    long connectionsMax =
+    long maxConnections =
         protocol == Protocol.METRICS
-            ? HttpLimits.METRICS_CONNECTIONS_MAX
-            : HttpLimits.CONNECTIONS_MAX;
+            ? HttpLimits.MAX_METRICS_CONNECTIONS
+            : HttpLimits.MAX_CONNECTIONS;
     this.protocol = protocol;
     this.handler = handler;
     this.guard = new AccessGuard(address, security);
@@ -98,9 +98,9 @@ public final class HttpServer implements AutoCloseable {
         ConnectionSlots.withFairShares(
             heap.open(
                 HeapShare.HTTP_CONNECTIONS,
-                HeapShare.HTTP_CONNECTIONS.bytesUpTo(connectionsMax * HttpLimits.CONNECTION_BYTES)),
+                HeapShare.HTTP_CONNECTIONS.bytesUpTo(maxConnections * HttpLimits.CONNECTION_BYTES)),
             HttpLimits.CONNECTION_BYTES);
-    requests = new FairBudget<>(heap.open(HeapShare.HTTP_REQUESTS, HttpLimits.REQUESTS_BYTES_MAX));
+    requests = new FairBudget<>(heap.open(HeapShare.HTTP_REQUESTS, HttpLimits.MAX_TOTAL_REQUEST_BYTES));
     responses = new ResponseBudget(heap.open(HeapShare.HTTP_RESPONSES), System::nanoTime, faults);
 
     boolean epoll = Epoll.isAvailable();
@@ -148,7 +148,7 @@ public final class HttpServer implements AutoCloseable {
         security,
         faults,
         HttpLimits.READ_DEADLINE,
-        HttpLimits.IDLE_MAX,
+        HttpLimits.IDLE_TIMEOUT,
         heap);
   }
 
@@ -170,7 +170,7 @@ public final class HttpServer implements AutoCloseable {
         new HttpSecurity(HttpTokens.NONE::identify, Permissions.NONE, Optional.empty()),
         faults,
         HttpLimits.READ_DEADLINE,
-        HttpLimits.IDLE_MAX,
+        HttpLimits.IDLE_TIMEOUT,
         heap);
   }
 
@@ -216,7 +216,7 @@ public final class HttpServer implements AutoCloseable {
     Channel old = listener;
     listener = bind(new InetSocketAddress(ip, address().getPort()));
     guard = new AccessGuard(address(), security);
-    old.close().awaitUninterruptibly(CLOSE_MAX.toMillis());
+    old.close().awaitUninterruptibly(CLOSE_TIMEOUT.toMillis());
   }
 
   /** The listen address, with the actual port if 0 was requested. */
@@ -227,19 +227,19 @@ public final class HttpServer implements AutoCloseable {
   /** Stops listening, sends pending responses and closes all connections. Idempotent. */
   @Override
   public void close() {
-    listener.close().awaitUninterruptibly(CLOSE_MAX.toMillis());
+    listener.close().awaitUninterruptibly(CLOSE_TIMEOUT.toMillis());
     for (Channel connection : connections) {
       connection.pipeline().fireUserEventTriggered(HttpConnection.DRAIN);
     }
-    connections.newCloseFuture().awaitUninterruptibly(CLOSE_MAX.toMillis());
-    connections.close().awaitUninterruptibly(CLOSE_MAX.toMillis());
+    connections.newCloseFuture().awaitUninterruptibly(CLOSE_TIMEOUT.toMillis());
+    connections.close().awaitUninterruptibly(CLOSE_TIMEOUT.toMillis());
     stop(loop);
   }
 
   private void stop(EventLoopGroup loop) {
     failStop.disarm();
-    loop.shutdownGracefully(0, CLOSE_MAX.toMillis(), TimeUnit.MILLISECONDS)
-        .awaitUninterruptibly(CLOSE_MAX.toMillis());
+    loop.shutdownGracefully(0, CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+        .awaitUninterruptibly(CLOSE_TIMEOUT.toMillis());
   }
 
   /**
@@ -280,14 +280,14 @@ public final class HttpServer implements AutoCloseable {
 
     private static HttpDecoderConfig decoderConfig() {
       return new HttpDecoderConfig()
-          .setMaxInitialLineLength(HttpLimits.REQUEST_LINE_BYTES_MAX)
-          .setMaxHeaderSize(HttpLimits.HEADER_BYTES_MAX)
+          .setMaxInitialLineLength(HttpLimits.MAX_REQUEST_LINE_BYTES)
+          .setMaxHeaderSize(HttpLimits.MAX_HEADER_BYTES)
           .setHeadersFactory(BoundedHeaders.FACTORY);
     }
   }
 
   /**
-   * Enforces {@link HttpLimits#HEADERS_MAX}. The codec only limits the total size, and 3,000
+   * Enforces {@link HttpLimits#MAX_HEADERS}. The codec only limits the total size, and 3,000
    * five-byte headers take half a megabyte of heap.
    */
   private static final class BoundedHeaders extends DefaultHttpHeaders {
@@ -312,8 +312,8 @@ public final class HttpServer implements AutoCloseable {
      */
     @Override
     public HttpHeaders add(CharSequence name, Object value) {
-      if (size() >= HttpLimits.HEADERS_MAX) {
-        throw new TooLongHttpHeaderException("more than " + HttpLimits.HEADERS_MAX + " headers");
+      if (size() >= HttpLimits.MAX_HEADERS) {
+        throw new TooLongHttpHeaderException("more than " + HttpLimits.MAX_HEADERS + " headers");
       }
       return super.add(name, value);
     }

@@ -11,15 +11,15 @@ enum Rejection {
   FOREIGN_PAGE(403, "POST from web pages is not allowed"),
   BODY_WITHOUT_PERMISSION(
       403, "Permission denied: a change needs the register or operate permission"),
-  BODY_TOO_LONG(413, "the body exceeds " + HttpLimits.BODY_BYTES_MAX + " bytes"),
-  LINE_TOO_LONG(414, "the request line exceeds " + HttpLimits.REQUEST_LINE_BYTES_MAX + " bytes"),
-  TOO_MANY_PARAMETERS(414, "the query exceeds " + HttpLimits.QUERY_PARAMETERS_MAX + " parameters"),
+  BODY_TOO_LONG(413, "the body exceeds " + HttpLimits.MAX_BODY_BYTES + " bytes"),
+  LINE_TOO_LONG(414, "the request line exceeds " + HttpLimits.MAX_REQUEST_LINE_BYTES + " bytes"),
+  TOO_MANY_PARAMETERS(414, "the query exceeds " + HttpLimits.MAX_QUERY_PARAMETERS + " parameters"),
   HEADERS_TOO_LONG(
       431,
       "the headers exceed "
-          + HttpLimits.HEADER_BYTES_MAX
+          + HttpLimits.MAX_HEADER_BYTES
           + " bytes, or there are more than "
-          + HttpLimits.HEADERS_MAX),
+          + HttpLimits.MAX_HEADERS),
   BODIES_TOO_LONG(503, "too many request bodies at once; try again");
 
   private final int status;

@@ -118,10 +118,10 @@ final class RequestReader {
       normalize(head);
       QueryStringDecoder uri =
           new QueryStringDecoder(
-              head.uri(), StandardCharsets.UTF_8, true, HttpLimits.QUERY_PARAMETERS_MAX + 1);
+              head.uri(), StandardCharsets.UTF_8, true, HttpLimits.MAX_QUERY_PARAMETERS + 1);
       // The decoder silently drops the parameters beyond its limit.
       if (uri.parameters().values().stream().mapToInt(List::size).sum()
-          > HttpLimits.QUERY_PARAMETERS_MAX) {
+          > HttpLimits.MAX_QUERY_PARAMETERS) {
         return Optional.of(Rejection.TOO_MANY_PARAMETERS);
       }
       AccessGuard.Client sender = guard.identify(head, uri.parameters(), audit);
@@ -137,14 +137,14 @@ final class RequestReader {
       return rejection;
     }
     keepAlive = head.protocolVersion().isKeepAliveDefault() && HttpUtil.isKeepAlive(head);
-    return HttpUtil.getContentLength(head, 0L) > HttpLimits.BODY_BYTES_MAX
+    return HttpUtil.getContentLength(head, 0L) > HttpLimits.MAX_BODY_BYTES
         ? Optional.of(Rejection.BODY_TOO_LONG)
         : Optional.empty();
   }
 
   private Optional<Rejection> append(ByteBuf part) {
     int bytes = part.readableBytes();
-    if (body.size() + bytes > HttpLimits.BODY_BYTES_MAX) {
+    if (body.size() + bytes > HttpLimits.MAX_BODY_BYTES) {
       return Optional.of(Rejection.BODY_TOO_LONG);
     }
     if (!take(bytes)) {
@@ -197,7 +197,7 @@ final class RequestReader {
   /** Estimates a body's heap usage, including the objects created by parsing it. */
   static int heapBytes(Bytes body) {
     int values = 0;
-    for (int i = 0; i < body.size() && values < ConsulJson.REQUEST_VALUES_MAX; i++) {
+    for (int i = 0; i < body.size() && values < ConsulJson.MAX_REQUEST_VALUES; i++) {
       values += body.at(i) == ',' ? 1 : 0;
     }
     return body.size() + VALUE_HEAP_BYTES * values;
@@ -213,7 +213,7 @@ final class RequestReader {
     long held =
         Math.min(
             earlierHeadBytes + headBytes,
-            HttpLimits.REQUEST_LINE_BYTES_MAX + HttpLimits.HEADER_BYTES_MAX);
+            HttpLimits.MAX_REQUEST_LINE_BYTES + HttpLimits.MAX_HEADER_BYTES);
     int more = 2 * (int) Math.max(0, held - HttpLimits.HEAD_BYTES_FREE) - takenForHeads;
     boolean fits = more == 0 || take(more);
     takenForHeads += fits ? more : 0;

@@ -81,7 +81,7 @@ final class StreamWriter {
    * buffer while the socket is not writable.
    */
   private boolean chargeBacklog() {
-    long bytes = ctx.channel().bytesBeforeWritable() + HttpStream.BYTES_MAX;
+    long bytes = ctx.channel().bytesBeforeWritable() + HttpStream.MAX_BYTES;
     return budget.take(ctx.channel(), Bytes.EMPTY, bytes);
   }
 

@@ -30,7 +30,7 @@ class HttpResponseCacheTest {
   @Test
   void a_response_expires_although_its_inputs_are_unchanged() {
     get("/a", "", 1);
-    nanos = HttpResponseCache.AGE_MAX.toNanos() - 1;
+    nanos = HttpResponseCache.MAX_AGE.toNanos() - 1;
     get("/a", "", 1);
     assertThat(reads).isOne();
 
@@ -48,16 +48,16 @@ class HttpResponseCacheTest {
 
   @Test
   void keeps_no_more_than_its_limit() {
-    int third = HttpResponseCache.BYTES_MAX / 3;
+    int third = HttpResponseCache.MAX_BYTES / 3;
     List.of("/a", "/b", "/c", "/a", "/b", "/c").forEach(path -> get(path, "", third));
     assertThat(reads).isGreaterThan(3);
   }
 
   @Test
   void evicts_no_response_for_one_that_cannot_fit() {
-    get("/a", "", HttpResponseCache.BYTES_MAX / 3);
-    get("/huge", "", HttpResponseCache.BYTES_MAX);
-    get("/a", "", HttpResponseCache.BYTES_MAX / 3);
+    get("/a", "", HttpResponseCache.MAX_BYTES / 3);
+    get("/huge", "", HttpResponseCache.MAX_BYTES);
+    get("/a", "", HttpResponseCache.MAX_BYTES / 3);
     assertThat(reads).isEqualTo(2);
   }
 

@@ -56,7 +56,7 @@ class QueryIndexesTest {
     long deleted = index("deleted");
 
     for (int i = 0; i < 2; i++) {
-      now = now.plus(QueryIndexes.UNUSED_MAX.dividedBy(2));
+      now = now.plus(QueryIndexes.IDLE_TIMEOUT.dividedBy(2));
       assertThat(index("web")).isEqualTo(web);
     }
 

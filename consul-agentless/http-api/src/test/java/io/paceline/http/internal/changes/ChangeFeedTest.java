@@ -103,10 +103,10 @@ class ChangeFeedTest implements ChangeFeed.Source {
 
   @Test
   void history_keeps_a_bounded_number() {
-    for (int i = 0; i < 2 * History.KEPT_MAX; i++) {
+    for (int i = 0; i < 2 * History.MAX_ENTRIES; i++) {
       history.onMembership(SerfMemberEvent.Joined.of(members.get(0)));
     }
-    assertThat(history.ofMembersAfter(0)).hasSize(History.KEPT_MAX);
+    assertThat(history.ofMembersAfter(0)).hasSize(History.MAX_ENTRIES);
     assertThat(history.ofMembersAfter(history.last() - 1)).hasSize(1);
   }
 

@@ -19,7 +19,7 @@ final class BoundedPatternTest {
         "[)]*(w{999}){999}"
       })
   void an_expression_that_needs_too_much_memory_is_rejected(String expression) {
-    assertThat(ExpressionCost.of(expression)).isGreaterThan(BoundedPattern.COST_MAX);
+    assertThat(ExpressionCost.of(expression)).isGreaterThan(BoundedPattern.MAX_COST);
     assertThat(BoundedPattern.compile(expression)).isEmpty();
   }
 
@@ -38,7 +38,7 @@ final class BoundedPatternTest {
 
   @Test
   void the_deepest_expressions_within_the_limit_match() {
-    int pairs = BoundedPattern.COST_MAX / 2;
+    int pairs = BoundedPattern.MAX_COST / 2;
     for (String expression :
         List.of("(){" + pairs + "}", "(".repeat(pairs) + ")".repeat(pairs), "^{0,1000}^{0,500}")) {
       assertThat(BoundedPattern.compile(expression).orElseThrow()).accepts("a");

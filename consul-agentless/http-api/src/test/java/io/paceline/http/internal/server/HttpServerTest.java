@@ -42,7 +42,7 @@ class HttpServerTest {
   private static final String SECRET = HttpTokens.newSecret();
   private static final InetSocketAddress LOOPBACK =
       new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-  private static final int READ_MILLIS_MAX = 20_000;
+  private static final int READ_TIMEOUT_MILLIS = 20_000;
   private static final String GET = "GET /x HTTP/1.1\r\nHost: localhost\r\n\r\n";
   private static final String GET_AND_CLOSE =
       "GET /x HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n";
@@ -446,7 +446,7 @@ class HttpServerTest {
             new HeapBudget());
     try (Socket client = connect(draining)) {
       client.getOutputStream().write(GET.getBytes(StandardCharsets.UTF_8));
-      asked.orTimeout(READ_MILLIS_MAX, TimeUnit.MILLISECONDS).join();
+      asked.orTimeout(READ_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS).join();
       CompletableFuture<Void> closed = CompletableFuture.runAsync(draining::close);
       due.complete(HttpReply.text(200, "just in time"));
       closed.join();
@@ -475,7 +475,7 @@ class HttpServerTest {
 
   private static Socket connect(HttpServer server) throws IOException {
     Socket client = new Socket(server.address().getAddress(), server.address().getPort());
-    client.setSoTimeout(READ_MILLIS_MAX);
+    client.setSoTimeout(READ_TIMEOUT_MILLIS);
     return client;
   }
 

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests streaming responses over real loopback sockets. */
 class HttpStreamTest {
-  private static final int WAIT_MILLIS_MAX = 20_000;
+  private static final int TIMEOUT_MILLIS = 20_000;
   private static final String GET = "GET /x?token=s HTTP/1.1\r\nHost: localhost\r\n\r\n";
 
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
@@ -130,7 +130,7 @@ class HttpStreamTest {
 
   private Socket connect() throws IOException {
     Socket client = new Socket(server.address().getAddress(), server.address().getPort());
-    client.setSoTimeout(WAIT_MILLIS_MAX);
+    client.setSoTimeout(TIMEOUT_MILLIS);
     client.getOutputStream().write(GET.getBytes(UTF_8));
     return client;
   }
@@ -148,6 +148,6 @@ class HttpStreamTest {
   }
 
   private static void await(CompletableFuture<Void> future) {
-    future.orTimeout(WAIT_MILLIS_MAX, TimeUnit.MILLISECONDS).join();
+    future.orTimeout(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS).join();
   }
 }

@@ -70,7 +70,7 @@ class ResponseBudgetTest {
 
     Client follows() {
       HttpStream stream = new HttpStream(closed -> {});
-      stream.offer(Bytes.wrap(new byte[HttpStream.BYTES_MAX]));
+      stream.offer(Bytes.wrap(new byte[HttpStream.MAX_BYTES]));
       StreamWriter.start(context(), budget, HttpReply.following("text/plain", stream), stream);
       return this;
     }
