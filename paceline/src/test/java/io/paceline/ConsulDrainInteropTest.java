@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Interop
 class ConsulDrainInteropTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final int CALLER_THREADS = 4;
 
   private final Deque<AutoCloseable> started = new ArrayDeque<>();
@@ -111,7 +111,7 @@ class ConsulDrainInteropTest {
     for (int i = 1; i <= 3; i++) {
       awaitRequests(old);
       Instance replacement = startInstance("web-" + i, caller);
-      old.member().registry().drain("web", PATIENCE).join();
+      old.member().registry().drain("web", TIMEOUT).join();
       stopGracefully(old.server());
       old.member().close();
       old = replacement;
@@ -125,10 +125,10 @@ class ConsulDrainInteropTest {
     Paceline caller = start(Paceline.builder().node("caller").bind("127.0.0.1:0"));
     Paceline owner = startInstance("web-0", caller).member();
     startInstance("web-1", caller);
-    await().atMost(PATIENCE).until(() -> caller.catalog().lookup("web").entries().size() == 2);
+    await().atMost(TIMEOUT).until(() -> caller.catalog().lookup("web").entries().size() == 2);
     consul.pause();
 
-    Acknowledgements duringOutage = owner.registry().drain("web", PATIENCE).join();
+    Acknowledgements duringOutage = owner.registry().drain("web", TIMEOUT).join();
     List<ServiceEntry> offered = caller.catalog().lookup("web").entries();
     consul.resume();
 
@@ -144,30 +144,30 @@ class ConsulDrainInteropTest {
     Paceline first = startInstance("web-0", caller).member();
     Paceline second = startInstance("web-1", caller).member();
     ServiceCatalog catalog = caller.catalog();
-    await().atMost(PATIENCE).until(() -> catalog.lookup("web").entries().size() == 2);
+    await().atMost(TIMEOUT).until(() -> catalog.lookup("web").entries().size() == 2);
     consul.kill();
 
     first.abort();
-    await().atMost(PATIENCE).until(() -> catalog.lookup("web").entries().size() == 1);
+    await().atMost(TIMEOUT).until(() -> catalog.lookup("web").entries().size() == 1);
     assertThat(caller.service("web").choose().orElseThrow().node().name()).endsWith("web-1");
 
     second.abort();
-    await().atMost(PATIENCE).until(() -> catalog.lookup("web").entries().size() == 2);
+    await().atMost(TIMEOUT).until(() -> catalog.lookup("web").entries().size() == 2);
   }
 
   @Test
   void maintenance_begins_and_ends_for_callers_that_read_from_consul() throws Exception {
     ServiceCatalog catalog = start(Paceline.builder().node("caller")).catalog();
     ServiceRegistration web = start(Paceline.builder().node("owner")).register("web", 80);
-    await().atMost(PATIENCE).until(() -> !catalog.lookup("web").isEmpty());
+    await().atMost(TIMEOUT).until(() -> !catalog.lookup("web").isEmpty());
 
     web.beginMaintenance("new disk");
-    await().atMost(PATIENCE).until(() -> catalog.lookup("web").isAbsent());
+    await().atMost(TIMEOUT).until(() -> catalog.lookup("web").isAbsent());
     assertThat(consul.get("/v1/health/checks/web"))
         .contains("_service_maintenance:web", "new disk");
 
     web.endMaintenance();
-    await().atMost(PATIENCE).until(() -> !catalog.lookup("web").isEmpty());
+    await().atMost(TIMEOUT).until(() -> !catalog.lookup("web").isEmpty());
   }
 
   private Paceline start(Paceline.Builder builder) throws IOException {
@@ -187,7 +187,7 @@ class ConsulDrainInteropTest {
     viewer
         .gossip()
         .ifPresent(
-            node -> await().atMost(PATIENCE).until(() -> node.member(other.node()).isPresent()));
+            node -> await().atMost(TIMEOUT).until(() -> node.member(other.node()).isPresent()));
   }
 
   private Instance startInstance(String name, Paceline caller) throws Exception {
@@ -204,7 +204,7 @@ class ConsulDrainInteropTest {
     server.start();
     started.push(() -> server.stop(0));
     Paceline member = start(joining(caller).node(name));
-    member.awaitConsul(member.register("web", server.getAddress().getPort()), PATIENCE);
+    member.awaitConsul(member.register("web", server.getAddress().getPort()), TIMEOUT);
     awaitMember(member, caller);
     return new Instance(member, server, requests);
   }
@@ -221,13 +221,13 @@ class ConsulDrainInteropTest {
   private void awaitRequests(Instance instance) {
     int wanted = instance.requests().get() + 50;
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(() -> instance.requests().get() >= wanted || !failures.isEmpty());
     assertThat(failures).isEmpty();
   }
 
   private void startCalls(ServiceChooser web) throws Exception {
-    web.await(PATIENCE);
+    web.await(TIMEOUT);
     for (int i = 0; i < CALLER_THREADS; i++) {
       Thread thread = new Thread(() -> callUntilStopped(web));
       thread.start();

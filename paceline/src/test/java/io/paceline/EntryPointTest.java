@@ -44,7 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the builder and the most common calls through the public API. */
 class EntryPointTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   @TempDir Path directory;
 
@@ -57,12 +57,12 @@ class EntryPointTest {
             member()
                 .join("127.0.0.1:" + owner.gossip().orElseThrow().address().getPort())
                 .start()) {
-          assertThat(caller.catalog().ready()).succeedsWithin(PATIENCE);
+          assertThat(caller.catalog().ready()).succeedsWithin(TIMEOUT);
           assertThat(caller.service("web").await(Duration.ZERO).uri("http"))
               .hasToString("http://127.0.0.1:8080/");
           // Leave, so that later callers don't wait for this caller's catalog.
           caller.gossip().orElseThrow().leave();
-          await().atMost(PATIENCE).until(() -> !isUp(owner, caller.node()));
+          await().atMost(TIMEOUT).until(() -> !isUp(owner, caller.node()));
         }
       }
     }
@@ -97,7 +97,7 @@ class EntryPointTest {
       throws IOException {
     try (Paceline paceline = builder.start()) {
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .untilAsserted(
               () ->
                   assertThatThrownBy(() -> paceline.service("web").await(Duration.ZERO))
@@ -124,7 +124,7 @@ class EntryPointTest {
       assertThatThrownBy(() -> web.await(Duration.ZERO)).hasMessageContaining("no healthy");
 
       paceline.registry().report("web", "ttl", CheckResult.PASSING);
-      ServiceEntry entry = web.await(PATIENCE);
+      ServiceEntry entry = web.await(TIMEOUT);
       assertThat(entry.uri("https").resolve("cart")).hasToString("https://[::1]:80/cart");
       assertThat(entry.socketAddress()).hasToString("/[0:0:0:0:0:0:0:1]:80");
     }
@@ -138,9 +138,9 @@ class EntryPointTest {
     Thread caller = new Thread(waiting);
     try (paceline) {
       caller.start();
-      await().atMost(PATIENCE).until(() -> caller.getState() == Thread.State.TIMED_WAITING);
+      await().atMost(TIMEOUT).until(() -> caller.getState() == Thread.State.TIMED_WAITING);
     }
-    assertThatThrownBy(() -> waiting.get(PATIENCE.toSeconds(), TimeUnit.SECONDS))
+    assertThatThrownBy(() -> waiting.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
         .hasCauseInstanceOf(IllegalStateException.class);
   }
 
@@ -151,7 +151,7 @@ class EntryPointTest {
             member()
                 .join("127.0.0.1:1, 127.0.0.1:" + owner.gossip().orElseThrow().address().getPort())
                 .start()) {
-      await().atMost(PATIENCE).until(() -> isUp(caller, owner.node()));
+      await().atMost(TIMEOUT).until(() -> isUp(caller, owner.node()));
     }
   }
 
@@ -161,16 +161,16 @@ class EntryPointTest {
       Paceline leaving =
           PacelineInternals.customizeGossip(
                   member().join("127.0.0.1:" + peer.gossip().orElseThrow().address().getPort()),
-                  gossip -> gossip.leaveTimeout(PATIENCE))
+                  gossip -> gossip.leaveTimeout(TIMEOUT))
               .start();
       String name = leaving.node();
       try (leaving) {
-        await().atMost(PATIENCE).until(() -> isUp(peer, name) && isUp(leaving, peer.node()));
+        await().atMost(TIMEOUT).until(() -> isUp(peer, name) && isUp(leaving, peer.node()));
         Thread.currentThread().interrupt();
       }
 
       assertThat(Thread.interrupted()).isTrue();
-      await().atMost(PATIENCE).until(() -> !isUp(peer, name));
+      await().atMost(TIMEOUT).until(() -> !isUp(peer, name));
       assertThat(peer.gossip().orElseThrow().formerMembers())
           .extracting(Member::status)
           .contains(MemberStatus.LEFT);
@@ -223,18 +223,18 @@ class EntryPointTest {
             PacelineInternals.customizeGossip(
                     member()
                         .join("127.0.0.1:" + billing.gossip().orElseThrow().address().getPort()),
-                    gossip -> gossip.leaveTimeout(PATIENCE))
+                    gossip -> gossip.leaveTimeout(TIMEOUT))
                 .start()) {
       billing.register("billing", 80);
       ServiceChooser chooser = orders.service("billing");
-      assertThat(chooser.await(PATIENCE).instance().port()).isEqualTo(80);
+      assertThat(chooser.await(TIMEOUT).instance().port()).isEqualTo(80);
       await().until(() -> billing.gossip().orElseThrow().member(orders.node()).isPresent());
 
       PacelineInternals.runtime(orders).onExit();
 
       assertThat(chooser.choose()).isPresent();
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .until(
               () ->
                   PacelineInternals.runtime(billing)
@@ -259,7 +259,7 @@ class EntryPointTest {
       CompletableFuture<Object> duringDrain = new CompletableFuture<>();
       try (closing) {
         closing.register("web", 8080);
-        caller.service("web").await(PATIENCE);
+        caller.service("web").await(TIMEOUT);
         // Do the lookup just before the caller acknowledges the drain, while the drain is still in
         // progress.
         Supplier<CompletableFuture<Void>> beforeAck =
@@ -272,7 +272,7 @@ class EntryPointTest {
             .source()
             .subscribe(new SourceListener(() -> {}, beforeAck));
       }
-      assertThat(duringDrain).succeedsWithin(PATIENCE);
+      assertThat(duringDrain).succeedsWithin(TIMEOUT);
     }
   }
 
@@ -340,8 +340,8 @@ class EntryPointTest {
     try (ConsulProcess consul = ConsulProcess.startDev()) {
       Paceline.Builder member = Paceline.builder().node("a").consul(consul.http());
       try (Paceline crashed = member.start()) {
-        crashed.awaitConsul(crashed.register("dead", 8080), PATIENCE);
-        crashed.awaitConsul(crashed.register("kept", 8081), PATIENCE);
+        crashed.awaitConsul(crashed.register("dead", 8080), TIMEOUT);
+        crashed.awaitConsul(crashed.register("kept", 8081), TIMEOUT);
         crashed.abort();
       }
 
@@ -355,8 +355,8 @@ class EntryPointTest {
         restarted.register("kept", 8081);
         restarted.activate();
 
-        restarted.service("kept").await(PATIENCE);
-        await().atMost(PATIENCE).until(() -> catalog.lookup("dead").isAbsent());
+        restarted.service("kept").await(TIMEOUT);
+        await().atMost(TIMEOUT).until(() -> catalog.lookup("dead").isAbsent());
       }
     }
   }
@@ -369,14 +369,14 @@ class EntryPointTest {
         paceline.register(
             ServiceInstance.builder("web").port(8080).build(),
             HealthCheck.ttl(Duration.ofHours(1)).build());
-        await().atMost(PATIENCE).until(() -> consul.get("/v1/health/service/web").contains("8080"));
+        await().atMost(TIMEOUT).until(() -> consul.get("/v1/health/service/web").contains("8080"));
         assertThat(consul.get("/v1/health/service/web?passing")).doesNotContain("8080");
 
         paceline.registry().report("web", "ttl", CheckResult.PASSING).join();
         await()
-            .atMost(PATIENCE)
+            .atMost(TIMEOUT)
             .until(() -> consul.get("/v1/health/service/web?passing").contains("8080"));
-        assertThat(paceline.service("web").await(PATIENCE).uri("http"))
+        assertThat(paceline.service("web").await(TIMEOUT).uri("http"))
             .hasToString("http://127.0.0.1:8080/");
       }
       assertThat(consul.get("/v1/catalog/node/paceline-a")).isEqualToIgnoringWhitespace("null");
@@ -407,7 +407,7 @@ class EntryPointTest {
               .toList();
       paceline.gossip().orElseThrow().fireEvent("e", Bytes.EMPTY);
       assertThat(seen)
-          .allSatisfy(one -> assertThat(one).succeedsWithin(PATIENCE).isEqualTo(Optional.of(own)));
+          .allSatisfy(one -> assertThat(one).succeedsWithin(TIMEOUT).isEqualTo(Optional.of(own)));
     }
   }
 

@@ -39,7 +39,7 @@ import org.xbill.DNS.Type;
 
 /** Tests complete members with real sockets on 127.0.0.1. */
 class PacelineTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final String UNREACHABLE_CONSUL = "127.0.0.1:1";
 
   @Test
@@ -88,7 +88,7 @@ class PacelineTest {
         var bad =
             a.registry().registerAsync(ServiceInstance.builder("bad").port(0).meta(meta).build());
         a.registry().registerAsync(ServiceInstance.builder("web").port(0).build()).join();
-        assertThat(bad).failsWithin(PATIENCE).withThrowableThat().withMessageContaining("Consul");
+        assertThat(bad).failsWithin(TIMEOUT).withThrowableThat().withMessageContaining("Consul");
       }
       assertThat(a.registry().registrations())
           .extracting(ServiceInstance::id)
@@ -178,7 +178,7 @@ class PacelineTest {
       assertThat(awaited.join().entries().get(0).instance().drainingUntil()).isPresent();
 
       delivered.complete(null);
-      assertThat(drain).succeedsWithin(PATIENCE);
+      assertThat(drain).succeedsWithin(TIMEOUT);
     }
   }
 
@@ -190,7 +190,7 @@ class PacelineTest {
       try (Paceline a = member(gossip("a")).consul(consul.http()).start()) {
         a.registry().registerAsync(ServiceInstance.builder("web").port(8080).build()).join();
         eventually(() -> consul.get("/v1/health/service/web?passing").contains("paceline-a"));
-        assertThat(a.registry().drain("web", PATIENCE).join().isComplete()).isTrue();
+        assertThat(a.registry().drain("web", TIMEOUT).join().isComplete()).isTrue();
         assertThat(consul.get("/v1/health/service/web?passing")).isEqualToIgnoringWhitespace("[]");
         a.registry().registerAsync(ServiceInstance.builder("web").port(8080).build()).join();
         assertThat(a.registry().acknowledged().join().received()).isEqualTo(1);
@@ -203,7 +203,7 @@ class PacelineTest {
                     .registrar()
                     .orElseThrow()
                     .registerNode())
-            .succeedsWithin(PATIENCE)
+            .succeedsWithin(TIMEOUT)
             .isEqualTo(true);
       }
       assertThat(consul.get("/v1/catalog/node/paceline-a")).isEqualToIgnoringWhitespace("null");
@@ -219,11 +219,11 @@ class PacelineTest {
         Paceline b = Paceline.builder().node("b").consul(consul.http()).start()) {
       a.catalog().load("consul").join();
       assertThat(consul.get("/v1/catalog/nodes")).doesNotContain("paceline-a");
-      a.awaitConsul(a.register("web", 8080), PATIENCE);
+      a.awaitConsul(a.register("web", 8080), TIMEOUT);
       assertThat(consul.get("/v1/health/service/web?passing")).contains("paceline-a");
 
       consul.put("/v1/catalog/register", "{\"Node\":\"paceline-b\",\"Address\":\"10.0.0.9\"}");
-      assertThatThrownBy(() -> b.awaitConsul(b.register("web", 8081), PATIENCE))
+      assertThatThrownBy(() -> b.awaitConsul(b.register("web", 8081), TIMEOUT))
           .isInstanceOf(ConsulException.class)
           .hasMessageContaining("belongs to another process");
     }
@@ -236,14 +236,14 @@ class PacelineTest {
     try (ConsulProcess consul = ConsulProcess.startDev();
         Paceline first = Paceline.builder().node("app").consul(consul.http()).start()) {
       ServiceRegistration orders = first.register("orders", 8080);
-      first.awaitConsul(orders, PATIENCE);
+      first.awaitConsul(orders, TIMEOUT);
       ConsulIntegration status = PacelineInternals.runtime(first).consul().orElseThrow();
 
       try (Paceline second = Paceline.builder().node("app").consul(consul.http()).start()) {
-        second.awaitConsul(second.register("billing", 8081), PATIENCE);
+        second.awaitConsul(second.register("billing", 8081), TIMEOUT);
 
         eventually(() -> status.problem().orElse("").contains("same name"));
-        assertThatThrownBy(() -> first.awaitConsul(orders, PATIENCE))
+        assertThatThrownBy(() -> first.awaitConsul(orders, TIMEOUT))
             .isInstanceOf(ConsulException.class)
             .hasMessageContaining("another process with the same name");
         eventually(() -> !first.catalog().lookup("billing").isEmpty());
@@ -287,7 +287,7 @@ class PacelineTest {
   /** Queries the member for the service's SRV records and returns their targets and ports. */
   private static List<String> srv(Paceline member, String service) throws IOException {
     SimpleResolver resolver = new SimpleResolver(member.dnsAddress().orElseThrow());
-    resolver.setTimeout(PATIENCE);
+    resolver.setTimeout(TIMEOUT);
     Name name = Name.fromString(service + ".service.consul.");
     Message response = resolver.send(Message.newQuery(Record.newRecord(name, Type.SRV, DClass.IN)));
     return response.getSection(Section.ANSWER).stream()

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class DefaultExecutorTest {
   private final WatchedCatalog source = new WatchedCatalog();
-  private final ServiceCatalog catalog = source.front();
+  private final ServiceCatalog catalog = source.serviceCatalog();
 
   @Test
   void a_listener_runs_on_a_daemon_thread() throws Exception {

@@ -16,7 +16,7 @@ class FreshnessTest {
   private static final Freshness ISOLATED = Cause.UNAVAILABLE.stale(System.nanoTime(), "isolated");
 
   private final WatchedCatalog source = new WatchedCatalog();
-  private final ServiceCatalog catalog = source.front();
+  private final ServiceCatalog catalog = source.serviceCatalog();
 
   @Test
   void two_stale_sources_are_partial_only_if_both_are() {

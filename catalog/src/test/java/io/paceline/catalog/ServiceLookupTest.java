@@ -17,7 +17,7 @@ class ServiceLookupTest {
   private static final int LOOKUPS = 1_000;
 
   private final WatchedCatalog source = new WatchedCatalog();
-  private final ServiceCatalog catalog = source.front();
+  private final ServiceCatalog catalog = source.serviceCatalog();
   private final SnapshotBuilder builder = new SnapshotBuilder();
 
   @Test

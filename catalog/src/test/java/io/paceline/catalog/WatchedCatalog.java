@@ -11,7 +11,7 @@ public final class WatchedCatalog {
 
   private final SnapshotBuilder builder = new SnapshotBuilder();
   private final MemorySource source = new MemorySource();
-  private final CatalogFront front = CatalogFront.open(source);
+  private final CatalogFront serviceCatalog = CatalogFront.open(source);
 
   public synchronized void put(String id, int port) {
     ServiceInstance web = InstanceBuilder.of("web").node("n").id(id).port(port).build();
@@ -29,7 +29,7 @@ public final class WatchedCatalog {
     source.publish(builder.snapshot());
   }
 
-  public ServiceCatalog front() {
-    return front;
+  public ServiceCatalog serviceCatalog() {
+    return serviceCatalog;
   }
 }

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 /** Verifies the documented ACL rules against a real server with a default-deny policy. */
 @ConsulOverHttp
 final class ConsulAclInteropTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final String MAY_READ =
       "service_prefix \"\" {policy=\"read\"} node_prefix \"\" {policy=\"read\"}";
   private static final String OWN =
@@ -102,7 +102,7 @@ final class ConsulAclInteropTest {
     String service = registration.node().replace("paceline", "shop");
     registration
         .register(ServiceInstance.builder(service).id(id).port(80).build())
-        .get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
   }
 
   private static void eventually(Callable<Boolean> condition) {
@@ -119,7 +119,7 @@ final class ConsulAclInteropTest {
       register(registration, "a1");
       register(registration, "a2");
       eventually(() -> catalog.lookup("shop-a").entries().size() == 2);
-      assertThat(registration.deregister("a2").get(PATIENCE.toSeconds(), TimeUnit.SECONDS))
+      assertThat(registration.deregister("a2").get(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
           .isTrue();
       assertThat(registration.leave()).isTrue();
     }

@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 @ConsulOverHttp
 final class FailoverInteropTest {
   private static final Logger log = LoggerFactory.getLogger(FailoverInteropTest.class);
-  private static final Duration PATIENCE = Duration.ofSeconds(90);
+  private static final Duration TIMEOUT = Duration.ofSeconds(90);
   private static final int WATCHES = 50;
 
   private List<ConsulProcess> cluster = List.of();
@@ -70,7 +70,7 @@ final class FailoverInteropTest {
       all.add(registration.register(service(i, port)));
     }
     CompletableFuture.allOf(all.toArray(CompletableFuture[]::new))
-        .get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
   }
 
   /** Returns the number of watched services that the catalog lists with the given port. */
@@ -86,7 +86,7 @@ final class FailoverInteropTest {
   }
 
   private static void awaitTrue(Callable<Boolean> condition) {
-    await().atMost(PATIENCE).pollInterval(Duration.ofMillis(50)).until(condition);
+    await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(50)).until(condition);
   }
 
   /** Waits until a leader is elected and returns it. */

@@ -42,7 +42,7 @@ final class FleetInteropTest {
   private static final int APPLICATIONS = 100;
   private static final int SERVICES = 10;
   private static final int OTHER_CLIENTS = 30;
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   /**
    * Consul expires a session after twice its 10 s TTL. This also outlasts the short first watches.
@@ -76,7 +76,7 @@ final class FleetInteropTest {
     String url = startHaproxy(folder, cluster);
     AgentlessRegistration provider = register(connect(url), "provider");
     for (int i = 0; i < SERVICES; i++) {
-      provider.awaitConsul(provider.register(instance("s" + i, 80)), PATIENCE);
+      provider.awaitConsul(provider.register(instance("s" + i, 80)), TIMEOUT);
     }
 
     Map<AgentlessRegistration, ServiceRegistration> registered = new LinkedHashMap<>();
@@ -90,26 +90,26 @@ final class FleetInteropTest {
       registered.put(node, node.register("app", 8080));
     }
     for (var each : registered.entrySet()) {
-      each.getKey().awaitConsul(each.getValue(), PATIENCE);
+      each.getKey().awaitConsul(each.getValue(), TIMEOUT);
     }
 
     ConsulProcess server = cluster.get(0);
     List<String> sessions =
         await()
-            .atMost(PATIENCE)
+            .atMost(TIMEOUT)
             .ignoreExceptions()
             .until(() -> sessions(server), all -> all.size() == APPLICATIONS + 1);
     await()
         .pollDelay(SESSION_LIFE)
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .untilAsserted(() -> assertThat(sessions(server)).isEqualTo(sessions));
     assertThat(statusesOfOtherClients(url)).containsOnly(200);
 
     for (int i = 0; i < SERVICES; i += 3) {
       String service = "s" + i;
-      provider.awaitConsul(provider.register(instance(service, 81)), PATIENCE);
+      provider.awaitConsul(provider.register(instance(service, 81)), TIMEOUT);
       long written = System.nanoTime();
-      await().atMost(PATIENCE).until(() -> allShow(service, 81));
+      await().atMost(TIMEOUT).until(() -> allShow(service, 81));
       System.out.printf("%s: %d ms%n", service, (System.nanoTime() - written) / 1_000_000);
     }
     assertThat(statusesOfOtherClients(url)).as("while the fleet polls").containsOnly(200);

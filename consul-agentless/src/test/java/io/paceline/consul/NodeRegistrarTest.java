@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the futures and blocking methods that wrap the engine. */
 final class NodeRegistrarTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final String NODE = "paceline-web-1";
 
   private final BackgroundDriver driver = new BackgroundDriver();
@@ -49,7 +49,7 @@ final class NodeRegistrarTest {
   }
 
   private void register(String id) {
-    assertThat(registration.register(web(id))).succeedsWithin(PATIENCE);
+    assertThat(registration.register(web(id))).succeedsWithin(TIMEOUT);
   }
 
   private boolean hasNode() {
@@ -62,7 +62,7 @@ final class NodeRegistrarTest {
     driver.run(() -> driver.process.setLink(Link.SILENT));
     CompletableFuture<Void> waiting = registration.register(web("b"));
     assertThat(registration.leave()).isFalse();
-    assertThat(waiting).failsWithin(PATIENCE).withThrowableThat().withMessageContaining("closed");
+    assertThat(waiting).failsWithin(TIMEOUT).withThrowableThat().withMessageContaining("closed");
   }
 
   @Test
@@ -81,7 +81,7 @@ final class NodeRegistrarTest {
                 CompletableFuture.allOf(
                     registration.registrar().registerNode().thenRun(() -> register("a")),
                     registration.register(web("b")).thenRun(() -> register("c"))));
-    assertThat(chained).succeedsWithin(PATIENCE);
+    assertThat(chained).succeedsWithin(TIMEOUT);
     assertThat(driver.get(() -> consul.services(NODE))).containsExactly("a", "b", "c");
   }
 
@@ -96,7 +96,7 @@ final class NodeRegistrarTest {
                         .filter(denied -> (request.target() + request.body()).contains(text)));
     for (int call = 0; call < 2; call++) {
       assertThat(registration.register(web("bad")))
-          .failsWithin(PATIENCE)
+          .failsWithin(TIMEOUT)
           .withThrowableThat()
           .withCauseInstanceOf(ConsulException.class)
           .withMessageContaining("Permission denied");
@@ -132,8 +132,8 @@ final class NodeRegistrarTest {
     assertThat(written).isNotDone();
 
     stall("nothing");
-    assertThat(accepted).succeedsWithin(PATIENCE);
-    assertThat(written).succeedsWithin(PATIENCE);
+    assertThat(accepted).succeedsWithin(TIMEOUT);
+    assertThat(written).succeedsWithin(TIMEOUT);
     assertThat(driver.get(() -> consul.tags(NODE, "slow"))).contains("v2");
   }
 
@@ -147,7 +147,7 @@ final class NodeRegistrarTest {
     registration.registry().deregister("slow").join();
 
     assertThat(accepted)
-        .failsWithin(PATIENCE)
+        .failsWithin(TIMEOUT)
         .withThrowableThat()
         .withMessageContaining("not registered");
   }
@@ -176,14 +176,14 @@ final class NodeRegistrarTest {
               return null;
             })
         .join();
-    assertThat(registration.registrar().accepted("job")).succeedsWithin(PATIENCE);
+    assertThat(registration.registrar().accepted("job")).succeedsWithin(TIMEOUT);
 
     CompletableFuture<Boolean> removed = registration.deregister("job");
     await().until(() -> !removalTokens.isEmpty());
     awaitRounds();
     failing.set(false);
 
-    assertThat(removed).succeedsWithin(PATIENCE);
+    assertThat(removed).succeedsWithin(TIMEOUT);
     assertThat(removalTokens).containsOnly("s3cret");
     assertThat(driver.get(() -> consul.services(NODE))).doesNotContain("job");
   }
@@ -192,13 +192,13 @@ final class NodeRegistrarTest {
   void loser_of_a_name_conflict_leaves_without_an_error_or_a_missing_acknowledgement() {
     register("a");
     try (TestRegistration winner = start("web-1")) {
-      assertThat(winner.register(web("b"))).succeedsWithin(PATIENCE);
+      assertThat(winner.register(web("b"))).succeedsWithin(TIMEOUT);
       await().until(() -> registration.status().conflict());
 
       assertThat(registration.registry().drainAll())
-          .succeedsWithin(PATIENCE)
+          .succeedsWithin(TIMEOUT)
           .matches(Acknowledgements::isComplete);
-      assertThat(registration.registrar().removeNode()).succeedsWithin(PATIENCE).isEqualTo(false);
+      assertThat(registration.registrar().removeNode()).succeedsWithin(TIMEOUT).isEqualTo(false);
       assertThat(driver.get(() -> consul.services(NODE))).contains("b");
     }
   }
@@ -224,7 +224,7 @@ final class NodeRegistrarTest {
   @Test
   void registration_alone_marks_a_killed_peer_critical() {
     TestRegistration peer = start("web-2");
-    assertThat(peer.register(web("p"))).succeedsWithin(PATIENCE);
+    assertThat(peer.register(web("p"))).succeedsWithin(TIMEOUT);
     register("a");
     peer.abort();
     await()

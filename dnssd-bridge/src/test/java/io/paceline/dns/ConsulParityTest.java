@@ -21,7 +21,7 @@ import org.xbill.DNS.Section;
 class ConsulParityTest {
   private final WireExchange paceline =
       new WireExchange(
-          DnsConfig.builder().node("srv1").build(), ConsulVectorCatalog.load().front());
+          DnsConfig.builder().node("srv1").build(), ConsulVectorCatalog.load().serviceCatalog());
 
   @TestFactory
   Stream<DynamicTest> every_recorded_query_is_answered_as_by_consul_but_for_the_listed_fields() {
@@ -81,7 +81,7 @@ class ConsulParityTest {
   void consuls_record_limit_gives_consuls_three_answers_without_tc() {
     var exchange =
         new WireExchange(
-            DnsConfig.builder().recordLimit(3).build(), ConsulVectorCatalog.load().front());
+            DnsConfig.builder().recordLimit(3).build(), ConsulVectorCatalog.load().serviceCatalog());
     Message response = RecordedResponse.resolve(exchange, "many.service.consul SRV");
     assertThat(response.getSection(Section.ANSWER)).hasSize(3);
     assertThat(response.getSection(Section.ADDITIONAL)).hasSize(3);

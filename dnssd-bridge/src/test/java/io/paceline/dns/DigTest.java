@@ -39,7 +39,7 @@ class DigTest {
             .alternativeDomains(List.of("svc.example"))
             .build();
     try {
-      return UnicastServer.start(config, catalog.front());
+      return UnicastServer.start(config, catalog.serviceCatalog());
     } catch (IOException e) {
       throw new java.io.UncheckedIOException(e);
     }

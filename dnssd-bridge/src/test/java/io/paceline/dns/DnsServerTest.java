@@ -67,7 +67,7 @@ class DnsServerTest {
     DnsConfig config = config(address).bind(new InetSocketAddress(address, Ports.free())).build();
     try (UnicastServer server =
         UnicastServer.start(
-            config, LoopbackDns.LIMITS, ConsulVectorCatalog.load().front(), transport)) {
+            config, LoopbackDns.LIMITS, ConsulVectorCatalog.load().serviceCatalog(), transport)) {
       byte[] query = WireExchange.query("_web._tcp.service.consul", Type.SRV);
       assertThat(udp(server, query).getSection(Section.ANSWER)).hasSize(3);
       assertThat(udp(server, query).getSection(Section.ADDITIONAL)).hasSize(3);
@@ -91,7 +91,7 @@ class DnsServerTest {
     for (String address : List.of("127.0.0.1", "::1")) {
       try (UnicastServer server =
           UnicastServer.start(
-              config(address).build(), LoopbackDns.LIMITS, catalog.front(), transport)) {
+              config(address).build(), LoopbackDns.LIMITS, catalog.serviceCatalog(), transport)) {
         Message whole = udp(server, WireExchange.query("web.service.consul", Type.SRV, 65_535));
         assertThat(whole.getSection(Section.ANSWER)).hasSize(90);
         assertThat(whole.getSection(Section.ADDITIONAL)).hasSize(91);
@@ -110,7 +110,7 @@ class DnsServerTest {
     DnsConfig config = config("::").bind(new InetSocketAddress("::", Ports.free())).build();
     try (UnicastServer server =
         UnicastServer.start(
-            config, LoopbackDns.LIMITS, ConsulVectorCatalog.load().front(), transport)) {
+            config, LoopbackDns.LIMITS, ConsulVectorCatalog.load().serviceCatalog(), transport)) {
       for (int c = 0; c < 4; c++) {
         DatagramSocket client = new DatagramSocket();
         clients.add(client);
@@ -146,7 +146,7 @@ class DnsServerTest {
       assertThatThrownBy(
               () ->
                   UnicastServer.start(
-                      same, LoopbackDns.LIMITS, new FakeSource().front(), transport))
+                      same, LoopbackDns.LIMITS, new FakeSource().serviceCatalog(), transport))
           .isInstanceOf(BindException.class)
           .hasMessageContaining("DNS on 127.0.0.1:" + first.address().getPort());
     }
@@ -175,7 +175,7 @@ class DnsServerTest {
     DnsConfig config = config("127.0.0.1").bind(address).build();
     UnicastServer server =
         UnicastServer.start(
-            config, LoopbackDns.LIMITS, ConsulVectorCatalog.load().front(), transport);
+            config, LoopbackDns.LIMITS, ConsulVectorCatalog.load().serviceCatalog(), transport);
     try (Socket open = connect(server)) {
       udp(server, WireExchange.query("web.service.consul", Type.A));
       server.close();
@@ -185,7 +185,7 @@ class DnsServerTest {
       assertThat(readEnd(open)).isTrue();
     }
     DnsConfig again = DnsConfig.builder().bind(address).build();
-    UnicastServer.start(again, LoopbackDns.LIMITS, new FakeSource().front(), transport).close();
+    UnicastServer.start(again, LoopbackDns.LIMITS, new FakeSource().serviceCatalog(), transport).close();
   }
 
   @EachTransport
@@ -193,7 +193,7 @@ class DnsServerTest {
     byte[] query = WireExchange.query("web.service.consul", Type.A);
     try (UnicastServer full = start(transport)) {
       try (UnicastServer empty =
-          UnicastServer.start(config("127.0.0.1").build(), new FakeSource().front())) {
+          UnicastServer.start(config("127.0.0.1").build(), new FakeSource().serviceCatalog())) {
         assertThat(udp(empty, query).getRcode()).isEqualTo(Rcode.NXDOMAIN);
       }
       assertThat(udp(full, query).getRcode()).isEqualTo(Rcode.NOERROR);
@@ -221,7 +221,7 @@ class DnsServerTest {
         UnicastServer.start(
             config("0.0.0.0").build(),
             LoopbackDns.LIMITS,
-            ConsulVectorCatalog.load().front(),
+            ConsulVectorCatalog.load().serviceCatalog(),
             transport)) {
       for (InetAddress each : destinations) {
         try (var client = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
@@ -249,7 +249,7 @@ class DnsServerTest {
   void a_bare_port_is_bound_on_loopback() throws IOException {
     try (DnsServer server =
         DnsServer.start(
-            DnsConfig.builder().bind("0").build(), ConsulVectorCatalog.load().front())) {
+            DnsConfig.builder().bind("0").build(), ConsulVectorCatalog.load().serviceCatalog())) {
       assertThat(server.address().getAddress().isLoopbackAddress()).isTrue();
     }
   }
@@ -268,7 +268,7 @@ class DnsServerTest {
             .negativeTtl(Duration.ofSeconds(7))
             .recordLimit(2)
             .build();
-    try (DnsServer server = DnsServer.start(config, ConsulVectorCatalog.load().front())) {
+    try (DnsServer server = DnsServer.start(config, ConsulVectorCatalog.load().serviceCatalog())) {
       assertThat(ttls(server, "ns.corp", Type.A, Section.ANSWER)).containsExactly(5L);
       assertThat(ttls(server, "web.service.consul", Type.A, Section.ANSWER))
           .containsExactly(6L, 6L);

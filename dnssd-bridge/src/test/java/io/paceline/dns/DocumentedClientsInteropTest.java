@@ -45,7 +45,7 @@ class DocumentedClientsInteropTest {
   void start() throws IOException {
     var bind = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     UnicastServer server =
-        UnicastServer.start(DnsConfig.builder().bind(bind).build(), catalog.front());
+        UnicastServer.start(DnsConfig.builder().bind(bind).build(), catalog.serviceCatalog());
     started.push(server);
     dnsPort = server.address().getPort();
   }

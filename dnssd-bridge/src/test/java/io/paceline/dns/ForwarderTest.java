@@ -81,7 +81,7 @@ class ForwarderTest {
 
   private static UnicastServer serveHosts(int port) throws IOException {
     return UnicastServer.start(
-        onPort(port).domain("corp").build(), ConsulVectorCatalog.load().front());
+        onPort(port).domain("corp").build(), ConsulVectorCatalog.load().serviceCatalog());
   }
 
   private static UnicastServer serveServices(int port, UnicastServer hosts) throws IOException {
@@ -99,7 +99,7 @@ class ForwarderTest {
     for (String host : List.of("n1.node.corp", "n3.node.corp")) {
       catalog.instance(InstanceBuilder.of("named").node("n1").id(host).address(host).port(80));
     }
-    return UnicastServer.start(config, catalog.front());
+    return UnicastServer.start(config, catalog.serviceCatalog());
   }
 
   @AfterEach

@@ -49,7 +49,7 @@ class HaproxyTest {
     var bind = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     catalog.instance(web(9_001, 256)).instance(web(9_002, 512));
     try (UnicastServer server =
-        UnicastServer.start(DnsConfig.builder().bind(bind).build(), catalog.front())) {
+        UnicastServer.start(DnsConfig.builder().bind(bind).build(), catalog.serviceCatalog())) {
       Process haproxy = start(server.address().getPort());
       try {
         awaitServers(List.of("9001 1", "9002 2"));
@@ -74,7 +74,7 @@ class HaproxyTest {
     var bind = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     IntStream.range(9_001, 9_501).forEach(port -> catalog.instance(web(port, 1)));
     try (UnicastServer server =
-        UnicastServer.start(DnsConfig.builder().bind(bind).build(), catalog.front())) {
+        UnicastServer.start(DnsConfig.builder().bind(bind).build(), catalog.serviceCatalog())) {
       Process haproxy = start(server.address().getPort());
       try {
         Awaitility.await()
@@ -98,7 +98,7 @@ class HaproxyTest {
     IntStream.range(9_001, 9_010)
         .forEach(port -> catalog.instance(web(port, 256).address("127.0.0.7")));
     try (UnicastServer server =
-        UnicastServer.start(DnsConfig.builder().bind(bind).build(), catalog.front())) {
+        UnicastServer.start(DnsConfig.builder().bind(bind).build(), catalog.serviceCatalog())) {
       Process haproxy = start(server.address().getPort(), 512, "resolve-opts allow-dup-ip");
       try {
         awaitServers(IntStream.range(9_001, 9_010).mapToObj(port -> port + " 1").toList());

@@ -205,7 +205,7 @@ class HostileMessageTest {
   }
 
   private static void assertFormerr(byte[] query) {
-    var server = new WireExchange(DnsConfig.builder().build(), new FakeSource().front());
+    var server = new WireExchange(DnsConfig.builder().build(), new FakeSource().serviceCatalog());
     assertThat(server.tcp(query).getRcode()).isEqualTo(Rcode.FORMERR);
     assertHandled(query);
   }

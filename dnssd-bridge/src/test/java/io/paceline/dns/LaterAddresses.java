@@ -43,7 +43,7 @@ final class LaterAddresses {
       number++;
       DnsConfig config = DnsConfig.builder().bind(new InetSocketAddress("::", 0)).build();
       try (UnicastServer server =
-          UnicastServer.start(config, LoopbackDns.LIMITS, catalog.front(), transport)) {
+          UnicastServer.start(config, LoopbackDns.LIMITS, catalog.serviceCatalog(), transport)) {
         int port = server.address().getPort();
         for (String address : List.of("10.9.0." + number, "10.9.1." + number)) {
           run(ip, "address", "add", address + "/32", "dev", "lo");

@@ -25,7 +25,7 @@ class PlainClientsTest {
     var bind = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     try {
       return UnicastServer.start(
-          DnsConfig.builder().bind(bind).build(), ConsulVectorCatalog.load().front());
+          DnsConfig.builder().bind(bind).build(), ConsulVectorCatalog.load().serviceCatalog());
     } catch (IOException e) {
       throw new java.io.UncheckedIOException(e);
     }

@@ -41,7 +41,7 @@ final class ResolverClients {
         DnsConfig.builder()
             .bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 53))
             .build();
-    try (UnicastServer server = UnicastServer.start(config, catalog.front())) {
+    try (UnicastServer server = UnicastServer.start(config, catalog.serviceCatalog())) {
       print("getent web", List.of("getent", "ahosts", "web.service.consul"));
       print("getent six", List.of("getent", "ahosts", "six.service.consul"));
       print("getent nosuch", List.of("getent", "ahosts", "nosuch.service.consul"));

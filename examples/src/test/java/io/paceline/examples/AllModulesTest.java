@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** One application with gossip, DNS and Consul, configured by environment variables. */
 @Interop
 class AllModulesTest {
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final int TERMINATED = 143;
 
   @TempDir Path directory;
@@ -38,7 +38,7 @@ class AllModulesTest {
       List<String> digs =
           application.awaitOutput(" TXT").lines().filter(line -> line.startsWith("dig ")).toList();
 
-      assertThat(peer.service("web").await(PATIENCE).uri("http"))
+      assertThat(peer.service("web").await(TIMEOUT).uri("http"))
           .hasToString("http://127.0.0.1:8080/");
       eventually(() -> consul.get("/v1/health/service/web?passing").contains("paceline-shop"));
       eventually(() -> shell.run(digs.get(0) + " || true").contains(" 8080 "));
@@ -85,6 +85,6 @@ class AllModulesTest {
   }
 
   private static void eventually(Callable<Boolean> condition) {
-    await().atMost(PATIENCE).until(condition);
+    await().atMost(TIMEOUT).until(condition);
   }
 }

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Tests the cluster admission rules with real nodes on loopback. */
 @Timeout(120)
 final class ClusterSecurityTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final byte[] KEY = new byte[16];
 
   private final List<GossipNode> nodes = new ArrayList<>();
@@ -57,7 +57,7 @@ final class ClusterSecurityTest {
 
   private static void assertCannotJoin(GossipNode node, GossipNode seed) {
     assertThat(node.join(List.of(seedOf(seed))))
-        .failsWithin(PATIENCE)
+        .failsWithin(TIMEOUT)
         .withThrowableOfType(ExecutionException.class)
         .withCauseInstanceOf(IOException.class);
   }

@@ -1,6 +1,6 @@
 package io.paceline.gossip;
 
-import static io.paceline.gossip.LoopbackNodes.PATIENCE;
+import static io.paceline.gossip.LoopbackNodes.TIMEOUT;
 import static io.paceline.gossip.LoopbackNodes.awaitInstances;
 import static io.paceline.gossip.LoopbackNodes.awaitWatches;
 import static io.paceline.gossip.LoopbackNodes.config;
@@ -37,7 +37,7 @@ class CrashWatchTest {
     Duration streamTimeout = config("a").build().swim().pushPull().streamTimeout();
     await()
         .during(streamTimeout.plusMillis(200))
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(() -> LoopbackNodes.swimCount(a, "watches_broken") == 0);
 
     b.abort();

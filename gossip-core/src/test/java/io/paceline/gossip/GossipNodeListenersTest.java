@@ -1,6 +1,6 @@
 package io.paceline.gossip;
 
-import static io.paceline.gossip.LoopbackNodes.PATIENCE;
+import static io.paceline.gossip.LoopbackNodes.TIMEOUT;
 import static io.paceline.gossip.LoopbackNodes.awaitInstances;
 import static io.paceline.gossip.LoopbackNodes.awaitStatus;
 import static io.paceline.gossip.LoopbackNodes.config;
@@ -154,7 +154,7 @@ final class GossipNodeListenersTest {
 
     awaitStatus(a, b, MemberStatus.ALIVE);
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(() -> good.stream().anyMatch(event -> event.member().name().equals("b")));
     a.registry().registerAsync(ServiceInstance.builder("web").port(0).build()).join();
     awaitInstances(b, "web", "a/web");

@@ -1,6 +1,6 @@
 package io.paceline.gossip;
 
-import static io.paceline.gossip.LoopbackNodes.PATIENCE;
+import static io.paceline.gossip.LoopbackNodes.TIMEOUT;
 import static io.paceline.gossip.LoopbackNodes.awaitInstances;
 import static io.paceline.gossip.LoopbackNodes.awaitStatus;
 import static io.paceline.gossip.LoopbackNodes.config;
@@ -70,7 +70,7 @@ final class GossipNodeTest {
     gone.abort();
 
     GossipNode first = nodes.start(config("first").bind(free.address()).join(seedOf(free)));
-    assertThat(first.catalog().ready()).succeedsWithin(PATIENCE);
+    assertThat(first.catalog().ready()).succeedsWithin(TIMEOUT);
     assertThat(first.join(List.of(seedOf(first))).join()).isZero();
     assertThat(nodes.start(config("other").join(seedOf(gone))).catalog().ready()).isNotDone();
     assertThat(nodes.start(config("without")).catalog().ready()).isDone();
@@ -85,7 +85,7 @@ final class GossipNodeTest {
     node.abort();
     for (var ready : List.of(before, node.catalog().ready())) {
       assertThat(ready)
-          .failsWithin(PATIENCE)
+          .failsWithin(TIMEOUT)
           .withThrowableOfType(ExecutionException.class)
           .withCauseInstanceOf(IllegalStateException.class);
     }
@@ -200,7 +200,7 @@ final class GossipNodeTest {
         .hasMessageContaining("512");
 
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(() -> "db".equals(a.member("b").orElseThrow().tags().get("role")));
     assertThat(b.localMember().tags()).containsEntry("role", "db");
   }
@@ -218,7 +218,7 @@ final class GossipNodeTest {
     assertThatThrownBy(() -> b.leave().join()).hasCauseInstanceOf(IllegalStateException.class);
     assertThat(b.members()).extracting(Member::name).contains("thread-b");
     await("no helper thread of Netty either")
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(() -> threads().stream().noneMatch(name -> name.startsWith("globalEventExecutor")));
   }
 

@@ -16,7 +16,7 @@ import java.util.List;
 
 /** Starts real nodes on loopback, with helpers that wait for membership and catalog changes. */
 public final class LoopbackNodes {
-  public static final Duration PATIENCE = Duration.ofSeconds(30);
+  public static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private final List<GossipNode> nodes = new ArrayList<>();
 
@@ -48,7 +48,7 @@ public final class LoopbackNodes {
 
   public static void awaitStatus(GossipNode seenBy, GossipNode member, MemberStatus status) {
     await(member.name() + " is " + status + " at " + seenBy.name())
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(
             () ->
                 ((DefaultGossipNode) seenBy)
@@ -68,7 +68,7 @@ public final class LoopbackNodes {
   /** Waits until peers have accepted at least {@code count} watch connections from the node. */
   public static void awaitWatches(GossipNode node, int count) {
     await("watches of " + node.name())
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(() -> swimCount(node, "watches_opened") >= count);
   }
 
@@ -81,7 +81,7 @@ public final class LoopbackNodes {
 
   public static void awaitInstances(GossipNode node, String service, String... expected) {
     await(service + " at " + node.name())
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(() -> instances(node, service).equals(List.of(expected)));
   }
 }

@@ -35,7 +35,7 @@ class NameLossTest {
       InetSocketAddress winner = first.address();
       try (GossipNode second =
           DefaultGossipNode.start(twin(ports[1]).join(PeerAddress.of(winner).toString()).build())) {
-        assertThat(second.nameLost()).succeedsWithin(LoopbackNodes.PATIENCE).isEqualTo(winner);
+        assertThat(second.nameLost()).succeedsWithin(LoopbackNodes.TIMEOUT).isEqualTo(winner);
         ServiceInstance web = ServiceInstance.builder("web").port(80).build();
         assertThatThrownBy(() -> second.registry().registerAsync(web).join())
             .hasRootCauseInstanceOf(IllegalStateException.class)

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests how a node's services appear to a peer, using real sockets. */
 final class NodeCatalogTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final Duration OFTEN = Duration.ofMillis(100);
 
   private final List<GossipNode> nodes = new ArrayList<>();
@@ -232,7 +232,7 @@ final class NodeCatalogTest {
     GossipNode owner = start("owner", Optional.empty());
     owner.registry().registerAsync(web()).join();
     ServiceCatalog catalog = peerOf(owner).catalog();
-    assertThat(catalog.ready()).succeedsWithin(PATIENCE);
+    assertThat(catalog.ready()).succeedsWithin(TIMEOUT);
     assertThat(catalog.lookup("web").entries()).hasSize(1);
   }
 
@@ -246,7 +246,7 @@ final class NodeCatalogTest {
           DefaultGossipNode.start(GossipConfig.lan("a").bind("127.0.0.1", 0).join(seed).build()));
       catalog = nodes.get(0).catalog();
       await().until(() -> !catalog.load("web").isDone());
-      assertThat(catalog.load("web")).succeedsWithin(PATIENCE);
+      assertThat(catalog.load("web")).succeedsWithin(TIMEOUT);
     }
     await().until(() -> catalog.load("web").isDone());
     assertThat(catalog.lookup("web").isInconclusive()).isTrue();

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests how a node stops, calls listeners and rejects arguments. */
 @Timeout(60)
 final class NodeContractTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private final List<GossipNode> nodes = new ArrayList<>();
 
@@ -92,7 +92,7 @@ final class NodeContractTest {
 
     a.close();
 
-    assertThat(left).failsWithin(PATIENCE).withThrowableThat().withMessageContaining("closed");
+    assertThat(left).failsWithin(TIMEOUT).withThrowableThat().withMessageContaining("closed");
   }
 
   @Test
@@ -158,7 +158,7 @@ final class NodeContractTest {
     a.leave().join();
 
     assertThat(a.join(seeds))
-        .failsWithin(PATIENCE)
+        .failsWithin(TIMEOUT)
         .withThrowableThat()
         .withCauseInstanceOf(IllegalStateException.class)
         .withMessageContaining("has left");

@@ -1,6 +1,6 @@
 package io.paceline.gossip;
 
-import static io.paceline.gossip.LoopbackNodes.PATIENCE;
+import static io.paceline.gossip.LoopbackNodes.TIMEOUT;
 import static io.paceline.gossip.LoopbackNodes.awaitStatus;
 import static io.paceline.gossip.LoopbackNodes.config;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -106,7 +106,7 @@ final class NodeMessagesTest {
     gate.complete(null);
 
     assertThat(succeeded).isBetween(7L, 8L);
-    await().atMost(PATIENCE).until(() -> received.get() == succeeded);
+    await().atMost(TIMEOUT).until(() -> received.get() == succeeded);
   }
 
   @Test
@@ -129,13 +129,13 @@ final class NodeMessagesTest {
     GossipNode b = nodes.start(config("b").agent(true).tag("run", "1"), a);
     BlockingQueue<String> atA = new LinkedBlockingQueue<>();
     a.onMembership(event -> atA.add(event.kind() + " " + event.member().tags()));
-    await().atMost(PATIENCE).until(() -> atA.contains("JOINED {run=1}"));
+    await().atMost(TIMEOUT).until(() -> atA.contains("JOINED {run=1}"));
     InetSocketAddress address = b.address();
 
     b.abort();
     nodes.start(config("b").agent(true).tag("run", "2").bind(address), a);
 
-    await().atMost(PATIENCE).until(() -> atA.contains("UPDATED {run=2}"));
+    await().atMost(TIMEOUT).until(() -> atA.contains("UPDATED {run=2}"));
   }
 
   @Test
@@ -149,7 +149,7 @@ final class NodeMessagesTest {
     }
     a.abort();
 
-    await().atMost(PATIENCE).until(() -> atB.size() == 20);
+    await().atMost(TIMEOUT).until(() -> atB.size() == 20);
   }
 
   @Test

@@ -20,7 +20,7 @@ import javax.naming.directory.InitialDirContext;
  * success. The argument is a Consul server address.
  */
 public final class Application {
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final String KEY = "MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3ODlhYmNkZWY=";
   private static final String ANY_PORT = "127.0.0.1:0";
 
@@ -29,7 +29,7 @@ public final class Application {
         Paceline web = member().join(text(seed.gossip().orElseThrow().address())).start();
         Paceline agentless = Paceline.builder().advertise("127.0.0.1").consul(args[0]).start()) {
       web.register("orders", 8080);
-      expect(8080, seed.service("orders").await(PATIENCE), "gossip runs");
+      expect(8080, seed.service("orders").await(TIMEOUT), "gossip runs");
 
       HttpServer server = healthyServer();
       try {
@@ -37,12 +37,12 @@ public final class Application {
         web.register(
             ServiceInstance.builder("web").port(port).build(),
             HealthCheck.http("http://localhost:" + port).interval(Duration.ofSeconds(1)).build());
-        expect(port, seed.service("web").await(PATIENCE), "checks run");
+        expect(port, seed.service("web").await(TIMEOUT), "checks run");
         expect(port, portInDns(seed, "web.service.consul"), "DNS runs");
       } finally {
         server.stop(0);
       }
-      expect(8300, agentless.service("consul").await(PATIENCE), "Consul is read");
+      expect(8300, agentless.service("consul").await(TIMEOUT), "Consul is read");
       System.out.println("resolved " + InetAddress.getByName("localhost"));
     }
   }

@@ -134,7 +134,7 @@ class CatalogNameResolverTest {
     source.pending(true);
     start(
         new PacelineNameResolverProvider(
-            name -> ServiceChooser.builder(source.front(), name).build()));
+            name -> ServiceChooser.builder(source.serviceCatalog(), name).build()));
     assertThat(results).isEmpty();
 
     source.put("n", ServiceInstance.builder("orders").port(80).build()).pending(false);

@@ -61,7 +61,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Timeout(120)
 class ChooserLoadBalancerTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private final FakeSource catalog = new FakeSource();
 
@@ -70,7 +70,7 @@ class ChooserLoadBalancerTest {
 
   private final AtomicLong nanos = new AtomicLong();
   private final ServiceChooser.Builder chooser =
-      ServiceChooser.builder(catalog.front(), "orders").clock(() -> start.plusNanos(nanos.get()));
+      ServiceChooser.builder(catalog.serviceCatalog(), "orders").clock(() -> start.plusNanos(nanos.get()));
   private final List<Runnable> closers = new ArrayList<>();
   private ManagedChannel channel = open(builder());
 
@@ -121,8 +121,8 @@ class ChooserLoadBalancerTest {
     Future<String> late =
         Context.current()
             .withDeadlineAfter(
-                (isInherited ? soon : PATIENCE).toMillis(), TimeUnit.MILLISECONDS, timer)
-            .call(() -> WhoService.ask(channel, isInherited ? PATIENCE : soon));
+                (isInherited ? soon : TIMEOUT).toMillis(), TimeUnit.MILLISECONDS, timer)
+            .call(() -> WhoService.ask(channel, isInherited ? TIMEOUT : soon));
     assertThatThrownBy(late::get).hasMessageContaining("DEADLINE_EXCEEDED");
     until(() -> catalog.probed().contains("a"));
     a.fault = null;
@@ -149,7 +149,7 @@ class ChooserLoadBalancerTest {
     chooser.zone("a");
     channel = open(builder());
     try (ServerSocket frozen = new ServerSocket(0)) {
-      frozen.setSoTimeout((int) PATIENCE.toMillis());
+      frozen.setSoTimeout((int) TIMEOUT.toMillis());
       register("a", frozen.getLocalPort());
       instance("b");
       assertThat(answers()).containsExactly("b");
@@ -178,11 +178,11 @@ class ChooserLoadBalancerTest {
     closers.add(relay::shutdownNow);
     try (ServerSocket slow = new ServerSocket(0);
         ServerSocket hung = new ServerSocket(0)) {
-      slow.setSoTimeout((int) PATIENCE.toMillis());
-      hung.setSoTimeout((int) PATIENCE.toMillis());
+      slow.setSoTimeout((int) TIMEOUT.toMillis());
+      hung.setSoTimeout((int) TIMEOUT.toMillis());
       register("a", slow.getLocalPort());
       register("b", hung.getLocalPort());
-      Future<String> call = WhoService.ask(channel, PATIENCE);
+      Future<String> call = WhoService.ask(channel, TIMEOUT);
 
       Socket afterFailover = hung.accept();
       try (afterFailover;
@@ -220,7 +220,7 @@ class ChooserLoadBalancerTest {
     a.fault = call -> call.close(Status.RESOURCE_EXHAUSTED, new Metadata());
     for (int i = 0; i < 100; i++) {
       nanos.addAndGet(Duration.ofMillis(10).toNanos());
-      Future<String> call = WhoService.ask(channel, PATIENCE);
+      Future<String> call = WhoService.ask(channel, TIMEOUT);
       until(call::isDone);
     }
     assertThat(a.takenOver).hasValueBetween(1, 20);
@@ -241,13 +241,13 @@ class ChooserLoadBalancerTest {
   void calls_continue_on_their_connections_after_the_catalog_is_closed() throws Exception {
     instance("a");
     awaitAnswers("a");
-    catalog.front().close();
+    catalog.serviceCatalog().close();
     assertThat(answers()).containsExactly("a");
   }
 
   @Test
   void a_channel_that_starts_after_the_catalog_is_closed_fails_with_the_reason() {
-    catalog.front().close();
+    catalog.serviceCatalog().close();
     assertThatThrownBy(() -> WhoService.ask(channel))
         .hasMessageContainingAll("UNAVAILABLE", "the catalog is closed");
   }
@@ -321,7 +321,7 @@ class ChooserLoadBalancerTest {
     try (ServerSocket frozen = new ServerSocket(0)) {
       register("a", frozen.getLocalPort());
       for (int i = 0; i < 40; i++) {
-        assertThat(WhoService.ask(channel, "", PATIENCE, Routing.key("user-" + i)).get())
+        assertThat(WhoService.ask(channel, "", TIMEOUT, Routing.key("user-" + i)).get())
             .isEqualTo("b");
       }
       assertThat(catalog.probed()).contains("a");
@@ -336,7 +336,7 @@ class ChooserLoadBalancerTest {
             entry -> {
               throw new IllegalArgumentException("a bug in the application");
             });
-    assertThatThrownBy(WhoService.ask(channel, "", PATIENCE, faulty)::get)
+    assertThatThrownBy(WhoService.ask(channel, "", TIMEOUT, faulty)::get)
         .hasMessageContaining("a bug");
     assertThat(answers()).containsExactly("a");
   }

@@ -28,7 +28,7 @@ class DiscoveryHttpClientTest {
     final HttpClient http = wrap(HttpClient.newBuilder());
 
     HttpClient client() {
-      return connectTimeout.equals(PATIENCE)
+      return connectTimeout.equals(TIMEOUT)
           ? http
           : wrap(HttpClient.newBuilder().connectTimeout(connectTimeout));
     }

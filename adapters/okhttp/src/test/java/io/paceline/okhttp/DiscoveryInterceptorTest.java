@@ -33,7 +33,7 @@ class DiscoveryInterceptorTest extends AdapterContract {
       DiscoveryInterceptor.install(new OkHttpClient.Builder(), this::chooser, HOSTS)
           .sslSocketFactory(
               tls().getSocketFactory(), (X509TrustManager) trust().getTrustManagers()[0])
-          .readTimeout(PATIENCE)
+          .readTimeout(TIMEOUT)
           .build();
 
   @Override

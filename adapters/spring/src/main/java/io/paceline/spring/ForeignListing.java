@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * that never managed to join the cluster still receives traffic. Thread-safe.
  */
 final class ForeignListing {
-  private record Union(ServiceView own, ServiceView result) {}
+  private record Union(ServiceView primary, ServiceView result) {}
 
   private final List<ForeignInstance> listed;
 
@@ -48,25 +48,25 @@ final class ForeignListing {
 
   /** Merges this listing into the view, without duplicates. The result is cached per view. */
   @SuppressWarnings("ReferenceEquality") // an unchanged, non-empty view is the same object
-  ServiceView addTo(ServiceView own) {
+  ServiceView addTo(ServiceView primary) {
     Union union = last;
-    if (union == null || !(union.own == own || (own.isEmpty() && union.own.equals(own)))) {
-      union = new Union(own, merge(own));
+    if (union == null || !(union.primary == primary || (primary.isEmpty() && union.primary.equals(primary)))) {
+      union = new Union(primary, merge(primary));
       last = union;
     }
     return union.result;
   }
 
-  private synchronized ServiceView merge(ServiceView own) {
-    joined.retainAll(Set.copyOf(listed.stream().map(one -> mark(one.entry())).toList()));
+  private synchronized ServiceView merge(ServiceView primary) {
+    joined.retainAll(Set.copyOf(listed.stream().map(listing -> mark(listing.entry())).toList()));
     Set<String> endpoints = new HashSet<>();
-    for (ServiceEntry entry : own.entries()) {
+    for (ServiceEntry entry : primary.entries()) {
       endpoints.add(ForeignInstance.endpoint(entry.address(), entry.port()));
       if (!mark(entry).isEmpty()) {
         joined.add(mark(entry));
       }
     }
-    List<ServiceEntry> all = new ArrayList<>(own.entries());
+    List<ServiceEntry> all = new ArrayList<>(primary.entries());
     for (ForeignInstance other : listed) {
       if (!joined.contains(mark(other.entry()))
           && Collections.disjoint(endpoints, other.endpoints())) {
@@ -75,7 +75,7 @@ final class ForeignListing {
       }
     }
     all.sort(ServiceView.ORDER);
-    return ServiceView.of(own.service(), all, own.freshness());
+    return ServiceView.of(primary.service(), all, primary.freshness());
   }
 
   private static String mark(ServiceEntry entry) {

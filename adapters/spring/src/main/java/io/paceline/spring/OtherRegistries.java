@@ -26,20 +26,20 @@ final class OtherRegistries {
    * together with the node.
    */
   CatalogFront addTo(Paceline paceline) {
-    CatalogFront own = PacelineInternals.runtime(paceline).catalog();
+    CatalogFront primary = PacelineInternals.runtime(paceline).catalog();
     if (stopped) {
       // The context is shutting down and may already have destroyed the discovery clients.
-      return own;
+      return primary;
     }
     List<DiscoveryClient> others =
         clients.orderedStream().filter(OtherRegistries::isOtherRegistry).toList();
     if (others.isEmpty()) {
-      return own;
+      return primary;
     }
     UnionSource source =
-        new UnionSource(own.source(), others, paceline.dc(), UnionSource.POLL_INTERVAL);
+        new UnionSource(primary.source(), others, paceline.dc(), UnionSource.POLL_INTERVAL);
     union = source;
-    return own.withSource(source);
+    return primary.withSource(source);
   }
 
   /** Stops polling, which would otherwise recreate the Eureka client during shutdown. */

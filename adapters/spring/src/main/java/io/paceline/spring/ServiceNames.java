@@ -73,10 +73,10 @@ final class ServiceNames {
 
   private synchronized List<String> loaded() {
     CatalogSnapshot snapshot = catalog.snapshot();
-    List<String> shown = snapshot.services().stream().map(ServiceView::service).toList();
+    List<String> visible = snapshot.services().stream().map(ServiceView::service).toList();
     if (snapshot.freshness().isCurrent()) {
-      last = shown;
+      last = visible;
     }
-    return union(shown, last);
+    return union(visible, last);
   }
 }

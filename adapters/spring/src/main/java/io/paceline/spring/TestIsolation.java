@@ -47,7 +47,7 @@ final class TestIsolation {
   /** Returns the properties with the test's addresses, defaulting to a free loopback port. */
   static MemberProperties properties(Environment environment) {
     List<ConfigurationPropertyName> harmless =
-        HARMLESS.stream().map(one -> ConfigurationPropertyName.of(one.property())).toList();
+        HARMLESS.stream().map(other -> ConfigurationPropertyName.of(other.property())).toList();
     List<ConfigurationPropertySource> sources = new ArrayList<>();
     for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {
       sources.add(isOfTest(source) ? source : source.filter(name -> isAmong(harmless, name)));
@@ -66,6 +66,6 @@ final class TestIsolation {
 
   private static boolean isAmong(
       List<ConfigurationPropertyName> names, ConfigurationPropertyName name) {
-    return names.stream().anyMatch(one -> one.equals(name) || one.isAncestorOf(name));
+    return names.stream().anyMatch(other -> other.equals(name) || other.isAncestorOf(name));
   }
 }

@@ -17,48 +17,48 @@ import java.util.Optional;
  * @param listings the other registries' listings, keyed by lowercase service name
  * @param changes how many times the listings have changed
  */
-record UnionSnapshot(CatalogSnapshot own, Map<String, ForeignListing> listings, long changes)
+record UnionSnapshot(CatalogSnapshot primary, Map<String, ForeignListing> listings, long changes)
     implements CatalogSnapshot {
 
   @Override
   public ServiceView service(String name) {
     ForeignListing listing = listings.get(Names.lowerCase(name));
-    return listing == null ? own.service(name) : listing.addTo(own.service(name));
+    return listing == null ? primary.service(name) : listing.addTo(primary.service(name));
   }
 
   @Override
   public long version() {
-    return own.version() + changes;
+    return primary.version() + changes;
   }
 
   @Override
   public Freshness freshness() {
-    return own.freshness();
+    return primary.freshness();
   }
 
   @Override
   public Freshness sourceFreshness() {
-    return own.sourceFreshness();
+    return primary.sourceFreshness();
   }
 
   @Override
   public Optional<String> problem() {
-    return own.problem();
+    return primary.problem();
   }
 
   @Override
   public Collection<ServiceView> services() {
-    return own.services();
+    return primary.services();
   }
 
   @Override
   public Optional<NodeEntry> node(String name) {
-    return own.node(name);
+    return primary.node(name);
   }
 
   @Override
   public Collection<NodeEntry> nodes() {
-    return own.nodes();
+    return primary.nodes();
   }
 
   @Override

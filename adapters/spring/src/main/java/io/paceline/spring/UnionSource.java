@@ -50,7 +50,7 @@ final class UnionSource implements SnapshotSource {
   private static final Duration IDLE_TIMEOUT = Duration.ofHours(1);
   private static final Duration IDLE_TIMEOUT_IF_EMPTY = Duration.ofSeconds(30);
 
-  private final SnapshotSource own;
+  private final SnapshotSource primary;
   private final List<DiscoveryClient> clients;
   private final String datacenter;
   private final Duration interval;
@@ -62,12 +62,12 @@ final class UnionSource implements SnapshotSource {
   private final AtomicReference<UnionSnapshot> latest;
 
   UnionSource(
-      SnapshotSource own, List<DiscoveryClient> clients, String datacenter, Duration interval) {
-    this.own = own;
+      SnapshotSource primary, List<DiscoveryClient> clients, String datacenter, Duration interval) {
+    this.primary = primary;
     this.clients = clients;
     this.datacenter = datacenter;
     this.interval = interval;
-    this.latest = new AtomicReference<>(new UnionSnapshot(own.snapshot(), Map.of(), 0));
+    this.latest = new AtomicReference<>(new UnionSnapshot(primary.snapshot(), Map.of(), 0));
     poller.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
   }
 
@@ -75,19 +75,19 @@ final class UnionSource implements SnapshotSource {
   @SuppressWarnings("ReferenceEquality") // a snapshot is replaced only when it changes
   public UnionSnapshot snapshot() {
     UnionSnapshot last = requireNonNull(latest.get());
-    return last.own() == own.snapshot()
+    return last.primary() == primary.snapshot()
         ? last
-        : latest.updateAndGet(it -> new UnionSnapshot(own.snapshot(), it.listings(), it.changes()));
+        : latest.updateAndGet(it -> new UnionSnapshot(primary.snapshot(), it.listings(), it.changes()));
   }
 
   @Override
   public Subscription subscribe(SourceListener listener) {
-    return own.subscribe(listener).and(listeners.subscribe(listener));
+    return primary.subscribe(listener).and(listeners.subscribe(listener));
   }
 
   @Override
   public boolean request(String service) {
-    boolean isPending = own.request(service);
+    boolean isPending = primary.request(service);
     Poll poll = polls.get(Names.lowerCase(service));
     if (poll == null) {
       if (polls.size() >= MAX_SERVICES || poller.isShutdown() || !Names.isValid(service)) {
@@ -107,22 +107,22 @@ final class UnionSource implements SnapshotSource {
 
   @Override
   public Subscription retain(String service) {
-    return own.retain(service);
+    return primary.retain(service);
   }
 
   @Override
   public boolean requestAll() {
-    return own.requestAll();
+    return primary.requestAll();
   }
 
   @Override
   public Subscription retainAll() {
-    return own.retainAll();
+    return primary.retainAll();
   }
 
   @Override
   public CompletableFuture<Void> caughtUp() {
-    return own.caughtUp();
+    return primary.caughtUp();
   }
 
   @Override
@@ -132,7 +132,7 @@ final class UnionSource implements SnapshotSource {
 
   @Override
   public void requestProbe(ServiceEntry entry) {
-    own.requestProbe(entry);
+    primary.requestProbe(entry);
   }
 
   /**
@@ -148,7 +148,7 @@ final class UnionSource implements SnapshotSource {
   private void change(Consumer<Map<String, ForeignListing>> change) {
     Map<String, ForeignListing> listings = new HashMap<>(snapshot().listings());
     change.accept(listings);
-    latest.updateAndGet(it -> new UnionSnapshot(it.own(), listings, it.changes() + 1));
+    latest.updateAndGet(it -> new UnionSnapshot(it.primary(), listings, it.changes() + 1));
   }
 
   /** Polls one service until it is no longer in use. */
@@ -203,7 +203,7 @@ final class UnionSource implements SnapshotSource {
     private void publish(ForeignListing next) {
       // Merge eagerly to record which processes have joined, even if the service isn't being
       // called.
-      next.addTo(own.snapshot().service(service));
+      next.addTo(primary.snapshot().service(service));
       if (!next.equals(listing)) {
         listing = next;
         change(listings -> listings.put(key, next));

@@ -39,7 +39,7 @@ import org.springframework.context.support.GenericApplicationContext;
 /** Tests when an application is discoverable, from startup to shutdown. */
 @Timeout(180)
 class ApplicationLifecycleTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   @Configuration(proxyBeanMethods = false)
   @EnableAutoConfiguration
@@ -173,7 +173,7 @@ class ApplicationLifecycleTest {
         // application's own instance.
         Paceline orders = context.getBean(PacelineLifecycle.class).paceline();
         orders.register("admin", 9090);
-        caller.service("admin").await(PATIENCE);
+        caller.service("admin").await(TIMEOUT);
         caller.catalog().watchAll(snapshot -> acknowledged.join()); // delays the acknowledgement
         webServer.onStop =
             () -> {

@@ -28,7 +28,7 @@ class CatalogReaderTest {
   void first_lookup_waits_for_the_service_to_load() {
     FakeSource source = new FakeSource();
     source.pending(true);
-    CatalogReader reader = readerOf(source.front());
+    CatalogReader reader = readerOf(source.serviceCatalog());
     var first =
         new PacelineReactiveDiscoveryClient(() -> reader, 0)
             .getInstances("web")
@@ -45,7 +45,7 @@ class CatalogReaderTest {
   void the_list_of_services_waits_for_the_whole_catalog_to_load() {
     FakeSource source = new FakeSource();
     source.pending(true);
-    CatalogReader reader = readerOf(source.front());
+    CatalogReader reader = readerOf(source.serviceCatalog());
 
     var names =
         new PacelineReactiveDiscoveryClient(() -> reader, 0).getServices().collectList().toFuture();

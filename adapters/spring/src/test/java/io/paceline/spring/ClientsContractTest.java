@@ -112,7 +112,7 @@ class ClientsContractTest {
     }
 
     HttpClient jdk() {
-      return connectTimeout.equals(PATIENCE)
+      return connectTimeout.equals(TIMEOUT)
           ? JDK
           : HttpClient.newBuilder().connectTimeout(connectTimeout).build();
     }

@@ -121,7 +121,7 @@ class GatewayContractTest extends ForwardingContract {
   @Test
   @Override
   protected void a_host_with_a_dot_or_a_port_is_not_a_service() throws Exception {
-    String fixed = route("http://127.0.0.1:" + far("b").port(), PATIENCE);
+    String fixed = route("http://127.0.0.1:" + far("b").port(), TIMEOUT);
     nearHttp("a");
     assertThat(send(request(), fixed).get()).isEqualTo("b");
   }

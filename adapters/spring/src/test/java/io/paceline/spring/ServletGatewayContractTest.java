@@ -56,7 +56,7 @@ class ServletGatewayContractTest extends ForwardingContract {
   private static final Map<String, HandlerFilterFunction<ServerResponse, ServerResponse>> targets =
       new ConcurrentHashMap<>();
 
-  private static volatile Duration timeout = PATIENCE;
+  private static volatile Duration timeout = TIMEOUT;
   private static volatile HttpClient client = JDK;
   private static ConfigurableApplicationContext gateway;
 
@@ -142,7 +142,7 @@ class ServletGatewayContractTest extends ForwardingContract {
     targets.put(call, target);
     timeout = request.timeout();
     client =
-        connectTimeout.equals(PATIENCE)
+        connectTimeout.equals(TIMEOUT)
             ? JDK
             : HttpClient.newBuilder().connectTimeout(connectTimeout).build();
     return send(request, call);
@@ -169,7 +169,7 @@ class ServletGatewayContractTest extends ForwardingContract {
   @Override
   protected void a_request_arrives_with_its_path_and_query() throws Exception {
     ScriptedHttpServer a = nearHttp("a");
-    send(new Request("http", service, "/a%20b?q=%26&r=", Routing.DEFAULT, PATIENCE)).get();
+    send(new Request("http", service, "/a%20b?q=%26&r=", Routing.DEFAULT, TIMEOUT)).get();
     assertThat(a.received().get(0).line()).isEqualTo("GET /a%20b?q=%26&r=");
   }
 
@@ -219,7 +219,7 @@ class ServletGatewayContractTest extends ForwardingContract {
   void a_timeout_that_spring_reports_as_a_cancellation_ejects() throws Exception {
     nearHttp("a");
     far("b");
-    Request request = new Request("http", service, "/cancelled", Routing.DEFAULT, PATIENCE);
+    Request request = new Request("http", service, "/cancelled", Routing.DEFAULT, TIMEOUT);
     assertThatThrownBy(send(request)::get).hasRootCauseInstanceOf(CancellationException.class);
     assertThat(ejected()).contains("a");
   }

@@ -36,7 +36,7 @@ import org.springframework.web.client.RestClient;
 /** Tests typical applications, each with a web server and a node on loopback. */
 @Timeout(180)
 class SpringApplicationTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   /** Shared by the tests that neither stop it nor count its members and services. */
   private static ConfigurableApplicationContext shop;
@@ -163,7 +163,7 @@ class SpringApplicationTest {
         .getBean("pacelineReactiveDiscoveryClient", ReactiveDiscoveryClient.class)
         .getInstances("orders")
         .collectList()
-        .block(PATIENCE);
+        .block(TIMEOUT);
   }
 
   @Test
@@ -272,10 +272,10 @@ class SpringApplicationTest {
         .registry()
         .registerAsync(
             io.paceline.catalog.ServiceInstance.builder("checked").port(0).build(),
-            HealthCheck.http(url).interval(interval).timeout(PATIENCE).build(),
+            HealthCheck.http(url).interval(interval).timeout(TIMEOUT).build(),
             HealthCheck.grpc("127.0.0.1", port(shop), "")
                 .interval(interval)
-                .timeout(PATIENCE)
+                .timeout(TIMEOUT)
                 .build())
         .join();
     await()

@@ -186,7 +186,7 @@ abstract class SpringContract extends AdapterContract {
   @Test
   void spring_s_listeners_learn_of_a_call_without_an_instance() {
     int before = discards.get();
-    assertThat(send(request())).failsWithin(PATIENCE);
+    assertThat(send(request())).failsWithin(TIMEOUT);
     assertThat(discards).hasValue(before + 1);
   }
 

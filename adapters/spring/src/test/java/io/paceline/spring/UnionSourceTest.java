@@ -28,11 +28,11 @@ class UnionSourceTest {
   private static final String LOOPBACK = "127.0.0.1";
   private static final Map<String, String> MARKED = Map.of(ProcessMark.KEY, "first");
 
-  private final FakeSource own = new FakeSource();
+  private final FakeSource primary = new FakeSource();
   private final FakeRegistry other = new FakeRegistry();
   private final UnionSource source =
-      new UnionSource(own, List.of(other), "dc1", Duration.ofMillis(5));
-  private final CatalogFront union = own.front().withSource(source);
+      new UnionSource(primary, List.of(other), "dc1", Duration.ofMillis(5));
+  private final CatalogFront union = primary.serviceCatalog().withSource(source);
 
   @AfterEach
   void close() {
@@ -59,7 +59,7 @@ class UnionSourceTest {
   void a_stale_listing_is_ignored_until_a_new_process_has_its_address() {
     ServiceInstance instance = register(1, MARKED);
     list(listed(LOOPBACK, 1, MARKED));
-    own.remove(instance);
+    primary.remove(instance);
     assertThat(ports()).isEmpty();
     list(listed(LOOPBACK, 1, MARKED), listed(LOOPBACK, 2, Map.of()));
     assertThat(ports()).containsExactly(2);
@@ -69,7 +69,7 @@ class UnionSourceTest {
 
   @Test
   void a_caller_that_cannot_join_sees_all_instances_of_the_other_registry() {
-    own.freshness(Cause.UNAVAILABLE.unknown("not joined"));
+    primary.freshness(Cause.UNAVAILABLE.unknown("not joined"));
     list(listed(LOOPBACK, 1, MARKED), listed(LOOPBACK, 2, Map.of()));
     assertThat(ports()).containsExactly(1, 2);
   }
@@ -125,7 +125,7 @@ class UnionSourceTest {
   private ServiceInstance register(int port, Map<String, String> meta) {
     ServiceInstance instance =
         InstanceBuilder.of("orders").node("a").address(LOOPBACK).port(port).meta(meta).build();
-    own.put("a", instance);
+    primary.put("a", instance);
     return instance;
   }
 

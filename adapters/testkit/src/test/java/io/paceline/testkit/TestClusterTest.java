@@ -29,7 +29,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Timeout(120)
 @ExtendWith(TestClusterExtension.class)
 class TestClusterTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   @Test
   void a_crash_closes_the_watches_and_the_stub_and_the_name_can_start_again(TestCluster cluster)
@@ -169,7 +169,7 @@ class TestClusterTest {
     try (TestCluster other = new TestCluster()) {
       String seed = "127.0.0.1:" + other.start("there").address().port();
 
-      assertThat(here.paceline().gossip().orElseThrow().join(List.of(seed))).failsWithin(PATIENCE);
+      assertThat(here.paceline().gossip().orElseThrow().join(List.of(seed))).failsWithin(TIMEOUT);
       assertThat(PacelineInternals.runtime(here.paceline()).gossipNode().serfMembers()).hasSize(1);
     }
   }
@@ -274,7 +274,7 @@ class TestClusterTest {
 
   private static String response(Socket socket) throws IOException {
     try (socket) {
-      socket.setSoTimeout((int) PATIENCE.toMillis());
+      socket.setSoTimeout((int) TIMEOUT.toMillis());
       return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     }
   }

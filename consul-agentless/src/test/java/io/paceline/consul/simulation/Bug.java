@@ -63,8 +63,8 @@ enum Bug {
     return this == PREFERS_AN_OLD_COPY;
   }
 
-  void followGossip(ConsulSource source, Cluster cluster, boolean supply) {
-    source.followGossip(cluster, "", supply && this != PREFERS_AN_OLD_COPY);
+  void useGossip(ConsulSource source, Cluster cluster, boolean supply) {
+    source.useGossip(cluster, "", supply && this != PREFERS_AN_OLD_COPY);
   }
 
   void putInto(VirtualDriver driver) {

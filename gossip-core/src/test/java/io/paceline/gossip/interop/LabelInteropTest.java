@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(300)
 @Interop
 final class LabelInteropTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final byte[] KEY = new byte[32];
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
@@ -118,7 +118,7 @@ final class LabelInteropTest {
     assertThat(count(node, "faults", Map.of("kind", "malformed stream: BAD_LABEL"))).isPositive();
 
     assertThat(node.join(List.of(peer.seed())))
-        .failsWithin(PATIENCE)
+        .failsWithin(TIMEOUT)
         .withThrowableOfType(ExecutionException.class)
         .withCauseInstanceOf(IOException.class);
     peer.awaitLine("discarding stream with unacceptable label \"" + ours + "\"");

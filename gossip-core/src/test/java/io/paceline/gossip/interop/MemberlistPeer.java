@@ -14,7 +14,7 @@ import org.awaitility.Awaitility;
 
 /** A real memberlist process without Serf ({@code tests/peers/memberlist}). */
 final class MemberlistPeer implements AutoCloseable {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final String MEMBERS = "members: ";
 
   private final String name;
@@ -69,7 +69,7 @@ final class MemberlistPeer implements AutoCloseable {
 
   private void await(String what, Callable<Boolean> condition) {
     Awaitility.await(name + ": " + what)
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(
             () -> {
               assertThat(process.isAlive()).as(() -> log + " tells why it ended").isTrue();
@@ -85,6 +85,6 @@ final class MemberlistPeer implements AutoCloseable {
   @Override
   public void close() {
     process.destroyForcibly();
-    Awaitility.await().atMost(PATIENCE).until(() -> !process.isAlive());
+    Awaitility.await().atMost(TIMEOUT).until(() -> !process.isAlive());
   }
 }

@@ -26,17 +26,17 @@ import java.util.Set;
  */
 final class RepeatedQueries {
   private final SerfAgent agent;
-  private final Duration patience;
+  private final Duration timeout;
 
-  RepeatedQueries(SerfAgent agent, Duration patience) {
+  RepeatedQueries(SerfAgent agent, Duration timeout) {
     this.agent = agent;
-    this.patience = patience;
+    this.timeout = timeout;
   }
 
   /** Retries the query until exactly the given members have acked, and have responded. */
   void ask(Set<String> acking, Set<String> responding, String... options) {
     await()
-        .atMost(patience)
+        .atMost(timeout)
         .until(
             () -> ask(options),
             result -> {

@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 
 /** A real {@code serf agent} process, controlled through the Serf CLI. */
 final class SerfAgent implements AutoCloseable {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private final RealProgram program;
   private final String name;
@@ -61,7 +61,7 @@ final class SerfAgent implements AutoCloseable {
     Process process =
         new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
     SerfAgent agent = new SerfAgent(program, name, gossip, rpc, log, process);
-    await(name + " answers").atMost(PATIENCE).until(() -> agent.run("members").exitCode() == 0);
+    await(name + " answers").atMost(TIMEOUT).until(() -> agent.run("members").exitCode() == 0);
     return agent;
   }
 
@@ -155,7 +155,7 @@ final class SerfAgent implements AutoCloseable {
   /** Kills the process with SIGKILL. */
   void kill() {
     process.destroyForcibly();
-    await().atMost(PATIENCE).until(() -> !process.isAlive());
+    await().atMost(TIMEOUT).until(() -> !process.isAlive());
   }
 
   /** Returns whether the process is still running. */

@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Timeout(300)
 @Interop
 final class SerfInteropTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   private Path folder; // holds the agent logs, which are kept after a failure
@@ -255,7 +255,7 @@ final class SerfInteropTest {
       DefaultGossipNode open = cluster.node("open");
 
       assertThat(node.join(List.of(agent.seed())).join()).isEqualTo(1);
-      assertThat(open.join(List.of(agent.seed()))).failsWithin(PATIENCE);
+      assertThat(open.join(List.of(agent.seed()))).failsWithin(TIMEOUT);
 
       agent.awaitStatus("node", "alive");
       second.awaitStatus("node", "alive");
@@ -283,7 +283,7 @@ final class SerfInteropTest {
 
       agent.fireEvent("deploy", "1.2.3");
 
-      UserEvent received = events.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+      UserEvent received = events.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
       assertThat(received).isNotNull();
       assertThat(received.name()).isEqualTo("deploy");
       assertThat(received.payload()).isEqualTo(Bytes.utf8("1.2.3"));
@@ -346,7 +346,7 @@ final class SerfInteropTest {
 
       for (SerfAgent agent : agents) {
         await()
-            .atMost(PATIENCE)
+            .atMost(TIMEOUT)
             .untilAsserted(
                 () ->
                     assertThat(

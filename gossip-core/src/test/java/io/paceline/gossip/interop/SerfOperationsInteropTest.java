@@ -52,7 +52,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @SuppressWarnings("NullAway.Init") // fields are initialized in start()
 @Interop
 final class SerfOperationsInteropTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final byte[] KEY = "sixteen bytes ok".getBytes(StandardCharsets.US_ASCII);
   private static final String KEY_TEXT = Base64.getEncoder().encodeToString(KEY);
   private static final Set<String> ALL = Set.of("agent", "other", "node");
@@ -77,7 +77,7 @@ final class SerfOperationsInteropTest {
     other = agent("other", "-tag", "role=web");
     other.join(agent.seed());
     node = node("node");
-    queries = new RepeatedQueries(agent, PATIENCE);
+    queries = new RepeatedQueries(agent, TIMEOUT);
     for (SerfAgent seenBy : List.of(agent, other)) {
       seenBy.awaitStatus("node", "alive");
     }
@@ -255,7 +255,7 @@ final class SerfOperationsInteropTest {
   @Order(Integer.MAX_VALUE - 1)
   void the_later_member_loses_a_name_conflict_in_both_implementations() throws IOException {
     DefaultGossipNode twin = node("agent");
-    assertThat(twin.nameLost()).succeedsWithin(PATIENCE);
+    assertThat(twin.nameLost()).succeedsWithin(TIMEOUT);
     assertThat(agent.isRunning()).isTrue();
 
     SerfAgent twinAgent = agent("node");

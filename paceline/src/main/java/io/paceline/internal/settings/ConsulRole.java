@@ -20,7 +20,7 @@ public record ConsulRole(
     Map<String, String> taggedAddresses) {
 
   /** Returns whether the member answers from Consul. */
-  public boolean showsConsul() {
+  public boolean exposesConsul() {
     return source != CatalogSource.GOSSIP;
   }
 }

@@ -32,7 +32,7 @@ public final class LoadedFiles {
    * @param parser rejects invalid content with an {@link IllegalArgumentException} that does not
    *     quote the content
    */
-  public <C, T> Supplier<T> follow(
+  public <C, T> Supplier<T> watch(
       Setting<?> setting, String what, FollowedFile.Source<C> source, Function<C, T> parser)
       throws IOException {
     FollowedFile<T> file =
@@ -41,8 +41,8 @@ public final class LoadedFiles {
     return file;
   }
 
-  /** Like {@link #follow}, but uses the fallback if the file is initially unusable. */
-  public <C, T> Supplier<T> followOrElse(
+  /** Like {@link #watch}, but uses the fallback if the file is initially unusable. */
+  public <C, T> Supplier<T> watchOrElse(
       T fallback,
       Setting<?> setting,
       String what,
@@ -65,9 +65,9 @@ public final class LoadedFiles {
   }
 
   /** Reads a Consul ACL token from a file, and reloads it when the file changes. */
-  public ConsulToken followToken(Setting<?> setting, Path file) throws IOException {
-    return ConsulToken.following(
-        follow(setting, "token file " + file, () -> readToken(file), ConsulToken::of));
+  public ConsulToken watchToken(Setting<?> setting, Path file) throws IOException {
+    return ConsulToken.suppliedBy(
+        watch(setting, "token file " + file, () -> readToken(file), ConsulToken::of));
   }
 
   /**

@@ -344,7 +344,7 @@ public final class Resolver {
                   values.name(Settings.MDNS_PUBLISH),
                   values.name(Settings.MDNS_BROWSE)));
     }
-    if (!config.browse().isEmpty() && consul.filter(ConsulRole::showsConsul).isPresent()) {
+    if (!config.browse().isEmpty() && consul.filter(ConsulRole::exposesConsul).isPresent()) {
       throw new IllegalArgumentException(
           ("%s imports services into the gossip catalog, but this member answers from Consul;"
                   + " set %s to gossip")
@@ -403,7 +403,7 @@ public final class Resolver {
     LoadedConfig.Builder servers = LoadedConfig.builder(settings);
     settings.token().map(ConsulToken::of).ifPresent(servers::token);
     if (settings.tokenFile().isPresent()) {
-      servers.token(values.files().followToken(tokenFile, settings.tokenFile().get()));
+      servers.token(values.files().watchToken(tokenFile, settings.tokenFile().get()));
     }
     Optional<PemTls> files;
     try {

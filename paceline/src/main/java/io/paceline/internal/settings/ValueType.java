@@ -61,7 +61,7 @@ public record ValueType<T>(
   public static <E extends Enum<E>> ValueType<E> choice(E[] constants) {
     List<String> names =
         Arrays.stream(constants)
-            .map(one -> one.name().toLowerCase(Locale.ROOT).replace('_', '-'))
+            .map(constant -> constant.name().toLowerCase(Locale.ROOT).replace('_', '-'))
             .toList();
     return single(
         String.join("|", names),

@@ -20,7 +20,7 @@ final class ConsulMetrics {
           "paceline.consul.registered",
           "1 while all of this member's services are in Consul's catalog, as far as the member"
               + " knows; otherwise 0.");
-  private static final MetricFamily FOLLOWING_ALL =
+  private static final MetricFamily FULL_CATALOG_WATCH =
       gauge(
           "paceline.consul.full.catalog.watch",
           "1 while the member watches Consul's whole catalog, which is expensive for the servers;"
@@ -52,7 +52,7 @@ final class ConsulMetrics {
         .ifPresent(
             read -> {
               metrics.add(STALENESS.of(staleness(read).toSeconds()));
-              metrics.add(FOLLOWING_ALL.of(read.freshness().isUnknown() ? 0 : 1));
+              metrics.add(FULL_CATALOG_WATCH.of(read.freshness().isUnknown() ? 0 : 1));
             });
     consul
         .reaper()

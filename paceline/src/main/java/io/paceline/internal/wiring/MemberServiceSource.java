@@ -192,9 +192,9 @@ final class MemberServiceSource implements SnapshotSource {
 
     synchronized ServiceView view(CatalogSnapshot catalog, List<Member> members) {
       Set<String> changed = new HashSet<>();
-      Members.differences(lastMembers, members).forEach(one -> changed.add(one.latest().name()));
+      Members.differences(lastMembers, members).forEach(difference -> changed.add(difference.latest().name()));
       Difference.ofNodes(lastNodes, catalog.nodes())
-          .forEach(one -> changed.add(one.latest().name()));
+          .forEach(difference -> changed.add(difference.latest().name()));
       for (ServiceEntry entry : lastRegistered) {
         builder.remove(SERVICE, entry.node().name(), entry.instance().id());
         changed.add(entry.node().name());

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the built-in seed providers with real sockets and commands, on 127.0.0.1. */
 class BuiltInSeedsTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final InetSocketAddress SELF =
       new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
 
@@ -160,7 +160,7 @@ class BuiltInSeedsTest {
       awaitSize(a, 2);
       Paceline other = start(Paceline.builder().join("mdns").key(newKey()));
 
-      assertThat(other.catalog().ready()).succeedsWithin(PATIENCE);
+      assertThat(other.catalog().ready()).succeedsWithin(TIMEOUT);
       await()
           .until(
               () -> a.gossip().orElseThrow().metrics().join().toString().contains("UNDECRYPTABLE"));

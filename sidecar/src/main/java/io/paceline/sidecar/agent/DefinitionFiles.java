@@ -109,7 +109,7 @@ final class DefinitionFiles {
         mistakes.add(String.valueOf(e.getMessage()));
       }
       now.put(file, content);
-      content.services().forEach(one -> services.put(one.instance().id(), one));
+      content.services().forEach(registration -> services.put(registration.instance().id(), registration));
     }
     byFile = now;
     if (acceptsScripts) {
@@ -132,10 +132,10 @@ final class DefinitionFiles {
     DefinitionFile parser = new DefinitionFile(file, targets, runsScripts, this::warn);
     Content content = isConfig(file) ? parser.read(ConfigFile.definitions(file)) : parser.read();
     Set<String> ids = new HashSet<>();
-    for (Registration one : content.services()) {
-      if (takenIds.contains(one.instance().id()) || !ids.add(one.instance().id())) {
+    for (Registration registration : content.services()) {
+      if (takenIds.contains(registration.instance().id()) || !ids.add(registration.instance().id())) {
         throw new IllegalArgumentException(
-            file + ": service id \"" + one.instance().id() + "\" is defined twice");
+            file + ": service id \"" + registration.instance().id() + "\" is defined twice");
       }
     }
     if (!content.ignoredKeys().isEmpty()) {

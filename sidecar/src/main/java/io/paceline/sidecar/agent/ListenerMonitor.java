@@ -41,7 +41,7 @@ final class ListenerMonitor implements AutoCloseable {
    *
    * @param bind the server's bind address, as configured
    */
-  void follow(String what, String bind, Supplier<InetSocketAddress> bound, Rebind rebind)
+  void watch(String what, String bind, Supplier<InetSocketAddress> bound, Rebind rebind)
       throws IOException {
     Optional<String> network = LocalAddress.network(bind);
     if (network.isPresent() && !bound.get().getAddress().isLoopbackAddress()) {

@@ -88,13 +88,13 @@ public final class MetricsApi {
   private CompletionStage<HttpReply> consulMetrics(HttpCall call) {
     boolean fromPrometheus =
         PROMETHEUS_TYPES.matcher(call.caller().header("Accept").orElse("")).find();
-    CompletionStage<List<Metric>> shown =
+    CompletionStage<List<Metric>> visible =
         call.caller().acl().isPresent()
             ? metrics.get().thenApply(MetricsApi::withoutServices)
             : metrics.get();
     return fromPrometheus || call.parameters("format").contains("prometheus")
-        ? shown.thenApply(this::text)
-        : shown.thenApply(all -> HttpReply.json(call, summary(all)));
+        ? visible.thenApply(this::text)
+        : visible.thenApply(all -> HttpReply.json(call, summary(all)));
   }
 
   /** Omits the metrics that name a service, which Consul's {@code agent} rule does not cover. */
@@ -117,7 +117,7 @@ public final class MetricsApi {
    */
   private static Summary summary(List<Metric> all) {
     List<Value> gauges =
-        all.stream().map(one -> new Value(one.name(), one.value(), one.tags())).toList();
+        all.stream().map(metric -> new Value(metric.name(), metric.value(), metric.tags())).toList();
     return new Summary(Instant.now().toString(), gauges, List.of(), List.of(), List.of());
   }
 

@@ -31,9 +31,9 @@ public final class MonitorApi {
     Level level = level(call.parameter("loglevel").orElse("info"));
     boolean json = call.has("logjson");
     StreamAppender appender = new StreamAppender(json ? LogFormat.JSON : LogFormat.TEXT);
-    AgentLog.follow(appender, level);
+    AgentLog.addAppender(appender, level);
     String type = json ? "application/x-ndjson" : "text/plain; charset=utf-8";
-    return CompletableFuture.completedStage(HttpReply.following(type, appender.stream));
+    return CompletableFuture.completedStage(HttpReply.streaming(type, appender.stream));
   }
 
   private static Level level(String name) {
@@ -44,7 +44,7 @@ public final class MonitorApi {
 
   /** Streams log lines to one client until it disconnects. */
   private static final class StreamAppender extends UnsynchronizedAppenderBase<ILoggingEvent> {
-    private final HttpStream stream = new HttpStream(closed -> AgentLog.unfollow(this));
+    private final HttpStream stream = new HttpStream(closed -> AgentLog.removeAppender(this));
     private final AtomicInteger dropped = new AtomicInteger();
     private final LogFormat format;
 

@@ -73,7 +73,7 @@ public final class OverviewApi {
   private CompletableFuture<Void> loadDownServices() {
     return CompletableFuture.allOf(
         history.down().stream()
-            .map(one -> catalog.load(one.service()))
+            .map(item -> catalog.load(item.service()))
             .toArray(CompletableFuture<?>[]::new));
   }
 
@@ -136,8 +136,8 @@ public final class OverviewApi {
         failures,
         history.down().stream()
             // Skip services that still have an instance in Consul.
-            .filter(one -> freshness.isCurrent() && snapshot.service(one.service()).isEmpty())
-            .map(one -> new DownJson(one.service(), one.node(), one.since().toString()))
+            .filter(item -> freshness.isCurrent() && snapshot.service(item.service()).isEmpty())
+            .map(item -> new DownJson(item.service(), item.node(), item.since().toString()))
             .toList(),
         json(history.lost()),
         json(history.unhealthy()),
@@ -147,9 +147,9 @@ public final class OverviewApi {
   private static List<ChangeJson> json(List<ServiceHistory.Change> changes) {
     return changes.stream()
         .map(
-            one ->
+            item ->
                 new ChangeJson(
-                    one.type(), one.service(), one.id(), one.node(), one.at().toString()))
+                    item.type(), item.service(), item.id(), item.node(), item.at().toString()))
         .toList();
   }
 }

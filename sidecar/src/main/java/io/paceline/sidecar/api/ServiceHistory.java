@@ -81,7 +81,7 @@ public final class ServiceHistory {
    * Tracks a node's gossip catalog until the node is closed. This would not work with Consul's
    * catalog, which keeps failed nodes until they are deregistered.
    */
-  public static ServiceHistory follow(DefaultGossipNode node, ServiceCatalog gossip) {
+  public static ServiceHistory watch(DefaultGossipNode node, ServiceCatalog gossip) {
     Predicate<String> hasLeft =
         name ->
             node.serfMember(name)
@@ -108,7 +108,7 @@ public final class ServiceHistory {
   /** Returns the instances on members that failed or crashed and have not yet recovered. */
   synchronized List<Change> lost() {
     update();
-    lost.removeIf(one -> hasLeft.test(one.node()));
+    lost.removeIf(item -> hasLeft.test(item.node()));
     return List.copyOf(lost);
   }
 
@@ -133,9 +133,9 @@ public final class ServiceHistory {
     Instant now = clock.instant().truncatedTo(ChronoUnit.MILLIS);
     Instant expired = now.minus(RETENTION);
     down.removeIf(
-        one -> !one.since().isAfter(expired) || !current.service(one.service()).isEmpty());
+        item -> !item.since().isAfter(expired) || !current.service(item.service()).isEmpty());
     if (!Difference.ofNodes(previous.nodes(), current.nodes()).isEmpty()) {
-      lost.removeIf(one -> isPresent(one.node(), current) || hasLeft.test(one.node()));
+      lost.removeIf(item -> isPresent(item.node(), current) || hasLeft.test(item.node()));
     }
     for (Difference<ServiceView> service :
         Difference.ofServices(previous.services(), current.services())) {

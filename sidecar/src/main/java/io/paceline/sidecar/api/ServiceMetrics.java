@@ -78,7 +78,7 @@ public final class ServiceMetrics {
         history.lost().stream()
             .collect(
                 Collectors.groupingBy(
-                    one -> Names.lowerCase(one.service()), Collectors.counting()));
+                    item -> Names.lowerCase(item.service()), Collectors.counting()));
     CatalogSnapshot gossip = history.snapshot();
     Set<String> services = new TreeSet<>(lost.keySet());
     gossip.services().forEach(view -> services.add(Names.lowerCase(view.service())));

@@ -151,7 +151,7 @@ final class AgentClient {
    *
    * @param readTimeout the read timeout, or zero to wait indefinitely
    */
-  void follow(String path, Duration readTimeout, Consumer<String> line) {
+  void stream(String path, Duration readTimeout, Consumer<String> line) {
     try {
       HttpURLConnection connection = open("GET", path, readTimeout);
       if (connection.getResponseCode() >= 400) {

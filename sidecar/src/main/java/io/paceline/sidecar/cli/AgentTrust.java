@@ -32,8 +32,8 @@ record AgentTrust(SSLSocketFactory sockets, HostnameVerifier names) {
   static AgentTrust ofCertificate(Path file) throws IOException {
     SSLSocketFactory sockets = sockets(file);
     try (InputStream pem = Files.newInputStream(file)) {
-      Certificate own = CertificateFactory.getInstance("X.509").generateCertificate(pem);
-      return new AgentTrust(sockets, (host, session) -> presents(session, own));
+      Certificate pinned = CertificateFactory.getInstance("X.509").generateCertificate(pem);
+      return new AgentTrust(sockets, (host, session) -> presents(session, pinned));
     } catch (CertificateException e) {
       throw new IOException(file + " does not begin with a certificate", e);
     }

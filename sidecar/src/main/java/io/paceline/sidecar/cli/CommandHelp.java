@@ -31,12 +31,12 @@ final class CommandHelp {
 
     List<OptionSpec> connection =
         command.options().stream().filter(CommandHelp::locatesAgent).toList();
-    List<OptionSpec> own =
+    List<OptionSpec> commandOptions =
         command.options().stream()
             .filter(option -> !option.usageHelp() && !option.versionHelp() && !locatesAgent(option))
             .toList();
     section(text, "Arguments", command.positionalParameters());
-    section(text, "Options", own);
+    section(text, "Options", commandOptions);
     section(text, "Connection", connection);
     return text.toString();
   }

@@ -27,9 +27,9 @@ final class MonitorCommand implements Runnable {
   public void run() {
     String path = "/v1/agent/monitor?loglevel=" + AgentClient.encode(level);
     String form = agent.json() ? "&logjson" : "";
-    UnaryOperator<String> shown = agent.json() ? DisplayText::json : DisplayText::lines;
+    UnaryOperator<String> escape = agent.json() ? DisplayText::json : DisplayText::lines;
     agent
         .client()
-        .follow(path + form, Duration.ZERO, line -> System.out.println(shown.apply(line)));
+        .stream(path + form, Duration.ZERO, line -> System.out.println(escape.apply(line)));
   }
 }

@@ -42,7 +42,7 @@ final class OutOfMemoryExit extends AppenderBase<ILoggingEvent> {
       installed = true;
       // Initialize the classes that halt() needs now, while memory is still available.
       Runtime.getRuntime().removeShutdownHook(new Thread());
-      AgentLog.follow(new OutOfMemoryExit(), Level.WARN);
+      AgentLog.addAppender(new OutOfMemoryExit(), Level.WARN);
       Thread watcher = new Thread(OutOfMemoryExit::watch, "paceline-memory");
       watcher.setDaemon(true);
       watcher.start();

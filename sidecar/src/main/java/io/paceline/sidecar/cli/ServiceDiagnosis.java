@@ -41,7 +41,7 @@ record ServiceDiagnosis(List<Instance> instances, String conclusion) {
     List<Instance> instances = new ArrayList<>();
     try {
       for (JsonObject entry : AgentJson.objects(health.get())) {
-        instances.add(shown(entry, entriesOf(service, overview, "Unhealthy")));
+        instances.add(listedInstance(entry, entriesOf(service, overview, "Unhealthy")));
       }
     } catch (CommandFailure e) {
       // Lost instances can make the lookup fail. In that case, report them instead of the error.
@@ -49,9 +49,9 @@ record ServiceDiagnosis(List<Instance> instances, String conclusion) {
         throw e;
       }
     }
-    for (JsonObject one : lost) {
-      if (instances.stream().noneMatch(shown -> isAbout(one, shown.id(), shown.node()))) {
-        instances.add(lostInstance(one, overview));
+    for (JsonObject item : lost) {
+      if (instances.stream().noneMatch(listed -> isAbout(item, listed.id(), listed.node()))) {
+        instances.add(lostInstance(item, overview));
       }
     }
     if (!instances.isEmpty()) {
@@ -72,7 +72,7 @@ record ServiceDiagnosis(List<Instance> instances, String conclusion) {
 
   private static List<JsonObject> entriesOf(String service, JsonObject overview, String list) {
     return AgentJson.objects(overview.get(list)).stream()
-        .filter(one -> Names.equal(text(one, "Service"), service))
+        .filter(item -> Names.equal(text(item, "Service"), service))
         .toList();
   }
 
@@ -80,13 +80,13 @@ record ServiceDiagnosis(List<Instance> instances, String conclusion) {
     return text(change, "ID").equals(id) && text(change, "Node").equals(node);
   }
 
-  private static Instance shown(JsonObject entry, List<JsonObject> unhealthy) {
+  private static Instance listedInstance(JsonObject entry, List<JsonObject> unhealthy) {
     String id = text(entry.getAsJsonObject("Service"), "ID");
     String node = text(entry.getAsJsonObject("Node"), "Node");
     String since =
         unhealthy.stream()
-            .filter(one -> isAbout(one, id, node))
-            .map(one -> seconds(text(one, "Time")))
+            .filter(item -> isAbout(item, id, node))
+            .map(item -> seconds(text(item, "Time")))
             .findFirst()
             .orElse("");
     for (String status : List.of("maintenance", "critical", "warning")) {
@@ -151,7 +151,7 @@ record ServiceDiagnosis(List<Instance> instances, String conclusion) {
   String toText() {
     Table table = new Table("ID", "NODE", "STATUS", "SINCE", "REASON");
     instances.forEach(
-        one -> table.row(one.id(), one.node(), one.status(), one.since(), one.reason()));
+        item -> table.row(item.id(), item.node(), item.status(), item.since(), item.reason()));
     return (instances.isEmpty() ? "" : table + "\n") + DisplayText.line(conclusion) + ".";
   }
 }

@@ -25,11 +25,11 @@ final class Table {
       throw new IllegalArgumentException(
           "a row needs " + rows.get(0).size() + " cells, has " + cells.length);
     }
-    List<String> shown = new ArrayList<>();
+    List<String> escaped = new ArrayList<>();
     for (String cell : cells) {
-      shown.add(DisplayText.line(cell));
+      escaped.add(DisplayText.line(cell));
     }
-    rows.add(shown);
+    rows.add(escaped);
   }
 
   @Override

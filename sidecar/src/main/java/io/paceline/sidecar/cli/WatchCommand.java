@@ -66,7 +66,7 @@ final class WatchCommand implements Runnable {
     String only = Names.hasWildcard(pattern) ? "" : "&service=" + AgentClient.encode(pattern);
     String path = "/v1/paceline/changes?topic=" + topic + only;
     WatchTable table = new WatchTable(topic, System.out::println);
-    agent.client().follow(path, READ_TIMEOUT, line -> onLine(line, pattern, table));
+    agent.client().stream(path, READ_TIMEOUT, line -> onLine(line, pattern, table));
   }
 
   private void requireTopic() {

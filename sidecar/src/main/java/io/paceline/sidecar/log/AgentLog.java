@@ -44,7 +44,7 @@ public final class AgentLog extends ContextAwareBase implements Configurator {
   private static final long FLUSH_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   // This state is static, because the process has only one log.
-  private static final Map<Appender<ILoggingEvent>, Level> followers = new HashMap<>();
+  private static final Map<Appender<ILoggingEvent>, Level> appenders = new HashMap<>();
   private static volatile LogFormat stderrFormat = LogFormat.TEXT;
   private static volatile Level stderrLevel = Level.INFO;
   private static volatile @Nullable BackgroundOutput background;
@@ -153,27 +153,27 @@ public final class AgentLog extends ContextAwareBase implements Configurator {
    * @param level the lowest level that the appender receives, regardless of the level set for
    *     standard error
    */
-  public static synchronized void follow(Appender<ILoggingEvent> appender, Level level) {
+  public static synchronized void addAppender(Appender<ILoggingEvent> appender, Level level) {
     ThresholdFilter threshold = new ThresholdFilter();
     threshold.setLevel(level.toString());
     threshold.start();
     appender.addFilter(threshold);
     appender.start();
     logger(Logger.ROOT_LOGGER_NAME).addAppender(appender);
-    followers.put(appender, level);
+    appenders.put(appender, level);
     enableLowestLevel();
   }
 
-  /** Removes an appender that was added with {@link #follow}. */
-  public static synchronized void unfollow(Appender<ILoggingEvent> appender) {
+  /** Removes an appender that was added with {@link #addAppender}. */
+  public static synchronized void removeAppender(Appender<ILoggingEvent> appender) {
     logger(Logger.ROOT_LOGGER_NAME).detachAppender(appender);
-    followers.remove(appender);
+    appenders.remove(appender);
     enableLowestLevel();
   }
 
   private static void enableLowestLevel() {
     Level lowest = stderrLevel;
-    for (Level wanted : followers.values()) {
+    for (Level wanted : appenders.values()) {
       lowest = wanted.isGreaterOrEqual(lowest) ? lowest : wanted;
     }
     logger(OURS).setLevel(lowest);

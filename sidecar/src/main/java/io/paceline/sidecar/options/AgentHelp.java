@@ -24,7 +24,7 @@ final class AgentHelp {
     for (String section : AgentSettings.SECTIONS) {
       List<Setting<?>> listed =
           AgentSettings.all().stream()
-              .filter(one -> one.section().equals(section) && (all || common.contains(one)))
+              .filter(setting -> setting.section().equals(section) && (all || common.contains(setting)))
               .toList();
       if (!listed.isEmpty()) {
         text.heading(section);

@@ -132,7 +132,7 @@ final class HclParser {
       return scalar(start, Tag.STR, string());
     } else if (accept(HEREDOC)) {
       String indent = token.group(1).isEmpty() ? "" : token.group(4);
-      boolean indented = token.group(3).lines().allMatch(one -> one.startsWith(indent));
+      boolean indented = token.group(3).lines().allMatch(textLine -> textLine.startsWith(indent));
       return scalar(
           start, Tag.STR, token.group(3).replaceAll(indented ? "(?m)^" + indent : "", ""));
     } else if (accept(KEYWORD)) {

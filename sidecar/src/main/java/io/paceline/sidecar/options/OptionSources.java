@@ -47,7 +47,7 @@ public final class OptionSources {
             .map(config -> ConfigFile.read(Path.of(config.texts().get(0))))
             .orElse(Map.of());
     for (Setting<?> setting : AgentSettings.all()) {
-      find(setting, command, environment, file).ifPresent(one -> given.put(setting, one));
+      find(setting, command, environment, file).ifPresent(found -> given.put(setting, found));
     }
     for (Setting<?> setting : AgentSettings.SECRETS) {
       String text = environment.getOrDefault(setting.variable(), "");
@@ -105,8 +105,8 @@ public final class OptionSources {
   void parseInto(SettingValues values) {
     AgentSettings.DEFAULTS.forEach(
         (setting, text) -> values.parse(setting, List.of(text), setting.flag()));
-    for (Given one : given.values()) {
-      values.parse(one.setting(), one.texts(), one.setting().flag());
+    for (Given found : given.values()) {
+      values.parse(found.setting(), found.texts(), found.setting().flag());
     }
     secrets.forEach((setting, text) -> values.parse(setting, List.of(text), setting.variable()));
   }
@@ -117,10 +117,10 @@ public final class OptionSources {
    */
   public String yaml(String node) {
     StringBuilder text = new StringBuilder("# node: ").append(quoted(node)).append('\n');
-    for (Given one : given.values()) {
-      if (!one.setting().equals(AgentSettings.CONFIG)) {
-        text.append(one.setting().name()).append(": ").append(yamlValue(one));
-        text.append("  # ").append(one.source().name().toLowerCase(Locale.ROOT)).append('\n');
+    for (Given found : given.values()) {
+      if (!found.setting().equals(AgentSettings.CONFIG)) {
+        text.append(found.setting().name()).append(": ").append(yamlValue(found));
+        text.append("  # ").append(found.source().name().toLowerCase(Locale.ROOT)).append('\n');
       }
     }
     for (Setting<?> secret : secrets.keySet()) {
@@ -129,11 +129,11 @@ public final class OptionSources {
     return text.toString();
   }
 
-  private static String yamlValue(Given one) {
+  private static String yamlValue(Given found) {
     List<String> quoted =
-        one.texts().stream().map(text -> quoted(text.replaceAll("(://)[^/]*@", "$1***@"))).toList();
-    return switch (one.setting().type().shape()) {
-      case SWITCH -> one.texts().get(0);
+        found.texts().stream().map(text -> quoted(text.replaceAll("(://)[^/]*@", "$1***@"))).toList();
+    return switch (found.setting().type().shape()) {
+      case SWITCH -> found.texts().get(0);
       case SINGLE -> quoted.get(0);
       case LIST, PAIRS -> "[" + String.join(", ", quoted) + "]";
     };

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
  * lists the intended differences with their reasons.
  */
 class ConsulContractTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final int REQUESTS = 145;
 
   /** Catalog entries that the recording depends on but doesn't register itself. */
@@ -113,7 +113,7 @@ class ConsulContractTest {
       throws IOException {
     HttpExchange ours = exchange.at(agent);
     HttpExchange theirs = exchange.at(consul);
-    long end = System.nanoTime() + PATIENCE.toNanos();
+    long end = System.nanoTime() + TIMEOUT.toNanos();
     while (exchange.request().startsWith("GET ")
         && !comparison.same(theirs, ours)
         && System.nanoTime() < end) {

@@ -54,7 +54,7 @@ import org.xbill.DNS.Type;
 /** Overloads every input of an agent at once, with its heap limited to 128 MiB. */
 @Extended
 final class HeapLimitsIT {
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   /** 6 kB on the wire, 160 kB in memory. */
   private static final List<String> TAGS = Collections.nCopies(3_000, "a");
@@ -125,12 +125,12 @@ final class HeapLimitsIT {
       DefaultGossipNode peer = start(GossipConfig.local(name).key(keyring).join(agent.gossip()));
       offer(peer, 90);
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .until(() -> get("/v1/catalog/nodes").content().toString().contains(name));
     }
     awaitLog("catalog limit reached");
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(
             () ->
                 get("/v1/paceline/overview").content().toString().contains("heap share REPLICAS"));
@@ -214,7 +214,7 @@ final class HeapLimitsIT {
       stall(agent.http(), request.repeat(6).getBytes(US_ASCII));
     }
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(() -> get(path).status() == 200 && hasLogged("its response is not read"));
   }
 
@@ -291,7 +291,7 @@ final class HeapLimitsIT {
   }
 
   private void awaitLog(String text) {
-    await().atMost(PATIENCE).untilAsserted(() -> assertThat(agent.log()).contains(text));
+    await().atMost(TIMEOUT).untilAsserted(() -> assertThat(agent.log()).contains(text));
   }
 
   private String dnsAddress() {

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Interop
 class TraefikIT {
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final int BACKEND_STATUS = 204;
   private static final String WEB =
       """
@@ -73,7 +73,7 @@ class TraefikIT {
       agent.awaitReady();
       traefik = startTraefik();
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .ignoreExceptionsInstanceOf(IOException.class)
           .until(() -> status() == BACKEND_STATUS);
     } // the agent is killed before its peer, so it never sees the service disappear
@@ -81,7 +81,7 @@ class TraefikIT {
     int logged = log().length();
     try (RunningAgent restarted = RunningAgent.start(directory, "agent", options)) {
       await("Traefik has asked " + restarted.name())
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .failFast("Traefik has dropped the route", () -> status() != BACKEND_STATUS)
           .until(() -> log().substring(logged).contains("The catalog is "));
       assertThat(status()).isEqualTo(BACKEND_STATUS);

@@ -96,10 +96,10 @@ class AgentLogTest {
   void follower_receives_messages_below_the_stderr_threshold() {
     ListAppender<ILoggingEvent> follower = new ListAppender<>();
     Logger logger = logger(Level.INFO);
-    AgentLog.follow(follower, Level.DEBUG);
+    AgentLog.addAppender(follower, Level.DEBUG);
     logger.debug("detail {}", 1);
     logger.trace("no");
-    AgentLog.unfollow(follower);
+    AgentLog.removeAppender(follower);
     assertThat(logger.isDebugEnabled()).isFalse();
     logger.info("afterwards");
     assertThat(messages(follower)).containsExactly("detail 1");
@@ -110,10 +110,10 @@ class AgentLogTest {
   void follower_does_not_receive_messages_below_its_own_level() {
     ListAppender<ILoggingEvent> follower = new ListAppender<>();
     Logger logger = logger(Level.INFO);
-    AgentLog.follow(follower, Level.WARN);
+    AgentLog.addAppender(follower, Level.WARN);
     logger.info("no");
     logger.warn("yes");
-    AgentLog.unfollow(follower);
+    AgentLog.removeAppender(follower);
     assertThat(messages(follower)).containsExactly("yes");
   }
 
@@ -121,13 +121,13 @@ class AgentLogTest {
   void no_level_makes_a_library_log_details() {
     ListAppender<ILoggingEvent> follower = new ListAppender<>();
     AgentLog.setStderr(Level.TRACE, LogFormat.TEXT);
-    AgentLog.follow(follower, Level.TRACE);
+    AgentLog.addAppender(follower, Level.TRACE);
     try {
       assertThat(LoggerFactory.getLogger("org.xbill.DNS.Message").isInfoEnabled()).isFalse();
       assertThat(LoggerFactory.getLogger("io.netty.X").isInfoEnabled()).isFalse();
       assertThat(LoggerFactory.getLogger("javax.jmdns.X").isWarnEnabled()).isFalse();
     } finally {
-      AgentLog.unfollow(follower);
+      AgentLog.removeAppender(follower);
     }
   }
 

@@ -12,7 +12,7 @@ public final class CapturedLog extends AppenderBase<ILoggingEvent> implements Au
 
   /** Starts to collect the messages at or above the level. */
   public CapturedLog(Level level) {
-    AgentLog.follow(this, level);
+    AgentLog.addAppender(this, level);
   }
 
   public List<String> messages() {
@@ -26,6 +26,6 @@ public final class CapturedLog extends AppenderBase<ILoggingEvent> implements Au
 
   @Override
   public void close() {
-    AgentLog.unfollow(this);
+    AgentLog.removeAppender(this);
   }
 }

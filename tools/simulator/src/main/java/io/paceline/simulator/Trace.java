@@ -143,38 +143,38 @@ final class Trace {
   }
 
   private static long content(Ping ping) {
-    return fold(ping.seqNo(), ping.node().hashCode());
+    return digestChecksum(ping.seqNo(), ping.node().hashCode());
   }
 
   private static long content(IndirectPing ping) {
-    return fold(ping.seqNo(), ping.node().hashCode());
+    return digestChecksum(ping.seqNo(), ping.node().hashCode());
   }
 
   private static long content(Ack ack) {
-    return fold(ack.seqNo(), ack.payload().hashCode());
+    return digestChecksum(ack.seqNo(), ack.payload().hashCode());
   }
 
   private static long content(Suspect suspect) {
-    return fold(fold(suspect.incarnation(), suspect.node().hashCode()), suspect.from().hashCode());
+    return digestChecksum(digestChecksum(suspect.incarnation(), suspect.node().hashCode()), suspect.from().hashCode());
   }
 
   private static long content(Alive alive) {
-    return fold(fold(alive.incarnation(), alive.node().hashCode()), alive.meta().hashCode());
+    return digestChecksum(digestChecksum(alive.incarnation(), alive.node().hashCode()), alive.meta().hashCode());
   }
 
   private static long content(Dead dead) {
-    return fold(fold(dead.incarnation(), dead.node().hashCode()), dead.from().hashCode());
+    return digestChecksum(digestChecksum(dead.incarnation(), dead.node().hashCode()), dead.from().hashCode());
   }
 
   private static long content(PushPull pushPull) {
     long hash = pushPull.userState().hashCode();
     for (PushPullNode node : pushPull.nodes()) {
-      hash = fold(fold(hash, node.name().hashCode()), node.incarnation() * 4 + node.state().code());
+      hash = digestChecksum(digestChecksum(hash, node.name().hashCode()), node.incarnation() * 4 + node.state().code());
     }
     return hash;
   }
 
-  private static long fold(long hash, long value) {
+  private static long digestChecksum(long hash, long value) {
     return hash * 0x100000001b3L + value;
   }
 }

@@ -101,8 +101,8 @@ final class TargetResolver {
     }
   }
 
-  void close(Duration patience) {
+  void close(Duration timeout) {
     workers.shutdownNow();
-    threads.join(patience);
+    threads.join(timeout);
   }
 }

@@ -54,7 +54,7 @@ final class Roster {
   private final Candidates unfiltered;
   private final Map<Filters, Candidates> filtered = new ConcurrentHashMap<>();
 
-  /** Creates a roster, carrying over the load statistics from the previous one. */
+  /** Creates a pool, carrying over the load statistics from the previous one. */
   Roster(Balancer balancer, ServiceView view, @Nullable Roster last) {
     this.balancer = balancer;
     this.settings = balancer.settings();
@@ -69,7 +69,7 @@ final class Roster {
     }
   }
 
-  /** Returns the view that this roster was built from. */
+  /** Returns the view that this pool was built from. */
   ServiceView view() {
     return view;
   }
@@ -80,7 +80,7 @@ final class Roster {
   }
 
   /**
-   * Returns whether this roster is still up to date. It becomes stale when an ejection expires or a
+   * Returns whether this pool is still up to date. It becomes stale when an ejection expires or a
    * warm-up progresses.
    */
   boolean isCurrent() {
@@ -94,7 +94,7 @@ final class Roster {
     return !ejected.isEmpty() && ejected.containsKey(Identity.of(entry));
   }
 
-  /** Readmits the instance if it is ejected. The change takes effect in the next roster. */
+  /** Readmits the instance if it is ejected. The change takes effect in the next pool. */
   void readmit(ServiceEntry entry) {
     InstanceLoad load = ejected.get(Identity.of(entry));
     if (load != null) {
@@ -210,7 +210,7 @@ final class Roster {
       long untilReturn = TimeUnit.NANOSECONDS.toMillis(validNanos) + 1;
       validUntil = Math.min(validUntil, settings.clock().millis() + untilReturn);
     }
-    // Find the Chosen for each selected entry. This takes two passes, because the selection lists
+    // Find the ChosenEntry for each selected entry. This takes two passes, because the selection lists
     // near instances before far ones, with each group in view order.
     List<Chosen> chosen = new ArrayList<>(shares.size());
     for (int i = 0; i < 2 * instances.size() && chosen.size() < shares.size(); i++) {

@@ -81,9 +81,9 @@ public class CatalogFront implements ServiceCatalog, AutoCloseable {
    * {@link #heap} budget.
    */
   public static CatalogFront open(SnapshotSource source, HeapBudget heap) {
-    CatalogFront front = new CatalogFront(source, heap);
-    front.subscribe();
-    return front;
+    CatalogFront serviceCatalog = new CatalogFront(source, heap);
+    serviceCatalog.subscribe();
+    return serviceCatalog;
   }
 
   /** Subscribes to the source. Call this once the catalog is fully constructed. */
@@ -99,8 +99,8 @@ public class CatalogFront implements ServiceCatalog, AutoCloseable {
    * CatalogFront}. The result must not be closed.
    */
   public static CatalogFront of(ServiceCatalog catalog) {
-    return requireNonNull(catalog, "catalog") instanceof CatalogFront front
-        ? front
+    return requireNonNull(catalog, "catalog") instanceof CatalogFront serviceCatalog
+        ? serviceCatalog
         : new ForeignCatalog(catalog);
   }
 

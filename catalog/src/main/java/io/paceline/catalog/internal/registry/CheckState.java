@@ -64,16 +64,16 @@ final class CheckState {
     if (Math.abs(run) >= needed) {
       return set(result);
     }
-    return run >= check.failuresBeforeWarning() && show(CheckResult.warning(result.output()));
+    return run >= check.failuresBeforeWarning() && publish(CheckResult.warning(result.output()));
   }
 
   /** Applies a result regardless of thresholds, and returns whether anything changed. */
   boolean set(CheckResult result) {
     run = 0;
-    return show(result);
+    return publish(result);
   }
 
-  private boolean show(CheckResult result) {
+  private boolean publish(CheckResult result) {
     CheckReport before = report;
     report = before.toBuilder().status(result.status()).output(result.output()).build();
     return !report.equals(before);

@@ -53,7 +53,7 @@ final class Draft implements RegistryDraft {
   }
 
   /** See {@link FairShares#require}. */
-  void requireFairShares() {
+  void requireTenantQuotas() {
     FairShares.require(before, changed);
   }
 

@@ -70,21 +70,21 @@ final class FairShares {
   }
 
   private static void requireShare(Tenant tenant, List<LocalService> all) {
-    long own = 0;
+    long tenantBytes = 0;
     long others = 0;
     for (LocalService service : all) {
       if (Tenant.of(service).equals(tenant)) {
-        own += charge(service);
+        tenantBytes += charge(service);
       } else {
         others += size(service.instance());
       }
     }
     long share = FairBudget.room(0, others, MAX_BYTES);
-    if (own > share) {
+    if (tenantBytes > share) {
       throw new IllegalArgumentException(
           ("the services of this client would take %s bytes of memory, but its share of the"
                   + " agent's memory is %s; deregister those that it no longer needs")
-              .formatted(own, share));
+              .formatted(tenantBytes, share));
     }
   }
 

@@ -36,7 +36,7 @@ public record OriginRegistry(ManagedRegistry registry, Origin.Kind kind) {
         name,
         draft -> {
           T result = change.apply(draft);
-          ((Draft) draft).requireFairShares();
+          ((Draft) draft).requireTenantQuotas();
           return result;
         });
   }
@@ -47,7 +47,7 @@ public record OriginRegistry(ManagedRegistry registry, Origin.Kind kind) {
   }
 
   private boolean owns(Optional<RegisteredService> service) {
-    return service.filter(one -> ((LocalService) one).origin().kind() == kind).isPresent();
+    return service.filter(registered -> ((LocalService) registered).origin().kind() == kind).isPresent();
   }
 
   /** Registers a service with no checks on behalf of an unnamed origin. */

@@ -62,7 +62,7 @@ final class RegistrationHandle implements ServiceRegistration {
       LocalRegistry registry, Function<RegistryDraft, RegistrationHandle> create) {
     record Registered(RegistrationHandle handle, Optional<RegistrationHandle> replaced) {}
     Registered registered =
-        registry.awaitShown(
+        registry.awaitVisible(
             registry.change(
                 draft -> {
                   RegistrationHandle handle = create.apply(draft);
@@ -136,7 +136,7 @@ final class RegistrationHandle implements ServiceRegistration {
     }
     try {
       // Bypasses the queue of changes, so that a check result does not wait for the disk.
-      registry.awaitShown(
+      registry.awaitVisible(
           registry.report(id(), ttlChecks.get(0).id(), result, now -> requireOpen(owns(now))));
     } catch (IllegalArgumentException noSuchService) {
       throw ended();
@@ -164,14 +164,14 @@ final class RegistrationHandle implements ServiceRegistration {
 
   @Override
   public void endMaintenance() {
-    requireOpen(registry.awaitShown(changeIfOpen(draft -> draft.endMaintenance(id()))));
+    requireOpen(registry.awaitVisible(changeIfOpen(draft -> draft.endMaintenance(id()))));
   }
 
   @Override
   public void close() {
     drain();
     try {
-      registry.awaitShown(changeIfOpen(draft -> draft.deregister(id())));
+      registry.awaitVisible(changeIfOpen(draft -> draft.deregister(id())));
     } catch (IllegalStateException closed) {
       // The member is closed, so the instance is already gone.
     }

@@ -138,11 +138,11 @@ public final class SnapshotBuilder {
     for (Pending change : pending.values()) {
       String name = change.service;
       services = apply(services, change);
-      Freshness own = exceptions.get(name);
+      Freshness exception = exceptions.get(name);
       unknown =
-          own == null || own.isCurrent() || services.get(name) != null
+          exception == null || exception.isCurrent() || services.get(name) != null
               ? unknown.without(name)
-              : unknown.with(name, ServiceView.of(name, List.of(), own));
+              : unknown.with(name, ServiceView.of(name, List.of(), exception));
     }
     pending.clear();
     if (freshnessChanged
@@ -219,12 +219,12 @@ public final class SnapshotBuilder {
   private static SortedTree<EntryKey, ServiceEntry> changed(
       SortedTree<EntryKey, ServiceEntry> old, Pending change) {
     SortedTree<EntryKey, ServiceEntry> entries = old;
-    for (Map.Entry<EntryKey, Optional<ServiceEntry>> one : change.changes.entrySet()) {
-      ServiceEntry after = one.getValue().orElse(null);
+    for (Map.Entry<EntryKey, Optional<ServiceEntry>> update : change.changes.entrySet()) {
+      ServiceEntry after = update.getValue().orElse(null);
       if (after == null) {
-        entries = entries.without(one.getKey());
-      } else if (!after.equals(old.get(one.getKey()))) {
-        entries = entries.with(one.getKey(), after);
+        entries = entries.without(update.getKey());
+      } else if (!after.equals(old.get(update.getKey()))) {
+        entries = entries.with(update.getKey(), after);
       }
     }
     return entries;

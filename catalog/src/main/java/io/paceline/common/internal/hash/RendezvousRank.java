@@ -23,13 +23,13 @@ public final class RendezvousRank {
 
   private static int countBefore(
       String candidate, String subject, Collection<String> candidates, int limit) {
-    long own = score(subject, candidate);
+    long candidateScore = score(subject, candidate);
     int before = 0;
     for (String other : candidates) {
       if (before == limit) {
         break;
       }
-      int order = Long.compareUnsigned(score(subject, other), own);
+      int order = Long.compareUnsigned(score(subject, other), candidateScore);
       if (order > 0 || (order == 0 && other.compareTo(candidate) < 0)) {
         before++;
       }

@@ -53,9 +53,9 @@ public final class HostAddress {
    *
    * @param routes returns the source address for a destination, or empty if there is no route
    */
-  public HostAddress(List<InetAddress> own, Function<InetAddress, Optional<InetAddress>> routes) {
+  public HostAddress(List<InetAddress> localAddresses, Function<InetAddress, Optional<InetAddress>> routes) {
     this.candidates =
-        own.stream().filter(ip -> !ip.isLoopbackAddress() && !ip.isLinkLocalAddress()).toList();
+        localAddresses.stream().filter(ip -> !ip.isLoopbackAddress() && !ip.isLinkLocalAddress()).toList();
     this.routes = routes;
   }
 

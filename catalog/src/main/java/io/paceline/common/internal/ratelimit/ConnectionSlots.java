@@ -64,7 +64,7 @@ public final class ConnectionSlots {
    * slots than remain free, so the first can take half, the second half of the remainder, and so
    * on. This leaves room for new addresses. An IPv6 /64 counts as one address.
    */
-  public static ConnectionSlots withFairShares(HeapAccount heap, int connectionBytes) {
+  public static ConnectionSlots withTenantQuotas(HeapAccount heap, int connectionBytes) {
     return new ConnectionSlots(
         heap, connectionBytes, IPV6_NETWORK_BYTES, free -> Math.max(1, free));
   }
@@ -73,10 +73,10 @@ public final class ConnectionSlots {
   public synchronized boolean take(InetAddress client, Connection connection) {
     byte[] address = client.getAddress();
     ByteBuffer source = ByteBuffer.wrap(address, 0, Math.min(address.length, prefixBytes));
-    Set<Connection> own = bySource.getOrDefault(source, Set.of());
+    Set<Connection> fromSource = bySource.getOrDefault(source, Set.of());
     int free = max() - sources.size();
-    boolean atOwnLimit = own.size() >= maxPerAddress.applyAsInt(free);
-    if ((atOwnLimit || free == 0) && !evictLongestIdle(atOwnLimit ? own : sources.keySet())) {
+    boolean atOwnLimit = fromSource.size() >= maxPerAddress.applyAsInt(free);
+    if ((atOwnLimit || free == 0) && !evictLongestIdle(atOwnLimit ? fromSource : sources.keySet())) {
       return false;
     }
 
@@ -101,8 +101,8 @@ public final class ConnectionSlots {
   private synchronized double utilization() {
     int busy = 0;
     int busiestSource = 0;
-    for (Set<Connection> own : bySource.values()) {
-      int count = (int) own.stream().filter(each -> each.idleSinceNanos().isEmpty()).count();
+    for (Set<Connection> fromSource : bySource.values()) {
+      int count = (int) fromSource.stream().filter(each -> each.idleSinceNanos().isEmpty()).count();
       busy += count;
       busiestSource = Math.max(busiestSource, count);
     }
@@ -134,9 +134,9 @@ public final class ConnectionSlots {
     ByteBuffer source = sources.remove(connection);
     if (source != null) {
       charge();
-      Set<Connection> own = requireNonNull(bySource.get(source));
-      own.remove(connection);
-      if (own.isEmpty()) {
+      Set<Connection> fromSource = requireNonNull(bySource.get(source));
+      fromSource.remove(connection);
+      if (fromSource.isEmpty()) {
         bySource.remove(source);
       }
     }

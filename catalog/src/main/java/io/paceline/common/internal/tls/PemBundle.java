@@ -63,9 +63,9 @@ record PemBundle(@Nullable PemFile ca, @Nullable PemFile certificate, @Nullable 
 
   private static KeyManager[] keys(PemFile certificate, PemFile key)
       throws IOException, GeneralSecurityException {
-    PrivateKeyEntry own = keyEntry(certificate, key);
+    PrivateKeyEntry entry = keyEntry(certificate, key);
     KeyStore store = emptyStore();
-    store.setKeyEntry("own", own.getPrivateKey(), NO_PASSWORD, own.getCertificateChain());
+    store.setKeyEntry("own", entry.getPrivateKey(), NO_PASSWORD, entry.getCertificateChain());
     var factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
     factory.init(store, NO_PASSWORD);
     return factory.getKeyManagers();

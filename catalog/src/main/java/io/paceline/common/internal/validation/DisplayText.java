@@ -113,20 +113,20 @@ public final class DisplayText {
   }
 
   private static String safe(String text, String kept, boolean escaped) {
-    StringBuilder shown = new StringBuilder(text.length() + 8);
+    StringBuilder safeText = new StringBuilder(text.length() + 8);
     for (int i = 0; i < text.length(); ) {
       int c = text.codePointAt(i);
       i += Character.charCount(c);
       if (isSafe(c) || kept.indexOf(c) >= 0) {
-        shown.appendCodePoint(c);
+        safeText.appendCodePoint(c);
       } else if (escaped) {
         for (char unit : Character.toChars(c)) {
-          shown.append("\\u").append(HexFormat.of().toHexDigits(unit));
+          safeText.append("\\u").append(HexFormat.of().toHexDigits(unit));
         }
       } else {
-        shown.append('?');
+        safeText.append('?');
       }
     }
-    return shown.toString();
+    return safeText.toString();
   }
 }

@@ -57,7 +57,7 @@ class ServiceChooserTest {
   private static final class Catalog {
     private final SnapshotBuilder builder = new SnapshotBuilder();
     private final MemorySource source = new MemorySource();
-    final CatalogFront front = CatalogFront.open(source);
+    final CatalogFront serviceCatalog = CatalogFront.open(source);
 
     void put(ServiceEntry entry) {
       builder.putNode(entry.node());
@@ -89,7 +89,7 @@ class ServiceChooserTest {
   private final AtomicLong nanos = new AtomicLong();
 
   private ServiceChooser.Builder chooser() {
-    return ServiceChooser.builder(catalog.front, "web")
+    return ServiceChooser.builder(catalog.serviceCatalog, "web")
         .clock(() -> Instant.ofEpochMilli(START_MILLIS).plusNanos(nanos.get()));
   }
 

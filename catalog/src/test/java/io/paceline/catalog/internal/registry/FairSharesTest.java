@@ -33,7 +33,7 @@ class FairSharesTest {
     ServiceInstance instance = ServiceInstance.builder("s").id(id).port(1).tags(tags).build();
     draft.from(new Origin(Origin.Kind.HTTP, token)).register(instance, List.of());
     try {
-      draft.requireFairShares();
+      draft.requireTenantQuotas();
     } catch (IllegalArgumentException e) {
       return false;
     }

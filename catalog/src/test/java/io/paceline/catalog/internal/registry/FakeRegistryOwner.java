@@ -17,7 +17,7 @@ import java.util.function.Supplier;
 final class FakeRegistryOwner implements RegistryOwner {
   static final int ROOM = 20;
 
-  final Map<String, ServiceInstance> shown = new LinkedHashMap<>();
+  final Map<String, ServiceInstance> visible = new LinkedHashMap<>();
   final List<ServiceInstance> history = new ArrayList<>();
   Map<String, StoredService> disk = Map.of();
   boolean full;
@@ -29,14 +29,14 @@ final class FakeRegistryOwner implements RegistryOwner {
 
   @Override
   public ServiceCatalog catalog() {
-    return catalog.front();
+    return catalog.serviceCatalog();
   }
 
   @Override
   public CompletableFuture<Reservation> reserve(
       List<ServiceInstance> registered, List<String> deregistered) {
     assertThat(reserved).as("the previous reservation is open").isFalse();
-    Map<String, ServiceInstance> next = new LinkedHashMap<>(shown);
+    Map<String, ServiceInstance> next = new LinkedHashMap<>(visible);
     next.keySet().removeAll(deregistered);
     registered.forEach(instance -> next.put(instance.id(), instance));
     if (next.size() > ROOM) {
@@ -49,7 +49,7 @@ final class FakeRegistryOwner implements RegistryOwner {
               @Override
               public CompletableFuture<Void> publish(List<ServiceInstance> latest) {
                 reserved = false;
-                shown.keySet().removeAll(deregistered);
+                visible.keySet().removeAll(deregistered);
                 return publishStored(latest);
               }
 
@@ -73,7 +73,7 @@ final class FakeRegistryOwner implements RegistryOwner {
   @Override
   public CompletableFuture<Void> publishStored(List<ServiceInstance> services) {
     history.addAll(services);
-    services.forEach(instance -> shown.put(instance.id(), instance));
+    services.forEach(instance -> visible.put(instance.id(), instance));
     return CompletableFuture.completedFuture(null);
   }
 }

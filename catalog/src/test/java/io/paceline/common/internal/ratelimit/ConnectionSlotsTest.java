@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class ConnectionSlotsTest {
   private final List<String> evicted = new ArrayList<>();
   private ConnectionSlots slots =
-      ConnectionSlots.withFairShares(new HeapBudget().open(HeapShare.DNS_CONNECTIONS, 1_000), 1);
+      ConnectionSlots.withTenantQuotas(new HeapBudget().open(HeapShare.DNS_CONNECTIONS, 1_000), 1);
 
   private final class FakeConnection implements ConnectionSlots.Connection {
     private final String name;
@@ -106,7 +106,7 @@ class ConnectionSlotsTest {
   @Test
   void only_busy_slots_count_as_utilized() throws UnknownHostException {
     HeapBudget heap = new HeapBudget();
-    slots = ConnectionSlots.withFairShares(heap.open(HeapShare.HTTP_CONNECTIONS, 300), 10);
+    slots = ConnectionSlots.withTenantQuotas(heap.open(HeapShare.HTTP_CONNECTIONS, 300), 10);
     idle("10.0.0.1", 1);
     assertThat(heap.usage()).contains(new HeapUsage(HeapShare.HTTP_CONNECTIONS, 10, 0));
 

@@ -246,7 +246,7 @@ public final class HttpApi implements HttpHandler {
     private CompletionStage<Void> visibleToReads() {
       CompletionStage<Void> local = catalog.source().caughtUp();
       return writtenToConsul
-          .map(written -> local.thenCompose(shown -> written.get()))
+          .map(written -> local.thenCompose(ignored -> written.get()))
           .orElse(local);
     }
 
@@ -257,7 +257,7 @@ public final class HttpApi implements HttpHandler {
       leases.addTo(routes);
       new AgentServiceApi(agent, blocking).addTo(routes);
       new PacelineApi(agent, blocking).addTo(routes);
-      Watchers watchers = new Watchers(Watchers.PATIENCE);
+      Watchers watchers = new Watchers(Watchers.CATCH_UP_TIMEOUT);
       catalog.addReceiver(watchers::caughtUp);
       HealthApi health = new HealthApi(agent, blocking, watchers);
       health.addOwnRoutes(routes);

@@ -24,7 +24,7 @@ class HttpApiTest {
   private final ManagedRegistry registry = (ManagedRegistry) own.registry();
   private final FakeSource catalog = ConsulFixture.catalog();
   private final HttpApi api =
-      HttpApi.builder(catalog.front(), registry, ConsulFixture.SELF).build();
+      HttpApi.builder(catalog.serviceCatalog(), registry, ConsulFixture.SELF).build();
 
   @Test
   void reads_show_the_catalog() {
@@ -65,7 +65,7 @@ class HttpApiTest {
   @Test
   void an_added_route_may_not_replace_one_of_the_api() {
     HttpApi.Builder builder =
-        HttpApi.builder(catalog.front(), registry, ConsulFixture.SELF)
+        HttpApi.builder(catalog.serviceCatalog(), registry, ConsulFixture.SELF)
             .routes(routes -> routes.get("/v1/catalog/nodes", Permission.READ, api));
     assertThatIllegalArgumentException().isThrownBy(builder::build);
   }

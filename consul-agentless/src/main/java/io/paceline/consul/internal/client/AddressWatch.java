@@ -71,7 +71,7 @@ public final class AddressWatch implements Subscription {
   }
 
   private AddressWatch start() {
-    servers.driver().execute(() -> probes = servers.monitor().follow(this::onProbed));
+    servers.driver().execute(() -> probes = servers.monitor().watch(this::onProbed));
     return this;
   }
 

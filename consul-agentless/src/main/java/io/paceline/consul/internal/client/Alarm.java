@@ -10,7 +10,7 @@ public final class Alarm {
   private @Nullable Subscription timer;
   private long dueAt;
 
-  /** Creates an alarm that is not set. */
+  /** Creates a timer that is not set. */
   public Alarm(ConsulDriver driver, Runnable task) {
     this.driver = driver;
     this.task = task;
@@ -20,7 +20,7 @@ public final class Alarm {
   public void set(long delayNanos) {
     cancel();
     dueAt = driver.nanoTime() + delayNanos;
-    timer = driver.schedule(Math.max(0, delayNanos), this::ring);
+    timer = driver.schedule(Math.max(0, delayNanos), this::fire);
   }
 
   /** Schedules the task to run after the delay, unless it is already due sooner. */
@@ -35,7 +35,7 @@ public final class Alarm {
     return timer != null;
   }
 
-  /** Cancels the scheduled run. The alarm can be set again afterwards. */
+  /** Cancels the scheduled run. The timer can be set again afterwards. */
   public void cancel() {
     if (timer != null) {
       timer.close();
@@ -43,7 +43,7 @@ public final class Alarm {
     }
   }
 
-  private void ring() {
+  private void fire() {
     timer = null;
     task.run();
   }

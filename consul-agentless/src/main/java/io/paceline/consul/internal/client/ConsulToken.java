@@ -51,7 +51,7 @@ public final class ConsulToken {
    * @param current supplies the token. It is called from multiple threads, must be fast, and must
    *     not throw
    */
-  public static ConsulToken following(Supplier<ConsulToken> current) {
+  public static ConsulToken suppliedBy(Supplier<ConsulToken> current) {
     requireNonNull(current, "current");
     return new ConsulToken(() -> current.get().secret());
   }
@@ -76,7 +76,7 @@ public final class ConsulToken {
 
   /** Returns a token that is reloaded from a file. It keeps its last value if a reload fails. */
   static ConsulToken ofFile(Path file) throws IOException {
-    return following(
+    return suppliedBy(
         new FollowedFile<>(
             "token file " + file,
             () -> Files.readString(file).strip(),

@@ -115,7 +115,7 @@ public abstract class LoadedConfig {
 
     /**
      * Sets the ACL token for this process's own requests. It is sent in a header. To rotate it, see
-     * {@link ConsulToken#following}. Default: none.
+     * {@link ConsulToken#suppliedBy}. Default: none.
      */
     public abstract Builder token(ConsulToken value);
 

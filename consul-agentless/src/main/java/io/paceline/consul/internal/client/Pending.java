@@ -204,7 +204,7 @@ public final class Pending<T> {
       Step<T, Pending<R>> onSuccess, Step<ConsulException, Pending<R>> onFailure) {
     Pending<R> next = new Pending<>();
     next.onCancel(this::cancel);
-    onResult(result -> next.follow(onSuccess, result), cause -> next.follow(onFailure, cause));
+    onResult(result -> next.chain(onSuccess, result), cause -> next.chain(onFailure, cause));
     return next;
   }
 
@@ -221,7 +221,7 @@ public final class Pending<T> {
     return next;
   }
 
-  private <A> void follow(Step<A, Pending<T>> step, A input) {
+  private <A> void chain(Step<A, Pending<T>> step, A input) {
     Pending<T> source;
     try {
       source = step.apply(input);

@@ -44,7 +44,7 @@ public record AgentServiceJson(
         instance.meta(),
         instance.port(),
         instance.address().orElse(""),
-        ServiceAddressJson.shown(instance),
+        ServiceAddressJson.taggedAddressesOf(instance),
         WeightsJson.of(instance.weights()),
         instance.enableTagOverride(),
         extras.transport(),

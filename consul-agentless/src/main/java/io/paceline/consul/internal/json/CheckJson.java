@@ -62,7 +62,7 @@ public record CheckJson(
 
   /** Returns the HTTP API representation of a node check. */
   public static CheckJson ofNode(String node, CheckReport check) {
-    return shown(node, "", "", List.of(), check);
+    return create(node, "", "", List.of(), check);
   }
 
   /** Returns the HTTP API representation of an instance's service check or node check. */
@@ -70,10 +70,10 @@ public record CheckJson(
     String node = instance.node().orElseThrow();
     return check.isNodeCheck()
         ? ofNode(node, NodeChecks.unmark(check))
-        : shown(node, ServiceJson.idAtNode(instance), instance.service(), instance.tags(), check);
+        : create(node, ServiceJson.idAtNode(instance), instance.service(), instance.tags(), check);
   }
 
-  private static CheckJson shown(
+  private static CheckJson create(
       String node, String serviceId, String serviceName, List<String> tags, CheckReport check) {
     RawJson definition = check.definition().map(CheckJson::validated).orElse(RawJson.EMPTY_OBJECT);
     return new CheckJson(
@@ -115,7 +115,7 @@ public record CheckJson(
    */
   public static CheckJson forServers(
       String node, String serviceId, String serviceName, CheckReport check) {
-    return shown(node, serviceId, serviceName, List.of(), check)
+    return create(node, serviceId, serviceName, List.of(), check)
         .writable(check.status(), check.output(), null, null);
   }
 

@@ -25,7 +25,7 @@ public record ServiceAddressJson(String address, int port) {
    * Returns the instance's tagged addresses, including the defaults a Consul agent would derive
    * from its IP address. Returns null if there are none.
    */
-  static @Nullable Map<String, ServiceAddressJson> shown(ServiceInstance instance) {
+  static @Nullable Map<String, ServiceAddressJson> taggedAddressesOf(ServiceInstance instance) {
     Map<String, ServiceAddressJson> all = registered(instance);
     String address = instance.address().orElse("");
     String family = AddressFamily.of(address);

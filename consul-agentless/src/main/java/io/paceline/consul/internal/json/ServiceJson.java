@@ -67,7 +67,7 @@ public record ServiceJson(
     ServiceExtras extras = ServiceExtras.of(instance);
     return commonFields(instance)
         .id(idAtNode(instance))
-        .taggedAddresses(ServiceAddressJson.shown(instance))
+        .taggedAddresses(ServiceAddressJson.taggedAddressesOf(instance))
         .meta(instance.meta())
         .port(instance.port() == 0 ? null : instance.port())
         .weights(WeightsJson.of(instance.weights()))
@@ -93,7 +93,7 @@ public record ServiceJson(
   public static ServiceJson forServers(ServiceInstance instance, Map<String, String> meta) {
     return commonFields(instance)
         .id(instance.id())
-        .taggedAddresses(ServiceAddressJson.shown(instance))
+        .taggedAddresses(ServiceAddressJson.taggedAddressesOf(instance))
         .meta(meta)
         .port(instance.port())
         .weights(WeightsJson.of(instance.weights()))

@@ -60,7 +60,7 @@ public record ServiceNodeJson(
         instance.service(),
         instance.tags(),
         instance.address().orElse(""),
-        ServiceAddressJson.shown(instance),
+        ServiceAddressJson.taggedAddressesOf(instance),
         WeightsJson.of(instance.weights()),
         instance.meta(),
         instance.port(),

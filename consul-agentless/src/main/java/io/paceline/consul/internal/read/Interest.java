@@ -71,7 +71,7 @@ final class Interest {
       known.count.increment();
       return known.pending.get();
     }
-    if (!canFollow(name)) {
+    if (!canWatch(name)) {
       return false;
     }
     known = addIfAbsent(name, nowNanos);
@@ -129,7 +129,7 @@ final class Interest {
         });
   }
 
-  static boolean canFollow(String name) {
+  static boolean canWatch(String name) {
     return name.equals(ALL) || OneService.canRead(name);
   }
 

@@ -67,8 +67,8 @@ final class NodeDump {
         json.checks().stream().collect(groupingBy(check -> Names.lowerCase(check.serviceId())));
     List<CheckReport> ofNode =
         byService.getOrDefault("", List.of()).stream().map(CheckJson::toReport).toList();
-    List<CheckReport> own = ofNode.stream().map(NodeChecks::unmark).toList();
-    nodes.add(json.services().isEmpty() ? node.toBuilder().checks(own).build() : node);
+    List<CheckReport> unmarked = ofNode.stream().map(NodeChecks::unmark).toList();
+    nodes.add(json.services().isEmpty() ? node.toBuilder().checks(unmarked).build() : node);
     for (ServiceJson service : json.services()) {
       List<CheckJson> checks = byService.getOrDefault(Names.lowerCase(service.id()), List.of());
       // An invalid check drops the whole instance, which might look healthy without it.

@@ -26,9 +26,9 @@ final class QueryFollower {
   private static final Logger log = LoggerFactory.getLogger(QueryFollower.class);
 
   /** How long the first result may take. A forwarded read waits as long. */
-  private static final long PATIENCE_NANOS = Duration.ofSeconds(2).toNanos();
+  private static final long FIRST_RESPONSE_TIMEOUT_NANOS = Duration.ofSeconds(2).toNanos();
 
-  /** Dependencies shared by all of a catalog's query followers. */
+  /** Dependencies shared by all of a catalog's query loops. */
   record Context(
       ServerKind kind,
       ConsulDriver driver,
@@ -41,7 +41,7 @@ final class QueryFollower {
   private final BlockingQuery query;
   private final Consumer<QueryFollower> onChange;
   private final Alarm pause;
-  private final Alarm patience;
+  private final Alarm firstResponseTimeout;
   private CatalogPart.@Nullable Result result;
   private Pending<CatalogPart.Result> request = Pending.none();
   private Pending<?> check = Pending.none();
@@ -53,7 +53,7 @@ final class QueryFollower {
   private boolean warned;
 
   /**
-   * Creates a follower that calls the listener after each response and each failure, and when the
+   * Creates a loop that calls the listener after each response and each failure, and when the
    * first result is overdue.
    */
   QueryFollower(
@@ -63,7 +63,7 @@ final class QueryFollower {
     this.query = query;
     this.onChange = onChange;
     this.pause = new Alarm(context.driver(), this::send);
-    this.patience = new Alarm(context.driver(), () -> onChange.accept(this));
+    this.firstResponseTimeout = new Alarm(context.driver(), () -> onChange.accept(this));
   }
 
   void start() {
@@ -73,7 +73,7 @@ final class QueryFollower {
       query.onProbe(probed);
     }
     pause.set(query.reserve(now()));
-    patience.set(PATIENCE_NANOS);
+    firstResponseTimeout.set(FIRST_RESPONSE_TIMEOUT_NANOS);
   }
 
   /** Returns the latest result, or null if there is none yet. */
@@ -83,7 +83,7 @@ final class QueryFollower {
 
   /** Returns whether the first result is taking too long. */
   boolean isOverdue() {
-    return result == null && !patience.isSet();
+    return result == null && !firstResponseTimeout.isSet();
   }
 
   Freshness freshness() {
@@ -175,7 +175,7 @@ final class QueryFollower {
     try {
       if (query.onResponse(now(), found.headers(), found.entries())) {
         result = found;
-        patience.cancel();
+        firstResponseTimeout.cancel();
         failures = 0;
         refused = false;
         warned = false;
@@ -210,11 +210,11 @@ final class QueryFollower {
         && !query.isUnknownToAgent(e.kind())) {
       context.monitor().onFailure(server);
     }
-    long spread = e.kind() == Kind.UNREACHABLE ? context.jitter().onBroken(now()) : 0;
+    long jitterNanos = e.kind() == Kind.UNREACHABLE ? context.jitter().onBroken(now()) : 0;
     // While no server responds, leave the retrying to the probes. A successful one wakes us up.
     long forProbes =
         context.monitor().isUnreachable() ? 2 * context.monitor().interval().toNanos() : 0;
-    endRequest(Math.max(query.onFailure(e) + spread + forProbes, query.reserve(now())));
+    endRequest(Math.max(query.onFailure(e) + jitterNanos + forProbes, query.reserve(now())));
     onChange.accept(this);
   }
 
@@ -228,7 +228,7 @@ final class QueryFollower {
   }
 
   void close() {
-    patience.cancel();
+    firstResponseTimeout.cancel();
     abort();
   }
 

@@ -7,7 +7,7 @@ import java.util.random.RandomGenerator;
 final class ReconnectJitter {
   private static final int MANY = 10;
   private static final long WINDOW_NANOS = Duration.ofSeconds(1).toNanos();
-  private static final long SPREAD_NANOS = Duration.ofSeconds(5).toNanos();
+  private static final long MAX_JITTER_NANOS = Duration.ofSeconds(5).toNanos();
 
   private final RandomGenerator random;
   private long windowStart;
@@ -23,6 +23,6 @@ final class ReconnectJitter {
       windowStart = nowNanos;
       broken = 0;
     }
-    return ++broken > MANY ? random.nextLong(SPREAD_NANOS) : 0;
+    return ++broken > MANY ? random.nextLong(MAX_JITTER_NANOS) : 0;
   }
 }

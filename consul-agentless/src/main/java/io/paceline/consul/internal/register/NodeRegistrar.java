@@ -224,7 +224,7 @@ public final class NodeRegistrar implements AutoCloseable {
    * Keeps the node at the address from which this host reaches the servers. Call it after {@link
    * #start}, if {@link NodeAddress} chose the initial address.
    */
-  public synchronized void followRoute() {
+  public synchronized void trackRoute() {
     if (NodeAddress.isProvisional(config().address())) {
       routeWatch = AddressWatch.ofRoute(servers, this::moveTo);
     }

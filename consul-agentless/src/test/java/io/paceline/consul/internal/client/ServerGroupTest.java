@@ -134,7 +134,7 @@ final class ServerGroupTest {
     ServerGroup client = driver.servers();
     ConsulAddress hung = client.current();
     driver.silentServers.add(hung.host());
-    client.monitor().follow(() -> {});
+    client.monitor().watch(() -> {});
     CompletableFuture<ConsulResponse> response =
         client.submit(() -> client.send(READ.withDeadline(Duration.ofMinutes(1))));
 

@@ -32,7 +32,7 @@ class FailedMemberTest {
     a.start(List.of());
     VirtualCluster cluster = new VirtualCluster(a);
     gossip.watch(cluster);
-    reader.catalog.source().followGossip(cluster, "", /* supply= */ false);
+    reader.catalog.source().useGossip(cluster, "", /* supply= */ false);
     startB();
     ReadingProcess.putOfMember(consul, "b", "web");
     assertThat(reader.current("web").entries()).noneMatch(ServiceEntry::isSuspect);
@@ -62,7 +62,7 @@ class FailedMemberTest {
   }
 
   private ServiceEntry web() {
-    return reader.shown("web").entries().get(0);
+    return reader.visible("web").entries().get(0);
   }
 
   @Test
@@ -80,7 +80,7 @@ class FailedMemberTest {
     reader.driver.setLink(Link.UP);
     ReadingProcess.putOfMember(consul, "c", "web");
     settle();
-    assertThat(reader.shown("web").entries())
+    assertThat(reader.visible("web").entries())
         .map(ServiceEntry::isSuspect)
         .containsExactly(true, false);
 

@@ -80,7 +80,7 @@ class GossipOverlayTest {
   }
 
   private void follow(boolean supply) {
-    reader.catalog.source().followGossip(new FakeCluster("a", gossip.front()), "", supply);
+    reader.catalog.source().useGossip(new FakeCluster("a", gossip.serviceCatalog()), "", supply);
   }
 
   /** Writes an instance to Consul, as member b would. */
@@ -118,7 +118,7 @@ class GossipOverlayTest {
   }
 
   private List<Integer> available() {
-    return reader.shown("web").available().entries().stream().map(ServiceEntry::port).toList();
+    return reader.visible("web").available().entries().stream().map(ServiceEntry::port).toList();
   }
 
   private void passAMoment() {
@@ -127,11 +127,11 @@ class GossipOverlayTest {
 
   private ServiceView load(String service) {
     reader.within(60, () -> !reader.catalog.source().request(service));
-    return reader.shown(service);
+    return reader.visible(service);
   }
 
   private List<Integer> ports() {
-    return reader.shown("web").entries().stream().map(ServiceEntry::port).toList();
+    return reader.visible("web").entries().stream().map(ServiceEntry::port).toList();
   }
 
   @ParameterizedTest
@@ -171,7 +171,7 @@ class GossipOverlayTest {
 
     gossip.remove(web(81)).remove(web(82));
     consul.time().runFor(Duration.ofMillis(1));
-    assertThat(reader.shown("web").isInconclusive()).isTrue();
+    assertThat(reader.visible("web").isInconclusive()).isTrue();
     assertThat(load("db").isInconclusive()).isTrue();
   }
 
@@ -198,7 +198,7 @@ class GossipOverlayTest {
     assertThat(load("new").entries()).hasSize(1);
 
     consul.servers().subList(1, 3).forEach(ModelServer::start);
-    reader.within(90, () -> reader.shown("new").isAbsent());
+    reader.within(90, () -> reader.visible("new").isAbsent());
   }
 
   @Test
@@ -287,16 +287,16 @@ class GossipOverlayTest {
   @Promise("A1")
   void deployment_during_an_outage_shows_beside_the_other_nodes(Outage outage, boolean whole) {
     watch(/* supply= */ true, whole);
-    List<ServiceEntry> before = reader.shown("web").entries();
+    List<ServiceEntry> before = reader.visible("web").entries();
     outage.begin.accept(consul.servers());
     reader.pass(14);
-    assertThat(reader.shown("web").entries()).isEqualTo(before);
+    assertThat(reader.visible("web").entries()).isEqualTo(before);
 
     gossip.instance(web(82)).remove(web(81));
     passAMoment();
 
     assertThat(ports()).containsExactly(80, 82);
-    assertThat(reader.shown("web").freshness().isStale()).isTrue();
+    assertThat(reader.visible("web").freshness().isStale()).isTrue();
   }
 
   @ParameterizedTest
@@ -351,14 +351,14 @@ class GossipOverlayTest {
     }
     reader.catalog.retain("db");
     reader.pass(15);
-    assertThat(reader.shown("db").available().entries())
+    assertThat(reader.visible("db").available().entries())
         .map(ServiceEntry::port)
         .containsExactly(80);
 
     gossip.instance(InstanceBuilder.of("db").node("b").port(1).build());
     passAMoment();
 
-    assertThat(reader.shown("db").available().entries()).map(ServiceEntry::port).containsExactly(1);
+    assertThat(reader.visible("db").available().entries()).map(ServiceEntry::port).containsExactly(1);
   }
 
   @Test
@@ -410,7 +410,7 @@ class GossipOverlayTest {
 
     assertThat(consul.time().runUntil(() -> !ports().contains(82), Duration.ofSeconds(19)))
         .isFalse();
-    reader.within(15, () -> reader.shown("web").freshness().isCurrent());
+    reader.within(15, () -> reader.visible("web").freshness().isCurrent());
     assertThat(available()).containsExactly(80);
   }
 
@@ -441,14 +441,14 @@ class GossipOverlayTest {
 
     gossip.instance(InstanceBuilder.of("new").node("b").port(1).build());
     passAMoment();
-    CatalogSnapshot shown = reader.catalog.snapshot();
-    assertThat(shown.services()).map(ServiceView::service).contains("new", "web");
-    assertThat(shown.freshness().isUnknown()).isFalse();
-    assertThat(shown.service("db").freshness().isUnknown()).isEqualTo(!readBefore);
-    assertThat(shown.node("paceline-b")).isPresent();
+    CatalogSnapshot visible = reader.catalog.snapshot();
+    assertThat(visible.services()).map(ServiceView::service).contains("new", "web");
+    assertThat(visible.freshness().isUnknown()).isFalse();
+    assertThat(visible.service("db").freshness().isUnknown()).isEqualTo(!readBefore);
+    assertThat(visible.node("paceline-b")).isPresent();
 
     reader.driver.setLink(Link.UP);
-    reader.within(60, () -> reader.shown("new").isAbsent());
+    reader.within(60, () -> reader.visible("new").isAbsent());
     assertThat(reader.catalog.snapshot().node("paceline-b")).isEmpty();
   }
 

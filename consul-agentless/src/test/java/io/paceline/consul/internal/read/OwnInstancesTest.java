@@ -21,11 +21,11 @@ final class OwnInstancesTest {
 
   private final NodeConfig node = NodeConfig.of("a", "10.0.0.1");
 
-  private ServiceInstance shown(ServiceInstance local, ServiceInstance inConsul) {
-    return shown(local, inConsul, "");
+  private ServiceInstance visible(ServiceInstance local, ServiceInstance inConsul) {
+    return visible(local, inConsul, "");
   }
 
-  private ServiceInstance shown(ServiceInstance local, ServiceInstance inConsul, String cluster) {
+  private ServiceInstance visible(ServiceInstance local, ServiceInstance inConsul, String cluster) {
     NodeEntry at =
         NodeEntry.builder("paceline-a", "10.0.0.1", "dc1")
             .id(node.nodeId())
@@ -45,9 +45,9 @@ final class OwnInstancesTest {
 
   @Test
   void own_liveness_passes_and_other_node_checks_come_from_the_registry() {
-    assertThat(shown(WEB, withCriticalNodeCheck(node.livenessCheck())).health()).isEqualTo(PASSING);
-    assertThat(shown(WEB, withCriticalNodeCheck("disk")).health()).isEqualTo(PASSING);
-    assertThat(shown(withCriticalNodeCheck("disk"), WEB).health()).isEqualTo(CRITICAL);
+    assertThat(visible(WEB, withCriticalNodeCheck(node.livenessCheck())).health()).isEqualTo(PASSING);
+    assertThat(visible(WEB, withCriticalNodeCheck("disk")).health()).isEqualTo(PASSING);
+    assertThat(visible(withCriticalNodeCheck("disk"), WEB).health()).isEqualTo(CRITICAL);
   }
 
   @Test
@@ -67,13 +67,13 @@ final class OwnInstancesTest {
   @Test
   void overridable_tags_come_from_consul() {
     ServiceInstance local = WEB.toBuilder().tags("standby").enableTagOverride(true).build();
-    assertThat(shown(local, local.toBuilder().tags("primary").build()).tags())
+    assertThat(visible(local, local.toBuilder().tags("primary").build()).tags())
         .containsExactly("primary");
   }
 
   @Test
   void node_of_the_same_name_in_another_cluster_is_shown_as_consul_has_it() {
-    assertThat(shown(WEB.toBuilder().port(1).build(), WEB, "green").port()).isZero();
+    assertThat(visible(WEB.toBuilder().port(1).build(), WEB, "green").port()).isZero();
   }
 
   @Test
@@ -83,6 +83,6 @@ final class OwnInstancesTest {
             .meta(Map.of("consul-role", ""))
             .putCheckReport(CheckReport.builder("ttl", CRITICAL).build())
             .build();
-    assertThat(shown(local, WEB).health()).isEqualTo(CRITICAL);
+    assertThat(visible(local, WEB).health()).isEqualTo(CRITICAL);
   }
 }

@@ -66,7 +66,7 @@ public final class ReadingProcess {
   }
 
   /** Returns the catalog's view of a service without triggering a lookup. */
-  public ServiceView shown(String service) {
+  public ServiceView visible(String service) {
     return catalog.snapshot().service(service);
   }
 

@@ -62,13 +62,13 @@ final class SessionWatchTest {
     }
     reader.current("web");
     reader.pass(45);
-    assertThat(offers(reader.shown("web"))).isTrue();
+    assertThat(offers(reader.visible("web"))).isTrue();
 
-    reader.within(10, () -> !offers(reader.shown("web")));
+    reader.within(10, () -> !offers(reader.visible("web")));
     assertThat(consul.status("paceline-a", "a:liveness")).isEqualTo("passing");
 
     openSession("a", 25);
-    reader.within(4, () -> offers(reader.shown("web")));
+    reader.within(4, () -> offers(reader.visible("web")));
   }
 
   @ParameterizedTest
@@ -89,12 +89,12 @@ final class SessionWatchTest {
     reader.driver.setLink(Link.UP);
 
     boolean hidden =
-        consul.time().runUntil(() -> !offers(reader.shown("web")), Duration.ofSeconds(19));
+        consul.time().runUntil(() -> !offers(reader.visible("web")), Duration.ofSeconds(19));
     openSession("alive", 600);
 
     assertThat(hidden).isFalse();
-    reader.within(15, () -> !offers(reader.shown("db")));
-    assertThat(offers(reader.shown("web"))).isTrue();
+    reader.within(15, () -> !offers(reader.visible("db")));
+    assertThat(offers(reader.visible("web"))).isTrue();
   }
 
   @Test
@@ -118,7 +118,7 @@ final class SessionWatchTest {
 
     reader.within(1, () -> !reader.catalog.lookupRegistered("web").entries().isEmpty());
 
-    assertThat(offers(reader.shown("web"))).isFalse();
+    assertThat(offers(reader.visible("web"))).isFalse();
   }
 
   @Test
@@ -130,7 +130,7 @@ final class SessionWatchTest {
     assertThat(offers(reader.current("web"))).isFalse();
 
     openSession("a", 25);
-    reader.within(4, () -> offers(reader.shown("web")));
+    reader.within(4, () -> offers(reader.visible("web")));
   }
 
   @Test
@@ -161,7 +161,7 @@ final class SessionWatchTest {
     follower.setIsolated(true);
     reader.pass(60);
 
-    assertThat(offers(reader.shown("web"))).isTrue();
+    assertThat(offers(reader.visible("web"))).isTrue();
   }
 
   @Test
@@ -241,7 +241,7 @@ final class SessionWatchTest {
     }
 
     assertThat(reader.requests("/session/list")).hasSizeLessThan(20);
-    assertThat(offers(reader.shown("web"))).isFalse();
+    assertThat(offers(reader.visible("web"))).isFalse();
   }
 
   @Test

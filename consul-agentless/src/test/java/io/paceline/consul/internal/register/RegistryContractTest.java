@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @ParameterizedClass
 @EnumSource(RegistryContractTest.Implementation.class)
 final class RegistryContractTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final ServiceInstance WEB = ServiceInstance.builder("web").port(80).build();
   private static final ServiceInstance DB = ServiceInstance.builder("db").port(0).build();
 
@@ -71,11 +71,11 @@ final class RegistryContractTest {
   }
 
   private static <T> T get(CompletableFuture<T> future) throws Exception {
-    return future.get(PATIENCE.toSeconds(), SECONDS);
+    return future.get(TIMEOUT.toSeconds(), SECONDS);
   }
 
   private static void assertFails(CompletableFuture<?> future, Class<? extends Exception> type) {
-    assertThat(future).failsWithin(PATIENCE).withThrowableThat().withCauseInstanceOf(type);
+    assertThat(future).failsWithin(TIMEOUT).withThrowableThat().withCauseInstanceOf(type);
   }
 
   @Test

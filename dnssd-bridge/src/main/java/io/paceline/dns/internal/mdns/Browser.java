@@ -126,7 +126,7 @@ final class Browser {
    * @param link the interface's addresses; empty while it is down
    */
   Scan scan(long now, List<LinkAddress> link) {
-    follow(now, link);
+    trackLink(now, link);
 
     long wallMillis = wallClock.getAsLong();
     cache.expire(wallMillis);
@@ -149,7 +149,7 @@ final class Browser {
     return cache.rejected();
   }
 
-  private void follow(long now, List<LinkAddress> link) {
+  private void trackLink(long now, List<LinkAddress> link) {
     if (link.isEmpty()) {
       completeAt = MdnsResponder.NEVER;
       return;
@@ -169,9 +169,9 @@ final class Browser {
     Map<String, Resolved> all = new LinkedHashMap<>();
     for (String type : types) {
       for (DNSRecord pointer : cache.get(new RecordKey(type, TYPE_PTR))) {
-        Resolved one = resolve(type, pointer, open);
-        if (one != null) {
-          all.putIfAbsent(one.instance.id().toLowerCase(Locale.ROOT), one);
+        Resolved resolution = resolve(type, pointer, open);
+        if (resolution != null) {
+          all.putIfAbsent(resolution.instance.id().toLowerCase(Locale.ROOT), resolution);
         }
       }
     }
@@ -291,7 +291,7 @@ final class Browser {
 
   private void evictUnused() {
     Set<DNSRecord> used = Collections.newSetFromMap(new IdentityHashMap<>());
-    resolved.values().forEach(one -> used.addAll(one.records));
+    resolved.values().forEach(resolution -> used.addAll(resolution.records));
     cache.evict(record -> !used.contains(record));
   }
 
@@ -304,19 +304,19 @@ final class Browser {
     Set<RecordKey> questions = new LinkedHashSet<>(due);
     Set<DNSRecord> expiring = Collections.newSetFromMap(new IdentityHashMap<>());
     List<Resolved> known = new ArrayList<>();
-    for (Resolved one : resolved.values()) {
+    for (Resolved resolution : resolved.values()) {
       boolean fresh =
-          !one.records.get(0).isStale(wallMillis) && !cache.isEnding(one.records.get(0));
-      for (DNSRecord record : one.records) {
+          !resolution.records.get(0).isStale(wallMillis) && !cache.isEnding(resolution.records.get(0));
+      for (DNSRecord record : resolution.records) {
         if (!cache.isEnding(record) && record.isStaleAndShouldBeRefreshed(wallMillis)) {
           expiring.add(record);
-          questions.add(question(one.instance, record.getRecordType()));
-          questions.add(question(one.instance, TYPE_PTR));
+          questions.add(question(resolution.instance, record.getRecordType()));
+          questions.add(question(resolution.instance, TYPE_PTR));
           fresh = false;
         }
       }
       if (fresh) {
-        known.add(one);
+        known.add(resolution);
       }
     }
     expiring.forEach(DNSRecord::incrementRefreshPercentage);
@@ -341,12 +341,12 @@ final class Browser {
         .sorted(Comparator.comparing(key -> key.type() == TYPE_PTR))
         .map(key -> DNSQuestion.newQuestion(key.name(), key.type(), DNSRecordClass.CLASS_IN, false))
         .forEach(writer::addQuestion);
-    for (Resolved one : known) {
-      String type = one.instance.type();
+    for (Resolved resolution : known) {
+      String type = resolution.instance.type();
       if (questions.contains(new RecordKey(type, TYPE_PTR))) {
-        DNSRecord pointer = one.records.get(0);
+        DNSRecord pointer = resolution.records.get(0);
         int ageSeconds = (int) ((wallClock.getAsLong() - pointer.getCreated()) / 1_000);
-        String name = fullName(one.instance.label(), type);
+        String name = fullName(resolution.instance.label(), type);
         writer.addKnownAnswer(
             new DNSRecord.Pointer(
                 type, DNSRecordClass.CLASS_IN, false, pointer.getTTL() - ageSeconds, name));

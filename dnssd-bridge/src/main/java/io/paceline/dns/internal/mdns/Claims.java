@@ -124,7 +124,7 @@ final class Claims {
       return false;
     }
     return claim.isEstablished()
-        ? claim.uniqueRecords().stream().anyMatch(own -> own.type() == received.type())
+        ? claim.uniqueRecords().stream().anyMatch(claimed -> claimed.type() == received.type())
         : claim.isProbing();
   }
 

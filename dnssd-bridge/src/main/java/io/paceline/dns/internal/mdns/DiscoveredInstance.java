@@ -61,7 +61,7 @@ record DiscoveredInstance(
   }
 
   private static boolean isOnLink(InetAddress address, List<LinkAddress> link) {
-    return link.stream().anyMatch(own -> own.subnetContains(address.getAddress()));
+    return link.stream().anyMatch(linkAddress -> linkAddress.subnetContains(address.getAddress()));
   }
 
   String service() {

@@ -58,21 +58,21 @@ final class ImportCandidates {
   /** Returns the instances that this node should register. */
   List<DiscoveredInstance> select(List<DiscoveredInstance> onLink, CatalogSnapshot catalog) {
     Map<String, Registered> services = new HashMap<>();
-    onLink.forEach(one -> services.computeIfAbsent(one.service(), s -> new Registered(catalog, s)));
+    onLink.forEach(discovered -> services.computeIfAbsent(discovered.service(), s -> new Registered(catalog, s)));
     boolean anyUnrecognized =
-        onLink.stream().anyMatch(one -> hasDefaultHost(one) && !memberHosts.contains(one.host()));
+        onLink.stream().anyMatch(discovered -> hasDefaultHost(discovered) && !memberHosts.contains(discovered.host()));
     Set<String> hostLabels = anyUnrecognized ? hostLabels(catalog) : Set.of();
-    for (DiscoveredInstance one : onLink) {
-      if (memberHosts.contains(one.host())
-          || hostLabels.contains(one.host())
-          || hostLabels.contains(ATTEMPT.matcher(one.host()).replaceFirst(""))
-          || requireNonNull(services.get(one.service())).isOriginalOf(one)) {
-        addMemberHost(one.host());
+    for (DiscoveredInstance discovered : onLink) {
+      if (memberHosts.contains(discovered.host())
+          || hostLabels.contains(discovered.host())
+          || hostLabels.contains(ATTEMPT.matcher(discovered.host()).replaceFirst(""))
+          || requireNonNull(services.get(discovered.service())).isOriginalOf(discovered)) {
+        addMemberHost(discovered.host());
       }
     }
     return onLink.stream()
-        .filter(one -> !mayBeFromCluster(one, catalog))
-        .filter(one -> !requireNonNull(services.get(one.service())).hasPrecedenceOver(one))
+        .filter(discovered -> !mayBeFromCluster(discovered, catalog))
+        .filter(discovered -> !requireNonNull(services.get(discovered.service())).hasPrecedenceOver(discovered))
         .toList();
   }
 

@@ -12,12 +12,12 @@ record LinkAddress(InetAddress address, int prefixBits) {
   }
 
   boolean subnetContains(byte[] other) {
-    byte[] own = address.getAddress();
-    if (own.length != other.length) {
+    byte[] localBytes = address.getAddress();
+    if (localBytes.length != other.length) {
       return false;
     }
-    int at = Arrays.mismatch(own, other);
+    int at = Arrays.mismatch(localBytes, other);
     return at < 0
-        || 8 * at + Integer.numberOfLeadingZeros((own[at] ^ other[at]) << 24) >= prefixBits;
+        || 8 * at + Integer.numberOfLeadingZeros((localBytes[at] ^ other[at]) << 24) >= prefixBits;
   }
 }

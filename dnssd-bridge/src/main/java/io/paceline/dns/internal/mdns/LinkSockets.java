@@ -81,7 +81,7 @@ final class LinkSockets implements MdnsOutbox, AutoCloseable {
    *
    * @throws IOException if no address can be used
    */
-  boolean follow(NetworkInterface device) throws IOException {
+  boolean track(NetworkInterface device) throws IOException {
     List<LinkAddress> wanted =
         device.getInterfaceAddresses().stream()
             .map(each -> new LinkAddress(each.getAddress(), each.getNetworkPrefixLength()))
@@ -115,8 +115,8 @@ final class LinkSockets implements MdnsOutbox, AutoCloseable {
     return byAddress.size() > before;
   }
 
-  private void add(NetworkInterface device, LinkAddress own) throws IOException {
-    InetAddress address = own.address();
+  private void add(NetworkInterface device, LinkAddress linkAddress) throws IOException {
+    InetAddress address = linkAddress.address();
     DatagramChannel sender = open(address);
     sender.setOption(StandardSocketOptions.IP_MULTICAST_IF, device);
     sender.setOption(StandardSocketOptions.IP_MULTICAST_TTL, HOP_LIMIT);
@@ -133,7 +133,7 @@ final class LinkSockets implements MdnsOutbox, AutoCloseable {
       listener.join(group, device);
       senderByGroup.put(destination, sender);
     }
-    byAddress.put(own, sender);
+    byAddress.put(linkAddress, sender);
   }
 
   /**
@@ -175,9 +175,9 @@ final class LinkSockets implements MdnsOutbox, AutoCloseable {
 
   private PacketSource source(InetSocketAddress from, InetAddress destination) {
     boolean direct = !destination.isMulticastAddress();
-    for (LinkAddress own : byAddress.keySet()) {
-      if (own.subnetContains(from.getAddress().getAddress())) {
-        return new PacketSource(from, direct ? destination : own.address(), direct);
+    for (LinkAddress linkAddress : byAddress.keySet()) {
+      if (linkAddress.subnetContains(from.getAddress().getAddress())) {
+        return new PacketSource(from, direct ? destination : linkAddress.address(), direct);
       }
     }
     return new PacketSource(from, null, direct);
@@ -196,8 +196,8 @@ final class LinkSockets implements MdnsOutbox, AutoCloseable {
   @Override
   public void unicast(PacketSource to, byte[] packet) {
     byAddress.forEach(
-        (own, channel) -> {
-          if (own.address().equals(to.local())) {
+        (linkAddress, channel) -> {
+          if (linkAddress.address().equals(to.local())) {
             send(channel, packet, to.address());
           }
         });
@@ -211,7 +211,7 @@ final class LinkSockets implements MdnsOutbox, AutoCloseable {
     }
   }
 
-  /** Closes all sockets; {@link #follow} opens them again. */
+  /** Closes all sockets; {@link #track} opens them again. */
   @Override
   public void close() {
     closeAll(channels);

@@ -75,7 +75,7 @@ final class MdnsLink implements AutoCloseable {
       NetworkInterface device = device();
       if (!used.add(device.getName())) {
         sockets.close();
-      } else if (sockets.follow(device)) {
+      } else if (sockets.track(device)) {
         log.info("using mDNS on interface {}", device.getName());
         lastError = "";
         responder.onLinkChange(clock.getAsLong());

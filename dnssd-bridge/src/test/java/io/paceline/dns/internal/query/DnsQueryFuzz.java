@@ -34,7 +34,7 @@ public final class DnsQueryFuzz {
   static WireExchange server() {
     return new WireExchange(
         DnsConfig.builder().reverseZones(List.of("10.in-addr.arpa")).build(),
-        ConsulVectorCatalog.load().front());
+        ConsulVectorCatalog.load().serviceCatalog());
   }
 
   /**

@@ -23,7 +23,7 @@ class EdnsEdgeCasesTest {
   private static final int[] CLIENT_COOKIE = {1, 2, 3, 4, 5, 6, 7, 8};
 
   private final WireExchange server =
-      new WireExchange(DnsConfig.builder().build(), ConsulVectorCatalog.load().front());
+      new WireExchange(DnsConfig.builder().build(), ConsulVectorCatalog.load().serviceCatalog());
 
   private Message udp(RawQuery query) {
     return server.udp(query.build());

@@ -32,7 +32,7 @@ class LargeServiceTest {
 
   private final FakeSource catalog = new FakeSource();
   private final WireExchange server =
-      new WireExchange(DnsConfig.builder().node("n1").build(), catalog.front());
+      new WireExchange(DnsConfig.builder().node("n1").build(), catalog.serviceCatalog());
 
   @BeforeEach
   void register() {
@@ -110,7 +110,7 @@ class LargeServiceTest {
   void clients_on_different_hosts_that_query_over_loopback_get_different_instances() {
     byte[] query = WireExchange.query(WEB, Type.SRV, 512);
     catalog.node("n2", "10.0.0.2", Map.of());
-    var other = new WireExchange(DnsConfig.builder().node("n2").build(), catalog.front());
+    var other = new WireExchange(DnsConfig.builder().node("n2").build(), catalog.serviceCatalog());
     Set<Record> here = answers(resolve(query, "127.0.0.1", false));
     assertThat(answers(resolve(query, "::1", false))).isEqualTo(here);
     assertThat(answers(resolve(query, "10.0.0.1", false))).isEqualTo(here);
@@ -173,7 +173,7 @@ class LargeServiceTest {
 
   @Test
   void the_record_limit_applies_to_every_type() {
-    var limited = new WireExchange(DnsConfig.builder().recordLimit(2).build(), catalog.front());
+    var limited = new WireExchange(DnsConfig.builder().recordLimit(2).build(), catalog.serviceCatalog());
     for (int type : List.of(Type.A, Type.SRV, Type.TXT)) {
       assertThat(limited.tcp(WireExchange.query(WEB, type)).getSection(Section.ANSWER))
           .as(Type.string(type))

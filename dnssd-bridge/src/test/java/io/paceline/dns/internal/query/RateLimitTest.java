@@ -19,7 +19,7 @@ import org.xbill.DNS.Type;
 class RateLimitTest {
   private final WireExchange server =
       new WireExchange(
-          DnsConfig.builder().rateLimit(10).build(), ConsulVectorCatalog.load().front());
+          DnsConfig.builder().rateLimit(10).build(), ConsulVectorCatalog.load().serviceCatalog());
   private final byte[] query = WireExchange.query("web.service.consul", Type.SRV);
 
   private static InetAddress address(String text) {
@@ -115,7 +115,7 @@ class RateLimitTest {
   @Test
   void by_default_no_query_is_dropped() {
     var standard =
-        new WireExchange(DnsConfig.builder().build(), ConsulVectorCatalog.load().front());
+        new WireExchange(DnsConfig.builder().build(), ConsulVectorCatalog.load().serviceCatalog());
     for (int i = 0; i < 5_000; i++) {
       assertThat(standard.send(query, address("192.0.2.1"), false, 1)).isNotNull();
     }

@@ -23,7 +23,7 @@ public final class DnsResponseFuzz {
   private static final String HOST = "example";
   private static final QueryProcessor SERVER =
       new WireExchange(
-              DnsConfig.builder().recursors(List.of("127.0.0.1")).build(), new FakeSource().front())
+              DnsConfig.builder().recursors(List.of("127.0.0.1")).build(), new FakeSource().serviceCatalog())
           .processor;
 
   private DnsResponseFuzz() {}

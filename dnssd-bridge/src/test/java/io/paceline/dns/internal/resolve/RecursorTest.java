@@ -58,7 +58,7 @@ class RecursorTest {
     }
     resolver =
         UnicastServer.start(
-            DnsConfig.builder().bind(ANY_PORT).domain("example").build(), external.front());
+            DnsConfig.builder().bind(ANY_PORT).domain("example").build(), external.serviceCatalog());
   }
 
   @AfterEach
@@ -73,7 +73,7 @@ class RecursorTest {
             .recursors(Stream.of(recursors).map(NetUtil::toSocketAddressString).toList())
             .build();
     DnsLimits limits = DnsLimits.DEFAULT.withRecursorTimeout(Duration.ofSeconds(10));
-    return UnicastServer.start(config, limits, ConsulVectorCatalog.load().front());
+    return UnicastServer.start(config, limits, ConsulVectorCatalog.load().serviceCatalog());
   }
 
   private static Message udp(UnicastServer server, byte[] query) throws IOException {
@@ -149,7 +149,7 @@ class RecursorTest {
   }
 
   private static CatalogFront empty() {
-    return new FakeSource().front();
+    return new FakeSource().serviceCatalog();
   }
 
   @Test

@@ -16,7 +16,7 @@ class ServerLoopTest {
   @Test
   void a_socket_that_is_queued_at_the_shutdown_is_registered_and_closed() throws Exception {
     DnsConfig config = DnsConfig.builder().build();
-    var server = new WireExchange(config, new FakeSource().front());
+    var server = new WireExchange(config, new FakeSource().serviceCatalog());
     NettyTransport transport = NettyTransport.best();
     FailStop failStop = new FailStop();
     failStop.disarm();

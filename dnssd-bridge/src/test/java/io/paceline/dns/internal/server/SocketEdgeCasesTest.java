@@ -121,7 +121,7 @@ class SocketEdgeCasesTest {
   @BeforeAll
   void start() throws IOException {
     DnsConfig config = LoopbackDns.config(address()).build();
-    server = UnicastServer.start(config, ConsulVectorCatalog.load().front());
+    server = UnicastServer.start(config, ConsulVectorCatalog.load().serviceCatalog());
   }
 
   @AfterAll

@@ -18,7 +18,7 @@ import org.xbill.DNS.Type;
 
 class UdpHandlerTest {
   private final DnsConfig config = DnsConfig.builder().build();
-  private final WireExchange server = new WireExchange(config, new FakeSource().front());
+  private final WireExchange server = new WireExchange(config, new FakeSource().serviceCatalog());
   private final ServerLoop loop =
       new ServerLoop(
           config,

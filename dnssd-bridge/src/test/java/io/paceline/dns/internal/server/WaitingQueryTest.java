@@ -45,7 +45,7 @@ class WaitingQueryTest {
         UnicastServer.start(
             LoopbackDns.config("127.0.0.1").build(),
             DnsLimits.DEFAULT.withEventLoops(1),
-            source.front(),
+            source.serviceCatalog(),
             transport)) {
       SimpleResolver client = new SimpleResolver(server.address());
       client.setTCP(tcp);

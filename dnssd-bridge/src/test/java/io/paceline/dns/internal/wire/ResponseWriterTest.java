@@ -35,7 +35,7 @@ class ResponseWriterTest {
               .port(80)
               .meta(meta));
     }
-    var server = new WireExchange(DnsConfig.builder().build(), catalog.front());
+    var server = new WireExchange(DnsConfig.builder().build(), catalog.serviceCatalog());
     String name = (type == Type.A ? "web" : "_web._tcp") + ".service.consul";
 
     int first = answers(server.udp(WireExchange.query(name, type, 512)));
@@ -67,7 +67,7 @@ class ResponseWriterTest {
               .port(i + 1));
     }
     var server =
-        new WireExchange(DnsConfig.builder().recordLimit(maxAnswers).build(), catalog.front());
+        new WireExchange(DnsConfig.builder().recordLimit(maxAnswers).build(), catalog.serviceCatalog());
 
     for (int limit = 512; limit <= 1_232; limit++) {
       Message response =

@@ -17,7 +17,7 @@ import org.xbill.DNS.Type;
 class DualStackInstanceTest {
   private final FakeSource catalog = new FakeSource().node("n1", "10.0.0.1", Map.of());
   private final WireExchange server =
-      new WireExchange(DnsConfig.builder().build(), catalog.front());
+      new WireExchange(DnsConfig.builder().build(), catalog.serviceCatalog());
   private final InstanceBuilder web =
       InstanceBuilder.of("web")
           .node("n1")

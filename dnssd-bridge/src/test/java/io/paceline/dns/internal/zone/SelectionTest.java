@@ -51,7 +51,7 @@ class SelectionTest {
       catalog.node("n" + i, "10.0.0." + i, Map.of());
     }
     return new WireExchange(
-        settings.apply(DnsConfig.builder().node("n9")).build(), catalog.front());
+        settings.apply(DnsConfig.builder().node("n9")).build(), catalog.serviceCatalog());
   }
 
   /** Returns a builder for instance N, which runs on node N and listens on port N. */
@@ -161,13 +161,13 @@ class SelectionTest {
     }
     CheckReport failed = CheckReport.builder("c", HealthStatus.CRITICAL).build();
     states.add(n -> catalog.instance(web(n).putCheckReport(failed)));
-    ServiceChooser chooser = ServiceChooser.builder(catalog.front(), "web").build();
+    ServiceChooser chooser = ServiceChooser.builder(catalog.serviceCatalog(), "web").build();
 
     for (IntConsumer first : states) {
       for (IntConsumer second : states) {
         first.accept(1);
         second.accept(2);
-        List<ServiceEntry> available = catalog.front().lookup("web").entries();
+        List<ServiceEntry> available = catalog.serviceCatalog().lookup("web").entries();
         assertThat(chooser.selection().entries()).isEqualTo(available);
         assertThat(ports())
             .containsExactlyElementsOf(available.stream().map(ServiceEntry::port).toList());
@@ -268,7 +268,7 @@ class SelectionTest {
    * and 50 ms to the others.
    */
   private void preferShortRoundTrips() {
-    catalog.front().setCaller("n9", member -> node -> node.equals(member) ? 0.001 : 0.05);
+    catalog.serviceCatalog().setCaller("n9", member -> node -> node.equals(member) ? 0.001 : 0.05);
     server = server(config -> config.near(true));
   }
 

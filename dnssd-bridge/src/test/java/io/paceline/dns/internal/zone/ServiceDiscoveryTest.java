@@ -42,7 +42,7 @@ class ServiceDiscoveryTest {
               .alternativeDomains(List.of("svc.example", "other.example"))
               .reverseZones(List.of("10.in-addr.arpa"))
               .build(),
-          catalog.front());
+          catalog.serviceCatalog());
 
   private static InstanceBuilder web(String id) {
     return InstanceBuilder.of("web").id(id).node("n1").port(8080);
@@ -274,7 +274,7 @@ class ServiceDiscoveryTest {
     WireExchange nested =
         new WireExchange(
             DnsConfig.builder().alternativeDomains(List.of("inner.consul")).build(),
-            catalog.instance(web("a")).front());
+            catalog.instance(web("a")).serviceCatalog());
     Message response = nested.udp(RawQuery.of("_web._tcp.inner.consul", Type.PTR).build());
     assertThat(response.getSection(Section.ANSWER)).hasSize(1);
     Message soa = nested.udp(RawQuery.of("x.inner.consul", Type.A).build());
@@ -314,7 +314,7 @@ class ServiceDiscoveryTest {
   void reverse_answers_have_the_node_ttl() {
     catalog.instance(web("a").address("10.0.0.5"));
     DnsConfig config = DnsConfig.builder().nodeTtl(Duration.ofSeconds(30)).build();
-    WireExchange caching = new WireExchange(config, catalog.front());
+    WireExchange caching = new WireExchange(config, catalog.serviceCatalog());
     for (String name : List.of("1.0.0.10.in-addr.arpa", "5.0.0.10.in-addr.arpa")) {
       assertThat(only(caching.tcp(WireExchange.query(name, Type.PTR))).getTTL()).isEqualTo(30);
     }

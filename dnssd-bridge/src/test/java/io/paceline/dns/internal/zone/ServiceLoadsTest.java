@@ -11,7 +11,7 @@ class ServiceLoadsTest {
   @Test
   void query_is_answered_again_if_its_service_arrived_after_its_snapshot() {
     FakeSource source = new FakeSource().freshness(Cause.UNAVAILABLE.unknown("no response"));
-    ServiceLoads loads = new ServiceLoads(source.front());
+    ServiceLoads loads = new ServiceLoads(source.serviceCatalog());
     loads.start("web", /* needed= */ true);
     assertThat(loads.takePending()).isNull();
 

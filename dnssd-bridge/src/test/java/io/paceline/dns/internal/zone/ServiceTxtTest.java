@@ -289,7 +289,7 @@ class ServiceTxtTest {
   }
 
   private WireExchange server(DnsConfig.Builder config) {
-    return new WireExchange(config.build(), catalog.front());
+    return new WireExchange(config.build(), catalog.serviceCatalog());
   }
 
   private static InstanceBuilder web(int port) {

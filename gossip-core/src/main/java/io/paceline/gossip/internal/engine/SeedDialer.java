@@ -275,7 +275,7 @@ final class SeedDialer {
     Optional<String> error =
         target.leftAlone
             ? Optional.of(whyAlone(target, listed))
-            : failure.map(one -> explain(target.address, one));
+            : failure.map(cause -> explain(target.address, cause));
     Optional<CloseReason> reason = failure.map(StreamFailure::reason);
     boolean rejected = reason.filter(SeedDialer::isRejection).isPresent();
     target.refused = reason.equals(Optional.of(CloseReason.REFUSED));

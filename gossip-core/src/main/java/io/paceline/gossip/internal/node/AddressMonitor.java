@@ -93,11 +93,11 @@ final class AddressMonitor implements AutoCloseable {
   }
 
   /** Takes the routes to these seeds into account, if they are known to belong to this cluster. */
-  synchronized void follow(Map<String, SeedKind> seeds) {
+  synchronized void track(Map<String, SeedKind> seeds) {
     seeds.forEach(
         (seed, kind) -> {
           if (kind != SeedKind.ONCE && kind != SeedKind.SHARED_LIST) {
-            automatic.follow(seed);
+            automatic.track(seed);
           }
         });
   }

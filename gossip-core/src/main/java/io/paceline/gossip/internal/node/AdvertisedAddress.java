@@ -42,7 +42,7 @@ final class AdvertisedAddress {
     Map<String, List<InetAddress>> resolved =
         HostAddress.resolve(seeds.stream().map(AdvertisedAddress::hostOf).toList());
     for (String seed : seeds) {
-      follow(seed);
+      track(seed);
       onResolved(seed, resolved.getOrDefault(hostOf(seed), List.of()));
     }
     setOtherHosts(others);
@@ -61,7 +61,7 @@ final class AdvertisedAddress {
   }
 
   /** Takes the route to a seed into account from now on. */
-  void follow(String seed) {
+  void track(String seed) {
     bySeed.putIfAbsent(seed, List.of());
   }
 

@@ -18,7 +18,7 @@ import java.util.function.UnaryOperator;
 final class AnnouncedTags {
   private final UnaryOperator<Map<String, String>> withFixedTags;
   private final Function<Map<String, String>, CompletableFuture<Void>> announcer;
-  private Map<String, String> own;
+  private Map<String, String> userTags;
   private Map<String, String> reserved = new TreeMap<>();
 
   /**
@@ -26,13 +26,13 @@ final class AnnouncedTags {
    * are left unchanged.
    */
   AnnouncedTags(
-      Map<String, String> own,
+      Map<String, String> userTags,
       UnaryOperator<Map<String, String>> withFixedTags,
       Function<Map<String, String>, CompletableFuture<Void>> announcer) {
-    this.own = new LinkedHashMap<>(own);
-    this.own.keySet().removeIf(Members::isReservedTag);
-    reserved.putAll(own);
-    reserved.keySet().removeAll(this.own.keySet());
+    this.userTags = new LinkedHashMap<>(userTags);
+    this.userTags.keySet().removeIf(Members::isReservedTag);
+    reserved.putAll(userTags);
+    reserved.keySet().removeAll(this.userTags.keySet());
     this.withFixedTags = withFixedTags;
     this.announcer = announcer;
   }
@@ -52,14 +52,14 @@ final class AnnouncedTags {
   synchronized CompletableFuture<Void> setRestarting(Duration grace) {
     Map<String, String> changed = new TreeMap<>(reserved);
     changed.put(CatalogProtocol.RESTART_TAG, Long.toString(grace.toSeconds()));
-    return announce(own, changed);
+    return announce(userTags, changed);
   }
 
   private CompletableFuture<Void> announce(Map<String, String> tags, Map<String, String> added) {
     Map<String, String> all = new LinkedHashMap<>(tags);
     all.putAll(added);
     CompletableFuture<Void> announced = announcer.apply(withFixedTags.apply(all));
-    own = tags;
+    userTags = tags;
     reserved = added;
     return announced;
   }

@@ -279,7 +279,7 @@ public final class DefaultGossipNode implements GossipNode {
   }
 
   private CompletableFuture<Void> join(Command.Join join, CompletableFuture<Integer> result) {
-    addresses.follow(join.seeds());
+    addresses.track(join.seeds());
     return driver.command(
         join,
         () -> {
@@ -366,7 +366,7 @@ public final class DefaultGossipNode implements GossipNode {
 
   @Override
   public CatalogFront catalog() {
-    return catalog.front();
+    return catalog.serviceCatalog();
   }
 
   @Override

@@ -236,8 +236,8 @@ public abstract class GossipConfig {
    *
    * @throws IllegalArgumentException if the tags are too large
    */
-  final Map<String, String> announced(Map<String, String> own) {
-    Map<String, String> all = new LinkedHashMap<>(tuning().addedTo(own));
+  final Map<String, String> announced(Map<String, String> userTags) {
+    Map<String, String> all = new LinkedHashMap<>(tuning().addedTo(userTags));
     all.remove(CatalogProtocol.AGENT_TAG);
     if (agent()) {
       all.put(CatalogProtocol.AGENT_TAG, "1");

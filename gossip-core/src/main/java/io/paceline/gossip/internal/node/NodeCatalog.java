@@ -22,7 +22,7 @@ import java.util.function.Supplier;
 /** Holds a node's view of the catalog and the registry for its own services. */
 final class NodeCatalog implements AutoCloseable {
   private final NettyDriver driver;
-  private final CatalogFront front;
+  private final CatalogFront serviceCatalog;
   private final NodeStore store;
   private final Consumer<ServiceInstance> validator;
   private final NettyProber prober;
@@ -41,7 +41,7 @@ final class NodeCatalog implements AutoCloseable {
       Predicate<? super InetAddress> checkTargets,
       Consumer<ServiceInstance> validator) {
     this.driver = driver;
-    this.front = CatalogFront.open(new GossipSource(events.catalog(), driver), driver.heap());
+    this.serviceCatalog = CatalogFront.open(new GossipSource(events.catalog(), driver), driver.heap());
     this.store = store;
     this.validator = validator;
     this.prober = new NettyProber(nodeName, checkTargets);
@@ -52,11 +52,11 @@ final class NodeCatalog implements AutoCloseable {
     this.roundTrips =
         new EstimatedRoundTrips(
             nodeName, () -> driver.read(EstimatedRoundTrips.Distances::of), System::nanoTime);
-    front.setCaller(nodeName, roundTrips::from);
+    serviceCatalog.setCaller(nodeName, roundTrips::from);
   }
 
-  CatalogFront front() {
-    return front;
+  CatalogFront serviceCatalog() {
+    return serviceCatalog;
   }
 
   RoundTrips roundTrips(String member) {
@@ -89,7 +89,7 @@ final class NodeCatalog implements AutoCloseable {
   private final class Owner implements RegistryOwner {
     @Override
     public CatalogFront catalog() {
-      return front;
+      return serviceCatalog;
     }
 
     @Override
@@ -141,6 +141,6 @@ final class NodeCatalog implements AutoCloseable {
   @Override
   public void close() {
     registry.close();
-    front.close();
+    serviceCatalog.close();
   }
 }

@@ -121,7 +121,7 @@ final class NodeMetrics {
     gathered.addEngine(engine);
     gathered.addMembers(members);
     driver.heap().usage().forEach(gathered::addHeap);
-    gathered.addFreshness(catalog.front().snapshot().freshness().and(engine.rejected()));
+    gathered.addFreshness(catalog.serviceCatalog().snapshot().freshness().and(engine.rejected()));
     gathered.add(CHECK_WATCHES_REFUSED, catalog.checkWatchesRefused());
     gathered.addTraffic("in", driver.traffic().received());
     gathered.addTraffic("out", driver.traffic().sent());

@@ -121,10 +121,10 @@ final class AckCollector {
           .forEach(pass::add);
     }
     for (int i = 0; i < REQUESTS_PER_TICK && !pass.isEmpty(); i++) {
-      LogState own = LogState.of(local.log());
+      LogState localState = LogState.of(local.log());
       CatalogPeer peer = pass.removeFirst();
       askedNanos.put(peer.name(), nowNanos);
-      transmitter.send(peer, new AckRequest(localName, List.of(own)));
+      transmitter.send(peer, new AckRequest(localName, List.of(localState)));
       nextPassNanos = nowNanos + PASS_PAUSE_NANOS;
     }
   }

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * Repairs what broadcasts missed, by comparing logs with one random member at a time.
  *
  * <pre>{@code
- * A  --- Digest: 32 folds ------------------------->  B   equal: the end, after about 300 bytes
+ * A  --- Digest: 32 checksums ------------------------->  B   equal: the end, after about 300 bytes
  * A  <-- Summary of the parts that differ ----------  B   crowded parts: a Digest of the part
  * A  --- Request: logs where B is ahead ----------->  B
  * A  --- Summary: logs where A is ahead ----------->  B   B requests them
@@ -48,7 +48,7 @@ final class AntiEntropy {
 
   private final TokenBucket responses = new TokenBucket(CatalogLimits.RESPONSE_BYTES);
 
-  private @Nullable List<Long> encodedFolds;
+  private @Nullable List<Long> encodedChecksums;
   private Bytes encodedDigest = Bytes.EMPTY;
 
   AntiEntropy(
@@ -81,9 +81,9 @@ final class AntiEntropy {
 
   /** Returns the digest of all logs; its encoding is cached until the next change. */
   Bytes digestOfAll() {
-    List<Long> folds = replicas.folds(HashRange.ALL);
-    if (folds != encodedFolds) {
-      encodedFolds = folds;
+    List<Long> checksums = replicas.checksums(HashRange.ALL);
+    if (checksums != encodedChecksums) {
+      encodedChecksums = checksums;
       encodedDigest = CatalogCodec.encode(digest(HashRange.ALL, false));
     }
     return encodedDigest;
@@ -95,7 +95,7 @@ final class AntiEntropy {
   }
 
   private Digest digest(HashRange range, boolean asks) {
-    return new Digest(localName, range, replicas.folds(range), asks);
+    return new Digest(localName, range, replicas.checksums(range), asks);
   }
 
   /** Asks an owner for the current state of its log, which is hidden on this node. */
@@ -197,16 +197,16 @@ final class AntiEntropy {
     // publishing on the first response it receives.
     remind(sender);
     HashRange range = digest.range();
-    List<Long> ours = replicas.folds(range);
+    List<Long> ours = replicas.checksums(range);
     List<HashRange> differing = new ArrayList<>();
     for (int i = 0; i < HashRange.PARTS; i++) {
-      if (!ours.get(i).equals(digest.folds().get(i))) {
+      if (!ours.get(i).equals(digest.checksums().get(i))) {
         addJoined(differing, range.isTiny() ? range : range.part(i));
       }
     }
     List<LogState> logs =
         differing.stream()
-            .flatMap(part -> replicas.shownIn(part).stream())
+            .flatMap(part -> replicas.visibleIn(part).stream())
             .map(LogState::of)
             .toList();
     transmitter.send(sender, new Summary(localName, differing, logs, completeness));
@@ -214,10 +214,10 @@ final class AntiEntropy {
 
   void onDigest(CatalogPeer sender, Digest digest) {
     HashRange range = digest.range();
-    List<Long> ours = replicas.folds(range);
+    List<Long> ours = replicas.checksums(range);
     List<HashRange> toList = new ArrayList<>();
     for (int i = 0; i < HashRange.PARTS; i++) {
-      long theirs = digest.folds().get(i);
+      long theirs = digest.checksums().get(i);
       if (ours.get(i) != theirs) {
         compare(sender, range.isTiny() ? range : range.part(i), theirs == 0, toList);
       }
@@ -228,7 +228,7 @@ final class AntiEntropy {
   private void compare(
       CatalogPeer sender, HashRange part, boolean theirsIsEmpty, List<HashRange> toList) {
     int maxListedOwners = CatalogLimits.LISTED_OWNERS;
-    boolean tooManyOwners = replicas.shownIn(part, maxListedOwners + 1).size() > maxListedOwners;
+    boolean tooManyOwners = replicas.visibleIn(part, maxListedOwners + 1).size() > maxListedOwners;
     if (tooManyOwners && !theirsIsEmpty && !part.isTiny()) {
       transmitter.send(sender, digest(part, false));
     } else {
@@ -253,7 +253,7 @@ final class AntiEntropy {
   private void sendSummaries(CatalogPeer to, List<HashRange> ranges) {
     int bytes = 0;
     for (HashRange range : ranges) {
-      for (OwnerLog log : replicas.shownIn(range)) {
+      for (OwnerLog log : replicas.visibleIn(range)) {
         bytes += CatalogCodec.stateBytes(log.owner());
       }
     }
@@ -261,7 +261,7 @@ final class AntiEntropy {
     int bodyBytes = few ? CatalogLimits.PACKET_BYTES : CatalogLimits.STREAM_BYTES;
     SummaryPacker packer = new SummaryPacker(localName, bodyBytes);
     for (HashRange range : ranges) {
-      packer.add(range, replicas.shownIn(range));
+      packer.add(range, replicas.visibleIn(range));
     }
     packer.summaries().forEach(summary -> transmitter.send(to, summary));
   }
@@ -284,7 +284,7 @@ final class AntiEntropy {
       }
     }
     for (HashRange range : summary.ranges()) {
-      for (OwnerLog log : replicas.shownIn(range)) {
+      for (OwnerLog log : replicas.visibleIn(range)) {
         if (listed.contains(log.owner())) {
           continue;
         }
@@ -410,7 +410,7 @@ final class AntiEntropy {
 
   /** Returns whether this replica can supply changes that the peer is missing. */
   private boolean isUseful(OwnerLog log, LogState theirs) {
-    return replicas.isShown(log) && !log.isBehindFloor() && LogState.of(log).isAheadOf(theirs);
+    return replicas.isVisible(log) && !log.isBehindFloor() && LogState.of(log).isAheadOf(theirs);
   }
 
   /**

@@ -80,8 +80,8 @@ final class BlockPacker {
     addUncut(piece(block, from, block.to(), piece));
   }
 
-  private static LogBlock piece(LogBlock of, long from, long to, List<CatalogRecord> records) {
-    return new LogBlock(of.owner(), of.logId(), of.floor(), from, to, false, records);
+  private static LogBlock piece(LogBlock whole, long from, long to, List<CatalogRecord> records) {
+    return new LogBlock(whole.owner(), whole.logId(), whole.floor(), from, to, false, records);
   }
 
   private void close() {

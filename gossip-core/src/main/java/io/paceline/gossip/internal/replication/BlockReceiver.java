@@ -92,7 +92,7 @@ final class BlockReceiver {
       if (sender != null) {
         notifiedPeers.add(sender.name());
       }
-      broadcasts.spread(nowNanos, merged, notifiedPeers);
+      broadcasts.broadcast(nowNanos, merged, notifiedPeers);
     }
   }
 
@@ -123,7 +123,7 @@ final class BlockReceiver {
    */
   private boolean mayFollowRestart(LogBlock block) {
     OwnerLog log = replicas.log(block.owner());
-    return log == null || (log.logId().bootId() != block.logId().bootId() && replicas.isShown(log));
+    return log == null || (log.logId().bootId() != block.logId().bootId() && replicas.isVisible(log));
   }
 
   /** Notifies the owner if it sent a block with an epoch that this node doesn't accept. */

@@ -82,7 +82,7 @@ final class CatalogBroadcasts {
    * @param newBlocks the version ranges to send; the records are read from the current log
    * @param except members to skip because they already have the blocks (the owner and the sender)
    */
-  void spread(long nowNanos, List<LogBlock> newBlocks, List<String> except) {
+  void broadcast(long nowNanos, List<LogBlock> newBlocks, List<String> except) {
     List<LogBlock> blocks = new ArrayList<>();
     for (LogBlock merged : newBlocks) {
       Broadcast broadcast = new Broadcast(merged, nowNanos);

@@ -44,10 +44,10 @@ final class CatalogCodec {
   static final int FETCH = 9;
 
   private static final int HEADER_BYTES = 3;
-  private static final int FOLD_BYTES = 8;
+  private static final int CHECKSUM_BYTES = 8;
 
-  /** The encoded size of a digest's range and folds, including their keys and headers. */
-  private static final int DIGEST_TAIL_BYTES = 2 + 1 + 16 + 2 + 3 + FOLD_BYTES * HashRange.PARTS;
+  /** The encoded size of a digest's range and checksums, including their keys and headers. */
+  private static final int DIGEST_TAIL_BYTES = 2 + 1 + 16 + 2 + 3 + CHECKSUM_BYTES * HashRange.PARTS;
 
   private CatalogCodec() {}
 
@@ -94,9 +94,9 @@ final class CatalogCodec {
   private static void writeDigest(MsgpackWriter out, Digest digest) {
     out.mapHeader(digest.asks() ? 4 : 3).string("s").string(digest.sender());
     writeRange(out.string("r"), digest.range());
-    ByteBuffer folds = ByteBuffer.allocate(FOLD_BYTES * digest.folds().size());
-    digest.folds().forEach(folds::putLong);
-    out.string("f").bytes(folds.array());
+    ByteBuffer checksums = ByteBuffer.allocate(CHECKSUM_BYTES * digest.checksums().size());
+    digest.checksums().forEach(checksums::putLong);
+    out.string("f").bytes(checksums.array());
     if (digest.asks()) {
       out.string("a").bool(true);
     }
@@ -205,7 +205,7 @@ final class CatalogCodec {
   private static final class Parts {
     private String sender = "";
     private List<HashRange> ranges = List.of();
-    private List<Long> folds = List.of();
+    private List<Long> checksums = List.of();
     private boolean asks;
     private Completeness completeness = Completeness.UNSTATED;
     private List<LogState> states = List.of();
@@ -217,7 +217,7 @@ final class CatalogCodec {
           case "s" -> sender = in.string();
           case "r" ->
               ranges = kind == DIGEST ? List.of(readRange(in)) : in.list(CatalogCodec::readRange);
-          case "f" -> folds = readFolds(in);
+          case "f" -> checksums = readChecksums(in);
           case "a" -> asks = in.bool();
           case "c" -> completeness = in.bool() ? Completeness.COMPLETE : Completeness.PARTIAL;
           case "l" -> states = in.list(CatalogCodec::readState);
@@ -242,10 +242,10 @@ final class CatalogCodec {
     }
 
     private Digest digest() throws WireFormatException {
-      if (ranges.isEmpty() || folds.size() != HashRange.PARTS) {
+      if (ranges.isEmpty() || checksums.size() != HashRange.PARTS) {
         throw invalid("digest needs a range and " + HashRange.PARTS + " folds");
       }
-      return new Digest(sender, ranges.get(0), folds, asks);
+      return new Digest(sender, ranges.get(0), checksums, asks);
     }
   }
 
@@ -258,13 +258,13 @@ final class CatalogCodec {
     return range;
   }
 
-  private static List<Long> readFolds(MsgpackReader in) throws WireFormatException {
-    ByteBuffer bytes = readFixed(in, FOLD_BYTES * HashRange.PARTS, "folds");
-    List<Long> folds = new ArrayList<>(HashRange.PARTS);
+  private static List<Long> readChecksums(MsgpackReader in) throws WireFormatException {
+    ByteBuffer bytes = readFixed(in, CHECKSUM_BYTES * HashRange.PARTS, "folds");
+    List<Long> checksums = new ArrayList<>(HashRange.PARTS);
     while (bytes.hasRemaining()) {
-      folds.add(bytes.getLong());
+      checksums.add(bytes.getLong());
     }
-    return folds;
+    return checksums;
   }
 
   private static LogState readState(MsgpackReader in) throws WireFormatException {

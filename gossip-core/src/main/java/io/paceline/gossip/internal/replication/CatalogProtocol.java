@@ -178,7 +178,7 @@ public final class CatalogProtocol {
   /** Called when a member, including the local member, becomes alive or suspect or is updated. */
   public void onMemberUp(long nowNanos, CatalogPeer peer) {
     if (peer.name().equals(localName)) {
-      view.showLocal(peer, local.registrations());
+      view.publishLocal(peer, local.registrations());
       return;
     }
     CatalogPeer before = peers.up(peer.name());
@@ -238,7 +238,7 @@ public final class CatalogProtocol {
       view.onIsolated(nowNanos);
     }
     if (log != null) {
-      view.showSilent(nowNanos, suspectedNanos, name, log.instances());
+      view.publishSilent(nowNanos, suspectedNanos, name, log.instances());
     }
   }
 

@@ -42,13 +42,13 @@ final class CatalogView {
   }
 
   /** Adds or updates the local member and its services. */
-  void showLocal(CatalogPeer peer, List<ServiceInstance> instances) {
+  void publishLocal(CatalogPeer peer, List<ServiceInstance> instances) {
     local = peer;
-    show(peer, instances);
+    publish(peer, instances);
   }
 
   /** Adds or updates a peer and its services. */
-  void show(CatalogPeer peer, List<ServiceInstance> instances) {
+  void publish(CatalogPeer peer, List<ServiceInstance> instances) {
     nodes.put(peer.node());
     external.onMember(peer.name());
     incomplete.endSilent(peer.name());
@@ -91,11 +91,11 @@ final class CatalogView {
    * Marks each service that has an instance in {@code hidden} as stale, because that instance may
    * still be alive.
    */
-  void showUnconfirmed(long nowNanos, String member, List<ServiceInstance> hidden) {
+  void publishUnconfirmed(long nowNanos, String member, List<ServiceInstance> hidden) {
     incomplete.onUnconfirmed(nowNanos, member, hidden);
   }
 
-  /** Clears the stale marks set by {@link #showUnconfirmed}. */
+  /** Clears the stale marks set by {@link #publishUnconfirmed}. */
   void endUnconfirmed(String member) {
     incomplete.endUnconfirmed(member);
   }
@@ -105,11 +105,11 @@ final class CatalogView {
   }
 
   /** Marks the services whose last instances were in {@code hidden} as unknown for a while. */
-  void showSilent(long nowNanos, long sinceNanos, String member, List<ServiceInstance> hidden) {
+  void publishSilent(long nowNanos, long sinceNanos, String member, List<ServiceInstance> hidden) {
     incomplete.onSilent(nowNanos, sinceNanos, member, hidden);
   }
 
-  /** Clears the marks set by {@link #showSilent} before they expire. */
+  /** Clears the marks set by {@link #publishSilent} before they expire. */
   void endSilent(String member) {
     incomplete.endSilent(member);
   }
@@ -117,7 +117,7 @@ final class CatalogView {
   /** Sets the catalog's freshness, excluding any staleness caused by exceeding a limit. */
   void freshness(Freshness value) {
     replicated = value;
-    showFreshness();
+    updateFreshness();
   }
 
   void problem(Optional<String> value) {
@@ -128,7 +128,7 @@ final class CatalogView {
    * Sets the freshness of the services affected by a member's rejected changes. Pass an empty
    * collection to reset it.
    */
-  void showRefused(String member, Collection<String> services, Freshness value) {
+  void publishRefused(String member, Collection<String> services, Freshness value) {
     incomplete.onRefused(member, services, value);
   }
 
@@ -138,16 +138,16 @@ final class CatalogView {
    */
   void limitedFreshness(Freshness value) {
     limited = value;
-    showFreshness();
+    updateFreshness();
   }
 
   /** Sets the freshness to report when a limit has caused members to be rejected. */
   void membersFreshness(Freshness value) {
     members = value;
-    showFreshness();
+    updateFreshness();
   }
 
-  private void showFreshness() {
+  private void updateFreshness() {
     Freshness all = replicated.and(limited).and(members);
     builder.freshness(all);
     incomplete.onCatalog(all);

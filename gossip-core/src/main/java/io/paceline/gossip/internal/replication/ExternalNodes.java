@@ -45,8 +45,8 @@ final class ExternalNodes {
         byNode.computeIfAbsent(node, name -> new TreeMap<>(Claim.ORDER));
     ServiceEntry before = effectiveEntry(claims, id);
     claims.put(new Claim(id, owner), entry);
-    show(before, effectiveEntry(claims, id));
-    showNode(node, claims);
+    publish(before, effectiveEntry(claims, id));
+    updateNode(node, claims);
   }
 
   /** Removes a member's registration. */
@@ -58,11 +58,11 @@ final class ExternalNodes {
     }
     ServiceEntry before = effectiveEntry(claims, instance.id());
     claims.remove(new Claim(instance.id(), owner));
-    show(before, effectiveEntry(claims, instance.id()));
+    publish(before, effectiveEntry(claims, instance.id()));
     if (claims.isEmpty()) {
       byNode.remove(node);
     }
-    showNode(node, claims);
+    updateNode(node, claims);
   }
 
   /**
@@ -78,10 +78,10 @@ final class ExternalNodes {
     for (Map.Entry<Claim, ServiceEntry> claim : claims.entrySet()) {
       if (!claim.getKey().id().equals(last)) {
         last = claim.getKey().id();
-        show(claim.getValue(), claim.getValue());
+        publish(claim.getValue(), claim.getValue());
       }
     }
-    showNode(name, claims);
+    updateNode(name, claims);
   }
 
   private static @Nullable ServiceEntry effectiveEntry(
@@ -90,7 +90,7 @@ final class ExternalNodes {
     return first == null || !first.getKey().id().equals(id) ? null : first.getValue();
   }
 
-  private void show(@Nullable ServiceEntry before, @Nullable ServiceEntry after) {
+  private void publish(@Nullable ServiceEntry before, @Nullable ServiceEntry after) {
     if (before != null) {
       ServiceInstance removed = before.instance();
       builder.remove(removed.service(), before.node().name(), removed.id());
@@ -100,7 +100,7 @@ final class ExternalNodes {
     }
   }
 
-  private void showNode(String name, NavigableMap<Claim, ServiceEntry> claims) {
+  private void updateNode(String name, NavigableMap<Claim, ServiceEntry> claims) {
     if (isMember.test(name)) {
       return;
     }

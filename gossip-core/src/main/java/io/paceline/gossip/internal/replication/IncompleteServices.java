@@ -157,7 +157,7 @@ final class IncompleteServices {
   void onCatalog(Freshness value) {
     if (!value.equals(catalog)) {
       catalog = value;
-      byService.forEach(this::show);
+      byService.forEach(this::publish);
     }
   }
 
@@ -167,7 +167,7 @@ final class IncompleteServices {
     for (String service : services) {
       var causes = byService.computeIfAbsent(service, name -> new TreeMap<>(Key.ORDER));
       causes.put(cause, freshness);
-      show(service, causes);
+      publish(service, causes);
     }
   }
 
@@ -190,11 +190,11 @@ final class IncompleteServices {
       byService.remove(service);
       builder.resetFreshness(service);
     } else {
-      show(service, causes);
+      publish(service, causes);
     }
   }
 
-  private void show(String service, NavigableMap<Key, Freshness> causes) {
+  private void publish(String service, NavigableMap<Key, Freshness> causes) {
     builder.freshness(service, causes.firstEntry().getValue().and(catalog));
   }
 }

@@ -223,27 +223,27 @@ final class LocalLog {
      * failing service marked healthy.
      */
     Encoded put(ServiceInstance instance) {
-      ServiceInstance own = InstanceBuilder.from(instance).node(node).build();
+      ServiceInstance localInstance = InstanceBuilder.from(instance).node(node).build();
       // Never set the limit below current usage. A status change needs no extra memory and must
       // succeed even if the log is already over its limit.
       long maxHeapBytes = Math.max(config.maxLocalHeapBytes(), heapBytes);
-      remove(own.id());
+      remove(localInstance.id());
       services++;
-      if (log.record(own.id()) == null) {
+      if (log.record(localInstance.id()) == null) {
         // Include the ID, because peers count it toward the size limit.
-        bytes += CatalogRecord.tombstone(own.id(), 0).bytes();
+        bytes += CatalogRecord.tombstone(localInstance.id(), 0).bytes();
       }
-      Bytes body = RecordCodec.encode(own);
+      Bytes body = RecordCodec.encode(localInstance);
       long free = config.maxOwnerBytes() - bytes - reserved.bytes;
       if (body.size() > Math.min(CatalogLimits.RECORD_BYTES, free)
-          || heapBytes + heapBytes(own, body) > maxHeapBytes) {
+          || heapBytes + heapBytes(localInstance, body) > maxHeapBytes) {
         List<CheckReport> silent =
-            own.checks().stream().map(check -> check.toBuilder().output("").build()).toList();
-        body = RecordCodec.encode(InstanceBuilder.from(own).checkReports(silent).build());
+            localInstance.checks().stream().map(check -> check.toBuilder().output("").build()).toList();
+        body = RecordCodec.encode(InstanceBuilder.from(localInstance).checkReports(silent).build());
       }
       bytes += body.size();
-      requireLimits(own.id(), body);
-      ServiceInstance replicated = asReplicated(own, body);
+      requireLimits(localInstance.id(), body);
+      ServiceInstance replicated = asReplicated(localInstance, body);
       heapBytes += heapBytes(replicated, body);
       if (heapBytes > maxHeapBytes) {
         throw new IllegalArgumentException(
@@ -280,12 +280,12 @@ final class LocalLog {
    * Returns the instance as peers see it. The encoding loses some details, such as fractions of a
    * millisecond.
    */
-  private ServiceInstance asReplicated(ServiceInstance own, Bytes body) {
+  private ServiceInstance asReplicated(ServiceInstance localInstance, Bytes body) {
     try {
-      return RecordCodec.decode(node, own.id(), body);
+      return RecordCodec.decode(node, localInstance.id(), body);
     } catch (WireFormatException e) {
       // The cause is an internal type, and has no stack trace to add.
-      throw new IllegalArgumentException("service \"" + own.id() + "\": " + e.getMessage());
+      throw new IllegalArgumentException("service \"" + localInstance.id() + "\": " + e.getMessage());
     }
   }
 

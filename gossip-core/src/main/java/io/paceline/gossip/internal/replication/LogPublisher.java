@@ -148,7 +148,7 @@ final class LogPublisher {
     announced = true;
     replicas.publish(local.log());
     sentUpTo = local.log().upTo();
-    broadcasts.spread(nowNanos, List.of(local.log().wholeBlock()), List.of());
+    broadcasts.broadcast(nowNanos, List.of(local.log().wholeBlock()), List.of());
   }
 
   // Broadcasting local changes.
@@ -177,7 +177,7 @@ final class LogPublisher {
     } else if (log.upTo() > sentUpTo) {
       LogBlock changes = log.block(sentUpTo, log.upTo());
       sentUpTo = log.upTo();
-      broadcasts.spread(nowNanos, List.of(changes), List.of());
+      broadcasts.broadcast(nowNanos, List.of(changes), List.of());
     }
   }
 }

@@ -69,7 +69,7 @@ final class OwnerLog {
   private int tombstones;
   private long recordHashes;
 
-  private Runnable foldWatcher = () -> {};
+  private Runnable checksumListener = () -> {};
   private ChangeListener listener = NO_LISTENER;
 
   /** Creates a log that does not deduplicate its records through a pool. */
@@ -170,9 +170,9 @@ final class OwnerLog {
     listener = newListener;
   }
 
-  /** Sets a callback that runs before any operation that may change {@link #fold}. */
-  void foldWatcher(Runnable newWatcher) {
-    foldWatcher = newWatcher;
+  /** Sets a callback that runs before any operation that may change {@link #digestChecksum}. */
+  void checksumListener(Runnable newWatcher) {
+    checksumListener = newWatcher;
   }
 
   /**
@@ -187,7 +187,7 @@ final class OwnerLog {
    * Returns the hash that this log contributes to a digest. Replicas with the same hash hold the
    * same records.
    */
-  long fold() {
+  long digestChecksum() {
     long sum = StableHash.with(hash, logId.epoch());
     sum = StableHash.with(sum, logId.bootId());
     sum = StableHash.with(sum, upTo());
@@ -208,7 +208,7 @@ final class OwnerLog {
   }
 
   private long nextVersion() {
-    foldWatcher.run();
+    checksumListener.run();
     long version = seen.upTo() + 1;
     seen.add(version - 1, version);
     return version;
@@ -216,14 +216,14 @@ final class OwnerLog {
 
   /** Starts a new log generation, keeping the existing records. */
   void beginLog(LogId newLogId) {
-    foldWatcher.run();
+    checksumListener.run();
     logId = newLogId;
   }
 
   /** Raises the floor to the given version and discards all tombstones at or below it. */
   void raiseFloor(long newFloor) {
     if (newFloor > floor) {
-      foldWatcher.run();
+      checksumListener.run();
       floor = newFloor;
       for (CatalogRecord record : List.copyOf(byVersion.headMap(newFloor, true).values())) {
         if (record.isTombstone()) {
@@ -255,7 +255,7 @@ final class OwnerLog {
 
   /** Clears this replica and switches it to a later log generation. */
   void restart(LogId newLogId) {
-    foldWatcher.run();
+    checksumListener.run();
     for (CatalogRecord record : List.copyOf(byId.values())) {
       forget(record);
     }
@@ -270,7 +270,7 @@ final class OwnerLog {
    * @return whether the block contained anything new
    */
   boolean merge(LogBlock block) {
-    foldWatcher.run();
+    checksumListener.run();
     return block.whole() ? mergeWhole(block) : mergePart(block);
   }
 

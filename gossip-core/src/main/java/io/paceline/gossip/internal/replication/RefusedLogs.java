@@ -102,7 +102,7 @@ final class RefusedLogs {
       int known = services;
       boolean named = changedInstances(block, held).allMatch(each -> remember(refusal, each));
       if (services > known) {
-        view.showRefused(name, refusal.services, refusal.freshness);
+        view.publishRefused(name, refusal.services, refusal.freshness);
       }
       if (!named) {
         markUnnamed(nowNanos, name);
@@ -231,7 +231,7 @@ final class RefusedLogs {
     Refusal refusal = byOwner.remove(owner);
     if (refusal != null) {
       services -= refusal.services.size();
-      view.showRefused(owner, List.of(), Freshness.CURRENT);
+      view.publishRefused(owner, List.of(), Freshness.CURRENT);
     }
     if (unnamed.remove(owner) && unnamed.isEmpty()) {
       view.limitedFreshness(Freshness.CURRENT);

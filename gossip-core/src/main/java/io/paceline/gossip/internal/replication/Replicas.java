@@ -20,10 +20,10 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds this node's copy of every member's log. A log is <em>shown</em> (visible to readers and
+ * Holds this node's copy of every member's log. A log is <em>visible</em> (to readers and
  * included in digests) if its owner supports the catalog protocol and is alive or suspect. When an
  * owner dies or leaves, its log is retained for a while, hidden and read-only. If the owner comes
- * back, {@link ReturnedOwners} decides when to show the log again.
+ * back, {@link ReturnedOwners} decides when to make the log visible again.
  */
 final class Replicas {
   /** How long a hidden log is retained, to avoid transferring it again when a partition heals. */
@@ -62,7 +62,7 @@ final class Replicas {
   private final Counters<CatalogCounter> counters;
 
   private final Map<String, OwnerLog> logs = new LinkedHashMap<>();
-  private final TreeMap<RingKey, OwnerLog> shown = new TreeMap<>(RingKey.ORDER);
+  private final TreeMap<RingKey, OwnerLog> visibleLogs = new TreeMap<>(RingKey.ORDER);
 
   /** Maps each departed owner to the time it died or left, oldest first. */
   private final Map<String, Long> downSince = new LinkedHashMap<>();
@@ -76,7 +76,7 @@ final class Replicas {
   /** The portion of {@link #heapBytes} used by logs whose owners have died or left. */
   private long downHeapBytes;
 
-  private final RunningFolds folds = new RunningFolds();
+  private final RunningFolds checksums = new RunningFolds();
 
   Replicas(
       ReplicationConfig config,
@@ -97,8 +97,8 @@ final class Replicas {
   }
 
   /** Returns whether a log is visible and included in digests. */
-  boolean isShown(OwnerLog log) {
-    return shown.containsKey(RingKey.of(log));
+  boolean isVisible(OwnerLog log) {
+    return visibleLogs.containsKey(RingKey.of(log));
   }
 
   int size() {
@@ -145,14 +145,14 @@ final class Replicas {
   }
 
   /** Returns the visible logs in a range, in hash order. */
-  List<OwnerLog> shownIn(HashRange range) {
-    return shownIn(range, Integer.MAX_VALUE);
+  List<OwnerLog> visibleIn(HashRange range) {
+    return visibleIn(range, Integer.MAX_VALUE);
   }
 
   /** Returns the first {@code max} visible logs in a range, in hash order. */
-  List<OwnerLog> shownIn(HashRange range, int max) {
+  List<OwnerLog> visibleIn(HashRange range, int max) {
     List<OwnerLog> found = new ArrayList<>();
-    for (OwnerLog log : shown.tailMap(new RingKey(range.first(), ""), true).values()) {
+    for (OwnerLog log : visibleLogs.tailMap(new RingKey(range.first(), ""), true).values()) {
       if (found.size() == max || !range.contains(log.hash())) {
         break;
       }
@@ -165,14 +165,14 @@ final class Replicas {
    * Returns a checksum for each subrange. Each checksum is the sum of per-log hashes, so the order
    * of the logs doesn't matter.
    */
-  List<Long> folds(HashRange range) {
-    List<Long> kept = folds.folds(range);
+  List<Long> checksums(HashRange range) {
+    List<Long> kept = checksums.checksums(range);
     return kept == null ? sums(range) : kept;
   }
 
   private List<Long> sums(HashRange range) {
     long[] sums = new long[HashRange.PARTS];
-    shownIn(range).forEach(log -> sums[range.partOf(log.hash())] += log.fold());
+    visibleIn(range).forEach(log -> sums[range.partOf(log.hash())] += log.digestChecksum());
     return Arrays.stream(sums).boxed().toList();
   }
 
@@ -186,18 +186,18 @@ final class Replicas {
 
   private void add(OwnerLog log) {
     logs.put(log.owner(), log);
-    show(log);
+    makeVisible(log);
   }
 
-  private void show(OwnerLog log) {
-    if (shown.put(RingKey.of(log), log) == null) {
-      folds.add(log);
+  private void makeVisible(OwnerLog log) {
+    if (visibleLogs.put(RingKey.of(log), log) == null) {
+      checksums.add(log);
     }
   }
 
   private void hide(OwnerLog log) {
-    if (shown.remove(RingKey.of(log)) != null) {
-      folds.remove(log);
+    if (visibleLogs.remove(RingKey.of(log)) != null) {
+      checksums.remove(log);
     }
   }
 
@@ -210,7 +210,7 @@ final class Replicas {
   @Nullable OwnerLog onUp(CatalogPeer peer) {
     OwnerLog log = logs.get(peer.name());
     List<ServiceInstance> visible = visibleInstances(log);
-    view.show(peer, peer.isCapable() ? visible : List.of());
+    view.publish(peer, peer.isCapable() ? visible : List.of());
     // Drop the log if the member was replaced by a process without catalog support.
     if (log != null && !peer.isCapable()) {
       view.hideServices(peer.name(), visible);
@@ -234,12 +234,12 @@ final class Replicas {
 
   /** Makes a returning owner's log visible again, now that it is known to be current. */
   void onConfirmed(OwnerLog log) {
-    show(log);
+    makeVisible(log);
     log.instances().forEach(instance -> view.change(log.owner(), null, instance));
   }
 
   private List<ServiceInstance> visibleInstances(@Nullable OwnerLog log) {
-    return log != null && isShown(log) ? log.instances() : List.of();
+    return log != null && isVisible(log) ? log.instances() : List.of();
   }
 
   void onDown(long nowNanos, String name) {
@@ -332,7 +332,7 @@ final class Replicas {
     OwnerLog log = new OwnerLog(owner, new LogId(-1, 0), pool);
     log.listener(
         (before, after) -> {
-          if (isShown(log)) {
+          if (isVisible(log)) {
             view.change(owner, before, after);
           }
         });

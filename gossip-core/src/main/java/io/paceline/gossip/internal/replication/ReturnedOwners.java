@@ -87,7 +87,7 @@ final class ReturnedOwners {
 
   void onReturned(long nowNanos, OwnerLog kept) {
     byOwner.put(kept.owner(), new Unconfirmed(kept));
-    view.showUnconfirmed(nowNanos, kept.owner(), kept.instances());
+    view.publishUnconfirmed(nowNanos, kept.owner(), kept.instances());
     if (byOwner.size() <= OWNERS_PER_ROUND) {
       askOwner(kept);
     }
@@ -106,7 +106,7 @@ final class ReturnedOwners {
   void onCatchUp(long nowNanos, Summary complete) {
     Set<String> listed = complete.logs().stream().map(LogState::owner).collect(Collectors.toSet());
     for (HashRange range : complete.ranges()) {
-      for (OwnerLog log : replicas.shownIn(range)) {
+      for (OwnerLog log : replicas.visibleIn(range)) {
         if (!listed.contains(log.owner()) && peers.capable(log.owner()) != null) {
           replicas.onUnconfirmed(log);
           onReturned(nowNanos, log);
@@ -147,7 +147,7 @@ final class ReturnedOwners {
       if (fromOwner || (complete && !mayHaveMissedChanges(nowNanos, state, pending))) {
         pending.ownerHasReported |= fromOwner;
         pending.reported = state;
-        showIfCurrent(nowNanos, pending);
+        publishIfCurrent(nowNanos, pending);
       }
     }
     if (hasChanges && requested && summary.completeness() != Completeness.UNSTATED) {
@@ -166,12 +166,12 @@ final class ReturnedOwners {
     for (LogBlock block : blocks) {
       Unconfirmed pending = byOwner.get(block.owner());
       if (pending != null) {
-        showIfCurrent(nowNanos, pending);
+        publishIfCurrent(nowNanos, pending);
       }
     }
   }
 
-  private void showIfCurrent(long nowNanos, Unconfirmed pending) {
+  private void publishIfCurrent(long nowNanos, Unconfirmed pending) {
     LogState reported = pending.reported;
     // Keep the log hidden if the reported generation is older than ours. That means the owner has
     // restarted and is about to raise its epoch.

@@ -10,7 +10,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Incrementally maintains the digest checksums (folds) for the whole hash space and for each
+ * Incrementally maintains the digest checksums for the whole hash space and for each
  * top-level subrange. Because the checksums are sums, an update takes constant time regardless of
  * the number of logs. Two levels are enough, since digests only go deeper with about 50,000 owners
  * or more.
@@ -24,49 +24,49 @@ final class RunningFolds {
   /** New or changed logs whose hashes have yet to be added to the sums. */
   private final Set<OwnerLog> pending = new LinkedHashSet<>();
 
-  private @Nullable List<Long> folds;
+  private @Nullable List<Long> checksums;
 
   void add(OwnerLog log) {
     pending.add(log);
-    folds = null;
-    log.foldWatcher(() -> beforeChange(log));
+    checksums = null;
+    log.checksumListener(() -> beforeChange(log));
   }
 
   void remove(OwnerLog log) {
     beforeChange(log);
     pending.remove(log);
-    log.foldWatcher(() -> {});
+    log.checksumListener(() -> {});
   }
 
   private void beforeChange(OwnerLog log) {
     if (pending.add(log)) {
-      addToSums(log.hash(), -log.fold());
-      folds = null;
+      addToSums(log.hash(), -log.digestChecksum());
+      checksums = null;
     }
   }
 
-  private void addToSums(long hash, long fold) {
+  private void addToSums(long hash, long checksum) {
     int index = HashRange.ALL.partOf(hash);
     HashRange part = HashRange.ALL.part(index);
-    sums[index] += fold;
+    sums[index] += checksum;
     sumsOfParts.computeIfAbsent(part, range -> new long[HashRange.PARTS])[part.partOf(hash)] +=
-        fold;
+        checksum;
   }
 
   /**
    * Returns a checksum for each subrange, or null if checksums are not maintained for the given
    * range. For the whole hash space, the same list instance is returned until something changes.
    */
-  @Nullable List<Long> folds(HashRange range) {
-    if (folds == null) {
+  @Nullable List<Long> checksums(HashRange range) {
+    if (checksums == null) {
       for (Iterator<OwnerLog> logs = pending.iterator(); logs.hasNext(); logs.remove()) {
         OwnerLog log = logs.next();
-        addToSums(log.hash(), log.fold());
+        addToSums(log.hash(), log.digestChecksum());
       }
-      folds = Arrays.stream(sums).boxed().toList();
+      checksums = Arrays.stream(sums).boxed().toList();
     }
     if (range.isAll()) {
-      return folds;
+      return checksums;
     }
     long[] ofPart = sumsOfParts.get(range);
     return ofPart == null ? null : Arrays.stream(ofPart).boxed().toList();

@@ -36,29 +36,29 @@ final class ShownNodes {
   }
 
   private Optional<NodeEntry> member(String name) {
-    return builder.node(name).filter(shown -> isMember.test(shown.name()));
+    return builder.node(name).filter(visible -> isMember.test(visible.name()));
   }
 
   void put(NodeEntry node) {
     String key = Names.lowerCase(node.name());
     member(key)
-        .filter(shown -> !shown.name().equals(node.name()))
+        .filter(visible -> !visible.name().equals(node.name()))
         .ifPresent(
-            shown -> spellings.computeIfAbsent(key, k -> new TreeMap<>()).put(shown.name(), shown));
+            visible -> spellings.computeIfAbsent(key, k -> new TreeMap<>()).put(visible.name(), visible));
     NavigableMap<String, NodeEntry> all = spellings.get(key);
     if (all == null) {
       builder.putNode(node);
     } else {
       all.put(node.name(), node);
-      showFirst(all);
+      publishFirst(all);
     }
   }
 
   /** Sets the health checks on a member's node, if the node is visible. */
   void setChecks(String name, List<CheckReport> checks) {
     member(name)
-        .filter(shown -> shown.name().equals(name))
-        .ifPresent(shown -> put(shown.toBuilder().checks(checks).build()));
+        .filter(visible -> visible.name().equals(name))
+        .ifPresent(visible -> put(visible.toBuilder().checks(checks).build()));
   }
 
   void remove(String name) {
@@ -66,16 +66,16 @@ final class ShownNodes {
     NavigableMap<String, NodeEntry> all = spellings.get(key);
     if (all != null) {
       all.remove(name);
-      showFirst(all);
+      publishFirst(all);
       if (all.size() == 1) {
         spellings.remove(key);
       }
-    } else if (builder.node(key).filter(shown -> shown.name().equals(name)).isPresent()) {
+    } else if (builder.node(key).filter(visible -> visible.name().equals(name)).isPresent()) {
       builder.removeNode(name);
     }
   }
 
-  private void showFirst(NavigableMap<String, NodeEntry> all) {
+  private void publishFirst(NavigableMap<String, NodeEntry> all) {
     builder.putNode(
         all.values().stream()
             .filter(MemberNode::isMember)

@@ -69,13 +69,13 @@ public final class Members {
   public static Member forApplication(Member member) {
     Map<String, String> tags = new LinkedHashMap<>(member.tags());
     tags.keySet().removeIf(Members::isReservedTag);
-    Member.Builder shown = member.toBuilder().tags(tags);
+    Member.Builder builder = member.toBuilder().tags(tags);
     if (member.status().isUp() && member.crashed()) {
       // The same status that the member will have once it is declared dead.
-      shown.status(
+      builder.status(
           member.status() == MemberStatus.LEAVING ? MemberStatus.LEFT : MemberStatus.FAILED);
     }
-    return shown.build();
+    return builder.build();
   }
 
   /** Returns whether a tag name is reserved for Paceline's own use. */

@@ -54,7 +54,7 @@ final class AdvertisedAddressTest {
   @Test
   void a_seed_that_resolves_later_corrects_the_guess_but_other_lookups_do_not() throws IOException {
     assertThat(address.first(WITH_VPN, List.of(), List.of())).isEqualTo(NAT);
-    address.follow("seed");
+    address.track("seed");
     address.onResolved("typo", ips("10.8.0.1"));
     assertThat(address.next(WITH_VPN, NAT)).contains(NAT);
     address.onResolved("seed", ips("10.8.0.1"));
@@ -70,7 +70,7 @@ final class AdvertisedAddressTest {
 
   @Test
   void the_address_stays_while_it_reaches_any_seed() throws IOException {
-    address.follow("seed");
+    address.track("seed");
     address.onResolved("seed", ips("10.0.2.2 10.8.0.1"));
     assertThat(address.next(WITH_VPN, VPN)).contains(VPN);
   }
@@ -81,7 +81,7 @@ final class AdvertisedAddressTest {
     for (int i = 100; i < 120; i++) {
       seeds.add(ip((i < 110 ? "10.0.2." : "10.8.0.") + i));
     }
-    address.follow("seed");
+    address.track("seed");
     for (int i = 0; i < seeds.size(); i++) {
       Collections.rotate(seeds, 1);
       address.onResolved("seed", seeds);

@@ -191,7 +191,7 @@ class CatalogBoundsTest {
       node("n1").deregister("n1-" + i);
     }
     cluster.runFor(Duration.ofMinutes(3));
-    assertThat(small.shown()).containsExactly("n1-0/n1/n1-0:0");
+    assertThat(small.visible()).containsExactly("n1-0/n1/n1-0:0");
     assertThat(small.catalog.snapshot().service("n1-9").isAbsent()).isTrue();
   }
 
@@ -299,13 +299,13 @@ class CatalogBoundsTest {
     assertThat(refused(small)).isZero();
     registerBig(node("n2"), 3);
     cluster.runFor(SETTLED);
-    assertThat(small.shown()).contains("n1-0/n1/n1-0:0", "n1-1/n1/n1-1:0").hasSizeLessThan(5);
+    assertThat(small.visible()).contains("n1-0/n1/n1-0:0", "n1-1/n1/n1-1:0").hasSizeLessThan(5);
     assertThat(refused(small)).isPositive();
     assertThat(node("n1").showing()).as("which has room").isEqualTo(5);
     node("n1").deregister("n1-0");
     node("n1").deregister("n1-1");
     cluster.runFor(Duration.ofMinutes(3));
-    assertThat(small.shown()).containsExactly("n2-0/n2/n2-0:0", "n2-1/n2/n2-1:0", "n2-2/n2/n2-2:0");
+    assertThat(small.visible()).containsExactly("n2-0/n2/n2-0:0", "n2-1/n2/n2-1:0", "n2-2/n2/n2-2:0");
   }
 
   @Test

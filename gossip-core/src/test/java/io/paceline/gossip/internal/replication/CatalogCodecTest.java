@@ -66,15 +66,15 @@ class CatalogCodecTest {
 
   @Test
   void every_message_round_trips() throws WireFormatException {
-    List<Long> folds = new ArrayList<>();
+    List<Long> checksums = new ArrayList<>();
     for (long i = 0; i < HashRange.PARTS; i++) {
-      folds.add(i * 0x1234567890abcdefL);
+      checksums.add(i * 0x1234567890abcdefL);
     }
     LogState state = new LogState("n1", LOG_ID, 70_000, 12, -7);
     for (CatalogMessage message :
         List.of(
-            new Digest("n1", HashRange.ALL, folds, true),
-            new Digest("n1", HashRange.ALL.part(7), folds, false),
+            new Digest("n1", HashRange.ALL, checksums, true),
+            new Digest("n1", HashRange.ALL.part(7), checksums, false),
             new Summary("n1", List.of(), List.of(), CatalogMessage.Completeness.PARTIAL),
             new Summary("n1", List.of(), List.of(), CatalogMessage.Completeness.COMPLETE),
             new Summary("n1", List.of(HashRange.ALL, HashRange.ALL.part(3)), List.of(state)),
@@ -99,9 +99,9 @@ class CatalogCodecTest {
   }
 
   private static Bytes digest(String sender, HashRange range, long firstFold, boolean asks) {
-    List<Long> folds = new ArrayList<>(Collections.nCopies(HashRange.PARTS, 7L));
-    folds.set(0, firstFold);
-    return CatalogCodec.encode(new Digest(sender, range, folds, asks));
+    List<Long> checksums = new ArrayList<>(Collections.nCopies(HashRange.PARTS, 7L));
+    checksums.set(0, firstFold);
+    return CatalogCodec.encode(new Digest(sender, range, checksums, asks));
   }
 
   @Test

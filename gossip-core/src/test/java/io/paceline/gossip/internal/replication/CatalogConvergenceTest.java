@@ -142,10 +142,10 @@ class CatalogConvergenceTest {
   /** Waits until all nodes converge to the expected state, and verifies that it is stable. */
   private void settle(VirtualCatalogs cluster) {
     List<String> expected = expected();
-    cluster.runUntil(c -> c.running().stream().allMatch(n -> n.shown().equals(expected)), BOUND);
+    cluster.runUntil(c -> c.running().stream().allMatch(n -> n.visible().equals(expected)), BOUND);
     cluster.runFor(Duration.ofSeconds(30));
     for (Node node : cluster.running()) {
-      assertThat(node.shown()).as("seed %s, %s", cluster.seed, node.name).isEqualTo(expected);
+      assertThat(node.visible()).as("seed %s, %s", cluster.seed, node.name).isEqualTo(expected);
     }
   }
 

@@ -29,7 +29,7 @@ class CatalogEpochTest {
     cluster.announce(n2);
     cluster.runFor(Duration.ofMillis(10));
     assertThat(n1.epochs).containsExactly(1L);
-    assertThat(n2.shown()).containsExactly("web/n1/w1:80");
+    assertThat(n2.visible()).containsExactly("web/n1/w1:80");
   }
 
   @Test
@@ -58,7 +58,7 @@ class CatalogEpochTest {
     assertThat(again.epochs).as("seed %s", seed).containsExactly(2L);
     cluster
         .running()
-        .forEach(n -> assertThat(n.shown()).as("seed %s", seed).containsExactly("web/n1/new:80"));
+        .forEach(n -> assertThat(n.visible()).as("seed %s", seed).containsExactly("web/n1/new:80"));
   }
 
   @Test
@@ -69,7 +69,7 @@ class CatalogEpochTest {
     cluster.kill(cluster.node("n1"));
     cluster.announce(cluster.start("n1", 1));
     cluster.runFor(Duration.ofMillis(250));
-    cluster.running().forEach(n -> assertThat(n.shown()).as("seed %s", seed).isEmpty());
+    cluster.running().forEach(n -> assertThat(n.visible()).as("seed %s", seed).isEmpty());
   }
 
   @Test
@@ -94,7 +94,7 @@ class CatalogEpochTest {
     assertThat(again.epochs).as("seed %s", seed).isIn(List.of(1L), List.of(1L, 2L));
     cluster
         .running()
-        .forEach(n -> assertThat(n.shown()).as("seed %s", seed).containsExactly("web/n1/new:80"));
+        .forEach(n -> assertThat(n.visible()).as("seed %s", seed).containsExactly("web/n1/new:80"));
   }
 
   @Test
@@ -137,7 +137,7 @@ class CatalogEpochTest {
     int before = cluster.node("n1").received.size();
     cluster.loss = 1;
     cluster.inject(n2, cluster.node("n1").address, broadcast(later.block(1, 2)));
-    assertThat(n2.shown()).containsExactly("web/n1/w1:80", "web/n1/w2:80");
+    assertThat(n2.visible()).containsExactly("web/n1/w1:80", "web/n1/w2:80");
     cluster.loss = 0;
     cluster.inject(n2, cluster.node("n1").address, broadcast(later.block(1, 2)));
     cluster.runFor(Duration.ofMillis(3));
@@ -146,7 +146,7 @@ class CatalogEpochTest {
         .as("seed %s", seed)
         .contains(CatalogCodec.encode(new Request("n2", List.of(LogState.none("n1")))));
     cluster.inject(n2, cluster.node("n1").address, broadcast(later.wholeBlock()));
-    assertThat(n2.shown()).containsExactly("web/n1/w1:80", "web/n1/w3:80");
+    assertThat(n2.visible()).containsExactly("web/n1/w1:80", "web/n1/w3:80");
   }
 
   @Test

@@ -49,7 +49,7 @@ class CatalogForgeryTest {
   private void assertHeals(String... truth) {
     cluster.runFor(HEALING);
     for (Node node : cluster.running()) {
-      assertThat(node.shown()).as("seed %s", seed).containsExactly(truth);
+      assertThat(node.visible()).as("seed %s", seed).containsExactly(truth);
       assertThat(node.catalog.snapshot().freshness().isCurrent()).as("seed %s", seed).isTrue();
       assertThat(node.catalog.snapshot().service("web").freshness().isCurrent())
           .as("seed %s", seed)
@@ -69,7 +69,7 @@ class CatalogForgeryTest {
             FAR_VERSION,
             false,
             List.of(record("w1", FAR_VERSION))));
-    assertThat(cluster.node("n2").shown()).containsExactly("web/n1/w1:666");
+    assertThat(cluster.node("n2").visible()).containsExactly("web/n1/w1:666");
 
     assertHeals("web/n1/w1:80");
   }
@@ -94,7 +94,7 @@ class CatalogForgeryTest {
   @ValueSource(longs = {0, 50, CatalogLimits.NUMBER})
   void a_log_of_a_member_without_services_is_refuted(long epoch) {
     forge(new LogBlock("n3", new LogId(epoch, 7), 0, 0, 1, true, List.of(record("w3", 1))));
-    assertThat(cluster.node("n2").shown()).contains("web/n3/w3:666");
+    assertThat(cluster.node("n2").visible()).contains("web/n3/w3:666");
 
     assertHeals("web/n1/w1:80");
     assertThat(cluster.node("n3").epochs).allMatch(chosen -> chosen < 100);
@@ -114,7 +114,7 @@ class CatalogForgeryTest {
               true,
               List.of(record("w1", 1))));
     }
-    assertThat(cluster.node("n2").shown()).containsExactly("web/n1/w1:666");
+    assertThat(cluster.node("n2").visible()).containsExactly("web/n1/w1:666");
 
     assertHeals("web/n1/w1:80");
   }

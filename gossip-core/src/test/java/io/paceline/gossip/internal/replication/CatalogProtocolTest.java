@@ -28,7 +28,7 @@ class CatalogProtocolTest {
   void a_service_registered_without_peers_is_visible_immediately() {
     Node n1 = cluster.start("n1", 0);
     n1.register("web", "w1");
-    assertThat(n1.shown()).containsExactly("web/n1/w1:80");
+    assertThat(n1.visible()).containsExactly("web/n1/w1:80");
     assertThat(n1.epochs).as("nothing was published").isEmpty();
   }
 
@@ -38,7 +38,7 @@ class CatalogProtocolTest {
     cluster.runFor(SETTLED);
     node("n3").register("web", "w1");
     cluster.runFor(Duration.ofMillis(250));
-    cluster.running().forEach(n -> assertThat(n.shown()).containsExactly("web/n3/w1:80"));
+    cluster.running().forEach(n -> assertThat(n.visible()).containsExactly("web/n3/w1:80"));
   }
 
   @Test
@@ -52,7 +52,7 @@ class CatalogProtocolTest {
     cluster.runFor(SECOND);
     cluster
         .running()
-        .forEach(n -> assertThat(n.shown()).containsExactly("db/n2/d1:80", "web/late/w1:80"));
+        .forEach(n -> assertThat(n.visible()).containsExactly("db/n2/d1:80", "web/late/w1:80"));
   }
 
   @Test
@@ -64,7 +64,7 @@ class CatalogProtocolTest {
     assertThat(node("n3").deregister("w1")).isTrue();
     assertThat(node("n3").deregister("w1")).isFalse();
     cluster.runFor(Duration.ofMillis(250));
-    cluster.running().forEach(n -> assertThat(n.shown()).containsExactly("web/n3/w2:80"));
+    cluster.running().forEach(n -> assertThat(n.visible()).containsExactly("web/n3/w2:80"));
   }
 
   @Test
@@ -74,7 +74,7 @@ class CatalogProtocolTest {
     cluster.runFor(SETTLED);
     node("n1").register("www", "w1");
     cluster.runFor(SECOND);
-    cluster.running().forEach(n -> assertThat(n.shown()).containsExactly("www/n1/w1:80"));
+    cluster.running().forEach(n -> assertThat(n.visible()).containsExactly("www/n1/w1:80"));
     assertThat(node("n2").snapshot().service("web").isEmpty()).isTrue();
   }
 
@@ -95,11 +95,11 @@ class CatalogProtocolTest {
     node("n1").register("web", "w1");
     cluster.runFor(SETTLED);
     node("n2").catalog.onMemberDown(cluster.now(), "n1");
-    assertThat(node("n2").shown()).isEmpty();
+    assertThat(node("n2").visible()).isEmpty();
     assertThat(node("n2").snapshot().node("n1")).isEmpty();
     cluster.notifyUp(node("n2"), node("n1"), false);
     cluster.runFor(ROUND_TRIP);
-    assertThat(node("n2").shown()).containsExactly("web/n1/w1:80");
+    assertThat(node("n2").visible()).containsExactly("web/n1/w1:80");
     assertThat(node("n2").snapshot().node("n1")).isPresent();
   }
 
@@ -112,10 +112,10 @@ class CatalogProtocolTest {
     node("n1").register("web", "w2");
     node("n1").deregister("w1");
     cluster.runFor(SETTLED);
-    assertThat(node("n2").shown()).isEmpty();
+    assertThat(node("n2").visible()).isEmpty();
     cluster.others(n -> !n.name.equals("n1")).forEach(n -> cluster.notifyUp(n, node("n1"), false));
     cluster.runFor(SETTLED);
-    cluster.running().forEach(n -> assertThat(n.shown()).containsExactly("web/n1/w2:80"));
+    cluster.running().forEach(n -> assertThat(n.visible()).containsExactly("web/n1/w2:80"));
   }
 
   @Test
@@ -132,7 +132,7 @@ class CatalogProtocolTest {
     assertThat(node("n2").catalog.counters().count(CatalogCounter.UNKNOWN_OWNER)).isEqualTo(1);
     cluster.notifyUp(node("n2"), node("n1"), false);
     cluster.runFor(ROUND_TRIP);
-    assertThat(node("n2").shown()).containsExactly("web/n1/w1:80");
+    assertThat(node("n2").visible()).containsExactly("web/n1/w1:80");
   }
 
   @Test
@@ -173,9 +173,9 @@ class CatalogProtocolTest {
     cluster.kill(node("n1"));
     Node serf = cluster.start("n1", 0, false, VirtualCatalogs.CONFIG);
     cluster.announce(serf);
-    assertThat(node("n2").shown()).isEmpty();
+    assertThat(node("n2").visible()).isEmpty();
     cluster.runFor(SETTLED);
-    assertThat(node("n2").shown()).isEmpty();
+    assertThat(node("n2").visible()).isEmpty();
     assertThat(serf.received).isEmpty();
   }
 
@@ -189,7 +189,7 @@ class CatalogProtocolTest {
     cluster.notifyDown("n1");
     cluster.runFor(Replicas.DOWN_KEEP.plusSeconds(10));
     cluster.notifyUp(node("n2"), node("n1"), false);
-    assertThat(node("n2").shown()).isEmpty();
+    assertThat(node("n2").visible()).isEmpty();
   }
 
   @Test
@@ -200,7 +200,7 @@ class CatalogProtocolTest {
     node("n2").catalog.onMemberDown(cluster.now(), "n1");
     cluster.notifyUp(node("n2"), node("n1"), false);
     cluster.runFor(ROUND_TRIP);
-    assertThat(node("n2").shown()).containsExactly("web/n1/w1:80");
+    assertThat(node("n2").visible()).containsExactly("web/n1/w1:80");
   }
 
   @Test
@@ -226,7 +226,7 @@ class CatalogProtocolTest {
     cluster.running().forEach(n -> n.received.clear());
     node("n1").register("web", "w1");
     cluster.runFor(Duration.ofMillis(250));
-    assertThat(node("n2").shown()).containsExactly("web/n1/w1:80");
+    assertThat(node("n2").visible()).containsExactly("web/n1/w1:80");
     assertThat(node("n2").catalog.logs()).as("n1's alone").isEqualTo(1);
   }
 
@@ -240,7 +240,7 @@ class CatalogProtocolTest {
     Node again = cluster.start("n1", 0);
     cluster.announce(again);
     cluster.runFor(SETTLED);
-    assertThat(node("n2").shown()).isEmpty();
+    assertThat(node("n2").visible()).isEmpty();
   }
 
   @Test
@@ -262,7 +262,7 @@ class CatalogProtocolTest {
     cluster.runFor(SETTLED);
     node("n1").register(padded("big", 6_000));
     cluster.runFor(SECOND);
-    cluster.running().forEach(n -> assertThat(n.shown()).containsExactly("big/n1/big:0"));
+    cluster.running().forEach(n -> assertThat(n.visible()).containsExactly("big/n1/big:0"));
     assertThat(node("n1").streamsSent).isPositive();
   }
 
@@ -275,7 +275,7 @@ class CatalogProtocolTest {
     var body = node("n1").catalog.piggyback(cluster.now(), "n2", 400);
     assertThat(body.size()).isBetween(1, 400);
     cluster.inject(node("n2"), node("n1").address, body);
-    assertThat(node("n2").shown()).containsExactly("web/n1/w1:80");
+    assertThat(node("n2").visible()).containsExactly("web/n1/w1:80");
     assertThat(node("n1").catalog.piggyback(cluster.now(), "n2", 20).isEmpty()).isTrue();
   }
 
@@ -286,7 +286,7 @@ class CatalogProtocolTest {
     cluster.loss = 1;
     node("n1").register("web", "w1");
     cluster.runFor(SECOND);
-    assertThat(node("n2").shown()).isEmpty();
+    assertThat(node("n2").visible()).isEmpty();
     long alone = node("n1").packetsSent;
     Bytes digest = Bytes.EMPTY;
     for (int tick = 0; tick < 40 && digest.isEmpty(); tick++) {
@@ -299,7 +299,7 @@ class CatalogProtocolTest {
     cluster.loss = 0;
     cluster.inject(node("n2"), node("n1").address, digest);
     cluster.runFor(Duration.ofMillis(250));
-    assertThat(node("n2").shown()).containsExactly("web/n1/w1:80");
+    assertThat(node("n2").visible()).containsExactly("web/n1/w1:80");
   }
 
   @Test
@@ -311,9 +311,9 @@ class CatalogProtocolTest {
     // Wait for the new node to time out and publish, because n1 does not respond to non-members.
     cluster.runFor(Duration.ofMillis(1_200));
     assertThat(late.epochs).containsExactly(1L);
-    assertThat(node("n1").shown()).isEmpty();
+    assertThat(node("n1").visible()).isEmpty();
     cluster.notifyUp(node("n1"), late, false);
-    assertThat(node("n1").shown()).containsExactly("web/late/w1:80");
+    assertThat(node("n1").visible()).containsExactly("web/late/w1:80");
   }
 
   @Test
@@ -334,7 +334,7 @@ class CatalogProtocolTest {
         node("n2"), node("n1").address, CatalogCodec.encode(new Blocks(List.of(block), true)));
     // Run only briefly, so that n1 has no time to receive the forged record and refute it.
     cluster.runFor(Duration.ofMillis(10));
-    assertThat(node("n3").shown()).containsExactly("web/n1/w1:31");
+    assertThat(node("n3").visible()).containsExactly("web/n1/w1:31");
     assertThat(hex(node("n3").received)).contains(HexFormat.of().formatHex(body.toByteArray()));
   }
 

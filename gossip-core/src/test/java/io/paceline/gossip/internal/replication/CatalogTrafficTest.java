@@ -122,10 +122,10 @@ class CatalogTrafficTest {
     assertThat(last.get(25)).as("seed %s", seed).isLessThan(500);
   }
 
-  private long millisUntil(int members, int shown) {
+  private long millisUntil(int members, int visible) {
     return cluster
         .runUntil(
-            c -> c.running().stream().filter(n -> n.showing() == shown).count() >= members,
+            c -> c.running().stream().filter(n -> n.showing() == visible).count() >= members,
             Duration.ofSeconds(10))
         .toMillis();
   }

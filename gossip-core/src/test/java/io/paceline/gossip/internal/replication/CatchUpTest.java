@@ -102,9 +102,9 @@ class CatchUpTest {
         .forEach(peer -> cluster.notifyUp(joiner, peer, /* suspect= */ true));
 
     for (int outage = 0; outage < 2; outage++) {
-      int shown = joiner.showing();
+      int visible = joiner.showing();
       cluster.maxStreamBytes = Integer.MAX_VALUE;
-      cluster.runUntil(unused -> joiner.showing() > shown, LONG);
+      cluster.runUntil(unused -> joiner.showing() > visible, LONG);
       cluster.maxStreamBytes = 0;
       cluster.runFor(Duration.ofSeconds(9));
     }

@@ -48,7 +48,7 @@ class ExternalNodesTest {
     node("n1").register(db("rds", "rds/db2", 2));
     cluster.runFor(SETTLED);
     for (Node each : cluster.running()) {
-      assertThat(each.shown()).containsExactly("db/rds/rds/db:1", "db/rds/rds/db2:2");
+      assertThat(each.visible()).containsExactly("db/rds/rds/db:1", "db/rds/rds/db2:2");
       assertThat(each.snapshot().node("rds")).isEqualTo(db("rds", "rds/db", 1).externalNode());
     }
     node("n1").deregister("rds/db");
@@ -65,7 +65,7 @@ class ExternalNodesTest {
     node("n1").register(db("rds", "rds/db", 1));
     cluster.runFor(SETTLED);
     cluster.notifyDown("n1");
-    assertThat(node("n2").shown()).isEmpty();
+    assertThat(node("n2").visible()).isEmpty();
     assertThat(node("n2").snapshot().node("rds")).isEmpty();
   }
 
@@ -74,13 +74,13 @@ class ExternalNodesTest {
     node("n3").register(db("rds", "rds/db", 3));
     node("n2").register(db("rds", "rds/db", 2));
     cluster.runFor(SETTLED);
-    cluster.running().forEach(n -> assertThat(n.shown()).containsExactly("db/rds/rds/db:2"));
+    cluster.running().forEach(n -> assertThat(n.visible()).containsExactly("db/rds/rds/db:2"));
     node("n3").register(db("rds", "rds/db", 4));
     cluster.runFor(SETTLED);
-    cluster.running().forEach(n -> assertThat(n.shown()).containsExactly("db/rds/rds/db:2"));
+    cluster.running().forEach(n -> assertThat(n.visible()).containsExactly("db/rds/rds/db:2"));
     node("n2").deregister("rds/db");
     cluster.runFor(SETTLED);
-    cluster.running().forEach(n -> assertThat(n.shown()).containsExactly("db/rds/rds/db:4"));
+    cluster.running().forEach(n -> assertThat(n.visible()).containsExactly("db/rds/rds/db:4"));
   }
 
   @Test
@@ -90,7 +90,7 @@ class ExternalNodesTest {
     node("n1").register(db("new", "db", 1));
     cluster.runFor(SETTLED);
     for (Node each : cluster.running()) {
-      assertThat(each.shown()).containsExactly("db/new/db:1");
+      assertThat(each.visible()).containsExactly("db/new/db:1");
       assertThat(each.snapshot().node("old")).isEmpty();
     }
   }
@@ -101,14 +101,14 @@ class ExternalNodesTest {
     node("n2").register(db("rds", "db", 2));
     cluster.runFor(SETTLED);
     for (Node each : cluster.running()) {
-      assertThat(each.shown()).containsExactly("db/rds/db:2");
+      assertThat(each.visible()).containsExactly("db/rds/db:2");
       assertThat(each.snapshot().node("RDS").map(NodeEntry::address)).contains("10.0.0.2");
     }
 
     node("n2").deregister("db");
     cluster.runFor(SETTLED);
     for (Node each : cluster.running()) {
-      assertThat(each.shown()).containsExactly("db/RDS/db:3");
+      assertThat(each.visible()).containsExactly("db/RDS/db:3");
       assertThat(each.snapshot().node("rds").map(NodeEntry::address)).contains("10.0.0.3");
     }
   }
@@ -119,11 +119,11 @@ class ExternalNodesTest {
     node("n1").register(db("N3", "N3/db", 1));
     cluster.runFor(SETTLED);
 
-    assertThat(node("n2").shown()).isEmpty();
+    assertThat(node("n2").visible()).isEmpty();
     assertThat(node("n2").snapshot().node("n3")).isEqualTo(member);
 
     node("n2").catalog.onMemberDown(cluster.now(), "n3");
-    assertThat(node("n2").shown()).containsExactly("db/N3/N3/db:1");
+    assertThat(node("n2").visible()).containsExactly("db/N3/N3/db:1");
   }
 
   @Test
@@ -131,13 +131,13 @@ class ExternalNodesTest {
     Optional<NodeEntry> member = node("n2").snapshot().node("n3");
     node("n1").register(db("n3", "n3/db", 1));
     cluster.runFor(SETTLED);
-    assertThat(node("n2").shown()).isEmpty();
+    assertThat(node("n2").visible()).isEmpty();
     assertThat(node("n2").snapshot().node("n3")).isEqualTo(member);
     node("n2").catalog.onMemberDown(cluster.now(), "n3");
-    assertThat(node("n2").shown()).containsExactly("db/n3/n3/db:1");
+    assertThat(node("n2").visible()).containsExactly("db/n3/n3/db:1");
     assertThat(node("n2").snapshot().node("n3").orElseThrow().address()).isEqualTo("10.0.0.1");
     cluster.notifyUp(node("n2"), node("n3"), false);
-    assertThat(node("n2").shown()).isEmpty();
+    assertThat(node("n2").visible()).isEmpty();
     assertThat(node("n2").snapshot().node("n3")).isEqualTo(member);
   }
 
@@ -151,7 +151,7 @@ class ExternalNodesTest {
                 .build());
     cluster.runFor(SETTLED);
     for (Node each : cluster.running()) {
-      assertThat(each.shown()).isEmpty();
+      assertThat(each.visible()).isEmpty();
       assertThat(each.snapshot().node("rds").orElseThrow().checks()).containsExactly(ping);
     }
     node("n1").deregister(NodeRecord.id("rds"));
@@ -166,7 +166,7 @@ class ExternalNodesTest {
     cluster.runFor(SETTLED);
     cluster.notifyUp(node("n2"), node("n1"), true);
     for (Node each : cluster.running()) {
-      assertThat(each.shown()).isEmpty();
+      assertThat(each.visible()).isEmpty();
       assertThat(each.snapshot().node("n1").orElseThrow().checks()).containsExactly(disk);
     }
 

@@ -104,7 +104,7 @@ class MixedVersionsTest {
   /** Replaces AssertJ's {@code containsAll}, which is quadratic and too slow for every step. */
   private static Set<String> missingAt(Node node, Set<String> expected) {
     Set<String> missing = new HashSet<>(expected);
-    node.shown().forEach(missing::remove);
+    node.visible().forEach(missing::remove);
     return missing;
   }
 
@@ -123,7 +123,7 @@ class MixedVersionsTest {
   }
 
   private static List<String> servicesOf(Node node) {
-    return node.shown().stream().filter(shown -> shown.contains("/" + node.name + "/")).toList();
+    return node.visible().stream().filter(visible -> visible.contains("/" + node.name + "/")).toList();
   }
 
   // ---- simulated future version ----

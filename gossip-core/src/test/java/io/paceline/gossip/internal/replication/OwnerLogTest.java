@@ -28,7 +28,7 @@ class OwnerLogTest {
     owner.remove("a");
     replica.merge(owner.block(0, 3));
     assertThat(state(replica)).isEqualTo(state(owner));
-    assertThat(replica.fold()).isEqualTo(owner.fold());
+    assertThat(replica.digestChecksum()).isEqualTo(owner.digestChecksum());
   }
 
   @Test
@@ -73,7 +73,7 @@ class OwnerLogTest {
     replica.merge(owner.wholeBlock());
     assertThat(replica.isBehindFloor()).isFalse();
     assertThat(state(replica)).isEqualTo(state(owner));
-    assertThat(replica.fold()).isEqualTo(owner.fold());
+    assertThat(replica.digestChecksum()).isEqualTo(owner.digestChecksum());
   }
 
   @Test
@@ -107,9 +107,9 @@ class OwnerLogTest {
     put(owner, "b", 1);
     replica.merge(owner.block(1, 2));
     assertThat(replica.upTo()).isZero();
-    assertThat(replica.fold()).isNotEqualTo(owner.fold());
+    assertThat(replica.digestChecksum()).isNotEqualTo(owner.digestChecksum());
     replica.merge(owner.block(0, 1));
-    assertThat(replica.fold()).isEqualTo(owner.fold());
+    assertThat(replica.digestChecksum()).isEqualTo(owner.digestChecksum());
   }
 
   @Test
@@ -121,7 +121,7 @@ class OwnerLogTest {
     replica.restart(again.logId());
     replica.merge(again.wholeBlock());
     assertThat(state(replica)).isEqualTo(state(again));
-    assertThat(replica.fold()).isEqualTo(again.fold());
+    assertThat(replica.digestChecksum()).isEqualTo(again.digestChecksum());
   }
 
   @Test
@@ -196,7 +196,7 @@ class OwnerLogTest {
       OwnerLog copy = new OwnerLog("n1", LOG_ID);
       parts.forEach(copy::merge);
       assertThat(state(copy)).as("seed %s", seed).isEqualTo(state(source));
-      assertThat(copy.fold()).as("seed %s", seed).isEqualTo(source.fold());
+      assertThat(copy.digestChecksum()).as("seed %s", seed).isEqualTo(source.digestChecksum());
       assertThat(copy.bytes()).as("seed %s", seed).isEqualTo(source.bytes());
       assertThat(copy.services()).as("seed %s", seed).isEqualTo(source.instances().size());
     }
@@ -225,7 +225,7 @@ class OwnerLogTest {
       Collections.shuffle(everything, random);
       everything.forEach(copy::merge);
       assertThat(state(copy)).as("seed %s, round %s", seed, round).isEqualTo(state(source));
-      assertThat(copy.fold()).as("seed %s, round %s", seed, round).isEqualTo(source.fold());
+      assertThat(copy.digestChecksum()).as("seed %s, round %s", seed, round).isEqualTo(source.digestChecksum());
     }
   }
 

@@ -43,14 +43,14 @@ class ReturnedOwnersTest {
     cluster.runFor(SETTLED);
     cluster.announce(owner);
     cluster.runFor(SETTLED);
-    assertThat(reader.shown()).isEmpty();
+    assertThat(reader.visible()).isEmpty();
     assertThat(view("web").freshness().isStale()).isTrue();
     assertThat(view("db").freshness().isStale()).isTrue();
     assertThat(view("other").isAbsent()).isTrue();
 
     cluster.loss = 0;
     cluster.runUntil(all -> view("db").freshness().isCurrent(), Duration.ofSeconds(2));
-    assertThat(reader.shown()).containsExactly("db/n1/d1:80");
+    assertThat(reader.visible()).containsExactly("db/n1/d1:80");
     assertThat(view("web").isAbsent()).isTrue();
   }
 
@@ -59,7 +59,7 @@ class ReturnedOwnersTest {
     cluster.notifyDown("n1");
     cluster.announce(owner);
     cluster.runFor(ROUND_TRIPS);
-    assertThat(reader.shown()).containsExactly("db/n1/d1:80", "web/n1/w1:80");
+    assertThat(reader.visible()).containsExactly("db/n1/d1:80", "web/n1/w1:80");
     assertThat(view("web").freshness()).isEqualTo(Freshness.CURRENT);
   }
 
@@ -88,7 +88,7 @@ class ReturnedOwnersTest {
     cluster.notifyDown("n1");
     cluster.announce(cluster.start("n1", 0));
     cluster.runUntil(all -> view("web").isAbsent(), Duration.ofSeconds(2));
-    assertThat(reader.shown()).isEmpty();
+    assertThat(reader.visible()).isEmpty();
   }
 
   @Test
@@ -100,7 +100,7 @@ class ReturnedOwnersTest {
     cluster.runFor(SETTLED);
     cluster.notifyUp(reader, owner, false);
     cluster.runUntil(all -> view("web").isAbsent(), OWNER_WAIT);
-    assertThat(reader.shown()).containsExactly("db/n1/d1:80");
+    assertThat(reader.visible()).containsExactly("db/n1/d1:80");
   }
 
   @Test
@@ -113,11 +113,11 @@ class ReturnedOwnersTest {
     cluster.runFor(SETTLED);
     cluster.notifyUp(reader, owner, false);
     cluster.runFor(Duration.ofSeconds(1));
-    assertThat(reader.shown()).isEmpty();
+    assertThat(reader.visible()).isEmpty();
 
     cluster.notifyUp(owner, reader, false);
-    cluster.runUntil(all -> !reader.shown().isEmpty(), SETTLED);
-    assertThat(reader.shown()).containsExactly("db/n1/d1:80");
+    cluster.runUntil(all -> !reader.visible().isEmpty(), SETTLED);
+    assertThat(reader.visible()).containsExactly("db/n1/d1:80");
   }
 
   @Test
@@ -129,7 +129,7 @@ class ReturnedOwnersTest {
     Summary restarted = new Summary("n1", List.of(), List.of(LogState.none("n1")));
     cluster.inject(reader, owner.address, CatalogCodec.encode(restarted));
     cluster.runFor(OWNER_WAIT.minus(ROUND_TRIPS));
-    assertThat(reader.shown()).isEmpty();
+    assertThat(reader.visible()).isEmpty();
   }
 
   @Test
@@ -137,8 +137,8 @@ class ReturnedOwnersTest {
     reader.catalog.onMemberDown(cluster.now(), "n1");
     owner.catalog.onMemberDown(cluster.now(), "n2");
     cluster.notifyUp(reader, owner, false);
-    cluster.runUntil(all -> !reader.shown().isEmpty(), OWNER_WAIT.plusMillis(400));
-    assertThat(reader.shown()).containsExactly("db/n1/d1:80", "web/n1/w1:80");
+    cluster.runUntil(all -> !reader.visible().isEmpty(), OWNER_WAIT.plusMillis(400));
+    assertThat(reader.visible()).containsExactly("db/n1/d1:80", "web/n1/w1:80");
   }
 
   @Test
@@ -151,7 +151,7 @@ class ReturnedOwnersTest {
     owner.dialect = ReturnedOwnersTest::loseBlocks;
     cluster.notifyUp(reader, owner, false);
     cluster.runFor(SETTLED);
-    assertThat(reader.shown()).isEmpty();
+    assertThat(reader.visible()).isEmpty();
   }
 
   @Test
@@ -163,7 +163,7 @@ class ReturnedOwnersTest {
 
     cluster.notifyUp(owner, joiner, false);
     cluster.runUntil(all -> !joiner.catalog.isCatchingUp(), SETTLED);
-    assertThat(joiner.shown()).containsExactly("db/n1/d1:80", "web/n1/w1:80");
+    assertThat(joiner.visible()).containsExactly("db/n1/d1:80", "web/n1/w1:80");
   }
 
   @Test
@@ -173,7 +173,7 @@ class ReturnedOwnersTest {
     cluster.runFor(Duration.ofSeconds(1));
     cluster.notifyUp(owner, reader, false);
     cluster.runUntil(all -> !joiner.catalog.isCatchingUp(), Duration.ofSeconds(3));
-    assertThat(joiner.shown()).containsExactly("db/n1/d1:80", "web/n1/w1:80");
+    assertThat(joiner.visible()).containsExactly("db/n1/d1:80", "web/n1/w1:80");
   }
 
   @Test
@@ -183,7 +183,7 @@ class ReturnedOwnersTest {
     cluster.node("n3").catalog.knowsMembers(false);
     cluster.notifyUp(reader, owner, false);
     cluster.runFor(SETTLED);
-    assertThat(reader.shown()).isEmpty();
+    assertThat(reader.visible()).isEmpty();
   }
 
   @Test
@@ -215,7 +215,7 @@ class ReturnedOwnersTest {
     owner.register("mail", "m1");
     cluster.runFor(Duration.ofSeconds(6));
     cluster.notifyUp(late, owner, false);
-    assertThat(late.shown()).isEmpty();
+    assertThat(late.visible()).isEmpty();
   }
 
   @Test

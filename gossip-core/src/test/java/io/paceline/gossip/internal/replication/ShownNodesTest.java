@@ -25,11 +25,11 @@ class ShownNodesTest {
 
     put("Web");
     nodes.put(paceline);
-    assertThat(shown()).containsExactly("web");
+    assertThat(visible()).containsExactly("web");
 
     nodes.remove("Web");
     put("Web");
-    assertThat(shown()).containsExactly("web");
+    assertThat(visible()).containsExactly("web");
   }
 
   @Test
@@ -37,19 +37,19 @@ class ShownNodesTest {
   void a_member_is_shown_when_the_same_name_in_another_case_leaves() {
     put("Web");
     put("web");
-    assertThat(shown()).containsExactly("Web");
+    assertThat(visible()).containsExactly("Web");
 
     nodes.remove("Web");
-    assertThat(shown()).containsExactly("web");
+    assertThat(visible()).containsExactly("web");
     nodes.remove("web");
-    assertThat(shown()).isEmpty();
+    assertThat(visible()).isEmpty();
   }
 
   private void put(String name) {
     nodes.put(NodeEntry.builder(name, "10.0.0.1", "dc1").build());
   }
 
-  private List<String> shown() {
+  private List<String> visible() {
     return builder.snapshot().nodes().stream().map(NodeEntry::name).toList();
   }
 }

@@ -141,12 +141,12 @@ final class VirtualCatalogs {
     /**
      * Returns every instance in this node's catalog snapshot, formatted as service/node/id:port.
      */
-    List<String> shown() {
-      List<String> shown = new ArrayList<>();
+    List<String> visible() {
+      List<String> visible = new ArrayList<>();
       for (ServiceView view : snapshot().services()) {
         for (ServiceEntry entry : view.entries()) {
           ServiceInstance instance = entry.instance();
-          shown.add(
+          visible.add(
               view.service()
                   + "/"
                   + instance.node().orElseThrow()
@@ -156,7 +156,7 @@ final class VirtualCatalogs {
                   + instance.port());
         }
       }
-      return shown;
+      return visible;
     }
   }
 
@@ -384,8 +384,8 @@ final class VirtualCatalogs {
   }
 
   boolean allShowTheSame() {
-    List<String> first = running().get(0).shown();
-    return running().stream().allMatch(node -> node.shown().equals(first));
+    List<String> first = running().get(0).visible();
+    return running().stream().allMatch(node -> node.visible().equals(first));
   }
 
   void at(Duration delay, Runnable action) {

@@ -29,17 +29,17 @@ class IntentsTest {
   @Test
   void a_new_intent_is_rebroadcast_once() {
     a.knows("b").receive(leave(5, "b"));
-    assertThat(a.spread()).containsExactly(leave(5, "b"));
+    assertThat(a.broadcasts()).containsExactly(leave(5, "b"));
     a.receive(leave(5, "b"));
-    assertThat(a.spread()).isEmpty();
+    assertThat(a.broadcasts()).isEmpty();
   }
 
   @Test
   void an_intent_about_an_unknown_member_is_rebroadcast_once() {
     a.receive(leave(5, "b"));
-    assertThat(a.spread()).containsExactly(leave(5, "b"));
+    assertThat(a.broadcasts()).containsExactly(leave(5, "b"));
     a.receive(leave(5, "b"));
-    assertThat(a.spread()).isEmpty();
+    assertThat(a.broadcasts()).isEmpty();
   }
 
   @Test
@@ -88,16 +88,16 @@ class IntentsTest {
   void a_leave_intent_about_the_local_member_is_refuted_by_a_later_join_intent() {
     a.receive(leave(20, "a"));
     assertThat(a.status("a")).isEqualTo(MemberStatus.ALIVE);
-    assertThat(a.spread()).containsExactly(new JoinIntent(21, "a"));
+    assertThat(a.broadcasts()).containsExactly(new JoinIntent(21, "a"));
     assertThat(a.localState().statusLTimes()).containsEntry("a", 21L);
   }
 
   @Test
   void a_stale_leave_intent_about_the_local_member_needs_no_refutation() {
     a.receive(new JoinIntent(30, "a"));
-    a.spread();
+    a.broadcasts();
     a.receive(leave(30, "a"));
-    assertThat(a.spread()).isEmpty();
+    assertThat(a.broadcasts()).isEmpty();
   }
 
   @Test
@@ -110,7 +110,7 @@ class IntentsTest {
     a.serf.join(a.nowNanos, TestSerf.B, PushPullOutcome.IGNORED);
     assertThat(a.swim.dialed).containsExactly(new FakeSwim.Dialed(TestSerf.B, true));
     a.swim.lastPushPull.accept(a.nowNanos, Optional.empty(), List.of());
-    assertThat(a.spread()).containsExactly(new JoinIntent(1, "a"));
+    assertThat(a.broadcasts()).containsExactly(new JoinIntent(1, "a"));
     assertThat(a.localState().statusLTimes()).containsEntry("a", 1L);
     assertThat(a.localState().lTime()).isEqualTo(2);
   }
@@ -121,7 +121,7 @@ class IntentsTest {
     a.swim.lastPushPull.accept(
         a.nowNanos, Optional.of(new StreamFailure(CloseReason.REFUSED, "refused")), List.of());
     a.serf.onPushPullDone(true);
-    assertThat(a.spread()).isEmpty();
+    assertThat(a.broadcasts()).isEmpty();
   }
 
   @Test
@@ -163,7 +163,7 @@ class IntentsTest {
     a.knows("b");
     a.merge(state(9, Map.of("b", 7L), "b"), false);
     assertThat(a.status("b")).isEqualTo(MemberStatus.ALIVE);
-    assertThat(a.spread()).as("states are not passed on").isEmpty();
+    assertThat(a.broadcasts()).as("states are not passed on").isEmpty();
   }
 
   @Test
@@ -223,15 +223,15 @@ class IntentsTest {
     // Push/pull state does not mark members as leaving, so the intent only shows up as a newer
     // status time.
     a.merge(state(12, Map.of("a", 9L)), false);
-    assertThat(a.spread()).containsExactly(new JoinIntent(12, "a"));
+    assertThat(a.broadcasts()).containsExactly(new JoinIntent(12, "a"));
     a.merge(state(13, Map.of("a", 12L)), false);
-    assertThat(a.spread()).isEmpty();
+    assertThat(a.broadcasts()).isEmpty();
   }
 
   @Test
   void a_rejoined_node_refutes_its_left_status() {
     a.merge(state(12, Map.of("a", 9L), "a"), true);
-    assertThat(a.spread()).containsExactly(new JoinIntent(12, "a"));
+    assertThat(a.broadcasts()).containsExactly(new JoinIntent(12, "a"));
     assertThat(a.status("a")).isEqualTo(MemberStatus.ALIVE);
   }
 
@@ -250,7 +250,7 @@ class IntentsTest {
     a.swim.down(a.nowNanos, "b", SwimState.DEAD);
     a.serf.forceLeave(a.nowNanos, "b", false);
     assertThat(a.status("b")).isEqualTo(MemberStatus.LEFT);
-    assertThat(a.spread()).containsExactly(leave(1, "b"));
+    assertThat(a.broadcasts()).containsExactly(leave(1, "b"));
     assertThat(a.localState().lTime()).isEqualTo(2);
   }
 
@@ -260,7 +260,7 @@ class IntentsTest {
     a.swim.down(a.nowNanos, "b", SwimState.DEAD);
     a.serf.forceLeave(a.nowNanos, "b", true);
     assertThat(a.memberNames()).containsExactly("a");
-    assertThat(a.spread()).containsExactly(new LeaveIntent(1, "b", true));
+    assertThat(a.broadcasts()).containsExactly(new LeaveIntent(1, "b", true));
   }
 
   /** Duplicates of an earlier intent keep circulating for a while. */
@@ -272,7 +272,7 @@ class IntentsTest {
     a.serf.forceLeave(a.nowNanos, "b", true);
     a.receive(new LeaveIntent(5, "b", false));
     assertThat(a.memberNames()).containsExactly("a");
-    assertThat(a.spread()).containsExactly(new LeaveIntent(6, "b", true));
+    assertThat(a.broadcasts()).containsExactly(new LeaveIntent(6, "b", true));
   }
 
   /**
@@ -290,9 +290,9 @@ class IntentsTest {
     a.receive(prune);
 
     assertThat(a.memberNames()).containsExactly("a");
-    assertThat(a.spread()).containsExactly(prune);
+    assertThat(a.broadcasts()).containsExactly(prune);
     a.receive(prune);
-    assertThat(a.spread()).isEmpty();
+    assertThat(a.broadcasts()).isEmpty();
   }
 
   /** The peer still lists the member as leaving, because it has not detected the failure yet. */
@@ -312,7 +312,7 @@ class IntentsTest {
     a.swim.down(a.nowNanos, "b", SwimState.LEFT);
     a.merge(state(8, Map.of("b", 7L), "b"), false);
     a.serf.forceLeave(a.nowNanos, "b", true);
-    assertThat(a.spread()).containsExactly(new LeaveIntent(9, "b", true));
+    assertThat(a.broadcasts()).containsExactly(new LeaveIntent(9, "b", true));
   }
 
   @Test
@@ -332,7 +332,7 @@ class IntentsTest {
     a.serf.forceLeave(a.nowNanos, "b", true);
     // This could be an older intent or an echo of the one just sent.
     a.receive(new LeaveIntent(1, "b", false));
-    assertThat(a.spread()).containsExactly(new LeaveIntent(1, "b", true));
+    assertThat(a.broadcasts()).containsExactly(new LeaveIntent(1, "b", true));
     a.up("b");
     assertThat(a.status("b")).isEqualTo(MemberStatus.ALIVE);
   }
@@ -342,7 +342,7 @@ class IntentsTest {
     a.knows("b");
     a.serf.forceLeave(a.nowNanos, "b", true);
     assertThat(a.status("b")).isEqualTo(MemberStatus.LEAVING);
-    assertThat(a.spread()).containsExactly(new LeaveIntent(1, "b", true));
+    assertThat(a.broadcasts()).containsExactly(new LeaveIntent(1, "b", true));
     a.receive(new JoinIntent(2, "b"));
     assertThat(a.status("b")).isEqualTo(MemberStatus.ALIVE);
   }
@@ -357,7 +357,7 @@ class IntentsTest {
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("unknown member");
     assertThat(a.localState().lTime()).isEqualTo(1);
-    assertThat(a.spread()).isEmpty();
+    assertThat(a.broadcasts()).isEmpty();
   }
 
   // ---- reconnecting ----
@@ -370,7 +370,7 @@ class IntentsTest {
     a.pass(Duration.ofSeconds(31));
     assertThat(a.swim.dialed).containsExactly(new FakeSwim.Dialed(TestSerf.B, true));
     a.swim.lastPushPull.accept(a.nowNanos, Optional.empty(), List.of());
-    assertThat(a.spread()).isEmpty();
+    assertThat(a.broadcasts()).isEmpty();
   }
 
   @Test

@@ -152,7 +152,7 @@ class KeyQueriesTest {
 
   private QueryMessage operate(KeyOperation operation, Bytes key) {
     a.serf.operateKeys(a.nowNanos, operation, key, reports::add);
-    return (QueryMessage) a.spread().get(0);
+    return (QueryMessage) a.broadcasts().get(0);
   }
 
   private void answer(QueryMessage query, String from, KeyResponse response) {

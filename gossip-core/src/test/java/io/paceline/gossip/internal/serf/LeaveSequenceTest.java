@@ -18,13 +18,13 @@ class LeaveSequenceTest {
   @Test
   void the_intent_is_broadcast_before_the_swim_leave() {
     a.receive(new JoinIntent(9, "b"));
-    a.spread();
+    a.broadcasts();
     a.serf.leave(a.nowNanos);
     assertThat(a.status("a")).isEqualTo(MemberStatus.LEAVING);
     assertThat(a.nextPacket()).containsExactly(new LeaveIntent(10, "a", false));
     a.pass(Duration.ofSeconds(1));
     assertThat(a.swim.left).as("transmissions are left").isFalse();
-    a.spread();
+    a.broadcasts();
     a.pass(Duration.ofMillis(50));
     assertThat(a.swim.left).isTrue();
     assertThat(a.status("a")).isEqualTo(MemberStatus.LEFT);
@@ -33,7 +33,7 @@ class LeaveSequenceTest {
   @Test
   void the_intent_is_repeated_with_the_swim_leave() {
     a.serf.leave(a.nowNanos);
-    a.spread();
+    a.broadcasts();
     a.pass(Duration.ofMillis(50));
     assertThat(a.swim.left).isTrue();
     assertThat(a.nextPacket()).containsExactly(new LeaveIntent(1, "a", false));
@@ -42,7 +42,7 @@ class LeaveSequenceTest {
   @Test
   void the_leave_finishes_a_second_after_the_swim_leave_was_broadcast() {
     a.serf.leave(a.nowNanos);
-    a.spread();
+    a.broadcasts();
     a.pass(Duration.ofSeconds(1));
     a.swim.leaveSpread = true;
     a.pass(Duration.ofMillis(900));
@@ -101,7 +101,7 @@ class LeaveSequenceTest {
   void leaving_is_idempotent() {
     a.serf.leave(a.nowNanos);
     a.serf.leave(a.nowNanos);
-    assertThat(a.spread()).hasSize(1);
+    assertThat(a.broadcasts()).hasSize(1);
     a.swim.leaveSpread = true;
     a.pass(Duration.ofSeconds(20));
     assertThat(a.events.leavesFinished).isEqualTo(1);
@@ -110,9 +110,9 @@ class LeaveSequenceTest {
   @Test
   void a_leaving_node_does_not_refute_its_leave_intent() {
     a.serf.leave(a.nowNanos);
-    a.spread();
+    a.broadcasts();
     a.receive(new LeaveIntent(50, "a", false));
-    assertThat(a.spread()).containsExactly(new LeaveIntent(50, "a", false));
+    assertThat(a.broadcasts()).containsExactly(new LeaveIntent(50, "a", false));
   }
 
   @Test
@@ -120,6 +120,6 @@ class LeaveSequenceTest {
     a.serf.join(a.nowNanos, TestSerf.C, PushPullOutcome.IGNORED);
     a.serf.leave(a.nowNanos);
     a.swim.lastPushPull.accept(a.nowNanos, Optional.empty(), List.of());
-    assertThat(a.spread()).containsExactly(new LeaveIntent(1, "a", false));
+    assertThat(a.broadcasts()).containsExactly(new LeaveIntent(1, "a", false));
   }
 }

@@ -64,7 +64,7 @@ class QueriesTest {
     a.receive(body);
     a.receive(body);
     assertThat(a.swim.sent).hasSize(1);
-    assertThat(a.spread()).containsExactly(asked.message());
+    assertThat(a.broadcasts()).containsExactly(asked.message());
     a.receive(body);
     assertThat(a.serf.hasBroadcasts()).isFalse();
   }
@@ -76,7 +76,7 @@ class QueriesTest {
     asked.filters = List.of(Bytes.wrap(HexFormat.of().parseHex("0091a163"))); // only node c
     a.receive(asked.message());
     assertThat(a.swim.sent).isEmpty();
-    assertThat(a.spread()).containsExactly(asked.message());
+    assertThat(a.broadcasts()).containsExactly(asked.message());
   }
 
   @Test
@@ -118,7 +118,7 @@ class QueriesTest {
   void an_applications_query_is_rebroadcast_but_not_answered() {
     a.receive(asked.message());
     assertThat(a.swim.sent).isEmpty();
-    assertThat(a.spread()).containsExactly(asked.message());
+    assertThat(a.broadcasts()).containsExactly(asked.message());
   }
 
   // ---- relays ----
@@ -173,7 +173,7 @@ class QueriesTest {
 
   private QueryMessage ask() {
     listKeys();
-    return (QueryMessage) a.spread().get(0);
+    return (QueryMessage) a.broadcasts().get(0);
   }
 
   @Test

@@ -137,7 +137,7 @@ final class TestSerf {
   }
 
   /** Drains the broadcast queue, and returns each message once. */
-  List<SerfMessage> spread() {
+  List<SerfMessage> broadcasts() {
     List<SerfMessage> all = new ArrayList<>();
     while (serf.hasBroadcasts()) {
       for (SerfMessage message : nextPacket()) {

@@ -32,7 +32,7 @@ class UserEventsTest {
   void an_event_that_is_fired_is_delivered_here_and_spread() {
     a.serf.fireEvent(a.nowNanos, 0, "deploy", PAYLOAD);
     assertThat(a.events.userEvents).containsExactly(UserEvent.of(1, "deploy", PAYLOAD));
-    assertThat(a.spread()).containsExactly(event(1, "deploy"));
+    assertThat(a.broadcasts()).containsExactly(event(1, "deploy"));
     assertThat(a.localState().eventLTime()).isEqualTo(2);
   }
 
@@ -42,7 +42,7 @@ class UserEventsTest {
     a.receive(body);
     a.receive(body);
     assertThat(a.events.userEventNames()).containsExactly("deploy");
-    assertThat(a.spread()).containsExactly(event(9, "deploy"));
+    assertThat(a.broadcasts()).containsExactly(event(9, "deploy"));
     a.receive(body);
     assertThat(a.serf.hasBroadcasts()).isFalse();
     assertThat(a.localState().eventLTime()).isEqualTo(10);
@@ -106,7 +106,7 @@ class UserEventsTest {
     assertThatThrownBy(() -> fire(1)).isInstanceOf(IllegalStateException.class);
     a.pass(Duration.ofSeconds(1));
     assertThat(a.events.eventsSent).hasSize(EventSender.WINDOW);
-    assertThat(a.sentTo(TestSerf.B)).containsExactlyInAnyOrderElementsOf(a.spread());
+    assertThat(a.sentTo(TestSerf.B)).containsExactlyInAnyOrderElementsOf(a.broadcasts());
 
     a.pass(Duration.ofSeconds(1));
     assertThat(a.events.eventsSent).hasSize(2 * EventSender.WINDOW).isSorted();
@@ -175,7 +175,7 @@ class UserEventsTest {
     a.merge(state(600), true);
     a.serf.setLoading(false);
     a.pass(Duration.ofSeconds(1));
-    assertThat(a.spread()).containsExactly(event(600, "deploy"));
+    assertThat(a.broadcasts()).containsExactly(event(600, "deploy"));
   }
 
   @Test

@@ -1,6 +1,6 @@
 package io.paceline.gossip.internal.storage;
 
-import static io.paceline.gossip.LoopbackNodes.PATIENCE;
+import static io.paceline.gossip.LoopbackNodes.TIMEOUT;
 import static io.paceline.gossip.LoopbackNodes.awaitInstances;
 import static io.paceline.gossip.LoopbackNodes.awaitStatus;
 import static io.paceline.gossip.LoopbackNodes.config;
@@ -51,7 +51,7 @@ final class GossipNodeRestartTest {
         .containsExactly(80);
     second.registry().registerAsync(ServiceInstance.builder("web").port(81).build()).join();
     await("the log of the second life replaces that of the first")
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(
             () ->
                 a.catalog().lookupRegistered("web").entries().stream()

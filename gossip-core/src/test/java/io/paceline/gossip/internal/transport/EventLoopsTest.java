@@ -17,7 +17,7 @@ final class EventLoopsTest {
     loops.streams().execute(loops::close);
     loops.streams().terminationFuture().sync();
 
-    await().atMost(RunningDriver.PATIENCE).until(() -> !socket.isOpen());
+    await().atMost(RunningDriver.TIMEOUT).until(() -> !socket.isOpen());
   }
 
   @EachIo
@@ -32,7 +32,7 @@ final class EventLoopsTest {
     Thread closer = new Thread(loops::close);
     closer.start();
     await()
-        .atMost(RunningDriver.PATIENCE)
+        .atMost(RunningDriver.TIMEOUT)
         .until(() -> closer.getState() == Thread.State.TIMED_WAITING);
     busy.complete(null);
     closer.join();

@@ -45,7 +45,7 @@ final class NettyDriverTest {
 
   private DatagramSocket peer() throws IOException {
     DatagramSocket socket = new DatagramSocket(0, InetAddress.getLoopbackAddress());
-    socket.setSoTimeout((int) RunningDriver.PATIENCE.toMillis());
+    socket.setSoTimeout((int) RunningDriver.TIMEOUT.toMillis());
     opened.add(socket);
     return socket;
   }
@@ -325,7 +325,7 @@ final class NettyDriverTest {
 
     driver.act(() -> driver.engine.out.event(event));
 
-    await().atMost(RunningDriver.PATIENCE).until(() -> driver.emitted.contains(event));
+    await().atMost(RunningDriver.TIMEOUT).until(() -> driver.emitted.contains(event));
     assertThat(driver.emitted.get(0)).isInstanceOf(NodeState.class);
     assertThat(driver.emitted).filteredOn(NodeState.class::isInstance).hasSize(1);
   }

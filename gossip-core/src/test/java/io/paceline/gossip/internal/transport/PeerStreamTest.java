@@ -84,7 +84,7 @@ final class PeerStreamTest {
     Socket socket =
         remember(
             new Socket(driver.driver.address().getAddress(), driver.driver.address().getPort()));
-    socket.setSoTimeout((int) RunningDriver.PATIENCE.toMillis());
+    socket.setSoTimeout((int) RunningDriver.TIMEOUT.toMillis());
     return socket;
   }
 
@@ -388,7 +388,7 @@ final class PeerStreamTest {
       socket.close();
     }
     driver.engine.onStream = (stream, message) -> driver.engine.out.reply(stream, ack(5));
-    await().atMost(RunningDriver.PATIENCE).until(() -> exchange(driver) != null);
+    await().atMost(RunningDriver.TIMEOUT).until(() -> exchange(driver) != null);
   }
 
   private @Nullable Message exchange(RunningDriver driver) throws IOException {

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 
 /** A driver on loopback with a {@link RecordingEngine}. */
 final class RunningDriver implements AutoCloseable {
-  static final Duration PATIENCE = Duration.ofSeconds(10);
+  static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   final NettyDriver driver;
   final RecordingEngine engine;
@@ -83,11 +83,11 @@ final class RunningDriver implements AutoCloseable {
 
   /** Waits until the engine receives a matching input. */
   void awaitInput(Predicate<Object> wanted) {
-    await().atMost(PATIENCE).until(() -> engine.inputs.stream().anyMatch(wanted));
+    await().atMost(TIMEOUT).until(() -> engine.inputs.stream().anyMatch(wanted));
   }
 
   void awaitFault(String kind) {
-    await().atMost(PATIENCE).until(() -> driver.faults().containsKey(kind));
+    await().atMost(TIMEOUT).until(() -> driver.faults().containsKey(kind));
   }
 
   <T> List<T> inputs(Class<T> type) {

@@ -29,7 +29,7 @@ import java.util.SplittableRandom;
 
 /** Runs the production engine on real loopback sockets, together with a non-member client. */
 final class RunningEngine implements AutoCloseable {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   final NettyDriver driver;
   private final DatagramSocket nonMember;
@@ -79,7 +79,7 @@ final class RunningEngine implements AutoCloseable {
     seqNo++;
     byte[] ping = codec.encode(List.of(new Ping(seqNo, "node", "", null)), false);
     await("an ack")
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .pollDelay(Duration.ZERO)
         .pollInSameThread()
         .until(() -> answers(ping));
@@ -122,13 +122,13 @@ final class RunningEngine implements AutoCloseable {
 
   /** Asserts that the node has released all resources that it held for the non-member. */
   void assertBackToWhereItWas() {
-    await("no streams").atMost(PATIENCE).until(() -> driver.peerStreams() == 0);
-    await("no stream memory").atMost(PATIENCE).until(() -> driver.streamBytes() == 0);
+    await("no streams").atMost(TIMEOUT).until(() -> driver.peerStreams() == 0);
+    await("no stream memory").atMost(TIMEOUT).until(() -> driver.streamBytes() == 0);
     assertThat(members).isEqualTo(1);
   }
 
   void awaitFault(String kind) {
-    await(kind).atMost(PATIENCE).until(() -> driver.faults().containsKey(kind));
+    await(kind).atMost(TIMEOUT).until(() -> driver.faults().containsKey(kind));
   }
 
   long faults(String kind) {

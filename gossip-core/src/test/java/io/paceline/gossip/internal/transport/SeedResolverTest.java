@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 class SeedResolverTest {
   private static final InetSocketAddress SELF =
       new InetSocketAddress(InetAddress.getLoopbackAddress(), 7946);
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   private final Faults faults = new Faults(SeedResolverTest.class);
 
@@ -47,7 +47,7 @@ class SeedResolverTest {
           }
           return Arrays.asList("127.0.0.1", null, "a b", "127.0.0.1:1");
         };
-    try (SeedResolver resolver = resolver(PATIENCE, failsOnce)) {
+    try (SeedResolver resolver = resolver(TIMEOUT, failsOnce)) {
       assertThat(resolve(resolver, "provider").join()).isEqualTo(Found.NOTHING);
       assertThat(resolve(resolver, "provider").join())
           .isEqualTo(new Found(List.of(new PeerAddress(SELF.getAddress(), 1)), true));
@@ -59,7 +59,7 @@ class SeedResolverTest {
   void a_name_of_this_host_makes_the_node_a_seed_although_it_is_bound_to_another_address() {
     InetSocketAddress bound = new InetSocketAddress("192.0.2.1", 7946);
     try (SeedResolver resolver =
-        new SeedResolver("test", SeedProviders.NONE, () -> bound, () -> bound, faults, PATIENCE)) {
+        new SeedResolver("test", SeedProviders.NONE, () -> bound, () -> bound, faults, TIMEOUT)) {
       Found found = resolve(resolver, "127.0.1.1:7946").join();
       assertThat(found.local()).isTrue();
       assertThat(found.others()).as("a second process may listen there").hasSize(1);
@@ -75,9 +75,9 @@ class SeedResolverTest {
           gate.acquireUninterruptibly();
           return List.of();
         };
-    try (SeedResolver resolver = resolver(PATIENCE.multipliedBy(2), stuck)) {
+    try (SeedResolver resolver = resolver(TIMEOUT.multipliedBy(2), stuck)) {
       IntStream.range(0, 20).forEach(i -> resolve(resolver, "provider"));
-      assertThat(resolve(resolver, "127.0.0.1:1")).succeedsWithin(PATIENCE);
+      assertThat(resolve(resolver, "127.0.0.1:1")).succeedsWithin(TIMEOUT);
       await().until(() -> gate.getQueueLength() == 1);
       gate.release();
     }
@@ -109,7 +109,7 @@ class SeedResolverTest {
   @Test
   void of_thousands_of_addresses_a_different_part_is_used_each_time() {
     List<String> many = IntStream.range(10_000, 60_000).mapToObj(p -> "127.0.0.1:" + p).toList();
-    try (SeedResolver resolver = resolver(PATIENCE, self -> many)) {
+    try (SeedResolver resolver = resolver(TIMEOUT, self -> many)) {
       assertThat(resolve(resolver, "provider").join().others())
           .hasSize(SeedResolver.MAX_ADDRESSES)
           .isNotEqualTo(resolve(resolver, "provider").join().others());

@@ -25,5 +25,5 @@ public record ClientSettings(
   public static final int UNLIMITED = 1_000;
 
   /** A timeout long enough that it never expires, even on a heavily loaded machine. */
-  static final Duration PATIENCE = Duration.ofSeconds(90);
+  static final Duration TIMEOUT = Duration.ofSeconds(90);
 }

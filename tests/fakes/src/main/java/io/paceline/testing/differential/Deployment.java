@@ -70,7 +70,7 @@ public final class Deployment implements Closeable {
     trust = (X509TrustManager) bundle.toTrustManager();
     tls.init(keys.getKeyManagers(), new X509TrustManager[] {trust}, null);
 
-    closeLater(source.front()::close);
+    closeLater(source.serviceCatalog()::close);
     for (int i = 0; i < workload.instances(); i++) {
       start(host, i);
     }
@@ -87,7 +87,7 @@ public final class Deployment implements Closeable {
 
   /** Returns a catalog of the instances. Draining an instance removes it from this catalog. */
   public ServiceCatalog catalog() {
-    return source.front();
+    return source.serviceCatalog();
   }
 
   /**

@@ -1,6 +1,6 @@
 package io.paceline.testing.differential;
 
-import static io.paceline.testing.differential.ClientSettings.PATIENCE;
+import static io.paceline.testing.differential.ClientSettings.TIMEOUT;
 import static io.paceline.testing.differential.ClientSettings.UNLIMITED;
 
 import io.paceline.testing.differential.Order.Kind;
@@ -54,7 +54,7 @@ public record Workload(
           1,
           2,
           Fault.DROPPED_REQUESTS,
-          new ClientSettings(false, UNLIMITED, PATIENCE, PATIENCE, false, true, false));
+          new ClientSettings(false, UNLIMITED, TIMEOUT, TIMEOUT, false, true, false));
 
   /**
    * High-latency instances with TLS, a small connection pool and client retries enabled. One
@@ -70,7 +70,7 @@ public record Workload(
           0,
           0,
           Fault.REFUSING_INSTANCE,
-          new ClientSettings(true, 4, PATIENCE, PATIENCE, true, false, true));
+          new ClientSettings(true, 4, TIMEOUT, TIMEOUT, true, false, true));
 
   /**
    * Returns a workload with healthy instances on loopback and a basic client, for a caller that
@@ -86,7 +86,7 @@ public record Workload(
         0,
         0,
         Fault.NONE,
-        new ClientSettings(false, UNLIMITED, PATIENCE, PATIENCE, false, false, false));
+        new ClientSettings(false, UNLIMITED, TIMEOUT, TIMEOUT, false, false, false));
   }
 
   /** Generates a workload that lasts a few seconds. Consecutive seeds cycle through all faults. */

@@ -29,14 +29,14 @@ public final class FakeSource implements SnapshotSource {
   private final MemorySource published = new MemorySource();
   private final Set<String> probed = ConcurrentHashMap.newKeySet();
   private final Set<String> pendingServices = ConcurrentHashMap.newKeySet();
-  private final CatalogFront front = CatalogFront.open(this);
+  private final CatalogFront serviceCatalog = CatalogFront.open(this);
 
   private volatile boolean pending;
   private volatile boolean requested;
 
   /** Returns the catalog backed by this source. */
-  public CatalogFront front() {
-    return front;
+  public CatalogFront serviceCatalog() {
+    return serviceCatalog;
   }
 
   /** Adds or replaces a node in the datacenter dc1. */

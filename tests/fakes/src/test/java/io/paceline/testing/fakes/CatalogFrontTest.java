@@ -37,7 +37,7 @@ final class CatalogFrontTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   private final FakeSource source = new FakeSource();
-  private final CatalogFront catalog = source.front();
+  private final CatalogFront catalog = source.serviceCatalog();
   private final ServiceCatalog wrapper =
       (ServiceCatalog)
           Proxy.newProxyInstance(
@@ -147,13 +147,13 @@ final class CatalogFrontTest {
         new SourceListener(
             () -> requireNonNull(beforeTheCatalog.get()).run(),
             () -> CompletableFuture.completedFuture(null)));
-    ServiceCatalog front = CatalogFront.open(joining);
+    ServiceCatalog serviceCatalog = CatalogFront.open(joining);
     List<ServiceView> lookedUp = new ArrayList<>();
     List<ServiceView> first = new ArrayList<>();
     Runnable lookUpAndWatch =
         () -> {
-          lookedUp.add(front.lookup("web"));
-          front.watch("web", first::add, Runnable::run).close();
+          lookedUp.add(serviceCatalog.lookup("web"));
+          serviceCatalog.watch("web", first::add, Runnable::run).close();
         };
 
     lookUpAndWatch.run();

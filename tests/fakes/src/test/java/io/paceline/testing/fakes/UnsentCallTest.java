@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class UnsentCallTest {
   private final FakeSource catalog = new FakeSource();
   private final ServiceChooser chooser =
-      ServiceChooser.builder(catalog.front(), "orders")
+      ServiceChooser.builder(catalog.serviceCatalog(), "orders")
           .zone("a")
           .clock(InstantSource.fixed(Instant.now()))
           .build();
@@ -86,7 +86,7 @@ class UnsentCallTest {
   void the_connect_failure_of_a_nested_call_is_not_retried_and_ejects_nothing(String service) {
     register("a");
     register("b");
-    ServiceChooser inner = ServiceChooser.builder(catalog.front(), service).build();
+    ServiceChooser inner = ServiceChooser.builder(catalog.serviceCatalog(), service).build();
     List<ServiceEntry> tried = new ArrayList<>();
     ServiceChooser.Call<String> refused =
         instance -> {

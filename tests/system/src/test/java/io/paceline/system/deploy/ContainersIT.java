@@ -38,7 +38,7 @@ import org.xbill.DNS.Type;
 @EnabledOnJre(value = JRE.JAVA_17, disabledReason = "the image brings a Java of its own")
 @Interop
 class ContainersIT {
-  private static final Duration PATIENCE = Duration.ofSeconds(90);
+  private static final Duration TIMEOUT = Duration.ofSeconds(90);
   private static final Path ROOT = Repository.ROOT;
 
   /** The container memory limit. The agent must fit within it without any JVM tuning. */
@@ -66,14 +66,14 @@ class ContainersIT {
       assertUsesEpoll(a);
       tool(b, "register", "--name", "web", "--port", "8001");
       tool(c, "register", "--name", "web", "--port", "8002", "--tag", "Zürich");
-      await().atMost(PATIENCE).until(() -> ports(a), List.of("8001", "8002")::equals);
+      await().atMost(TIMEOUT).until(() -> ports(a), List.of("8001", "8002")::equals);
       assertAnswersAtMappedPorts(a);
-      await().atMost(PATIENCE).until(() -> members(serf, "alive"), alive -> alive == 4);
+      await().atMost(TIMEOUT).until(() -> members(serf, "alive"), alive -> alive == 4);
 
       b.getDockerClient().killContainerCmd(b.getContainerId()).exec();
 
-      await().atMost(PATIENCE).until(() -> ports(a), List.of("8002")::equals);
-      await().atMost(PATIENCE).until(() -> members(serf, "failed"), failed -> failed == 1);
+      await().atMost(TIMEOUT).until(() -> ports(a), List.of("8002")::equals);
+      await().atMost(TIMEOUT).until(() -> members(serf, "failed"), failed -> failed == 1);
     }
   }
 

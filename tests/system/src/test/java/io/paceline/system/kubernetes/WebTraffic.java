@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 
 /** A running {@link WebCaller} and its results. All timestamps use this machine's clock. */
 final class WebTraffic implements AutoCloseable {
-  private static final Duration PATIENCE = Duration.ofMinutes(3);
+  private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
   /**
    * The result of one lookup and the call that followed it.
@@ -124,7 +124,7 @@ final class WebTraffic implements AutoCloseable {
   /** Waits for a matching lookup that is sent after the given time. */
   void awaitSample(long afterMillis, Predicate<Sample> condition) {
     await("a lookup from " + place)
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(() -> samplesSince(afterMillis).stream().anyMatch(condition));
   }
 

@@ -36,7 +36,7 @@ final class CatalogMemory {
   static final int HTTP_PORT = 18_500;
   static final Duration POLL = Duration.ofMillis(200);
   private static final Duration SETTLE = Duration.ofSeconds(3);
-  private static final Duration PATIENCE = Duration.ofMinutes(5);
+  private static final Duration TIMEOUT = Duration.ofMinutes(5);
   private static final HttpClient HTTP =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
@@ -148,14 +148,14 @@ final class CatalogMemory {
   }
 
   static void requirePatience(long startNanos, String what) throws IOException {
-    if (System.nanoTime() - startNanos > PATIENCE.toNanos()) {
-      throw new IOException(what + " did not succeed within " + PATIENCE);
+    if (System.nanoTime() - startNanos > TIMEOUT.toNanos()) {
+      throw new IOException(what + " did not succeed within " + TIMEOUT);
     }
   }
 
   static HttpRequest.Builder request(String path) {
     return HttpRequest.newBuilder(URI.create("http://" + IP + ":" + HTTP_PORT + path))
-        .timeout(PATIENCE);
+        .timeout(TIMEOUT);
   }
 
   /** Sends a request and returns the response body, or empty if the status is not 200. */

@@ -22,7 +22,7 @@ import java.util.function.Predicate;
 
 /** Runs the {@link FleetRun} rollout scenario over real sockets, with all members in this JVM. */
 final class SocketRollout {
-  private static final Duration PATIENCE = Duration.ofMinutes(3);
+  private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
   private final List<DefaultGossipNode> nodes = new ArrayList<>();
   private final Set<String> failed = ConcurrentHashMap.newKeySet();
@@ -147,8 +147,8 @@ final class SocketRollout {
   private static void await(BooleanSupplier condition) throws InterruptedException {
     long start = System.nanoTime();
     while (!condition.getAsBoolean()) {
-      if (System.nanoTime() - start > PATIENCE.toNanos()) {
-        throw new IllegalStateException("the members did not agree within " + PATIENCE);
+      if (System.nanoTime() - start > TIMEOUT.toNanos()) {
+        throw new IllegalStateException("the members did not agree within " + TIMEOUT);
       }
       Thread.sleep(250);
     }

@@ -72,7 +72,7 @@ public final class RegistryApi {
           Map<String, AgentServiceJson> byId = new LinkedHashMap<>();
           readable
               .filter(filter)
-              .forEach(one -> byId.put(one.id(), AgentServiceJson.of(one, datacenter)));
+              .forEach(registered -> byId.put(registered.id(), AgentServiceJson.of(registered, datacenter)));
           return byId;
         });
   }

@@ -22,22 +22,22 @@ import java.util.concurrent.CompletionStage;
  */
 public final class Watchers {
   /** How long a drain waits for a lagging watcher. The same timeout applies to Java listeners. */
-  public static final Duration PATIENCE = Duration.ofMillis(500);
+  public static final Duration CATCH_UP_TIMEOUT = Duration.ofMillis(500);
 
   static final String PARAMETER = "watcher";
 
   private static final int MAX_ID_CHARS = 64;
   private static final int MAX_BACKLOG = 10_000;
 
-  private final Duration patience;
+  private final Duration timeout;
 
   /**
    * One future for each lagging watcher, which completes when the watcher catches up or times out.
    */
   private final Map<String, CompletableFuture<Void>> behind = new HashMap<>(); // guarded by this
 
-  public Watchers(Duration patience) {
-    this.patience = patience;
+  public Watchers(Duration timeout) {
+    this.timeout = timeout;
   }
 
   /**
@@ -70,7 +70,7 @@ public final class Watchers {
     if (reply.status() == 200 && behind.size() < MAX_BACKLOG && !behind.containsKey(watcher)) {
       CompletableFuture<Void> caughtUp = new CompletableFuture<>();
       behind.put(watcher, caughtUp);
-      SharedThreads.completeAfter(patience, caughtUp, null)
+      SharedThreads.completeAfter(timeout, caughtUp, null)
           .thenRun(() -> forget(watcher, caughtUp));
     }
     return reply;

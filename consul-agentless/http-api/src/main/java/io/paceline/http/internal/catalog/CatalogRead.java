@@ -229,16 +229,16 @@ public final class CatalogRead {
    * Builds the response for {@link #named}. Fails if a requested service has no instances and its
    * data is not current, because clients could wrongly conclude that it doesn't exist.
    *
-   * @param shown the instances in the body
+   * @param visible the instances in the body
    */
-  HttpReply replyOfNamed(List<ServiceEntry> shown, List<?> body) {
+  HttpReply replyOfNamed(List<ServiceEntry> visible, List<?> body) {
     if (call.parameters("service").isEmpty()) {
       return replyOfAllServices(body);
     }
     Freshness all = Freshness.CURRENT;
     for (String service : call.parameters("service")) {
       Freshness freshness = catalog.service(service).freshness();
-      if (shown.stream().noneMatch(entry -> Names.equal(entry.instance().service(), service))) {
+      if (visible.stream().noneMatch(entry -> Names.equal(entry.instance().service(), service))) {
         requireCurrent(freshness);
       }
       all = all.and(freshness);
@@ -263,7 +263,7 @@ public final class CatalogRead {
         body,
         Stream.concat(catalog.services().stream(), catalog.unknownServices().stream())
             .map(ServiceView::freshness)
-            .filter(one -> one.isStale() && Cause.LIMIT.explains(one))
+            .filter(candidate -> candidate.isStale() && Cause.LIMIT.explains(candidate))
             .reduce(catalog.freshness(), Freshness::and));
   }
 

@@ -155,7 +155,7 @@ final class ChangeFeed {
     if (topics.contains(Topic.EVENTS)) {
       all = Stream.concat(all, source.history().eventsAfter(seen).stream());
     }
-    return all.filter(one -> one.number() <= historyPosition).map(ChangeFeed::ofHistory);
+    return all.filter(item -> item.number() <= historyPosition).map(ChangeFeed::ofHistory);
   }
 
   // The methods below encode state changes as server-sent events (WHATWG HTML, section 9.2). They
@@ -202,10 +202,10 @@ final class ChangeFeed {
 
   private record HistoryEntry(long number, String time, String type, String name, String detail) {}
 
-  private static Bytes ofHistory(History.Entry one) {
+  private static Bytes ofHistory(History.Entry item) {
     return event(
         "history",
-        new HistoryEntry(one.number(), one.at().toString(), one.type(), one.name(), one.detail()));
+        new HistoryEntry(item.number(), item.at().toString(), item.type(), item.name(), item.detail()));
   }
 
   /**

@@ -61,10 +61,10 @@ public final class ChangesApi {
   }
 
   public void addTo(Router.Builder routes) {
-    routes.get("/v1/paceline/changes", Permission.READ, this::follow);
+    routes.get("/v1/paceline/changes", Permission.READ, this::stream);
   }
 
-  private CompletionStage<HttpReply> follow(HttpCall call) {
+  private CompletionStage<HttpReply> stream(HttpCall call) {
     Set<ChangeFeed.Topic> topics = topics(call);
     String service = call.parameter("service").orElse("");
     Subscription retained =
@@ -80,7 +80,7 @@ public final class ChangesApi {
     feeds.put(stream, new ChangeFeed(source, topics, service, stream));
     executor.execute(() -> write(stream));
     scheduleHeartbeat(stream);
-    return CompletableFuture.completedStage(HttpReply.following("text/event-stream", stream));
+    return CompletableFuture.completedStage(HttpReply.streaming("text/event-stream", stream));
   }
 
   /** Returns the topics selected by {@code ?topic=}, or all topics by default. */

@@ -66,11 +66,11 @@ public final class History {
 
   /** Returns the member events after the given sequence number, oldest first. */
   synchronized List<Entry> ofMembersAfter(long number) {
-    return ofMembers.stream().filter(one -> one.number() > number).toList();
+    return ofMembers.stream().filter(item -> item.number() > number).toList();
   }
 
   /** Returns the user events after the given sequence number, oldest first. */
   synchronized List<Entry> eventsAfter(long number) {
-    return events.stream().filter(one -> one.number() > number).toList();
+    return events.stream().filter(item -> item.number() > number).toList();
   }
 }

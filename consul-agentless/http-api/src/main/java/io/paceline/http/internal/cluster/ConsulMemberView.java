@@ -38,7 +38,7 @@ public final class ConsulMemberView {
    * Converts a member to JSON and adds any missing Consul tags. Plain Serf members get no extra
    * tags, because they serve no HTTP API.
    */
-  MemberJson show(Member member) {
+  MemberJson toJson(Member member) {
     if (!member.tags().containsKey(MemberNode.PROTOCOL_TAG)) {
       return MemberJson.of(member);
     }

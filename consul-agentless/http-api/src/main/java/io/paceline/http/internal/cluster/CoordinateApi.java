@@ -102,18 +102,18 @@ public final class CoordinateApi {
 
   private HttpReply reply(HttpCall call, Map<String, Coordinate> members) {
     CatalogRead read = new CatalogRead(call, agent);
-    Map<String, Coord> shown = external();
-    members.forEach((name, at) -> shown.put(name, Coord.of(at)));
-    shown.keySet().removeIf(name -> read.catalog().node(name).filter(read::admits).isEmpty());
+    Map<String, Coord> visible = external();
+    members.forEach((name, at) -> visible.put(name, Coord.of(at)));
+    visible.keySet().removeIf(name -> read.catalog().node(name).filter(read::admits).isEmpty());
     if (!call.rest().isEmpty()) {
-      shown.keySet().removeIf(name -> !Names.equal(name, call.rest()));
-      if (shown.isEmpty()) {
+      visible.keySet().removeIf(name -> !Names.equal(name, call.rest()));
+      if (visible.isEmpty()) {
         throw new HttpProblem(404, "no coordinate is known for node \"" + call.rest() + '"');
       }
     }
     return HttpReply.json(
         call,
-        shown.entrySet().stream()
+        visible.entrySet().stream()
             .map(at -> new NodeCoord(at.getKey(), "", at.getValue()))
             .toList());
   }

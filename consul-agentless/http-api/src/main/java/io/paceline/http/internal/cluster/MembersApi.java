@@ -56,7 +56,7 @@ public final class MembersApi {
     return call.replyWithReadable(
         call.has("wan") ? List.<Member>of() : List.copyOf(node.serfMembers()),
         member -> AclPermission.readNode(NodeConfig.nodeOf(member.name())),
-        readable -> readable.map(view::show).filter(filter).toList());
+        readable -> readable.map(view::toJson).filter(filter).toList());
   }
 
   /** Joins via the given address. As in Consul, joining the agent's own address succeeds. */

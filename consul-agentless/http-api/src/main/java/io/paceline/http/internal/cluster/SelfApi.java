@@ -106,7 +106,7 @@ public final class SelfApi {
 
   private HttpReply self(HttpCall call) {
     Member self = node.localSerfMember();
-    MemberJson member = view.show(self);
+    MemberJson member = view.toJson(self);
     Config config =
         new Config(
             agent.datacenter(),

@@ -165,7 +165,7 @@ public final class HealthApi {
         .filter(view -> !view.freshness().equals(catalog.freshness()))
         .forEach(view -> items.add(Map.of("Service", Map.of("Service", view.service()))));
     Function<Object, Object> toJson =
-        item -> item instanceof ServiceEntry one ? HealthEntryJson.of(one, shown.of(one)) : item;
+        item -> item instanceof ServiceEntry serviceEntry ? HealthEntryJson.of(serviceEntry, shown.of(serviceEntry)) : item;
     return read.reply(CatalogRead.converted(items, toJson));
   }
 

@@ -106,9 +106,9 @@ public final class ShownChecks {
     registry.nodeChecks().forEach(check -> checks.add(timed(CheckJson.ofNode(self, check))));
     for (ServiceInstance instance : registrations) {
       for (CheckReport check : DrainCheck.addedTo(instance).checks()) {
-        CheckJson shown = timed(CheckJson.of(instance, check));
-        if (!shown.isOfNode()) {
-          checks.add(shown);
+        CheckJson json = timed(CheckJson.of(instance, check));
+        if (!json.isOfNode()) {
+          checks.add(json);
         }
       }
     }

@@ -62,25 +62,25 @@ public final class ConsulAcls {
   private final ServerGroup servers;
   private final AclAuthorizer authorizer;
   private final ConsulToken defaultToken;
-  private final boolean showsConsul;
+  private final boolean exposesConsul;
   private final Optional<String> node;
 
   /**
    * Creates the guard, which sends authorization requests to the given servers.
    *
    * @param defaultToken the token to use if a request has none (Consul: {@code acl.tokens.default})
-   * @param showsConsul whether the agent's catalog comes from Consul
+   * @param exposesConsul whether the agent's catalog comes from Consul
    * @param node the agent's node in Consul; empty if the agent does not register its services there
    */
   public ConsulAcls(
       ConsulConnection servers,
       ConsulToken defaultToken,
-      boolean showsConsul,
+      boolean exposesConsul,
       Optional<String> node) {
     this.servers = servers.group();
     this.authorizer = new AclAuthorizer(this.servers);
     this.defaultToken = defaultToken;
-    this.showsConsul = showsConsul;
+    this.exposesConsul = exposesConsul;
     this.node = node;
     // Ask now, so that the answer is cached if the servers fail before the first request.
     CompletableFuture<Boolean> unused = authorizer.enabled();
@@ -129,7 +129,7 @@ public final class ConsulAcls {
         || defaultToken.isPresent()
         || defaultPolicy().equals(Optional.of("deny"))
         || registry.registrations().stream()
-            .flatMap(one -> registry.service(one.id()).flatMap(RegisteredService::token).stream())
+            .flatMap(registered -> registry.service(registered.id()).flatMap(RegisteredService::token).stream())
             .anyMatch(stored -> !stored.hasSecret(call.aclToken().orElse("")));
   }
 
@@ -163,7 +163,7 @@ public final class ConsulAcls {
   private boolean isPublic(String route, Permission permission) {
     return permission == Permission.NONE
         || route.equals("/v1/agent/version")
-        || (!showsConsul && permission == Permission.READ && CATALOG.matcher(route).matches());
+        || (!exposesConsul && permission == Permission.READ && CATALOG.matcher(route).matches());
   }
 
   private static boolean hasPacelineToken(HttpCall call) {

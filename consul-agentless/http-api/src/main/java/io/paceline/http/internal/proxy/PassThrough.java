@@ -105,12 +105,12 @@ public final class PassThrough {
 
   private CompletableFuture<RelayedResponse> send(
       HttpCall call, CompletableFuture<Void> permitted) {
-    Optional<AgentNode> own = node.get().map(AgentNode::new);
-    ForwardedRequest request = request(own.map(agent -> agent.named(call)).orElse(call));
+    Optional<AgentNode> localNode = node.get().map(AgentNode::new);
+    ForwardedRequest request = request(localNode.map(agent -> agent.named(call)).orElse(call));
     Duration wait = blockingTime(call);
     CompletableFuture<Bytes> body =
         call.path().equals("/v1/session/create")
-            ? own.map(agent -> agent.assign(call.body()))
+            ? localNode.map(agent -> agent.assign(call.body()))
                 .orElseGet(() -> AgentNode.requireOtherNode(call.body()))
             : CompletableFuture.completedFuture(call.body());
     CompletableFuture<CompletableFuture<RelayedResponse>> sending =

@@ -69,7 +69,7 @@ public record Registration(
       all.add(check);
     }
     draft.register(instance, all);
-    token.ifPresent(own -> draft.setToken(instance.id(), own));
+    token.ifPresent(aclToken -> draft.setToken(instance.id(), aclToken));
   }
 
   /**

@@ -158,7 +158,7 @@ public final class ScopedRegistry {
    */
   private void requireNoBorrowedToken(RegisteredService service) {
     if (call.caller().hasSkippedAcls()
-        && service.token().filter(one -> !one.hasSecret(call.aclToken().orElse(""))).isPresent()) {
+        && service.token().filter(stored -> !stored.hasSecret(call.aclToken().orElse(""))).isPresent()) {
       throw new HttpProblem(503, "another caller has just registered the service; try again");
     }
   }

@@ -41,7 +41,7 @@ public abstract class HttpReply {
   public abstract Optional<HttpStream> stream();
 
   /** Creates an uncacheable response that streams until the client disconnects. */
-  public static HttpReply following(String contentType, HttpStream stream) {
+  public static HttpReply streaming(String contentType, HttpStream stream) {
     Map<String, String> headers = new LinkedHashMap<>();
     headers.put(CONTENT_TYPE, contentType);
     headers.put("Cache-Control", "no-store");

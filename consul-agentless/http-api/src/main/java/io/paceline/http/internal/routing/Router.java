@@ -209,7 +209,7 @@ public final class Router implements HttpHandler {
           path,
           permission,
           call ->
-              handler.handle(call).thenCompose(reply -> awaited.get().thenApply(shown -> reply)));
+              handler.handle(call).thenCompose(reply -> awaited.get().thenApply(ignored -> reply)));
     }
 
     /**

@@ -31,8 +31,8 @@ final class AccessGuard {
   private final HttpSecurity security;
   private final Identity anonymous;
 
-  AccessGuard(InetSocketAddress own, HttpSecurity security) {
-    this.host = new HostGuard(own);
+  AccessGuard(InetSocketAddress listenAddress, HttpSecurity security) {
+    this.host = new HostGuard(listenAddress);
     this.security = security;
     this.anonymous = Identity.anonymous(security.anonymous());
   }

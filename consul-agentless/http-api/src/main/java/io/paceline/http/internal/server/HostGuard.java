@@ -27,12 +27,12 @@ final class HostGuard {
       Pattern.compile(
           "[\\w-]+|[\\w.-]+\\.(internal|svc|svc\\.cluster\\.local)\\.?", Pattern.CASE_INSENSITIVE);
 
-  private final InetAddress own;
+  private final InetAddress listenAddress;
   private final Optional<String> ownName;
 
-  HostGuard(InetSocketAddress own) {
-    this.own = own.getAddress();
-    this.ownName = this.own.isLoopbackAddress() ? Optional.empty() : HostAddress.hostName();
+  HostGuard(InetSocketAddress listenAddress) {
+    this.listenAddress = listenAddress.getAddress();
+    this.ownName = this.listenAddress.isLoopbackAddress() ? Optional.empty() : HostAddress.hostName();
   }
 
   boolean admits(@Nullable String hostHeader) {
@@ -41,7 +41,7 @@ final class HostGuard {
     }
     String host = withoutPort(hostHeader.trim());
     if (host.equalsIgnoreCase("localhost")) {
-      return own.isLoopbackAddress() || own.isAnyLocalAddress();
+      return listenAddress.isLoopbackAddress() || listenAddress.isAnyLocalAddress();
     }
     // This parses IP literals only and never does a DNS lookup.
     InetAddress literal = NetUtil.createInetAddressFromIpAddressString(host);
@@ -49,7 +49,7 @@ final class HostGuard {
       return admits(literal);
     }
     return ownName.filter(host::equalsIgnoreCase).isPresent()
-        || (!own.isLoopbackAddress() && PRIVATE_NAME.matcher(host).matches());
+        || (!listenAddress.isLoopbackAddress() && PRIVATE_NAME.matcher(host).matches());
   }
 
   /**
@@ -57,9 +57,9 @@ final class HostGuard {
    * IP literals are immune to DNS rebinding.
    */
   private boolean admits(InetAddress address) {
-    return own.isAnyLocalAddress()
-        || address.equals(own)
-        || (own.isLoopbackAddress() && address.isLoopbackAddress());
+    return listenAddress.isAnyLocalAddress()
+        || address.equals(listenAddress)
+        || (listenAddress.isLoopbackAddress() && address.isLoopbackAddress());
   }
 
   /** Returns the host part of the header, or "" if it is missing or malformed. */

@@ -95,7 +95,7 @@ public final class HttpServer implements AutoCloseable {
     this.readDeadline = readDeadline;
     this.idle = idle;
     slots =
-        ConnectionSlots.withFairShares(
+        ConnectionSlots.withTenantQuotas(
             heap.open(
                 HeapShare.HTTP_CONNECTIONS,
                 HeapShare.HTTP_CONNECTIONS.bytesUpTo(maxConnections * HttpLimits.CONNECTION_BYTES)),

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests service and check registration through {@code /v1/agent/} on real nodes. */
 class AgentRegistrationTest {
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   private final TestAgent agent = new TestAgent("a");
 
@@ -153,7 +153,7 @@ class AgentRegistrationTest {
     var blocked = agent.send("GET", "/v1/health/node/a?wait=10m&index=" + index, "");
     assertThat(blocked).isNotDone();
     put(agent, "check/warn/disk", "");
-    assertThat(blocked).succeedsWithin(PATIENCE);
+    assertThat(blocked).succeedsWithin(TIMEOUT);
     assertThat(blocked.join().body().utf8()).contains("warning");
   }
 

@@ -38,16 +38,16 @@ class BlockingQueriesTest {
   private static final String WEB = "/v1/health/service/web?passing";
 
   private final FakeSource catalog = ConsulFixture.catalog();
-  @AutoClose private final TestAgent agent = new TestAgent("srv1", node -> catalog.front());
-  private final BlockingQueries queries = new BlockingQueries(catalog.front(), Runnable::run);
+  @AutoClose private final TestAgent agent = new TestAgent("srv1", node -> catalog.serviceCatalog());
+  private final BlockingQueries queries = new BlockingQueries(catalog.serviceCatalog(), Runnable::run);
   private final Router router;
 
   BlockingQueriesTest() {
     Router.Builder routes = Router.builder();
     new CatalogApi(agent.local, queries).addTo(routes);
-    new HealthApi(agent.local, queries, new Watchers(Watchers.PATIENCE)).addTo(routes);
+    new HealthApi(agent.local, queries, new Watchers(Watchers.CATCH_UP_TIMEOUT)).addTo(routes);
     router = routes.build();
-    catalog.front().watchAll(snapshot -> queries.onChange(), Runnable::run);
+    catalog.serviceCatalog().watchAll(snapshot -> queries.onChange(), Runnable::run);
   }
 
   @ParameterizedTest

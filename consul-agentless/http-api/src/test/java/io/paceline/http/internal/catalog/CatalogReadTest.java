@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class CatalogReadTest {
   @AutoClose
   private final TestAgent agent =
-      new TestAgent(ConsulFixture.SELF, node -> ConsulFixture.catalog().front());
+      new TestAgent(ConsulFixture.SELF, node -> ConsulFixture.catalog().serviceCatalog());
 
   @Test
   void near_sorts_by_estimated_rtt_with_unknown_nodes_last() {

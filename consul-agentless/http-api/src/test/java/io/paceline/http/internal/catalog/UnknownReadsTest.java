@@ -37,7 +37,7 @@ class UnknownReadsTest {
       new FakeSource()
           .node(NodeEntry.builder("n1", "10.0.0.1", "dc1").build())
           .instance(InstanceBuilder.of("web").node("n1").port(80).build());
-  private final TestAgent agent = new TestAgent("self", node -> catalog.front());
+  private final TestAgent agent = new TestAgent("self", node -> catalog.serviceCatalog());
 
   @AfterEach
   void close() {
@@ -169,8 +169,8 @@ class UnknownReadsTest {
     builder.freshness("db", ofDb);
     MemorySource source = new MemorySource();
     source.publish(builder.snapshot());
-    try (CatalogFront front = CatalogFront.open(source);
-        TestAgent agent = new TestAgent("self", node -> front)) {
+    try (CatalogFront serviceCatalog = CatalogFront.open(source);
+        TestAgent agent = new TestAgent("self", node -> serviceCatalog)) {
       return agent.get("/v1/" + path);
     }
   }

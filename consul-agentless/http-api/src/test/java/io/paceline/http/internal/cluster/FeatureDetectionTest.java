@@ -54,14 +54,14 @@ class FeatureDetectionTest {
 
   @Test
   void members_are_clients_beside_consuls_servers() {
-    assertThat(new ConsulMemberView(agent.local, false).show(agent.node.localSerfMember()).tags())
+    assertThat(new ConsulMemberView(agent.local, false).toJson(agent.node.localSerfMember()).tags())
         .containsEntry("role", "node");
   }
 
   @Test
   void a_plain_serf_member_is_not_shown_as_an_agent() {
     Member serf = agent.node.localSerfMember().toBuilder().tags(Map.of()).build();
-    assertThat(new ConsulMemberView(agent.local, true).show(serf).tags()).isEmpty();
+    assertThat(new ConsulMemberView(agent.local, true).toJson(serf).tags()).isEmpty();
   }
 
   private JsonElement get(String uri) {

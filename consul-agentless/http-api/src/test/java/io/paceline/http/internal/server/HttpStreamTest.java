@@ -39,7 +39,7 @@ class HttpStreamTest {
     server =
         HttpServer.start(
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-            call -> CompletableFuture.completedStage(HttpReply.following("text/plain", stream)),
+            call -> CompletableFuture.completedStage(HttpReply.streaming("text/plain", stream)),
             HttpSecurity.NONE.withTokens(secret -> tokens.identify(secret)),
             new Faults(HttpServer.class),
             new HeapBudget());

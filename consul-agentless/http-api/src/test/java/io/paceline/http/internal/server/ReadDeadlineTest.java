@@ -13,8 +13,8 @@ class ReadDeadlineTest {
   @Promise("L7")
   void connection_releases_its_slot_between_requests_but_not_during_one() {
     var channel = new EmbeddedChannel();
-    Duration patience = Duration.ofMinutes(1);
-    var deadline = new ReadDeadline(channel, patience, patience, new Faults(HttpServer.class));
+    Duration timeout = Duration.ofMinutes(1);
+    var deadline = new ReadDeadline(channel, timeout, timeout, new Faults(HttpServer.class));
     channel.pipeline().addLast(deadline).fireChannelActive();
     assertThat(deadline.idleSinceNanos()).isPresent();
 

@@ -71,7 +71,7 @@ class ResponseBudgetTest {
     Client follows() {
       HttpStream stream = new HttpStream(closed -> {});
       stream.offer(Bytes.wrap(new byte[HttpStream.MAX_BYTES]));
-      StreamWriter.start(context(), budget, HttpReply.following("text/plain", stream), stream);
+      StreamWriter.start(context(), budget, HttpReply.streaming("text/plain", stream), stream);
       return this;
     }
 
