@@ -26,7 +26,7 @@ module io.paceline.catalog {
       io.paceline.grpc,
       io.paceline.simulator,
       io.paceline.spring;
-  exports io.paceline.catalog.internal.front to
+  exports io.paceline.catalog.internal.lookup to
       io.paceline,
       io.paceline.consul,
       io.paceline.dns,

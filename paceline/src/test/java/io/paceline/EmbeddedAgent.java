@@ -1,6 +1,6 @@
 package io.paceline;
 
-import io.paceline.catalog.internal.front.CatalogFront;
+import io.paceline.catalog.internal.lookup.DefaultServiceCatalog;
 import io.paceline.common.internal.memory.HeapBudget;
 import io.paceline.gossip.internal.transport.Faults;
 import io.paceline.http.internal.HttpApi;
@@ -35,11 +35,11 @@ final class EmbeddedAgent implements AutoCloseable {
   }
 
   /** Starts an agent that serves the given catalog instead of the member's. */
-  EmbeddedAgent(CatalogFront catalog) throws IOException {
+  EmbeddedAgent(DefaultServiceCatalog catalog) throws IOException {
     this(runtime -> catalog);
   }
 
-  private EmbeddedAgent(Function<PacelineRuntime, CatalogFront> catalog, String... seeds)
+  private EmbeddedAgent(Function<PacelineRuntime, DefaultServiceCatalog> catalog, String... seeds)
       throws IOException {
     member = Paceline.builder().bind("127.0.0.1:0").join(seeds).start();
     PacelineRuntime runtime = PacelineInternals.runtime(member);

@@ -100,7 +100,7 @@ class LostThreadTest {
           .consul()
           .orElseThrow()
           .servers()
-          .group()
+          .client()
           .driver()
           .execute(oversized);
 

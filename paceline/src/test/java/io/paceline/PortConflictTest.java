@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.paceline.internal.wiring.Parts;
+import io.paceline.internal.wiring.Closer;
 import java.io.IOException;
 import java.time.Duration;
 import org.junit.jupiter.api.AutoClose;
@@ -12,11 +12,11 @@ import org.junit.jupiter.api.Test;
 
 /** Starts members on a host where encrypted gossip, as in Docker Swarm, has the seed's port. */
 final class PortConflictTest {
-  @AutoClose private final Parts parts = new Parts();
+  @AutoClose private final Closer closer = new Closer();
 
   private Paceline start(Paceline.Builder builder) throws IOException {
     Paceline member = builder.start();
-    parts.<AutoCloseable>add(member::abort);
+    closer.<AutoCloseable>add(member::abort);
     return member;
   }
 

@@ -15,7 +15,7 @@ import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.balancer.ServiceChooser;
 import io.paceline.internal.wiring.PacelineInternals;
-import io.paceline.internal.wiring.Parts;
+import io.paceline.internal.wiring.Closer;
 import io.paceline.testing.Allocation;
 import io.paceline.testing.ConsulProcess;
 import io.paceline.testing.Interop;
@@ -115,7 +115,7 @@ final class ServiceCatalogContractTest {
 
   @TestInstance(TestInstance.Lifecycle.PER_CLASS)
   abstract static class Contract {
-    private final Parts parts = new Parts();
+    private final Closer closer = new Closer();
     private Setup setup;
     private ServiceCatalog catalog;
     private String service;
@@ -123,11 +123,11 @@ final class ServiceCatalogContractTest {
     abstract Setup start() throws IOException;
 
     Paceline start(Paceline.Builder builder) throws IOException {
-      return parts.add(builder.start());
+      return closer.add(builder.start());
     }
 
     EmbeddedAgent startAgent() throws IOException {
-      return parts.add(new EmbeddedAgent());
+      return closer.add(new EmbeddedAgent());
     }
 
     @BeforeAll
@@ -144,7 +144,7 @@ final class ServiceCatalogContractTest {
 
     @AfterAll
     void a_closed_catalog_rejects_lookups() {
-      parts.close();
+      closer.close();
       assertThatIllegalStateException().isThrownBy(() -> catalog.lookup("web"));
       assertThatIllegalStateException().isThrownBy(() -> catalog.load("web"));
       assertThatIllegalStateException().isThrownBy(() -> catalog.watch("web", view -> {}));

@@ -20,8 +20,8 @@ import io.paceline.catalog.SuspicionLevel;
 import io.paceline.catalog.Transport;
 import io.paceline.catalog.Weights;
 import io.paceline.catalog.balancer.ServiceChooser;
-import io.paceline.catalog.internal.front.CatalogFront;
-import io.paceline.catalog.internal.snapshot.Cause;
+import io.paceline.catalog.internal.lookup.DefaultServiceCatalog;
+import io.paceline.catalog.internal.snapshot.FreshnessCause;
 import io.paceline.catalog.internal.snapshot.InstanceBuilder;
 import io.paceline.catalog.internal.snapshot.SnapshotBuilder;
 import io.paceline.catalog.internal.source.MemorySource;
@@ -29,7 +29,7 @@ import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.catalog.registry.ServiceRegistration;
 import io.paceline.internal.wiring.PacelineInternals;
-import io.paceline.internal.wiring.Parts;
+import io.paceline.internal.wiring.Closer;
 import io.paceline.testing.Promise;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -53,21 +53,21 @@ import org.junit.jupiter.api.Test;
 final class ThroughAgentTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-  private final Parts parts = new Parts();
+  private final Closer closer = new Closer();
 
   @AfterEach
   void stop() {
-    parts.close();
+    closer.close();
   }
 
   private EmbeddedAgent agent(String... seeds) throws IOException {
-    return parts.add(new EmbeddedAgent(seeds));
+    return closer.add(new EmbeddedAgent(seeds));
   }
 
   private Paceline application(String token, EmbeddedAgent... agents) throws IOException {
     String[] urls = Stream.of(agents).map(EmbeddedAgent::url).toArray(String[]::new);
     Paceline application = Paceline.builder().agent(urls).agent(c -> c.token(token)).start();
-    parts.<AutoCloseable>add(application::abort);
+    closer.<AutoCloseable>add(application::abort);
     return application;
   }
 
@@ -94,7 +94,7 @@ final class ThroughAgentTest {
   void another_application_sees_all_that_was_registered() throws IOException {
     EmbeddedAgent agent = agent();
     Paceline owner =
-        parts.add(
+        closer.add(
             Paceline.builder()
                 .agent(agent.url())
                 .agent(c -> c.token("read,register:orders"))
@@ -133,7 +133,7 @@ final class ThroughAgentTest {
     alone.problem(Optional.of("this member is alone"));
     MemorySource source = new MemorySource();
     source.publish(alone.snapshot());
-    EmbeddedAgent agent = parts.add(new EmbeddedAgent(parts.add(CatalogFront.open(source))));
+    EmbeddedAgent agent = closer.add(new EmbeddedAgent(closer.add(DefaultServiceCatalog.open(source))));
 
     awaitLookupError(
         application("read", agent),
@@ -153,9 +153,9 @@ final class ThroughAgentTest {
           exchange.close();
         });
     proxy.start();
-    parts.<AutoCloseable>add(() -> proxy.stop(0));
+    closer.<AutoCloseable>add(() -> proxy.stop(0));
     Paceline reader = Paceline.builder().agent("127.0.0.1:" + proxy.getAddress().getPort()).start();
-    parts.<AutoCloseable>add(reader::abort);
+    closer.<AutoCloseable>add(reader::abort);
 
     awaitLookupError(reader, "are not known: the agent's catalog is not current (waited");
   }
@@ -191,7 +191,7 @@ final class ThroughAgentTest {
       throws IOException {
     MemorySource source = new MemorySource();
     source.publish(twoOrders(SuspicionLevel.NONE));
-    EmbeddedAgent agent = parts.add(new EmbeddedAgent(parts.add(CatalogFront.open(source))));
+    EmbeddedAgent agent = closer.add(new EmbeddedAgent(closer.add(DefaultServiceCatalog.open(source))));
     Paceline reader = application("read", agent);
     ServiceChooser chooser = reader.service("orders");
     eventually(() -> chooser.selection().entries().size() == 2);
@@ -227,13 +227,13 @@ final class ThroughAgentTest {
     atAgent.put(ServiceEntry.of(ServiceInstance.builder("billing").port(9090).build(), node));
     MemorySource source = new MemorySource();
     source.publish(atAgent.snapshot());
-    EmbeddedAgent agent = parts.add(new EmbeddedAgent(parts.add(CatalogFront.open(source))));
+    EmbeddedAgent agent = closer.add(new EmbeddedAgent(closer.add(DefaultServiceCatalog.open(source))));
     ServiceCatalog catalog = application("read", agent).catalog();
     AtomicReference<CatalogSnapshot> seen = new AtomicReference<>(catalog.snapshot());
-    parts.add(catalog.watchAll(seen::set));
+    closer.add(catalog.watchAll(seen::set));
     Callable<CatalogSnapshot> latest = seen::get;
 
-    Freshness crashed = Cause.PEER.partial(System.nanoTime(), "b seems to have crashed");
+    Freshness crashed = FreshnessCause.PEER.partial(System.nanoTime(), "b seems to have crashed");
     atAgent.freshness("orders", crashed);
     atAgent.freshness("printer", crashed);
     source.publish(atAgent.snapshot());

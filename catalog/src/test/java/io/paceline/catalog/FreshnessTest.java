@@ -3,7 +3,7 @@ package io.paceline.catalog;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.balancer.ServiceChooser;
-import io.paceline.catalog.internal.snapshot.Cause;
+import io.paceline.catalog.internal.snapshot.FreshnessCause;
 import io.paceline.testing.Promise;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,16 +12,16 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class FreshnessTest {
-  private static final Freshness STARTING = Cause.UNAVAILABLE.unknown("starting");
-  private static final Freshness ISOLATED = Cause.UNAVAILABLE.stale(System.nanoTime(), "isolated");
+  private static final Freshness STARTING = FreshnessCause.UNAVAILABLE.unknown("starting");
+  private static final Freshness ISOLATED = FreshnessCause.UNAVAILABLE.stale(System.nanoTime(), "isolated");
 
   private final WatchedCatalog source = new WatchedCatalog();
   private final ServiceCatalog catalog = source.serviceCatalog();
 
   @Test
   void two_stale_sources_are_partial_only_if_both_are() {
-    Freshness partial = Cause.UNAVAILABLE.partial(1, "limit");
-    Freshness cut = Cause.UNAVAILABLE.stale(2, "cut");
+    Freshness partial = FreshnessCause.UNAVAILABLE.partial(1, "limit");
+    Freshness cut = FreshnessCause.UNAVAILABLE.stale(2, "cut");
 
     assertThat(partial.and(cut)).isEqualTo(cut);
     assertThat(cut.and(partial)).isEqualTo(cut);
@@ -60,8 +60,8 @@ class FreshnessTest {
 
   @Test
   void of_two_stale_sources_the_older_one_counts_also_when_the_clock_wraps() {
-    Freshness older = Cause.UNAVAILABLE.stale(Long.MAX_VALUE, "older");
-    Freshness newer = Cause.UNAVAILABLE.stale(Long.MIN_VALUE, "newer");
+    Freshness older = FreshnessCause.UNAVAILABLE.stale(Long.MAX_VALUE, "older");
+    Freshness newer = FreshnessCause.UNAVAILABLE.stale(Long.MIN_VALUE, "newer");
     assertThat(older.and(newer)).isEqualTo(older);
     assertThat(newer.and(older)).isEqualTo(older);
   }
@@ -69,7 +69,7 @@ class FreshnessTest {
   @Test
   void only_stale_data_has_an_age() {
     Duration hour = Duration.ofHours(1);
-    assertThat(Cause.UNAVAILABLE.stale(System.nanoTime() - hour.toNanos(), "isolated").age())
+    assertThat(FreshnessCause.UNAVAILABLE.stale(System.nanoTime() - hour.toNanos(), "isolated").age())
         .isGreaterThanOrEqualTo(hour);
     assertThat(STARTING.age()).isZero();
     assertThat(Freshness.CURRENT.age()).isZero();

@@ -1,6 +1,6 @@
 package io.paceline.catalog;
 
-import io.paceline.catalog.internal.front.CatalogFront;
+import io.paceline.catalog.internal.lookup.DefaultServiceCatalog;
 import io.paceline.catalog.internal.snapshot.InstanceBuilder;
 import io.paceline.catalog.internal.snapshot.SnapshotBuilder;
 import io.paceline.catalog.internal.source.MemorySource;
@@ -11,7 +11,7 @@ public final class WatchedCatalog {
 
   private final SnapshotBuilder builder = new SnapshotBuilder();
   private final MemorySource source = new MemorySource();
-  private final CatalogFront serviceCatalog = CatalogFront.open(source);
+  private final DefaultServiceCatalog serviceCatalog = DefaultServiceCatalog.open(source);
 
   public synchronized void put(String id, int port) {
     ServiceInstance web = InstanceBuilder.of("web").node("n").id(id).port(port).build();

@@ -6,8 +6,8 @@ import io.paceline.consul.internal.client.ConsulAddress;
 import io.paceline.consul.internal.client.ConsulDriver;
 import io.paceline.consul.internal.client.ConsulRequest;
 import io.paceline.consul.internal.client.ConsulResponse;
-import io.paceline.consul.internal.client.Pending;
-import io.paceline.consul.internal.client.ServerGroup;
+import io.paceline.consul.internal.client.DriverFuture;
+import io.paceline.consul.internal.client.FailoverClient;
 import io.paceline.consul.internal.client.ServerKind;
 import io.paceline.consul.model.ConsulModel;
 import io.paceline.consul.model.VirtualDriver;
@@ -24,13 +24,13 @@ public final class BackgroundDriver implements ConsulDriver {
   public final ConsulModel consul = new ConsulModel(ConsulModel.newClock(), 3, 1);
   public final VirtualDriver process = new VirtualDriver(consul, 1);
 
-  private final ServerGroup servers =
-      new ServerGroup(ServerKind.CONSUL, process.servers().config(), this);
+  private final FailoverClient servers =
+      new FailoverClient(ServerKind.CONSUL, process.servers().config(), this);
   private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
   private volatile boolean closed;
 
   /** Starts the thread and returns a client for the simulated servers. */
-  public ServerGroup start() {
+  public FailoverClient start() {
     OwnedThreads.daemon("background-driver", this::run).start();
     return servers;
   }
@@ -84,12 +84,12 @@ public final class BackgroundDriver implements ConsulDriver {
   }
 
   @Override
-  public Pending<ConsulResponse> send(ConsulAddress server, ConsulRequest request) {
+  public DriverFuture<ConsulResponse> send(ConsulAddress server, ConsulRequest request) {
     return process.send(server, request);
   }
 
   @Override
-  public Pending<List<String>> resolve(String host) {
+  public DriverFuture<List<String>> resolve(String host) {
     return process.resolve(host);
   }
 

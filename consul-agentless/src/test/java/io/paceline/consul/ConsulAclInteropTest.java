@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.internal.front.CatalogFront;
-import io.paceline.consul.internal.client.ConsulConnection;
+import io.paceline.catalog.internal.lookup.DefaultServiceCatalog;
+import io.paceline.consul.internal.client.DefaultConsulServers;
 import io.paceline.consul.internal.client.ConsulToken;
-import io.paceline.consul.internal.client.LoadedConfig;
+import io.paceline.consul.internal.client.ResolvedConsulConfig;
 import io.paceline.consul.internal.reap.FencedWrites;
 import io.paceline.consul.internal.register.NodeConfig;
 import io.paceline.consul.internal.register.TestRegistration;
@@ -77,15 +77,15 @@ final class ConsulAclInteropTest {
     return ConsulConfig.builder(consul.http()).sessionTtl(Duration.ofSeconds(2));
   }
 
-  private static ConsulConnection servers(String policy) throws Exception {
+  private static DefaultConsulServers servers(String policy) throws Exception {
     return servers(policy, settings());
   }
 
-  private static ConsulConnection servers(String policy, ConsulConfig.Builder settings)
+  private static DefaultConsulServers servers(String policy, ConsulConfig.Builder settings)
       throws Exception {
     String token = consul.put("/v1/acl/token", "{\"Policies\":[{\"Name\":\"" + policy + "\"}]}");
-    return ConsulConnection.of(
-        LoadedConfig.builder(settings.build())
+    return DefaultConsulServers.of(
+        ResolvedConsulConfig.builder(settings.build())
             .token(ConsulToken.of(value(token, "SecretID")))
             .connectTimeout(Duration.ofSeconds(2))
             .requestTimeout(Duration.ofSeconds(10))
@@ -93,7 +93,7 @@ final class ConsulAclInteropTest {
             .build());
   }
 
-  private static TestRegistration start(ConsulConnection servers, String member) {
+  private static TestRegistration start(DefaultConsulServers servers, String member) {
     return TestRegistration.start(
         servers, NodeConfig.builder(member, "127.0.0.1").expectedProcesses(1).build());
   }
@@ -112,9 +112,9 @@ final class ConsulAclInteropTest {
   @Test
   void documented_rules_are_enough_to_register_read_and_leave() throws Exception {
     allow("own-a", String.format(OWN, "a"));
-    try (ConsulConnection servers = servers("own-a");
+    try (DefaultConsulServers servers = servers("own-a");
         TestRegistration registration = start(servers, "a");
-        CatalogFront catalog = servers.startCatalog()) {
+        DefaultServiceCatalog catalog = servers.startCatalog()) {
       catalog.retainAll();
       register(registration, "a1");
       register(registration, "a2");
@@ -130,14 +130,14 @@ final class ConsulAclInteropTest {
   void marking_a_dead_peer_requires_the_documented_acl_rules_for_peers() throws Exception {
     allow("own-dead", String.format(OWN, "dead"));
     allow("peer", MAY_READ + " node_prefix \"paceline-\" {policy=\"write\"}");
-    try (ConsulConnection own = servers("own-dead");
+    try (DefaultConsulServers own = servers("own-dead");
         TestRegistration registration = start(own, "dead")) {
       register(registration, "d1");
       registration.abort();
     }
     allow("stranger", String.format(OWN, "stranger"));
-    try (ConsulConnection strangers = servers("stranger");
-        ConsulConnection peers = servers("peer")) {
+    try (DefaultConsulServers strangers = servers("stranger");
+        DefaultConsulServers peers = servers("peer")) {
       assertThat(denied(strangers)).isEqualTo(ConsulException.Kind.DENIED);
       record(peers).turnCritical();
       assertThat(consul.get("/v1/health/service/shop-dead?passing")).doesNotContain("d1");
@@ -146,11 +146,11 @@ final class ConsulAclInteropTest {
     assertThat(consul.get("/v1/catalog/node/paceline-dead")).isEqualToIgnoringWhitespace("null");
   }
 
-  private static FencedWrites record(ConsulConnection servers) throws ConsulException {
-    return new FencedWrites(servers.group(), "dead");
+  private static FencedWrites record(DefaultConsulServers servers) throws ConsulException {
+    return new FencedWrites(servers.client(), "dead");
   }
 
-  private static ConsulException.Kind denied(ConsulConnection servers) throws ConsulException {
+  private static ConsulException.Kind denied(DefaultConsulServers servers) throws ConsulException {
     try {
       record(servers).turnCritical();
       throw new AssertionError("a token without write access turned a peer critical");
@@ -162,9 +162,9 @@ final class ConsulAclInteropTest {
   @Test
   void token_that_loses_its_permissions_loses_no_cached_data() throws Exception {
     allow("own-b", String.format(OWN, "b"));
-    try (ConsulConnection servers = servers("own-b", settings().maxStale(Duration.ofSeconds(1)));
+    try (DefaultConsulServers servers = servers("own-b", settings().maxStale(Duration.ofSeconds(1)));
         TestRegistration registration = start(servers, "b");
-        CatalogFront catalog = servers.startCatalog()) {
+        DefaultServiceCatalog catalog = servers.startCatalog()) {
       register(registration, "b1");
       eventually(() -> !catalog.lookup("shop-b").isEmpty());
 

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.consul.internal.client.ConsulToken;
-import io.paceline.consul.internal.client.LoadedConfig;
+import io.paceline.consul.internal.client.ResolvedConsulConfig;
 import io.paceline.consul.internal.register.NodeConfig;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,7 +31,7 @@ final class ConsulConfigTest {
   @Test
   void a_tls_setting_means_https() throws IOException {
     ConsulConfig config = ConsulConfig.builder("a").tlsServerName("server.dc1.consul").build();
-    assertThat(LoadedConfig.load(config).servers()).hasToString("[https://a:8501]");
+    assertThat(ResolvedConsulConfig.load(config).servers()).hasToString("[https://a:8501]");
     rejects("http://", ConsulConfig.builder("http://a").tlsServerName("b")::build);
   }
 
@@ -40,12 +40,12 @@ final class ConsulConfigTest {
     Path file = Files.writeString(directory.resolve("token"), "two words");
     ConsulConfig config = ConsulConfig.builder("a").tokenFile(file).build();
     assertThatIOException()
-        .isThrownBy(() -> LoadedConfig.load(config))
+        .isThrownBy(() -> ResolvedConsulConfig.load(config))
         .withMessageContaining(file.toString())
         .withMessageNotContaining("words");
 
     Files.writeString(file, "old\n");
-    ConsulToken token = LoadedConfig.load(config).token();
+    ConsulToken token = ResolvedConsulConfig.load(config).token();
     assertThat(token.secret()).isEqualTo("old");
     Files.writeString(file, "new\n");
     await().until(token::secret, "new"::equals);

@@ -5,8 +5,8 @@ import io.paceline.consul.internal.client.BlockingCalls;
 import io.paceline.consul.internal.client.ConsulAddress;
 import io.paceline.consul.internal.client.ConsulRequest;
 import io.paceline.consul.internal.client.ConsulResponse;
-import io.paceline.consul.internal.client.LoadedConfig;
-import io.paceline.consul.internal.client.ServerGroup;
+import io.paceline.consul.internal.client.ResolvedConsulConfig;
+import io.paceline.consul.internal.client.FailoverClient;
 import io.paceline.testing.ConsulProcess;
 import java.io.IOException;
 import java.time.Duration;
@@ -15,12 +15,12 @@ import java.time.Duration;
 final class ConsulServer implements AutoCloseable {
   private final ConsulProcess process;
   private final ConsulAddress address;
-  private final ServerGroup servers;
+  private final FailoverClient servers;
 
   private ConsulServer(ConsulProcess process) {
     this.process = process;
     this.address = ConsulAddress.parse(process.http());
-    this.servers = ServerGroup.of(LoadedConfig.of(process.http()));
+    this.servers = FailoverClient.of(ResolvedConsulConfig.of(process.http()));
   }
 
   /**

@@ -6,12 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
-import io.paceline.catalog.internal.front.CatalogFront;
+import io.paceline.catalog.internal.lookup.DefaultServiceCatalog;
 import io.paceline.consul.ConsulException.Kind;
 import io.paceline.consul.internal.client.BlockingCalls;
-import io.paceline.consul.internal.client.ConsulConnection;
+import io.paceline.consul.internal.client.DefaultConsulServers;
 import io.paceline.consul.internal.client.ConsulRequest;
-import io.paceline.consul.internal.client.LoadedConfig;
+import io.paceline.consul.internal.client.ResolvedConsulConfig;
 import io.paceline.consul.internal.register.NodeConfig;
 import io.paceline.consul.internal.register.TestRegistration;
 import io.paceline.testing.ConsulProcess;
@@ -92,22 +92,22 @@ final class ConsulTlsInteropTest {
         .keyFile(directory.resolve("dc1-client-consul-0-key.pem"));
   }
 
-  private static ConsulConnection servers(ConsulConfig.Builder config) throws IOException {
-    return ConsulConnection.of(LoadedConfig.load(config.build()));
+  private static DefaultConsulServers servers(ConsulConfig.Builder config) throws IOException {
+    return DefaultConsulServers.of(ResolvedConsulConfig.load(config.build()));
   }
 
   private static ConsulException failure(ConsulConfig.Builder config) throws IOException {
-    try (ConsulConnection servers = servers(config)) {
+    try (DefaultConsulServers servers = servers(config)) {
       return catchThrowableOfType(
-          ConsulException.class, () -> BlockingCalls.call(servers.group(), READ));
+          ConsulException.class, () -> BlockingCalls.call(servers.client(), READ));
     }
   }
 
   @Test
   void client_certificate_opens_a_server_that_asks_for_one() throws Exception {
     for (String host : List.of("127.0.0.1", "localhost")) {
-      try (ConsulConnection servers = servers(withCertificate(host))) {
-        assertThat(BlockingCalls.call(servers.group(), READ).body()).contains("srv1");
+      try (DefaultConsulServers servers = servers(withCertificate(host))) {
+        assertThat(BlockingCalls.call(servers.client(), READ).body()).contains("srv1");
       }
     }
   }
@@ -115,9 +115,9 @@ final class ConsulTlsInteropTest {
   @Test
   void ssl_context_presents_a_pkcs12_certificate_and_still_verifies_the_name() throws Exception {
     SSLContext context = contextFromPkcs12();
-    try (ConsulConnection servers =
+    try (DefaultConsulServers servers =
         servers(ConsulConfig.builder("localhost:" + port).sslContext(context))) {
-      assertThat(BlockingCalls.call(servers.group(), READ).body()).contains("srv1");
+      assertThat(BlockingCalls.call(servers.client(), READ).body()).contains("srv1");
     }
     assertThat(failure(ConsulConfig.builder("127.0.0.2:" + port).sslContext(context)))
         .hasMessageContainingAll("127.0.0.2", "subject");
@@ -164,13 +164,13 @@ final class ConsulTlsInteropTest {
   @Test
   void name_that_all_servers_share_is_verified_in_place_of_their_addresses() throws Exception {
     ConsulConfig.Builder config = withCertificate("127.0.0.2");
-    try (ConsulConnection servers = servers(config.tlsServerName("server.dc1.consul"))) {
-      assertThat(BlockingCalls.call(servers.group(), READ).body()).contains("srv1");
+    try (DefaultConsulServers servers = servers(config.tlsServerName("server.dc1.consul"))) {
+      assertThat(BlockingCalls.call(servers.client(), READ).body()).contains("srv1");
     }
-    try (ConsulConnection servers = servers(config.tlsServerName("server.dc2.consul"))) {
+    try (DefaultConsulServers servers = servers(config.tlsServerName("server.dc2.consul"))) {
       ConsulException refused =
           catchThrowableOfType(
-              ConsulException.class, () -> BlockingCalls.call(servers.group(), READ));
+              ConsulException.class, () -> BlockingCalls.call(servers.client(), READ));
       assertThat(refused).hasMessageContaining("server.dc2.consul");
     }
   }
@@ -185,22 +185,22 @@ final class ConsulTlsInteropTest {
   @Test
   void replaced_ca_file_is_used_without_a_restart() throws Exception {
     Path ca = Files.copy(directory.resolve("stranger-agent-ca.pem"), directory.resolve("ca.pem"));
-    try (ConsulConnection servers = servers(withCertificate("localhost").caFile(ca))) {
-      assertThatThrownBy(() -> BlockingCalls.call(servers.group(), READ))
+    try (DefaultConsulServers servers = servers(withCertificate("localhost").caFile(ca))) {
+      assertThatThrownBy(() -> BlockingCalls.call(servers.client(), READ))
           .hasMessageContaining("certification path");
       Files.write(ca, Files.readAllBytes(directory.resolve("consul-agent-ca.pem")));
       await()
           .ignoreException(ConsulException.class)
-          .until(() -> BlockingCalls.call(servers.group(), READ).body().contains("srv1"));
+          .until(() -> BlockingCalls.call(servers.client(), READ).body().contains("srv1"));
     }
   }
 
   @Test
   void services_are_registered_and_read_over_tls() throws Exception {
     NodeConfig config = NodeConfig.builder("tls-1", "127.0.0.1").expectedProcesses(1).build();
-    try (ConsulConnection servers = servers(withCertificate("localhost"));
+    try (DefaultConsulServers servers = servers(withCertificate("localhost"));
         TestRegistration registration = TestRegistration.start(servers, config);
-        CatalogFront catalog = servers.startCatalog()) {
+        DefaultServiceCatalog catalog = servers.startCatalog()) {
       registration
           .register(io.paceline.catalog.ServiceInstance.builder("tls-web").port(1).build())
           .get();

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.internal.front.CatalogFront;
-import io.paceline.consul.internal.client.ConsulConnection;
+import io.paceline.catalog.internal.lookup.DefaultServiceCatalog;
+import io.paceline.consul.internal.client.DefaultConsulServers;
 import io.paceline.consul.internal.client.HttpTransport;
-import io.paceline.consul.internal.client.LoadedConfig;
-import io.paceline.consul.internal.client.ServerGroup;
+import io.paceline.consul.internal.client.ResolvedConsulConfig;
+import io.paceline.consul.internal.client.FailoverClient;
 import io.paceline.consul.internal.register.NodeConfig;
 import io.paceline.consul.internal.register.TestRegistration;
 import io.paceline.testing.ConsulOverHttp;
@@ -39,16 +39,16 @@ final class FailoverInteropTest {
   private static final int WATCHES = 50;
 
   private List<ConsulProcess> cluster = List.of();
-  private ConsulConnection servers;
+  private DefaultConsulServers servers;
 
   @BeforeEach
   void start() throws Exception {
     cluster = ConsulProcess.startCluster(3);
-    LoadedConfig config =
-        LoadedConfig.of(cluster.stream().map(ConsulProcess::http).toArray(String[]::new));
+    ResolvedConsulConfig config =
+        ResolvedConsulConfig.of(cluster.stream().map(ConsulProcess::http).toArray(String[]::new));
     servers =
-        new ConsulConnection(
-            new ServerGroup(
+        new DefaultConsulServers(
+            new FailoverClient(
                 config, new HttpTransport(config), System::nanoTime, new SplittableRandom(1)));
   }
 
@@ -74,7 +74,7 @@ final class FailoverInteropTest {
   }
 
   /** Returns the number of watched services that the catalog lists with the given port. */
-  private static long shown(CatalogFront catalog, int port) {
+  private static long shown(DefaultServiceCatalog catalog, int port) {
     long shown = 0;
     for (int i = 0; i < WATCHES; i++) {
       shown +=
@@ -107,8 +107,8 @@ final class FailoverInteropTest {
   void servers_killed_one_by_one_under_50_watches_leave_no_gap_and_lose_nothing() throws Exception {
     NodeConfig own = NodeConfig.builder("failover", "127.0.0.1").expectedProcesses(1).build();
     try (TestRegistration registration = TestRegistration.start(servers, own);
-        CatalogFront catalog = servers.startCatalog();
-        CatalogFront single = servers.startCatalog()) {
+        DefaultServiceCatalog catalog = servers.startCatalog();
+        DefaultServiceCatalog single = servers.startCatalog()) {
       registerAll(registration, 1);
       awaitTrue(() -> !single.lookup("s0").isEmpty());
       awaitTrue(() -> shown(catalog, 1) == WATCHES);
@@ -125,13 +125,13 @@ final class FailoverInteropTest {
       kill(cluster.get(first.equals(cluster.get(0)) ? 1 : 0), catalog, 2);
       CompletableFuture<Void> waiting = registration.register(service(0, 3));
       long until = System.nanoTime() + Duration.ofSeconds(5).toNanos();
-      long before = servers.group().requests();
+      long before = servers.client().requests();
       awaitTrue(
           () -> {
             assertThat(shown(catalog, 2)).as("no gap without a quorum").isEqualTo(WATCHES);
             return System.nanoTime() - until > 0;
           });
-      long asked = servers.group().requests() - before;
+      long asked = servers.client().requests() - before;
       log.info(String.format(Locale.ROOT, "without quorum: %.1f requests/s", asked / 5.0));
       assertThat(asked).as("at most two a second and watch").isLessThan(2 * 5 * WATCHES);
       assertThat(waiting).isNotDone();
@@ -140,8 +140,8 @@ final class FailoverInteropTest {
   }
 
   /** Kills a server and verifies that no service disappears during the next few seconds. */
-  private void kill(ConsulProcess server, CatalogFront catalog, int port) {
-    long before = servers.group().requests();
+  private void kill(ConsulProcess server, DefaultServiceCatalog catalog, int port) {
+    long before = servers.client().requests();
     server.kill();
     long until = System.nanoTime() + Duration.ofSeconds(4).toNanos();
     awaitTrue(
@@ -149,7 +149,7 @@ final class FailoverInteropTest {
           assertThat(shown(catalog, port)).as("no gap").isEqualTo(WATCHES);
           return System.nanoTime() - until > 0;
         });
-    long asked = servers.group().requests() - before;
+    long asked = servers.client().requests() - before;
     log.info(String.format(Locale.ROOT, "%s killed: %.1f requests/s", server.node(), asked / 4.0));
   }
 }

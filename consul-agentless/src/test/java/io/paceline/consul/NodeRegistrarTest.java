@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.internal.registry.ServiceToken;
 import io.paceline.catalog.registry.Acknowledgements;
-import io.paceline.consul.internal.client.ConsulConnection;
+import io.paceline.consul.internal.client.DefaultConsulServers;
 import io.paceline.consul.internal.register.NodeConfig;
 import io.paceline.consul.internal.register.TestRegistration;
 import io.paceline.consul.model.ConsulModel;
@@ -30,7 +30,7 @@ final class NodeRegistrarTest {
 
   private final BackgroundDriver driver = new BackgroundDriver();
   private final ConsulModel consul = driver.consul;
-  private final ConsulConnection servers = new ConsulConnection(driver.start());
+  private final DefaultConsulServers servers = new DefaultConsulServers(driver.start());
   private final TestRegistration registration = start("web-1");
 
   private TestRegistration start(String node) {
@@ -170,9 +170,9 @@ final class NodeRegistrarTest {
     registration
         .registry()
         .change(
-            draft -> {
-              draft.register(web("job"), List.of());
-              draft.setToken("job", ServiceToken.of("s3cret"));
+            transaction -> {
+              transaction.register(web("job"), List.of());
+              transaction.setToken("job", ServiceToken.of("s3cret"));
               return null;
             })
         .join();

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.consul.internal.client.ConsulConnection;
+import io.paceline.consul.internal.client.DefaultConsulServers;
 import io.paceline.consul.internal.client.ScriptedServer;
 import io.paceline.consul.internal.gossip.GossipCluster;
 import io.paceline.consul.internal.register.NodeConfig;
@@ -65,7 +65,7 @@ final class WithoutGossipTest {
     public void execute() throws Exception {
       BackgroundDriver driver = new BackgroundDriver();
       NodeConfig config = NodeConfig.builder("a", "10.0.0.1").expectedProcesses(1).build();
-      try (ConsulConnection servers = new ConsulConnection(driver.start());
+      try (DefaultConsulServers servers = new DefaultConsulServers(driver.start());
           TestRegistration registration = TestRegistration.start(servers, config)) {
         registration.register(ServiceInstance.builder("web").port(0).build()).get(60, SECONDS);
         assertThat(driver.get(() -> driver.consul.services(config.node()))).containsExactly("web");

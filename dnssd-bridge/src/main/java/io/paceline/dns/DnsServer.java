@@ -1,7 +1,7 @@
 package io.paceline.dns;
 
 import io.paceline.catalog.ServiceCatalog;
-import io.paceline.catalog.internal.front.CatalogFront;
+import io.paceline.catalog.internal.lookup.DefaultServiceCatalog;
 import io.paceline.common.internal.validation.DisplayText;
 import io.paceline.dns.internal.server.UnicastServer;
 import java.io.IOException;
@@ -35,7 +35,7 @@ public final class DnsServer implements AutoCloseable {
    * @throws IOException if the server cannot listen on its address
    */
   public static DnsServer start(DnsConfig config, ServiceCatalog catalog) throws IOException {
-    return new DnsServer(UnicastServer.start(config, CatalogFront.of(catalog)));
+    return new DnsServer(UnicastServer.start(config, DefaultServiceCatalog.of(catalog)));
   }
 
   /** Returns the bound UDP and TCP address, with the actual port if port 0 was configured. */

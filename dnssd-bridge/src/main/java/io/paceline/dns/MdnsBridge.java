@@ -3,7 +3,7 @@ package io.paceline.dns;
 import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.ServiceCatalog;
-import io.paceline.catalog.internal.front.CatalogFront;
+import io.paceline.catalog.internal.lookup.DefaultServiceCatalog;
 import io.paceline.catalog.internal.registry.ManagedRegistry;
 import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.dns.internal.mdns.MdnsDriver;
@@ -42,7 +42,7 @@ public final class MdnsBridge implements AutoCloseable {
           "the registry must belong to a member or an InMemoryCatalog, but is a "
               + registry.getClass().getName());
     }
-    return new MdnsBridge(MdnsDriver.start(config, node, CatalogFront.of(catalog), managed));
+    return new MdnsBridge(MdnsDriver.start(config, node, DefaultServiceCatalog.of(catalog), managed));
   }
 
   /** Returns the published instance names, after conflict resolution. */

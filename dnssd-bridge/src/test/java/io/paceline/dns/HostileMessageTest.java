@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import io.paceline.dns.internal.query.DnsQueryFuzz;
 import io.paceline.dns.internal.query.WireExchange;
 import io.paceline.dns.internal.resolve.DnsResponseFuzz;
-import io.paceline.dns.internal.wire.MessageCodec;
+import io.paceline.dns.internal.wire.DnsCodec;
 import io.paceline.testing.FuzzRules;
 import io.paceline.testing.fakes.FakeSource;
 import java.io.IOException;
@@ -83,7 +83,7 @@ class HostileMessageTest {
   @Test
   void record_that_is_too_long_to_encode_again_does_not_break_the_relay() throws IOException {
     listOfNames(("a".repeat(62) + ".").repeat(4), 600);
-    assertThat(MessageCodec.decode(wire()).getSection(Section.ADDITIONAL)).hasSize(1);
+    assertThat(DnsCodec.decode(wire()).getSection(Section.ADDITIONAL)).hasSize(1);
     assertHandled(wire());
   }
 
@@ -106,7 +106,7 @@ class HostileMessageTest {
     for (int i = 0; i < 4_000; i++) {
       record(Type.A, 4).putInt(0xc0a80000 + i); // 192.168 looks like a pointer
     }
-    assertThat(MessageCodec.decode(wire()).getSection(Section.ANSWER)).hasSize(4_000);
+    assertThat(DnsCodec.decode(wire()).getSection(Section.ANSWER)).hasSize(4_000);
   }
 
   @Test
@@ -200,7 +200,7 @@ class HostileMessageTest {
   }
 
   private void assertRejected() {
-    assertThatIOException().isThrownBy(() -> MessageCodec.decode(wire()));
+    assertThatIOException().isThrownBy(() -> DnsCodec.decode(wire()));
     assertFormerr(wire());
   }
 

@@ -18,7 +18,7 @@ import io.paceline.catalog.balancer.CallOutcome;
 import io.paceline.catalog.balancer.NoInstanceException;
 import io.paceline.catalog.balancer.Routing;
 import io.paceline.catalog.internal.balancer.Balancer;
-import io.paceline.catalog.internal.balancer.Chosen;
+import io.paceline.catalog.internal.balancer.ChosenEntry;
 import io.paceline.catalog.internal.balancer.Selection;
 import java.util.Collections;
 import java.util.List;
@@ -98,7 +98,7 @@ final class ChooserPicker extends SubchannelPicker {
       connectAll(chooser.selection(routing));
     }
     // A call with a hash key waits for its instance to connect. Others use a connected instance.
-    Chosen chosen =
+    ChosenEntry chosen =
         chooser.choose(routing, routing.hasKey() ? this::mayConnect : this::isReady).orElse(null);
     if (chosen != null && isReady(chosen.entry())) {
       return send(call, chosen);
@@ -167,7 +167,7 @@ final class ChooserPicker extends SubchannelPicker {
     return PickResult.withSubchannel(connections.get(index).subchannel);
   }
 
-  private PickResult send(PickSubchannelArgs call, Chosen chosen) {
+  private PickResult send(PickSubchannelArgs call, ChosenEntry chosen) {
     Subchannel subchannel = requireNonNull(ready.get(InstanceKey.of(chosen.entry()))).subchannel;
     if (call.getMethodDescriptor().getType() != MethodType.UNARY) {
       return PickResult.withSubchannel(subchannel);

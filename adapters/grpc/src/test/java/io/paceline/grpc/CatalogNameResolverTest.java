@@ -15,8 +15,8 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Weights;
 import io.paceline.catalog.balancer.ServiceChooser;
-import io.paceline.catalog.internal.front.CatalogFront;
-import io.paceline.catalog.internal.snapshot.Cause;
+import io.paceline.catalog.internal.lookup.DefaultServiceCatalog;
+import io.paceline.catalog.internal.snapshot.FreshnessCause;
 import io.paceline.catalog.internal.snapshot.InstanceBuilder;
 import io.paceline.catalog.internal.snapshot.SnapshotBuilder;
 import io.paceline.catalog.internal.source.MemorySource;
@@ -47,7 +47,7 @@ class CatalogNameResolverTest {
             throw new AssertionError(e);
           });
 
-  private final CatalogFront catalog = CatalogFront.open(source);
+  private final DefaultServiceCatalog catalog = DefaultServiceCatalog.open(source);
 
   @AfterEach
   void stopTimer() {
@@ -148,7 +148,7 @@ class CatalogNameResolverTest {
 
   @Test
   void unknown_service_keeps_its_addresses_or_else_fails_with_the_reason() {
-    builder.freshness(Cause.UNAVAILABLE.unknown("no seed has answered"));
+    builder.freshness(FreshnessCause.UNAVAILABLE.unknown("no seed has answered"));
     source.publish(builder.snapshot());
     start();
     assertThat(results.get(0).getAddressesOrError().getStatus().getDescription())

@@ -4,7 +4,7 @@ import io.paceline.catalog.balancer.NoInstanceException;
 import io.paceline.catalog.balancer.Routing;
 import io.paceline.catalog.balancer.ServiceChooser;
 import io.paceline.catalog.internal.balancer.Balancer;
-import io.paceline.catalog.internal.balancer.Chosen;
+import io.paceline.catalog.internal.balancer.ChosenEntry;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -52,19 +52,19 @@ final class CatalogLoadBalancer implements ReactorServiceInstanceLoadBalancer {
         () -> {
           Balancer chooser = balancer.get();
           Routing routing = service.routing(request, chooser);
-          Optional<Chosen> chosen = pick(chooser, request, routing);
+          Optional<ChosenEntry> chosen = pick(chooser, request, routing);
           return chosen.isPresent() ? found(request, chosen.get()) : afterLoading(request, routing);
         });
   }
 
-  private Mono<Response<ServiceInstance>> found(Request<?> request, Chosen chosen) {
+  private Mono<Response<ServiceInstance>> found(Request<?> request, ChosenEntry chosen) {
     return service.found(request, new ChosenInstance(chosen, service));
   }
 
   /**
    * Picks an instance. When Spring retries a request, the previous instance is avoided if possible.
    */
-  private static Optional<Chosen> pick(
+  private static Optional<ChosenEntry> pick(
       Balancer chooser, @Nullable Request<?> request, Routing routing) {
     if (request != null
         && request.getContext() instanceof RetryableRequestContext retry

@@ -3,7 +3,7 @@ package io.paceline.spring;
 import io.paceline.catalog.balancer.ServiceChooser;
 import io.paceline.catalog.balancer.ServiceChoosers;
 import io.paceline.catalog.internal.balancer.Balancer;
-import io.paceline.catalog.internal.front.CatalogFront;
+import io.paceline.catalog.internal.lookup.DefaultServiceCatalog;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -16,12 +16,12 @@ final class CatalogReader {
   /** The service that lists the members or Consul servers. Gateways must not route to it. */
   static final String MEMBERS = "consul";
 
-  private final CatalogFront catalog;
+  private final DefaultServiceCatalog catalog;
   private final DiscoveryRules rules;
   private final ServiceChoosers choosers;
   private final ServiceNames names;
 
-  CatalogReader(CatalogFront catalog, ServiceNames names, DiscoveryRules rules) {
+  CatalogReader(DefaultServiceCatalog catalog, ServiceNames names, DiscoveryRules rules) {
     this.names = names;
     this.catalog = catalog;
     this.rules = rules;

@@ -5,7 +5,7 @@ import io.paceline.catalog.balancer.Attempt;
 import io.paceline.catalog.balancer.Attempt.Delivery;
 import io.paceline.catalog.balancer.CallOutcome;
 import io.paceline.catalog.internal.balancer.CallAttempt;
-import io.paceline.catalog.internal.balancer.Chosen;
+import io.paceline.catalog.internal.balancer.ChosenEntry;
 import io.paceline.common.internal.validation.Names;
 import java.io.IOException;
 import java.net.URI;
@@ -26,13 +26,13 @@ final class ChosenInstance implements ServiceInstance {
     T send(ServiceInstance instance, Attempt attempt) throws IOException;
   }
 
-  private final Chosen chosen;
+  private final ChosenEntry chosen;
   private final CalledService service;
   // Created lazily, because few requests need the details.
   private volatile @Nullable ServiceInstance details;
   private volatile @Nullable Attempt lastAttempt;
 
-  ChosenInstance(Chosen chosen, CalledService service) {
+  ChosenInstance(ChosenEntry chosen, CalledService service) {
     this.chosen = chosen;
     this.service = service;
   }

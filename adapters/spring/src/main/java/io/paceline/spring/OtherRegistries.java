@@ -1,7 +1,7 @@
 package io.paceline.spring;
 
 import io.paceline.Paceline;
-import io.paceline.catalog.internal.front.CatalogFront;
+import io.paceline.catalog.internal.lookup.DefaultServiceCatalog;
 import io.paceline.internal.wiring.PacelineInternals;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -25,8 +25,8 @@ final class OtherRegistries {
    * Returns the node's catalog merged with the other registries. The merged catalog is closed
    * together with the node.
    */
-  CatalogFront addTo(Paceline paceline) {
-    CatalogFront primary = PacelineInternals.runtime(paceline).catalog();
+  DefaultServiceCatalog addTo(Paceline paceline) {
+    DefaultServiceCatalog primary = PacelineInternals.runtime(paceline).catalog();
     if (stopped) {
       // The context is shutting down and may already have destroyed the discovery clients.
       return primary;

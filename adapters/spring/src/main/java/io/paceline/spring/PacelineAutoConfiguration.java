@@ -58,7 +58,7 @@ public class PacelineAutoConfiguration {
       changes = List.of();
     }
     Supplier<Optional<String>> remoteRegistry =
-        isTest ? Optional::empty : new FormerRegistries(environment)::remoteRegistry;
+        isTest ? Optional::empty : new StarterProperties(environment)::remoteRegistry;
     return new PacelineLifecycle(
         context, new NodeFactory(properties, application, changes, remoteRegistry));
   }

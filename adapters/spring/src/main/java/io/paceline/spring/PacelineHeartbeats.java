@@ -5,7 +5,7 @@ import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.Subscription;
-import io.paceline.catalog.internal.front.CatalogFront;
+import io.paceline.catalog.internal.lookup.DefaultServiceCatalog;
 import io.paceline.common.internal.concurrent.LoggingScheduler;
 import io.paceline.internal.wiring.PacelineInternals;
 import java.time.Duration;
@@ -57,7 +57,7 @@ final class PacelineHeartbeats implements SmartLifecycle {
   @Override
   public synchronized void start() {
     if (running == null) {
-      CatalogFront catalog = PacelineInternals.runtime(lifecycle.paceline()).catalog();
+      DefaultServiceCatalog catalog = PacelineInternals.runtime(lifecycle.paceline()).catalog();
       Pacer pacer = new Pacer();
       ServiceNames names = lifecycle.serviceNames();
       long nanos = NAMES_INTERVAL.toNanos();

@@ -135,7 +135,7 @@ public class PacelineRegistrationAutoConfiguration {
           new ServiceRegistryEndpoint(
               primary instanceof PacelineRegistration
                   ? own
-                  : new BothRegistries(
+                  : new MirroringRegistry(
                       own,
                       beans.getBean(REGISTRATION, PacelineRegistration.class),
                       beans.getBean(ServiceRegistry.class)));

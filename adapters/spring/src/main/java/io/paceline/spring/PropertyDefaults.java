@@ -21,10 +21,10 @@ final class PropertyDefaults implements BeanFactoryPostProcessor, Ordered {
 
   @Override
   public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {
-    FormerRegistries former = new FormerRegistries(environment);
-    Map<String, Object> defaults = new LinkedHashMap<>(former.defaults());
+    StarterProperties starters = new StarterProperties(environment);
+    Map<String, Object> defaults = new LinkedHashMap<>(starters.defaults());
     if (!TestIsolation.appliesTo(environment)) {
-      former.warnAboutIgnoredProperties();
+      starters.warnAboutIgnoredProperties();
     }
     // Otherwise Spring's health indicator lists the services, and so every application with
     // Actuator would poll Consul for them, or watch its agent's entire catalog.

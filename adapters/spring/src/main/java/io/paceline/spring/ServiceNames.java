@@ -3,7 +3,7 @@ package io.paceline.spring;
 import io.paceline.Paceline;
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.ServiceView;
-import io.paceline.catalog.internal.front.CatalogFront;
+import io.paceline.catalog.internal.lookup.DefaultServiceCatalog;
 import io.paceline.common.internal.concurrent.SharedThreads;
 import io.paceline.internal.wiring.ConsulIntegration;
 import io.paceline.internal.wiring.PacelineInternals;
@@ -24,12 +24,12 @@ final class ServiceNames {
   /** The longest wait for the names. A heartbeat event announces a later answer. */
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  private final CatalogFront catalog;
+  private final DefaultServiceCatalog catalog;
   private final Optional<ConsulIntegration> consul;
   private final AtomicBoolean inUse = new AtomicBoolean();
   private volatile List<String> last = List.of();
 
-  ServiceNames(CatalogFront catalog, Optional<ConsulIntegration> consul) {
+  ServiceNames(DefaultServiceCatalog catalog, Optional<ConsulIntegration> consul) {
     this.catalog = catalog;
     this.consul = consul;
   }

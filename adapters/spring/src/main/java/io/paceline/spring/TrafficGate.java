@@ -4,7 +4,7 @@ import static io.paceline.catalog.internal.registry.RegisteredService.NODE;
 
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.internal.registry.ManagedRegistry;
-import io.paceline.catalog.internal.registry.RegistryDraft;
+import io.paceline.catalog.internal.registry.RegistryTransaction;
 import io.paceline.catalog.registry.Acknowledgements;
 import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.HealthCheck;
@@ -73,9 +73,9 @@ final class TrafficGate
   }
 
   /** Makes all instances critical. A node starts in this state. */
-  static void refuse(RegistryDraft draft) {
-    draft.putCheck(NODE, NOT_READY);
-    draft.removeCheck(NODE, HEALTH);
+  static void refuse(RegistryTransaction transaction) {
+    transaction.putCheck(NODE, NOT_READY);
+    transaction.removeCheck(NODE, HEALTH);
   }
 
   @Override
@@ -109,9 +109,9 @@ final class TrafficGate
         // A mismatch means that readiness has just changed, so another event will follow.
       } else if (check.isPresent() == health.isPresent()) {
         change(
-            draft -> {
-              check.ifPresent(it -> draft.putCheck(NODE, it));
-              draft.removeCheck(NODE, NOT_READY.id());
+            transaction -> {
+              check.ifPresent(it -> transaction.putCheck(NODE, it));
+              transaction.removeCheck(NODE, NOT_READY.id());
             });
       }
     }
@@ -172,12 +172,12 @@ final class TrafficGate
    * Applies a change. Failures, for example after a name conflict, are logged rather than
    * propagated.
    */
-  private void change(Consumer<RegistryDraft> change) {
+  private void change(Consumer<RegistryTransaction> change) {
     try {
       registry()
           .change(
-              draft -> {
-                change.accept(draft);
+              transaction -> {
+                change.accept(transaction);
                 return null;
               })
           .thenCompose(

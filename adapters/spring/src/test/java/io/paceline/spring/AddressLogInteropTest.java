@@ -18,12 +18,12 @@ class AddressLogInteropTest {
     private Orders() {}
 
     public static void main(String[] arguments) throws InterruptedException {
-      new SpringApplicationBuilder(FormerRegistriesTest.App.class)
+      new SpringApplicationBuilder(StarterPropertiesTest.App.class)
           .web(WebApplicationType.NONE)
           .properties(
               "spring.application.name=orders",
               "paceline.registration.port=80",
-              FormerRegistriesTest.KEY)
+              StarterPropertiesTest.KEY)
           .run(arguments);
       new CountDownLatch(1).await();
     }

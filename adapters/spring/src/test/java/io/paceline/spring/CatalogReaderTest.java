@@ -6,8 +6,8 @@ import io.paceline.catalog.Freshness;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.internal.front.CatalogFront;
-import io.paceline.catalog.internal.snapshot.Cause;
+import io.paceline.catalog.internal.lookup.DefaultServiceCatalog;
+import io.paceline.catalog.internal.snapshot.FreshnessCause;
 import io.paceline.catalog.internal.snapshot.SnapshotBuilder;
 import io.paceline.catalog.internal.source.MemorySource;
 import io.paceline.testing.fakes.FakeSource;
@@ -58,7 +58,7 @@ class CatalogReaderTest {
   void unknown_service_keeps_its_instances_or_else_is_empty() {
     SnapshotBuilder builder = new SnapshotBuilder();
     MemorySource catalog = new MemorySource();
-    CatalogReader own = readerOf(CatalogFront.open(catalog));
+    CatalogReader own = readerOf(DefaultServiceCatalog.open(catalog));
     var client = new PacelineDiscoveryClient(() -> own, 0);
     builder.put(ServiceEntry.of(WEB, NodeEntry.builder("n", "10.0.0.1", "dc1").build()));
     catalog.publish(builder.snapshot());
@@ -66,13 +66,13 @@ class CatalogReaderTest {
     assertThat(client.getServices()).containsExactly("web");
 
     builder.replace("web", List.of());
-    builder.freshness(Cause.UNAVAILABLE.unknown("all peers are lost"));
+    builder.freshness(FreshnessCause.UNAVAILABLE.unknown("all peers are lost"));
     catalog.publish(builder.snapshot());
     assertThat(client.getInstances("web")).hasSize(1);
     assertThat(client.getServices()).containsExactly("web");
     assertThat(client.getInstances("db")).isEmpty();
 
-    builder.freshness(Cause.UNAVAILABLE.stale(0, "the agent is stopping"));
+    builder.freshness(FreshnessCause.UNAVAILABLE.stale(0, "the agent is stopping"));
     catalog.publish(builder.snapshot());
     assertThat(client.getInstances("web")).hasSize(1);
     assertThat(client.getServices()).containsExactly("web");
@@ -83,7 +83,7 @@ class CatalogReaderTest {
     assertThat(client.getServices()).isEmpty();
   }
 
-  private CatalogReader readerOf(CatalogFront catalog) {
+  private CatalogReader readerOf(DefaultServiceCatalog catalog) {
     return new CatalogReader(
         catalog, new ServiceNames(catalog, Optional.empty()), new DiscoveryRules(properties));
   }

@@ -5,8 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.internal.front.CatalogFront;
-import io.paceline.catalog.internal.snapshot.Cause;
+import io.paceline.catalog.internal.lookup.DefaultServiceCatalog;
+import io.paceline.catalog.internal.snapshot.FreshnessCause;
 import io.paceline.catalog.internal.snapshot.InstanceBuilder;
 import io.paceline.testing.fakes.FakeSource;
 import java.time.Duration;
@@ -32,7 +32,7 @@ class UnionSourceTest {
   private final FakeRegistry other = new FakeRegistry();
   private final UnionSource source =
       new UnionSource(primary, List.of(other), "dc1", Duration.ofMillis(5));
-  private final CatalogFront union = primary.serviceCatalog().withSource(source);
+  private final DefaultServiceCatalog union = primary.serviceCatalog().withSource(source);
 
   @AfterEach
   void close() {
@@ -69,7 +69,7 @@ class UnionSourceTest {
 
   @Test
   void a_caller_that_cannot_join_sees_all_instances_of_the_other_registry() {
-    primary.freshness(Cause.UNAVAILABLE.unknown("not joined"));
+    primary.freshness(FreshnessCause.UNAVAILABLE.unknown("not joined"));
     list(listed(LOOPBACK, 1, MARKED), listed(LOOPBACK, 2, Map.of()));
     assertThat(ports()).containsExactly(1, 2);
   }

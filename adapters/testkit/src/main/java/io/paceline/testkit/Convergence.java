@@ -5,7 +5,7 @@ import static java.util.stream.Collectors.toMap;
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.internal.snapshot.Cause;
+import io.paceline.catalog.internal.snapshot.FreshnessCause;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.internal.wiring.PacelineInternals;
@@ -68,7 +68,7 @@ final class Convergence {
     TestNode.driverOf(observer.paceline()).execute(() -> {}).join();
     Freshness freshness =
         observer.paceline().gossip().orElseThrow().catalog().snapshot().freshness();
-    if (Cause.LOADING.explains(freshness)) {
+    if (FreshnessCause.LOADING.explains(freshness)) {
       differences.add("the catalog of %s is %s".formatted(observer, freshness));
     }
     PacelineInternals.runtime(observer.paceline()).catalog().source().caughtUp().join();

@@ -8,11 +8,11 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.balancer.Attempt.Delivery;
 import io.paceline.catalog.internal.balancer.Balancer;
-import io.paceline.catalog.internal.balancer.Chosen;
+import io.paceline.catalog.internal.balancer.ChosenEntry;
 import io.paceline.catalog.internal.balancer.Selection;
 import io.paceline.catalog.internal.eligibility.SelectionPolicy;
 import io.paceline.catalog.internal.eligibility.SelectionPolicy.Locality;
-import io.paceline.catalog.internal.front.CatalogFront;
+import io.paceline.catalog.internal.lookup.DefaultServiceCatalog;
 import io.paceline.common.internal.validation.Arguments;
 import java.io.IOException;
 import java.time.Duration;
@@ -172,7 +172,7 @@ public final class ServiceChooser {
 
   /** Like {@link #choose()}, but uses a hash key or a filter. */
   public Optional<ServiceEntry> choose(Routing routing) {
-    return balancer.choose(routing).map(Chosen::entry);
+    return balancer.choose(routing).map(ChosenEntry::entry);
   }
 
   /**
@@ -209,7 +209,7 @@ public final class ServiceChooser {
   /** Builds a chooser. Every setting has a default. Not thread-safe. */
   public static final class Builder {
     private final String service;
-    private final CatalogFront catalog;
+    private final DefaultServiceCatalog catalog;
     private Strategy strategy = Strategy.LEAST_LOADED;
     private final SelectionPolicy.Builder policy = SelectionPolicy.builder();
     private Predicate<ServiceEntry> filter = entry -> true;
@@ -224,7 +224,7 @@ public final class ServiceChooser {
     private LongSupplier nanoTime = System::nanoTime;
 
     private Builder(ServiceCatalog catalog, String service) {
-      this.catalog = CatalogFront.of(catalog);
+      this.catalog = DefaultServiceCatalog.of(catalog);
       this.caller = this.catalog.caller().name();
       this.service = requireNonNull(service, "service");
     }

@@ -3,7 +3,7 @@ package io.paceline.catalog.balancer;
 import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.internal.balancer.Balancer;
-import io.paceline.catalog.internal.balancer.Chosen;
+import io.paceline.catalog.internal.balancer.ChosenEntry;
 import io.paceline.common.internal.concurrent.Futures;
 import io.paceline.common.internal.concurrent.SharedThreads;
 import java.io.IOException;
@@ -82,7 +82,7 @@ public final class ServiceChoosers {
     try {
       ServiceChooser remembered = cached(service);
       if (remembered != null && !isClosed(remembered)) {
-        Optional<Chosen> chosen = Balancer.of(remembered).choose(routing);
+        Optional<ChosenEntry> chosen = Balancer.of(remembered).choose(routing);
         if (chosen.isPresent()) {
           return chosen.get().begin(); // fast path: only one catalog read
         }

@@ -2,9 +2,9 @@ package io.paceline.catalog.inmemory;
 
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.internal.front.CatalogFront;
+import io.paceline.catalog.internal.lookup.DefaultServiceCatalog;
 import io.paceline.catalog.internal.registry.LocalRegistry;
-import io.paceline.catalog.internal.registry.MemoryOwner;
+import io.paceline.catalog.internal.registry.InMemoryBackend;
 import io.paceline.catalog.internal.registry.Prober;
 import io.paceline.catalog.internal.source.MemorySource;
 import io.paceline.catalog.registry.CheckResult;
@@ -14,7 +14,7 @@ import io.paceline.common.internal.validation.Names;
 import java.util.concurrent.CompletableFuture;
 
 /** A catalog backed by its own local registry. */
-final class SingleNodeCatalog extends CatalogFront implements InMemoryCatalog {
+final class SingleNodeCatalog extends DefaultServiceCatalog implements InMemoryCatalog {
   private static final CheckResult NOT_RUN =
       CheckResult.critical("an in-memory catalog runs no network checks");
 
@@ -24,7 +24,7 @@ final class SingleNodeCatalog extends CatalogFront implements InMemoryCatalog {
   private SingleNodeCatalog(NodeEntry node, MemorySource source) {
     super(source);
     this.node = node;
-    var owner = new MemoryOwner(node, source, () -> this, SingleNodeCatalog::requireLocal);
+    var owner = new InMemoryBackend(node, source, () -> this, SingleNodeCatalog::requireLocal);
     Prober noNetwork = (probe, timeout) -> CompletableFuture.completedFuture(NOT_RUN);
     this.registry = LocalRegistry.of(node.name(), owner, noNetwork);
 

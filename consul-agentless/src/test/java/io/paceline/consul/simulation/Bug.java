@@ -2,7 +2,7 @@ package io.paceline.consul.simulation;
 
 import io.paceline.consul.ConsulException;
 import io.paceline.consul.internal.client.ConsulResponse;
-import io.paceline.consul.internal.cluster.Cluster;
+import io.paceline.consul.internal.cluster.ClusterView;
 import io.paceline.consul.internal.read.ConsulSource;
 import io.paceline.consul.model.VirtualDriver;
 import io.paceline.consul.simulation.ConsulFaults.Kind;
@@ -63,7 +63,7 @@ enum Bug {
     return this == PREFERS_AN_OLD_COPY;
   }
 
-  void useGossip(ConsulSource source, Cluster cluster, boolean supply) {
+  void useGossip(ConsulSource source, ClusterView cluster, boolean supply) {
     source.useGossip(cluster, "", supply && this != PREFERS_AN_OLD_COPY);
   }
 

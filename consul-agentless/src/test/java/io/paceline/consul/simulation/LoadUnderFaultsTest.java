@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.internal.snapshot.InstanceBuilder;
 import io.paceline.consul.internal.client.ConsulRequest;
-import io.paceline.consul.internal.client.LoadedConfig;
-import io.paceline.consul.internal.client.Pending;
+import io.paceline.consul.internal.client.ResolvedConsulConfig;
+import io.paceline.consul.internal.client.DriverFuture;
 import io.paceline.consul.internal.read.ConsulSource;
 import io.paceline.consul.internal.reap.DeadPeerReaper;
 import io.paceline.consul.internal.register.DesiredState;
@@ -76,7 +76,7 @@ final class LoadUnderFaultsTest {
 
   private void start(int number) {
     String[] addresses = servers.stream().map(ModelServer::address).toArray(String[]::new);
-    VirtualDriver driver = new VirtualDriver(consul, LoadedConfig.of(addresses), number);
+    VirtualDriver driver = new VirtualDriver(consul, ResolvedConsulConfig.of(addresses), number);
     NodeConfig node = NodeConfig.of("p" + number, "10.0.0.1");
     drivers.add(driver);
     var engine = new RegistrationEngine(driver.servers(), node, () -> {});
@@ -123,7 +123,7 @@ final class LoadUnderFaultsTest {
         ConsulRequest.get(Duration.ofSeconds(10), "health", "service", "s0")
             .blocking(index, Duration.ofMinutes(5));
     for (int i = 0; i < reads; i++) {
-      Pending<?> sent = driver.send(driver.servers().current(), read);
+      DriverFuture<?> sent = driver.send(driver.servers().current(), read);
       consul.time().after(Duration.ofSeconds(1), sent::cancel);
     }
   }

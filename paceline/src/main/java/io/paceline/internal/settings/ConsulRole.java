@@ -1,7 +1,7 @@
 package io.paceline.internal.settings;
 
 import io.paceline.CatalogSource;
-import io.paceline.consul.internal.client.LoadedConfig;
+import io.paceline.consul.internal.client.ResolvedConsulConfig;
 import java.util.Map;
 
 /**
@@ -12,7 +12,7 @@ import java.util.Map;
  *     false if no datacenter is configured and neither gossip nor DNS needs one
  */
 public record ConsulRole(
-    LoadedConfig servers,
+    ResolvedConsulConfig servers,
     CatalogSource source,
     boolean register,
     boolean needsDatacenter,

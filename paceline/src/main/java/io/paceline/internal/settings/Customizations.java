@@ -1,7 +1,7 @@
 package io.paceline.internal.settings;
 
 import io.paceline.consul.ConsulConfig;
-import io.paceline.consul.internal.client.LoadedConfig;
+import io.paceline.consul.internal.client.ResolvedConsulConfig;
 import io.paceline.dns.DnsConfig;
 import io.paceline.dns.MdnsConfig;
 import io.paceline.gossip.GossipNode;
@@ -26,7 +26,7 @@ public final class Customizations {
 
   // Changes by the agent and by tests. They are applied last.
   public final List<UnaryOperator<GossipConfig.Builder>> gossip = new ArrayList<>();
-  public final List<UnaryOperator<LoadedConfig.Builder>> consulServers = new ArrayList<>();
+  public final List<UnaryOperator<ResolvedConsulConfig.Builder>> consulServers = new ArrayList<>();
 
   /** Creates an empty set of customizations. */
   public Customizations() {}

@@ -2,7 +2,7 @@ package io.paceline.internal.settings;
 
 import io.paceline.common.KeyFileException;
 import io.paceline.common.internal.files.FileProblem;
-import io.paceline.common.internal.files.FollowedFile;
+import io.paceline.common.internal.files.ReloadingFile;
 import io.paceline.common.internal.files.SecretFile;
 import io.paceline.common.internal.tls.PemTls;
 import io.paceline.consul.internal.client.ConsulToken;
@@ -20,7 +20,7 @@ import java.util.function.Supplier;
  * Thread-safe.
  */
 public final class LoadedFiles {
-  private final Map<String, FollowedFile<?>> secrets = new ConcurrentSkipListMap<>();
+  private final Map<String, ReloadingFile<?>> secrets = new ConcurrentSkipListMap<>();
   private final Map<String, PemTls> certificates = new ConcurrentSkipListMap<>();
 
   LoadedFiles() {}
@@ -33,10 +33,10 @@ public final class LoadedFiles {
    *     quote the content
    */
   public <C, T> Supplier<T> watch(
-      Setting<?> setting, String what, FollowedFile.Source<C> source, Function<C, T> parser)
+      Setting<?> setting, String what, ReloadingFile.Source<C> source, Function<C, T> parser)
       throws IOException {
-    FollowedFile<T> file =
-        new FollowedFile<>(what, source, content -> parse(what, content, parser), System::nanoTime);
+    ReloadingFile<T> file =
+        new ReloadingFile<>(what, source, content -> parse(what, content, parser), System::nanoTime);
     secrets.put(setting.name(), file);
     return file;
   }
@@ -46,10 +46,10 @@ public final class LoadedFiles {
       T fallback,
       Setting<?> setting,
       String what,
-      FollowedFile.Source<C> source,
+      ReloadingFile.Source<C> source,
       Function<C, T> parser) {
-    FollowedFile<T> file =
-        FollowedFile.orElse(
+    ReloadingFile<T> file =
+        ReloadingFile.orElse(
             fallback, what, source, content -> parse(what, content, parser), System::nanoTime);
     secrets.put(setting.name(), file);
     return file;

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class Setting<T> {
   /** Applies a setting's value to a component's builder. */
   interface Effect<T> {
-    void apply(PartBuilders to, T value) throws IOException;
+    void apply(ComponentBuilders to, T value) throws IOException;
   }
 
   private final String section;

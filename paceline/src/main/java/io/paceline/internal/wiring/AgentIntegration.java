@@ -1,10 +1,10 @@
 package io.paceline.internal.wiring;
 
-import io.paceline.catalog.internal.front.CatalogFront;
+import io.paceline.catalog.internal.lookup.DefaultServiceCatalog;
 import io.paceline.consul.internal.agent.RemoteAgents;
-import io.paceline.consul.internal.client.LoadedConfig;
-import io.paceline.consul.internal.client.ServerGroup;
-import io.paceline.consul.internal.cluster.Cluster;
+import io.paceline.consul.internal.client.ResolvedConsulConfig;
+import io.paceline.consul.internal.client.FailoverClient;
+import io.paceline.consul.internal.cluster.ClusterView;
 import io.paceline.gossip.cluster.Metric;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -21,11 +21,11 @@ final class AgentIntegration implements RemoteRegistry {
    * Connects to the agents in the background.
    *
    * @param address supplies the address to register
-   * @param parts collects the components that must be closed on shutdown
+   * @param closer collects the components that must be closed on shutdown
    */
-  AgentIntegration(LoadedConfig config, Cluster local, Supplier<String> address, Parts parts) {
+  AgentIntegration(ResolvedConsulConfig config, ClusterView local, Supplier<String> address, Closer closer) {
     this.address = address;
-    this.agents = parts.add(new RemoteAgents(config, local, atAgents(address.get())));
+    this.agents = closer.add(new RemoteAgents(config, local, atAgents(address.get())));
   }
 
   /** If this process has a loopback address, its instances use that of the agent's node instead. */
@@ -34,12 +34,12 @@ final class AgentIntegration implements RemoteRegistry {
   }
 
   @Override
-  public ServerGroup client() {
+  public FailoverClient client() {
     return agents.client();
   }
 
   @Override
-  public Optional<CatalogFront> catalog() {
+  public Optional<DefaultServiceCatalog> catalog() {
     return Optional.of(agents.catalog());
   }
 

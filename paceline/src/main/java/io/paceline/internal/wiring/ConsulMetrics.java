@@ -42,7 +42,7 @@ final class ConsulMetrics {
 
   static List<Metric> of(ConsulIntegration consul) {
     List<Metric> metrics = new ArrayList<>();
-    metrics.add(REQUESTS.of(consul.servers().group().requests()));
+    metrics.add(REQUESTS.of(consul.servers().client().requests()));
     consul
         .registration()
         .ifPresent(status -> metrics.add(REGISTERED.of(status.registered() ? 1 : 0)));

@@ -1,7 +1,7 @@
 package io.paceline.internal.wiring;
 
-import io.paceline.catalog.internal.front.CatalogFront;
-import io.paceline.consul.internal.client.ServerGroup;
+import io.paceline.catalog.internal.lookup.DefaultServiceCatalog;
+import io.paceline.consul.internal.client.FailoverClient;
 import io.paceline.gossip.cluster.Metric;
 import java.util.List;
 import java.util.Optional;
@@ -14,10 +14,10 @@ import java.util.concurrent.CompletableFuture;
  */
 interface RemoteRegistry {
   /** Returns the client for the servers. */
-  ServerGroup client();
+  FailoverClient client();
 
   /** Returns the servers' catalog, or empty if lookups use gossip instead. */
-  Optional<CatalogFront> catalog();
+  Optional<DefaultServiceCatalog> catalog();
 
   /** Returns the name of this process's node in {@link #catalog}, if it differs from our own. */
   Optional<String> nodeInCatalog();

@@ -8,7 +8,7 @@ import io.paceline.catalog.Bytes;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.ServiceView;
-import io.paceline.catalog.internal.front.CatalogFront;
+import io.paceline.catalog.internal.lookup.DefaultServiceCatalog;
 import io.paceline.catalog.internal.snapshot.SnapshotBuilder;
 import io.paceline.common.internal.collect.SortedTree;
 import io.paceline.gossip.cluster.Member;
@@ -38,7 +38,7 @@ class MemberServiceSourceTest {
   @AutoClose("abort")
   private final DefaultGossipNode a = start("a");
 
-  private final CatalogFront services = a.catalog().withSource(new MemberServiceSource(a));
+  private final DefaultServiceCatalog services = a.catalog().withSource(new MemberServiceSource(a));
   private final HttpApi api = HttpApi.builder(services, a.registry(), "a").gossip(a).build();
 
   @Test

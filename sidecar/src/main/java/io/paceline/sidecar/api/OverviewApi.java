@@ -3,7 +3,7 @@ package io.paceline.sidecar.api;
 import com.google.gson.annotations.SerializedName;
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.Freshness;
-import io.paceline.catalog.internal.front.CatalogFront;
+import io.paceline.catalog.internal.lookup.DefaultServiceCatalog;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.internal.metrics.MetricFamily;
@@ -31,7 +31,7 @@ public final class OverviewApi {
   private static final int MAX_CAUSES = 32;
 
   private final DefaultGossipNode node;
-  private final CatalogFront catalog;
+  private final DefaultServiceCatalog catalog;
   private final ServiceHistory history;
   private final String dnsDomain;
   private final boolean encrypted;
@@ -46,7 +46,7 @@ public final class OverviewApi {
    */
   public OverviewApi(
       DefaultGossipNode node,
-      CatalogFront catalog,
+      DefaultServiceCatalog catalog,
       ServiceHistory history,
       String dnsDomain,
       boolean encrypted,

@@ -6,7 +6,7 @@ import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceEntry;
-import io.paceline.catalog.internal.front.CatalogFront;
+import io.paceline.catalog.internal.lookup.DefaultServiceCatalog;
 import io.paceline.common.internal.concurrent.Futures;
 import io.paceline.common.internal.hash.RendezvousRank;
 import io.paceline.common.internal.validation.Names;
@@ -62,7 +62,7 @@ public final class ServiceMetrics {
    *     Consul
    */
   public static List<Metric> of(
-      DefaultGossipNode node, ServiceHistory history, CatalogFront catalog) {
+      DefaultGossipNode node, ServiceHistory history, DefaultServiceCatalog catalog) {
     List<String> agents =
         node.serfMembers().stream()
             .filter(member -> member.status() == MemberStatus.ALIVE)
@@ -73,7 +73,7 @@ public final class ServiceMetrics {
   }
 
   static List<Metric> of(
-      String self, List<String> agents, ServiceHistory history, CatalogFront catalog) {
+      String self, List<String> agents, ServiceHistory history, DefaultServiceCatalog catalog) {
     Map<String, Long> lost =
         history.lost().stream()
             .collect(
@@ -106,7 +106,7 @@ public final class ServiceMetrics {
    * asynchronously and may not appear until the next scrape.
    */
   private static List<ServiceEntry> orElsewhere(
-      String service, List<ServiceEntry> inGossip, CatalogFront catalog) {
+      String service, List<ServiceEntry> inGossip, DefaultServiceCatalog catalog) {
     if (inGossip.stream().anyMatch(ServiceMetrics::isHealthy)) {
       return inGossip;
     }

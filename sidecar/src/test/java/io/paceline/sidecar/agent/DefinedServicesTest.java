@@ -84,10 +84,10 @@ class DefinedServicesTest {
     HealthCheck other = HealthCheck.ttl(Duration.ofHours(1)).id("other").build();
     registry
         .change(
-            draft -> {
-              draft.update("web", old -> old.toBuilder().port(81).build());
-              draft.putCheck("web", other);
-              return draft.removeCheck("web", "up");
+            transaction -> {
+              transaction.update("web", old -> old.toBuilder().port(81).build());
+              transaction.putCheck("web", other);
+              return transaction.removeCheck("web", "up");
             })
         .join();
     reload();
@@ -121,8 +121,8 @@ class DefinedServicesTest {
   void maintenance_of_a_files_service_outlasts_a_change_of_the_file() throws IOException {
     registry
         .change(
-            draft -> {
-              draft.beginMaintenance("web", "");
+            transaction -> {
+              transaction.beginMaintenance("web", "");
               return null;
             })
         .join();

@@ -8,7 +8,7 @@ import io.paceline.consul.internal.client.ConsulAddress;
 import io.paceline.consul.internal.client.ConsulRequest;
 import io.paceline.consul.internal.client.ConsulToken;
 import io.paceline.consul.internal.client.HttpTransport;
-import io.paceline.consul.internal.client.LoadedConfig;
+import io.paceline.consul.internal.client.ResolvedConsulConfig;
 import io.paceline.sidecar.log.CapturedLog;
 import java.time.Duration;
 import java.util.concurrent.CompletionException;
@@ -31,7 +31,7 @@ class PlainTextWarningTest {
         ConsulRequest.get(Duration.ofSeconds(10), "status", "leader").with(ConsulToken.of(token));
     CapturedLog log = new CapturedLog(Level.WARN);
     try (log;
-        HttpTransport transport = new HttpTransport(LoadedConfig.of(url))) {
+        HttpTransport transport = new HttpTransport(ResolvedConsulConfig.of(url))) {
       for (int i = 0; i < 2; i++) {
         assertThatThrownBy(transport.fetch(ConsulAddress.parse(url), request)::join)
             .isInstanceOf(CompletionException.class);

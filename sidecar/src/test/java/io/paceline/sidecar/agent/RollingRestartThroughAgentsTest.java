@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.paceline.Paceline;
 import io.paceline.catalog.balancer.ServiceChooser;
 import io.paceline.catalog.internal.balancer.Balancer;
-import io.paceline.catalog.internal.balancer.Chosen;
+import io.paceline.catalog.internal.balancer.ChosenEntry;
 import io.paceline.sidecar.cli.Agents;
 import io.paceline.testing.Extended;
 import java.io.IOException;
@@ -72,7 +72,7 @@ final class RollingRestartThroughAgentsTest {
   private void callUntilEnded(ServiceChooser orders) {
     while (!ended) {
       Set<Integer> stopped = Set.copyOf(stoppedPorts);
-      Optional<Chosen> chosen = Balancer.of(orders).choose();
+      Optional<ChosenEntry> chosen = Balancer.of(orders).choose();
       if (chosen.isEmpty()) {
         failures.add(String.valueOf(Balancer.of(orders).noInstance().getMessage()));
       } else if (stopped.contains(chosen.get().entry().port())) {

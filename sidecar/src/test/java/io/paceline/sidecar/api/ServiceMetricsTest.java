@@ -6,7 +6,7 @@ import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
-import io.paceline.catalog.internal.front.CatalogFront;
+import io.paceline.catalog.internal.lookup.DefaultServiceCatalog;
 import io.paceline.catalog.internal.snapshot.InstanceBuilder;
 import io.paceline.catalog.internal.snapshot.SnapshotBuilder;
 import io.paceline.catalog.internal.source.MemorySource;
@@ -27,7 +27,7 @@ class ServiceMetricsTest {
   private final ServiceHistory history =
       new ServiceHistory(gossip::snapshot, left::contains, InstantSource.system());
   private final MemorySource consul = new MemorySource();
-  private final CatalogFront catalog = CatalogFront.open(consul);
+  private final DefaultServiceCatalog catalog = DefaultServiceCatalog.open(consul);
   private final List<String> agents =
       new ArrayList<>(IntStream.range(0, 30).mapToObj(i -> "h" + i).toList());
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonParser;
 import io.paceline.common.internal.concurrent.SharedThreads;
-import io.paceline.internal.settings.MemberConfig;
+import io.paceline.internal.settings.PacelineConfig;
 import io.paceline.internal.settings.Setting;
 import io.paceline.sidecar.agent.Agent;
 import io.paceline.sidecar.api.OwnerTokenApi;
@@ -55,7 +55,7 @@ public final class Agents {
   }
 
   /** Returns the member configuration for the given command line. */
-  public static MemberConfig member(String line) throws IOException {
+  public static PacelineConfig member(String line) throws IOException {
     return options(line).member();
   }
 

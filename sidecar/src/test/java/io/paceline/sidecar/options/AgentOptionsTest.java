@@ -9,7 +9,7 @@ import io.paceline.gossip.internal.message.PeerAddress;
 import io.paceline.gossip.internal.node.GossipConfig;
 import io.paceline.gossip.internal.swim.SwimConfig;
 import io.paceline.internal.settings.ConsulRole;
-import io.paceline.internal.settings.MemberConfig;
+import io.paceline.internal.settings.PacelineConfig;
 import io.paceline.internal.settings.Setting;
 import io.paceline.internal.settings.Settings;
 import io.paceline.internal.settings.ValueType;
@@ -52,7 +52,7 @@ class AgentOptionsTest {
   }
 
   private static List<Object> settings(String flags) throws IOException {
-    MemberConfig member = Agents.member("--node a --consul c " + flags);
+    PacelineConfig member = Agents.member("--node a --consul c " + flags);
     GossipConfig gossip = member.gossip().orElseThrow();
     ConsulRole consul = member.consul().orElseThrow();
     return List.of(
@@ -247,7 +247,7 @@ class AgentOptionsTest {
   @Test
   void a_bare_port_keeps_the_default_address() throws IOException {
     AgentOptions options = Agents.options("--bind 1 --dns 2 --http 3 --metrics 4");
-    MemberConfig member = options.member();
+    PacelineConfig member = options.member();
     assertThat(
             List.of(
                 member.gossip().orElseThrow().bind(),

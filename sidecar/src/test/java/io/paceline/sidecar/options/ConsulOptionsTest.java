@@ -6,7 +6,7 @@ import io.paceline.CatalogSource;
 import io.paceline.consul.ReadConsistency;
 import io.paceline.consul.internal.client.ConsulAddress;
 import io.paceline.consul.internal.client.ConsulToken;
-import io.paceline.consul.internal.client.LoadedConfig;
+import io.paceline.consul.internal.client.ResolvedConsulConfig;
 import io.paceline.internal.settings.ConsulRole;
 import io.paceline.sidecar.cli.Agents;
 import io.paceline.testing.Promise;
@@ -97,7 +97,7 @@ class ConsulOptionsTest {
 
   @Test
   void setting_a_tls_server_name_enables_tls() throws IOException {
-    LoadedConfig servers = settings("--consul c --consul-tls-server-name server.dc1.x").servers();
+    ResolvedConsulConfig servers = settings("--consul c --consul-tls-server-name server.dc1.x").servers();
     assertThat(servers.servers()).containsExactly(ConsulAddress.of(true, "c", 8501));
     assertThat(servers.settings().tlsServerName()).contains("server.dc1.x");
   }

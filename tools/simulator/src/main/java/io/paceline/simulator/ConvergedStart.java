@@ -3,7 +3,7 @@ package io.paceline.simulator;
 import io.paceline.catalog.Bytes;
 import io.paceline.gossip.internal.engine.EngineConfig;
 import io.paceline.gossip.internal.engine.GossipEngine;
-import io.paceline.gossip.internal.engine.LayeredEngine;
+import io.paceline.gossip.internal.engine.DefaultGossipEngine;
 import io.paceline.gossip.internal.engine.Outbox;
 import io.paceline.gossip.internal.message.SwimState;
 import io.paceline.gossip.internal.message.Versions;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 public final class ConvergedStart implements Engines {
   private static final Map<String, String> TAGS =
       Map.of(CatalogProtocol.TAG, Integer.toString(CatalogProtocol.VERSION));
-  private static final Bytes META = LayeredEngine.meta(TAGS);
+  private static final Bytes META = DefaultGossipEngine.meta(TAGS);
 
   /** The initial members. Cleared after startup, so that later nodes have to join normally. */
   private @Nullable PreloadedMembers members;

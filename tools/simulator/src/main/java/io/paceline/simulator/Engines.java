@@ -2,7 +2,7 @@ package io.paceline.simulator;
 
 import io.paceline.gossip.internal.engine.EngineConfig;
 import io.paceline.gossip.internal.engine.GossipEngine;
-import io.paceline.gossip.internal.engine.LayeredEngine;
+import io.paceline.gossip.internal.engine.DefaultGossipEngine;
 import io.paceline.gossip.internal.engine.Outbox;
 import io.paceline.gossip.internal.message.Message;
 import io.paceline.gossip.internal.swim.MessageSizer;
@@ -45,7 +45,7 @@ interface Engines {
   /** Creates the production engine with a custom configuration. */
   static GossipEngine layered(
       Simulation simulation, EngineConfig config, SeededRandom random, Outbox outbox) {
-    return new LayeredEngine(
+    return new DefaultGossipEngine(
         config,
         new Sizer(simulation.network().wire()),
         random,

@@ -4,7 +4,7 @@ import io.paceline.catalog.internal.snapshot.SnapshotBuilder;
 import io.paceline.common.internal.collect.SortedTree;
 import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.internal.engine.GossipEngine;
-import io.paceline.gossip.internal.engine.LayeredEngine;
+import io.paceline.gossip.internal.engine.DefaultGossipEngine;
 import io.paceline.gossip.internal.replication.CatalogPeer;
 import io.paceline.gossip.internal.swim.MemberSize;
 import io.paceline.gossip.internal.swim.SwimMember;
@@ -58,7 +58,7 @@ final class PreloadedMembers {
   }
 
   /**
-   * Starts a {@link LayeredEngine}, loading the members after its catalog starts and before its
+   * Starts a {@link DefaultGossipEngine}, loading the members after its catalog starts and before its
    * membership protocol starts.
    */
   void start(GossipEngine layered, long nowNanos) {

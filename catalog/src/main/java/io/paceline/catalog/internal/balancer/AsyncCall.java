@@ -35,7 +35,7 @@ final class AsyncCall<T extends @Nullable Object> {
             () ->
                 balancer
                     .choose(routing)
-                    .map(Chosen::begin)
+                    .map(ChosenEntry::begin)
                     .ifPresentOrElse(this::send, () -> fail(balancer.noInstance(routing))))
         .exceptionally(this::fail);
     return result;

@@ -30,13 +30,13 @@ public final class CallAttempt implements Attempt {
   /** Begins the suppressed exception that names the instance of a call's final connect failure. */
   private static final String LAST_ATTEMPT = "the last attempt went to ";
 
-  private final Chosen chosen;
+  private final ChosenEntry chosen;
   private final InstanceLoad.Call call;
   private final @Nullable CallAttempt previous;
   private final int retries;
   private volatile @Nullable CallOutcome outcome; // written once, under the lock
 
-  CallAttempt(Chosen chosen, long nowNanos, @Nullable CallAttempt previous) {
+  CallAttempt(ChosenEntry chosen, long nowNanos, @Nullable CallAttempt previous) {
     this.chosen = chosen;
     this.call = chosen.load().begin(nowNanos);
     this.previous = previous;

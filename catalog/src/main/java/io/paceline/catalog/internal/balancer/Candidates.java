@@ -2,7 +2,7 @@ package io.paceline.catalog.internal.balancer;
 
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.balancer.Routing;
-import io.paceline.catalog.internal.eligibility.Shares;
+import io.paceline.catalog.internal.eligibility.TrafficShares;
 import io.paceline.common.internal.hash.StableHash;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -18,14 +18,14 @@ import org.jspecify.annotations.Nullable;
  * @param turn the round-robin counter. Each filter has its own, because sharing one would cause
  *     instances to be skipped
  */
-record Candidates(Selection selection, List<Chosen> chosen, AtomicLong turn) implements Loads {
+record Candidates(Selection selection, List<ChosenEntry> chosen, AtomicLong turn) implements InstanceLoads {
   @Override
   public double cost(int index, long nowNanos) {
     return chosen.get(index).load().cost(nowNanos);
   }
 
   /** Picks an instance that matches the optional predicate, or returns null if none does. */
-  @Nullable Chosen pick(
+  @Nullable ChosenEntry pick(
       Picker picker,
       Routing routing,
       @Nullable Predicate<? super ServiceEntry> isUsable,
@@ -33,13 +33,13 @@ record Candidates(Selection selection, List<Chosen> chosen, AtomicLong turn) imp
     if (chosen.isEmpty()) {
       return null;
     }
-    Shares shares = selection.shares();
-    Loads loads =
+    TrafficShares shares = selection.shares();
+    InstanceLoads loads =
         isUsable == null
             ? this
             : (i, nanos) ->
                 isUsable.test(chosen.get(i).entry()) ? cost(i, nanos) : Double.POSITIVE_INFINITY;
-    Chosen first =
+    ChosenEntry first =
         chosen.get(
             routing.hasKey()
                 ? shares.rendezvous(StableHash.of(routing.key()))
@@ -63,7 +63,7 @@ record Candidates(Selection selection, List<Chosen> chosen, AtomicLong turn) imp
    * instances that follow a repeatedly ejected one would be skipped.
    */
   void continueFrom(Candidates last) {
-    List<Chosen> before = last.chosen;
+    List<ChosenEntry> before = last.chosen;
     IdentityHashMap<InstanceLoad, Integer> indexes = new IdentityHashMap<>(chosen.size());
     chosen.forEach(it -> indexes.put(it.load(), indexes.size()));
     long next = last.turn.get();

@@ -149,11 +149,11 @@ final class InstanceLoad {
     this.lastSlowNanos = nowNanos;
   }
 
-  /** Returns the relative cost of one more call, which is at least {@link Loads#IDLE}. */
+  /** Returns the relative cost of one more call, which is at least {@link InstanceLoads#IDLE}. */
   double cost(long nowNanos) {
     long unusedNanos = nowNanos - lastBegunNanos;
     if (baseline.isOverloaded() || unusedNanos >= TRIAL_NANOS) {
-      return Loads.IDLE;
+      return InstanceLoads.IDLE;
     }
     double quality =
         (isTrialDue(lastErrorNanos, nowNanos) ? 1 : errorFactor())

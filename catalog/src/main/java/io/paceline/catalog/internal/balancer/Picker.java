@@ -1,7 +1,7 @@
 package io.paceline.catalog.internal.balancer;
 
 import io.paceline.catalog.balancer.Strategy;
-import io.paceline.catalog.internal.eligibility.Shares;
+import io.paceline.catalog.internal.eligibility.TrafficShares;
 import io.paceline.common.internal.hash.StableHash;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
@@ -26,7 +26,7 @@ interface Picker {
    * @param turn the chooser's round-robin counter; must not be negative
    * @param loads the load that the caller has observed on each instance
    */
-  int choose(Shares shares, AtomicLong turn, Loads loads, long nowNanos);
+  int choose(TrafficShares shares, AtomicLong turn, InstanceLoads loads, long nowNanos);
 
   static Picker roundRobin() {
     return (shares, turn, loads, now) -> ownerOf(turn.getAndIncrement(), shares);
@@ -55,7 +55,7 @@ interface Picker {
    *
    * <p>[1] L. Kuipers, H. Niederreiter, "Uniform distribution of sequences", 1974.
    */
-  private static int ownerOf(long turn, Shares shares) {
+  private static int ownerOf(long turn, TrafficShares shares) {
     return shares.isUniform()
         ? (int) (turn % shares.size())
         : shares.at(((turn * GOLDEN) >>> 11) * 0x1p-53);
@@ -65,14 +65,14 @@ interface Picker {
    * Returns the candidate with the lowest cost, breaking ties in round-robin order. The search
    * stops at the first idle instance, which is usually the first one examined.
    */
-  private static int cheapest(Shares shares, AtomicLong turns, Loads loads, long nowNanos) {
+  private static int cheapest(TrafficShares shares, AtomicLong turns, InstanceLoads loads, long nowNanos) {
     long turn = turns.getAndIncrement();
     int owner = ownerOf(turn, shares);
     int best = owner;
     double bestCost = loads.cost(owner, nowNanos);
     int skipped = 0;
     int candidates = Math.min(shares.size(), MAX_CANDIDATES);
-    for (int step = 0; step < candidates && bestCost > Loads.IDLE; step++) {
+    for (int step = 0; step < candidates && bestCost > InstanceLoads.IDLE; step++) {
       // In a large service, pick half the candidates pseudorandomly, because adjacent instances
       // often fail together.
       boolean isInTurn = candidates == shares.size() || step < MAX_CANDIDATES / 2;

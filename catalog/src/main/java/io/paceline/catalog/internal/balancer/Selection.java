@@ -3,7 +3,7 @@ package io.paceline.catalog.internal.balancer;
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.balancer.ServiceChooser;
-import io.paceline.catalog.internal.eligibility.Shares;
+import io.paceline.catalog.internal.eligibility.TrafficShares;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -15,19 +15,19 @@ import java.util.Optional;
 public final class Selection {
   /** An empty selection. */
   public static final Selection EMPTY =
-      new Selection(Shares.EMPTY, Long.MAX_VALUE, Freshness.CURRENT);
+      new Selection(TrafficShares.EMPTY, Long.MAX_VALUE, Freshness.CURRENT);
 
-  private final Shares shares;
+  private final TrafficShares shares;
   private final long validUntilEpochMillis;
   private final Freshness freshness;
 
-  Selection(Shares shares, long validUntilEpochMillis, Freshness freshness) {
+  Selection(TrafficShares shares, long validUntilEpochMillis, Freshness freshness) {
     this.shares = shares;
     this.validUntilEpochMillis = validUntilEpochMillis;
     this.freshness = freshness;
   }
 
-  Shares shares() {
+  TrafficShares shares() {
     return shares;
   }
 

@@ -1,6 +1,6 @@
 /**
  * Computes which instances are eligible for new requests and how traffic is split among them. The
- * Java API, DNS and HTTP all use {@link io.paceline.catalog.internal.eligibility.Selector}, so that
+ * Java API, DNS and HTTP all use {@link io.paceline.catalog.internal.eligibility.InstanceSelector}, so that
  * they prefer the same instances. Not API.
  */
 @NullMarked

@@ -37,7 +37,7 @@ final class AliasChecks {
   private final String nodeName;
   private final Supplier<ServiceCatalog> catalog;
   private final Supplier<RegistryState> local;
-  private final CheckTimer timer;
+  private final CheckScheduler scheduler;
 
   private final Set<RunningCheck> aliases = new LinkedHashSet<>();
 
@@ -48,18 +48,18 @@ final class AliasChecks {
       String nodeName,
       Supplier<ServiceCatalog> catalog,
       Supplier<RegistryState> local,
-      CheckTimer timer) {
+      CheckScheduler scheduler) {
     this.nodeName = nodeName;
     this.catalog = catalog;
     this.local = local;
-    this.timer = timer;
+    this.scheduler = scheduler;
   }
 
   void onStarted(RunningCheck running) {
     if (running.source() instanceof CheckSource.Alias alias) {
       aliases.add(running);
       if (watch == null && !isLocal(alias)) {
-        watch = catalog.get().watchAll(snapshot -> onChange(), timer::execute);
+        watch = catalog.get().watchAll(snapshot -> onChange(), scheduler::execute);
       }
       onChange();
     }
@@ -80,7 +80,7 @@ final class AliasChecks {
   void onChange() {
     if (!due && !aliases.isEmpty()) {
       due = true;
-      timer.schedule(DELAY_NANOS, this::evaluateAll);
+      scheduler.schedule(DELAY_NANOS, this::evaluateAll);
     }
   }
 
@@ -135,7 +135,7 @@ final class AliasChecks {
     List<CheckReport> checks = new ArrayList<>();
     for (String key : List.of(RegisteredService.NODE, id)) {
       ServiceInstance instance =
-          requireNonNullElseGet(services.get(key), LocalService::node).instance();
+          requireNonNullElseGet(services.get(key), DefaultRegisteredService::node).instance();
       checks.addAll(
           (key.equals(ownKey)
                   ? InstanceBuilder.from(instance).removeCheckReport(ownCheckId).build()

@@ -41,7 +41,7 @@ final class HealthChecks {
   private static final long FIRST_RUN_GAP_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   private final Listener listener;
-  private final CheckTimer timer;
+  private final CheckScheduler scheduler;
   private final RandomGenerator random;
   private final Prober prober;
   private final AliasChecks aliases;
@@ -49,20 +49,20 @@ final class HealthChecks {
   private long nextFirstRunNanos;
 
   /** The running checks of a service, keyed by ID. */
-  private record Started(LocalService service, Map<String, RunningCheck> checks) {}
+  private record Started(DefaultRegisteredService service, Map<String, RunningCheck> checks) {}
 
   HealthChecks(
       Listener listener,
       AliasChecks aliases,
-      CheckTimer timer,
+      CheckScheduler scheduler,
       RandomGenerator random,
       Prober prober) {
     this.listener = listener;
     this.aliases = aliases;
-    this.timer = timer;
+    this.scheduler = scheduler;
     this.random = random;
     this.prober = prober;
-    this.nextFirstRunNanos = timer.nanoTime();
+    this.nextFirstRunNanos = scheduler.nanoTime();
   }
 
   /**
@@ -71,7 +71,7 @@ final class HealthChecks {
    *
    * @param restored the saved timers to resume from after a restart, keyed by check ID
    */
-  void run(LocalService service, Map<String, CheckTimes> restored) {
+  void run(DefaultRegisteredService service, Map<String, CheckTimes> restored) {
     String id = service.key();
     Map<String, RunningCheck> before = continuedBy(service);
     Map<String, RunningCheck> now = new LinkedHashMap<>();
@@ -104,7 +104,7 @@ final class HealthChecks {
    * Returns the running checks that can be carried over to this registration, or an empty map if
    * the service ID has changed owners.
    */
-  private Map<String, RunningCheck> continuedBy(LocalService service) {
+  private Map<String, RunningCheck> continuedBy(DefaultRegisteredService service) {
     Started started = byService.get(service.key());
     return started != null && started.service().isContinuedBy(service)
         ? started.checks()
@@ -123,7 +123,7 @@ final class HealthChecks {
   private RunningCheck start(
       String id, HealthCheck check, CheckReport last, @Nullable CheckTimes restored) {
     RunningCheck started =
-        new RunningCheck(id, check, last, timer, random, prober, listener, aliases);
+        new RunningCheck(id, check, last, scheduler, random, prober, listener, aliases);
     if (restored == null) {
       started.start(check.isTtl() ? 0 : reserveFirstRun(check));
     } else {
@@ -138,7 +138,7 @@ final class HealthChecks {
    * waiting. If those take up its whole interval, the check runs at a random point within it.
    */
   private long reserveFirstRun(HealthCheck check) {
-    long now = timer.nanoTime();
+    long now = scheduler.nanoTime();
     long delay = Math.max(0, nextFirstRunNanos - now);
     if (delay >= check.interval().toNanos()) {
       return random.nextLong(check.interval().toNanos());
@@ -151,7 +151,7 @@ final class HealthChecks {
    * Returns the service in its persistent form, including its check timers. Checks that have not
    * started yet use their initial timer values.
    */
-  StoredService toStore(LocalService service, long epochMillis) {
+  StoredService toStore(DefaultRegisteredService service, long epochMillis) {
     Map<String, RunningCheck> started = continuedBy(service);
     Map<String, CheckTimes> times = new HashMap<>();
     for (HealthCheck check : service.checks()) {

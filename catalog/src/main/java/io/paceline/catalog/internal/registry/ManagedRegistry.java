@@ -60,10 +60,10 @@ public interface ManagedRegistry extends ServiceRegistry {
   /**
    * Applies several changes atomically.
    *
-   * @param change makes the changes on a draft. It runs on another thread, must not block, and may
+   * @param change makes the changes on a transaction. It runs on another thread, must not block, and may
    *     run more than once. If it throws, the future fails with that exception
    */
-  <T> CompletableFuture<T> change(Function<? super RegistryDraft, T> change);
+  <T> CompletableFuture<T> change(Function<? super RegistryTransaction, T> change);
 
   /**
    * Like {@link #report(String, String, CheckResult)}, but checks a precondition on the service
@@ -88,8 +88,8 @@ public interface ManagedRegistry extends ServiceRegistry {
     requireNonNull(id, "id");
     requireNonNull(change, "change");
     return change(
-        draft -> {
-          draft.update(id, change);
+        transaction -> {
+          transaction.update(id, change);
           return null;
         });
   }
@@ -106,8 +106,8 @@ public interface ManagedRegistry extends ServiceRegistry {
     Names.require("service id", id);
     requireNonNull(reason, "reason");
     return change(
-        draft -> {
-          draft.beginMaintenance(id, reason);
+        transaction -> {
+          transaction.beginMaintenance(id, reason);
           return null;
         });
   }
@@ -116,8 +116,8 @@ public interface ManagedRegistry extends ServiceRegistry {
   default CompletableFuture<Void> endMaintenance(String id) {
     Names.require("service id", id);
     return change(
-        draft -> {
-          draft.endMaintenance(id);
+        transaction -> {
+          transaction.endMaintenance(id);
           return null;
         });
   }
@@ -125,7 +125,7 @@ public interface ManagedRegistry extends ServiceRegistry {
   @Override
   default CompletableFuture<Boolean> deregister(String id) {
     requireNonNull(id, "id");
-    return change(draft -> draft.deregister(id));
+    return change(transaction -> transaction.deregister(id));
   }
 
   /**
@@ -133,11 +133,11 @@ public interface ManagedRegistry extends ServiceRegistry {
    * origin and token. As with any re-registration, checks keep their latest status.
    */
   default CompletableFuture<Void> revertTo(RegisteredService previous) {
-    Origin origin = ((LocalService) previous).origin();
+    Origin origin = ((DefaultRegisteredService) previous).origin();
     return change(
-        draft -> {
-          ((Draft) draft).from(origin).register(previous.instance(), previous.checks());
-          previous.token().ifPresent(token -> draft.setToken(previous.key(), token));
+        transaction -> {
+          ((DefaultRegistryTransaction) transaction).from(origin).register(previous.instance(), previous.checks());
+          previous.token().ifPresent(token -> transaction.setToken(previous.key(), token));
           return null;
         });
   }

@@ -15,14 +15,14 @@ import java.util.function.Function;
  */
 public record OriginRegistry(ManagedRegistry registry, Origin.Kind kind) {
   /** Applies a {@linkplain ManagedRegistry#change change} on behalf of an unnamed origin. */
-  public <T> CompletableFuture<T> change(Function<? super RegistryDraft, T> change) {
+  public <T> CompletableFuture<T> change(Function<? super RegistryTransaction, T> change) {
     return change("", change);
   }
 
   /** Applies a {@linkplain ManagedRegistry#change change} on behalf of the named origin. */
-  public <T> CompletableFuture<T> change(String name, Function<? super RegistryDraft, T> change) {
+  public <T> CompletableFuture<T> change(String name, Function<? super RegistryTransaction, T> change) {
     Origin origin = new Origin(kind, name);
-    return registry.change(draft -> change.apply(((Draft) draft).from(origin)));
+    return registry.change(transaction -> change.apply(((DefaultRegistryTransaction) transaction).from(origin)));
   }
 
   /**
@@ -31,12 +31,12 @@ public record OriginRegistry(ManagedRegistry registry, Origin.Kind kind) {
    * exceed the registry's remaining free memory.
    */
   public <T> CompletableFuture<T> changeWithinShare(
-      String name, Function<? super RegistryDraft, T> change) {
+      String name, Function<? super RegistryTransaction, T> change) {
     return change(
         name,
-        draft -> {
-          T result = change.apply(draft);
-          ((Draft) draft).requireTenantQuotas();
+        transaction -> {
+          T result = change.apply(transaction);
+          ((DefaultRegistryTransaction) transaction).requireTenantQuotas();
           return result;
         });
   }
@@ -47,14 +47,14 @@ public record OriginRegistry(ManagedRegistry registry, Origin.Kind kind) {
   }
 
   private boolean owns(Optional<RegisteredService> service) {
-    return service.filter(registered -> ((LocalService) registered).origin().kind() == kind).isPresent();
+    return service.filter(registered -> ((DefaultRegisteredService) registered).origin().kind() == kind).isPresent();
   }
 
   /** Registers a service with no checks on behalf of an unnamed origin. */
   public CompletableFuture<Void> register(ServiceInstance instance) {
     return change(
-        draft -> {
-          draft.register(instance, List.of());
+        transaction -> {
+          transaction.register(instance, List.of());
           return null;
         });
   }
@@ -73,7 +73,7 @@ public record OriginRegistry(ManagedRegistry registry, Origin.Kind kind) {
    * Removes a service, unless its ID has since been re-registered by a different kind of origin.
    */
   public CompletableFuture<Boolean> deregister(String id) {
-    return registry.change(draft -> owns(draft.service(id)) && draft.deregister(id));
+    return registry.change(transaction -> owns(transaction.service(id)) && transaction.deregister(id));
   }
 
   /**
@@ -87,10 +87,10 @@ public record OriginRegistry(ManagedRegistry registry, Origin.Kind kind) {
   /** Removes all services registered by this kind of origin, including pending registrations. */
   public CompletableFuture<Void> deregisterAll() {
     return registry.change(
-        draft -> {
-          for (RegisteredService service : draft.services()) {
+        transaction -> {
+          for (RegisteredService service : transaction.services()) {
             if (owns(Optional.of(service))) {
-              draft.deregister(service.key());
+              transaction.deregister(service.key());
             }
           }
           return null;

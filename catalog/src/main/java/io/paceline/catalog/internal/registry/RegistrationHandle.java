@@ -24,7 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The registry's {@link ServiceRegistration}. It is open as long as its {@link LocalService} refers
+ * The registry's {@link ServiceRegistration}. It is open as long as its {@link DefaultRegisteredService} refers
  * to it. Each method tests that on the registry's thread, in the same step as its change, so it
  * cannot touch a successor. Immutable.
  */
@@ -49,24 +49,24 @@ final class RegistrationHandle implements ServiceRegistration {
     Arguments.require(port != 0, "port", port, "be the one that the server has bound");
     ServiceInstance instance = ServiceInstance.builder(service).port(port).build();
     return register(
-        registry, draft -> new RegistrationHandle(registry, withId(instance, draft), List.of()));
+        registry, transaction -> new RegistrationHandle(registry, withId(instance, transaction), List.of()));
   }
 
   static ServiceRegistration register(
       LocalRegistry registry, ServiceInstance instance, List<HealthCheck> checks) {
-    LocalService.requireValid(instance.id(), checks);
-    return register(registry, draft -> new RegistrationHandle(registry, instance, checks));
+    DefaultRegisteredService.requireValid(instance.id(), checks);
+    return register(registry, transaction -> new RegistrationHandle(registry, instance, checks));
   }
 
   private static ServiceRegistration register(
-      LocalRegistry registry, Function<RegistryDraft, RegistrationHandle> create) {
+      LocalRegistry registry, Function<RegistryTransaction, RegistrationHandle> create) {
     record Registered(RegistrationHandle handle, Optional<RegistrationHandle> replaced) {}
     Registered registered =
         registry.awaitVisible(
             registry.change(
-                draft -> {
-                  RegistrationHandle handle = create.apply(draft);
-                  return new Registered(handle, ((Draft) draft).register(handle));
+                transaction -> {
+                  RegistrationHandle handle = create.apply(transaction);
+                  return new Registered(handle, ((DefaultRegistryTransaction) transaction).register(handle));
                 }));
     registered.replaced().ifPresent(registered.handle()::warnIfAccidental);
     return registered.handle();
@@ -88,9 +88,9 @@ final class RegistrationHandle implements ServiceRegistration {
    * sequential rather than port-based. That way, a process that crashes and restarts on different
    * ports overwrites its stale entries in Consul.
    */
-  private static ServiceInstance withId(ServiceInstance instance, RegistryDraft draft) {
+  private static ServiceInstance withId(ServiceInstance instance, RegistryTransaction transaction) {
     Set<String> taken = new TreeSet<>(Names.ORDER); // ignores case, as Consul does
-    for (RegisteredService service : draft.services()) {
+    for (RegisteredService service : transaction.services()) {
       Optional<ServiceInstance> same =
           handleOf(service)
               .map(RegistrationHandle::instance)
@@ -109,7 +109,7 @@ final class RegistrationHandle implements ServiceRegistration {
   }
 
   private static Optional<RegistrationHandle> handleOf(RegisteredService service) {
-    return ((LocalService) service).handle();
+    return ((DefaultRegisteredService) service).handle();
   }
 
   ServiceInstance instance() {
@@ -149,7 +149,7 @@ final class RegistrationHandle implements ServiceRegistration {
     UnaryOperator<ServiceInstance> draining =
         old -> InstanceBuilder.from(old).drainingUntil(until).build();
     try {
-      return changeAcknowledged(draft -> draft.update(id(), draining));
+      return changeAcknowledged(transaction -> transaction.update(id(), draining));
     } catch (IllegalArgumentException | IllegalStateException notDrained) {
       // The drain failed because the catalog is over its memory limit or the member is closed.
       return Acknowledgements.NONE;
@@ -159,37 +159,37 @@ final class RegistrationHandle implements ServiceRegistration {
   @Override
   public Acknowledgements beginMaintenance(String reason) {
     requireNonNull(reason, "reason");
-    return changeAcknowledged(draft -> draft.beginMaintenance(id(), reason));
+    return changeAcknowledged(transaction -> transaction.beginMaintenance(id(), reason));
   }
 
   @Override
   public void endMaintenance() {
-    requireOpen(registry.awaitVisible(changeIfOpen(draft -> draft.endMaintenance(id()))));
+    requireOpen(registry.awaitVisible(changeIfOpen(transaction -> transaction.endMaintenance(id()))));
   }
 
   @Override
   public void close() {
     drain();
     try {
-      registry.awaitVisible(changeIfOpen(draft -> draft.deregister(id())));
+      registry.awaitVisible(changeIfOpen(transaction -> transaction.deregister(id())));
     } catch (IllegalStateException closed) {
       // The member is closed, so the instance is already gone.
     }
   }
 
-  private Acknowledgements changeAcknowledged(Consumer<RegistryDraft> change) {
+  private Acknowledgements changeAcknowledged(Consumer<RegistryTransaction> change) {
     return Futures.join(changeIfOpen(change))
         ? Futures.join(registry.acknowledged())
         : Acknowledgements.NONE;
   }
 
   /** Applies a change if the registration is still open, and returns whether it was. */
-  private CompletableFuture<Boolean> changeIfOpen(Consumer<RegistryDraft> change) {
+  private CompletableFuture<Boolean> changeIfOpen(Consumer<RegistryTransaction> change) {
     return registry.change(
-        draft -> {
-          boolean isOpen = draft.service(id()).filter(this::owns).isPresent();
+        transaction -> {
+          boolean isOpen = transaction.service(id()).filter(this::owns).isPresent();
           if (isOpen) {
-            change.accept(draft);
+            change.accept(transaction);
           }
           return isOpen;
         });

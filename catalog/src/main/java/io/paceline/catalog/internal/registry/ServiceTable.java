@@ -14,38 +14,38 @@ final class ServiceTable {
   static final ServiceTable EMPTY = new ServiceTable(SortedTree.empty(), SortedTree.empty(), 0);
 
   private final SortedTree<String, Long> positions;
-  private final SortedTree<Long, LocalService> byPosition;
+  private final SortedTree<Long, DefaultRegisteredService> byPosition;
   private final long nextPosition;
 
   private ServiceTable(
       SortedTree<String, Long> positions,
-      SortedTree<Long, LocalService> byPosition,
+      SortedTree<Long, DefaultRegisteredService> byPosition,
       long nextPosition) {
     this.positions = positions;
     this.byPosition = byPosition;
     this.nextPosition = nextPosition;
   }
 
-  @Nullable LocalService get(String key) {
+  @Nullable DefaultRegisteredService get(String key) {
     Long position = positions.get(key);
     return position == null ? null : byPosition.get(position);
   }
 
-  List<LocalService> all() {
+  List<DefaultRegisteredService> all() {
     return byPosition.values();
   }
 
   /** Applies changes; an empty value removes the service. */
-  ServiceTable with(Map<String, Optional<LocalService>> changes) {
+  ServiceTable with(Map<String, Optional<DefaultRegisteredService>> changes) {
     ServiceTable table = this;
-    for (Map.Entry<String, Optional<LocalService>> change : changes.entrySet()) {
-      Optional<LocalService> now = change.getValue();
+    for (Map.Entry<String, Optional<DefaultRegisteredService>> change : changes.entrySet()) {
+      Optional<DefaultRegisteredService> now = change.getValue();
       table = now.isPresent() ? table.with(now.get()) : table.without(change.getKey());
     }
     return table;
   }
 
-  ServiceTable with(LocalService service) {
+  ServiceTable with(DefaultRegisteredService service) {
     Long position = positions.get(service.key());
     return position == null
         ? new ServiceTable(

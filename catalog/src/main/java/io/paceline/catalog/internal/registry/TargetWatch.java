@@ -21,18 +21,18 @@ final class TargetWatch {
   private final Probe probe;
   private final Duration timeout;
   private final Prober prober;
-  private final CheckTimer timer;
+  private final CheckScheduler scheduler;
   private final Runnable onLost;
 
   private @Nullable CompletableFuture<WatchEnd> held;
   private int runsBetweenTries = 1;
   private int runsToSkip;
 
-  TargetWatch(Probe probe, Duration timeout, Prober prober, CheckTimer timer, Runnable onLost) {
+  TargetWatch(Probe probe, Duration timeout, Prober prober, CheckScheduler scheduler, Runnable onLost) {
     this.probe = probe;
     this.timeout = timeout;
     this.prober = prober;
-    this.timer = timer;
+    this.scheduler = scheduler;
     this.onLost = onLost;
   }
 
@@ -43,7 +43,7 @@ final class TargetWatch {
     } else if (held == null) {
       CompletableFuture<WatchEnd> watch = prober.watch(probe, timeout);
       held = watch;
-      watch.thenAccept(end -> timer.execute(() -> onEnded(watch, end)));
+      watch.thenAccept(end -> scheduler.execute(() -> onEnded(watch, end)));
     }
   }
 

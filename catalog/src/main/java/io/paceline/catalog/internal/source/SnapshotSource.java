@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Supplies the services to a {@code CatalogFront}. The source publishes snapshots, and the catalog
+ * Supplies the services to a {@code DefaultServiceCatalog}. The source publishes snapshots, and the catalog
  * tells it which services are in use. Sources do not implement watches or wait for data to load.
  *
  * <p>There are deliberately no default methods, so a wrapper cannot forget to delegate one.

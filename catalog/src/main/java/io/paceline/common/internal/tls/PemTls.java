@@ -1,6 +1,6 @@
 package io.paceline.common.internal.tls;
 
-import io.paceline.common.internal.files.FollowedFile;
+import io.paceline.common.internal.files.ReloadingFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,7 +32,7 @@ public final class PemTls {
   private static final Duration WARNING_INTERVAL = Duration.ofDays(1);
   private static final String[] PROTOCOLS = {"TLSv1.3", "TLSv1.2"};
 
-  private final FollowedFile<LoadedTls> current;
+  private final ReloadingFile<LoadedTls> current;
 
   /** When each warning was logged; guarded by this. */
   private final Map<String, Instant> warned = new HashMap<>();
@@ -40,7 +40,7 @@ public final class PemTls {
   PemTls(@Nullable Path ca, @Nullable Path certificate, @Nullable Path key, LongSupplier nanoTime)
       throws IOException {
     current =
-        new FollowedFile<>(
+        new ReloadingFile<>(
             "TLS files " + Stream.of(ca, certificate, key).filter(Objects::nonNull).toList(),
             () -> new PemBundle(read(ca), read(certificate), read(key)),
             PemBundle::load,

@@ -22,8 +22,8 @@ import io.paceline.catalog.balancer.NoInstanceException;
 import io.paceline.catalog.balancer.Routing;
 import io.paceline.catalog.balancer.ServiceChooser;
 import io.paceline.catalog.internal.eligibility.Instances;
-import io.paceline.catalog.internal.front.CatalogFront;
-import io.paceline.catalog.internal.snapshot.Cause;
+import io.paceline.catalog.internal.lookup.DefaultServiceCatalog;
+import io.paceline.catalog.internal.snapshot.FreshnessCause;
 import io.paceline.catalog.internal.snapshot.SnapshotBuilder;
 import io.paceline.catalog.internal.source.MemorySource;
 import io.paceline.testing.Promise;
@@ -57,7 +57,7 @@ class ServiceChooserTest {
   private static final class Catalog {
     private final SnapshotBuilder builder = new SnapshotBuilder();
     private final MemorySource source = new MemorySource();
-    final CatalogFront serviceCatalog = CatalogFront.open(source);
+    final DefaultServiceCatalog serviceCatalog = DefaultServiceCatalog.open(source);
 
     void put(ServiceEntry entry) {
       builder.putNode(entry.node());
@@ -75,7 +75,7 @@ class ServiceChooserTest {
     /** Hides a node's instance, as crash detection does. */
     void crash(String node) {
       builder.putNode(on(node).node().toBuilder().crashed(true).build());
-      builder.freshness("web", Cause.UNAVAILABLE.partial(0, node + " seems to have crashed"));
+      builder.freshness("web", FreshnessCause.UNAVAILABLE.partial(0, node + " seems to have crashed"));
       deregister(node);
     }
 
@@ -128,7 +128,7 @@ class ServiceChooserTest {
     List.of("a", "c", "e").forEach(node -> catalog.put(on(node)));
     ServiceChooser chooser = chooser().build();
     Predicate<ServiceEntry> isC = entry -> entry.node().name().equals("c");
-    Chosen before = Balancer.of(chooser).choose(Routing.DEFAULT, isC).orElseThrow();
+    ChosenEntry before = Balancer.of(chooser).choose(Routing.DEFAULT, isC).orElseThrow();
 
     catalog.deregister("a");
     List.of("b", "bb", "d").forEach(node -> catalog.put(on(node)));
@@ -641,7 +641,7 @@ class ServiceChooserTest {
         };
     chooserOf("a", "b");
     ServiceChooser chooser = chooser().listener(throwing).listener(recording).build();
-    Chosen a = chosen(chooser, "a");
+    ChosenEntry a = chosen(chooser, "a");
     for (int i = 0; i < 200; i++) {
       CallAttempt attempt = a.begin();
       attempt.end(CONNECT_FAILURE);
@@ -970,7 +970,7 @@ class ServiceChooserTest {
     return attempt;
   }
 
-  private static Chosen chosen(ServiceChooser chooser, String node) {
+  private static ChosenEntry chosen(ServiceChooser chooser, String node) {
     return Balancer.of(chooser)
         .choose(Routing.DEFAULT, entry -> entry.node().name().equals(node))
         .orElseThrow();

@@ -9,8 +9,8 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.Weights;
 import io.paceline.catalog.internal.eligibility.SelectionContext;
 import io.paceline.catalog.internal.eligibility.SelectionPolicy;
-import io.paceline.catalog.internal.eligibility.Selector;
-import io.paceline.catalog.internal.eligibility.Shares;
+import io.paceline.catalog.internal.eligibility.InstanceSelector;
+import io.paceline.catalog.internal.eligibility.TrafficShares;
 import io.paceline.common.internal.hash.StableHash;
 import io.paceline.testing.Promise;
 import io.paceline.testing.RandomSeed;
@@ -22,7 +22,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class StrategyTest {
-  private static final Loads IDLE = (index, now) -> Loads.IDLE;
+  private static final InstanceLoads IDLE = (index, now) -> InstanceLoads.IDLE;
 
   private final long seed = RandomSeed.next();
   private final Random random = new Random(seed);
@@ -30,7 +30,7 @@ class StrategyTest {
 
   @Test
   void round_robin_picks_each_instance_once_from_any_starting_position() {
-    Shares three = select(many(3));
+    TrafficShares three = select(many(3));
     for (int first : new int[] {0, 1, 2, Integer.MAX_VALUE - 1}) {
       turn.set(first);
       List<Integer> chosen = new ArrayList<>();
@@ -43,7 +43,7 @@ class StrategyTest {
 
   @Test
   void weighted_round_robin_keeps_each_instance_near_its_share_in_any_sequence() {
-    Shares selection = select(List.of(weighing(1, "a"), weighing(2, "b"), weighing(7, "c")));
+    TrafficShares selection = select(List.of(weighing(1, "a"), weighing(2, "b"), weighing(7, "c")));
     int[] count = new int[3];
     for (int i = 1; i <= 1_000; i++) {
       count[choose(Picker.roundRobin(), selection, IDLE)]++;
@@ -58,7 +58,7 @@ class StrategyTest {
 
   @Test
   void random_choices_follow_the_weights() {
-    Shares selection = select(List.of(weighing(1, "a"), weighing(3, "b"), weighing(6, "c")));
+    TrafficShares selection = select(List.of(weighing(1, "a"), weighing(3, "b"), weighing(6, "c")));
     int[] count = choices(Picker.randomWeighted(() -> random), selection, IDLE);
     assertThat(count[0] / 20_000.0).as("seed %s", seed).isEqualTo(0.1, offset(0.02));
     assertThat(count[1] / 20_000.0).as("seed %s", seed).isEqualTo(0.3, offset(0.02));
@@ -67,21 +67,21 @@ class StrategyTest {
   @Test
   @Promise("B2")
   void instances_with_the_same_load_are_picked_round_robin() {
-    Loads busy = (index, now) -> 7;
+    InstanceLoads busy = (index, now) -> 7;
     assertThat(choices(Picker.leastLoaded(), select(many(4)), IDLE)).containsOnly(5_000);
     assertThat(choices(Picker.leastLoaded(), select(many(4)), busy)).containsOnly(5_000);
   }
 
   @Test
   void calls_that_skip_loaded_instances_are_spread_evenly_over_the_others() {
-    Loads loads = (index, now) -> index < 4 ? 3 : 2;
+    InstanceLoads loads = (index, now) -> index < 4 ? 3 : 2;
     assertThat(choices(Picker.leastLoaded(), select(many(8)), loads))
         .containsExactly(0, 0, 0, 0, 5_000, 5_000, 5_000, 5_000);
   }
 
   @Test
   void idle_instances_get_calls_by_their_weights() {
-    Shares selection = select(List.of(weighing(1, "a"), weighing(4, "b")));
+    TrafficShares selection = select(List.of(weighing(1, "a"), weighing(4, "b")));
     assertThat(choices(Picker.leastLoaded(), selection, IDLE)[0])
         .as("seed %s", seed)
         .isBetween(3_990, 4_010);
@@ -89,7 +89,7 @@ class StrategyTest {
 
   @Test
   void loads_are_compared_relative_to_the_weights() {
-    Shares selection = select(List.of(weighing(1, "a"), weighing(4, "b")));
+    TrafficShares selection = select(List.of(weighing(1, "a"), weighing(4, "b")));
     assertThat(choices(Picker.leastLoaded(), selection, (i, now) -> i == 0 ? 1 : 3)[0])
         .as("seed %s", seed)
         .isBetween(3_990, 4_010);
@@ -103,7 +103,7 @@ class StrategyTest {
 
   @Test
   void rendezvous_gives_a_key_the_same_instance_and_shares_keys_by_weight() {
-    Shares selection = select(List.of(weighing(1, "a"), weighing(3, "b"), weighing(6, "c")));
+    TrafficShares selection = select(List.of(weighing(1, "a"), weighing(3, "b"), weighing(6, "c")));
     int[] count = new int[3];
     for (int i = 0; i < 20_000; i++) {
       int chosen = selection.rendezvous(StableHash.of("key-" + i));
@@ -117,8 +117,8 @@ class StrategyTest {
   @Test
   void removing_an_instance_remaps_only_its_own_keys() {
     List<ServiceEntry> ten = many(10);
-    Shares before = select(ten);
-    Shares after = select(ten.subList(0, 8));
+    TrafficShares before = select(ten);
+    TrafficShares after = select(ten.subList(0, 8));
     int moved = 0;
     for (int i = 0; i < 10_000; i++) {
       int was = before.rendezvous(StableHash.of("key-" + i));
@@ -136,11 +136,11 @@ class StrategyTest {
     assertThat(compared).hasValueLessThanOrEqualTo(8);
   }
 
-  private int choose(Picker strategy, Shares selection, Loads loads) {
+  private int choose(Picker strategy, TrafficShares selection, InstanceLoads loads) {
     return strategy.choose(selection, turn, loads, 0);
   }
 
-  private int[] choices(Picker strategy, Shares selection, Loads loads) {
+  private int[] choices(Picker strategy, TrafficShares selection, InstanceLoads loads) {
     int[] count = new int[selection.size()];
     for (int i = 0; i < 20_000; i++) {
       count[choose(strategy, selection, loads)]++;
@@ -148,8 +148,8 @@ class StrategyTest {
     return count;
   }
 
-  private static Shares select(List<ServiceEntry> entries) {
-    return Selector.select(entries, SelectionPolicy.DEFAULT, SelectionContext.at(Instant.EPOCH));
+  private static TrafficShares select(List<ServiceEntry> entries) {
+    return InstanceSelector.select(entries, SelectionPolicy.DEFAULT, SelectionContext.at(Instant.EPOCH));
   }
 
   private static ServiceEntry weighing(int weight, String node) {

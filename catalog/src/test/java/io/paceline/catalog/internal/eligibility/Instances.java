@@ -48,7 +48,7 @@ public final class Instances {
   }
 
   /** Returns the selected nodes in order. */
-  public static List<String> nodes(Shares selection) {
+  public static List<String> nodes(TrafficShares selection) {
     return nodes(selection.entries());
   }
 

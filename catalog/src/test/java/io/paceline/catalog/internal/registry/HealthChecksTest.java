@@ -92,9 +92,9 @@ class HealthChecksTest {
     checks.run(service(service, wanted), Map.of());
   }
 
-  private static LocalService service(String id, HealthCheck... wanted) {
+  private static DefaultRegisteredService service(String id, HealthCheck... wanted) {
     ServiceInstance instance = ServiceInstance.builder(id).port(0).build();
-    return new LocalService(
+    return new DefaultRegisteredService(
             id, Origin.JAVA, instance, List.of(), Optional.empty(), false, false, Optional.empty())
         .with(instance, List.of(wanted));
   }

@@ -9,7 +9,7 @@ import java.util.PriorityQueue;
  * A timer with virtual time, advanced by the test. Blocking tasks run immediately on the test's
  * thread unless the test holds them back.
  */
-final class VirtualTimer implements CheckTimer {
+final class VirtualTimer implements CheckScheduler {
   private static final class Task {
     final long at;
     final long order;

@@ -44,7 +44,7 @@ public class SnapshotBuilderTest {
 
   @Test
   void a_service_may_have_another_freshness_than_its_catalog() {
-    builder.freshness(Cause.UNAVAILABLE.unknown("not followed"));
+    builder.freshness(FreshnessCause.UNAVAILABLE.unknown("not followed"));
     builder.put(entry("web", "n1", "w1", 80));
     builder.freshness("web", Freshness.CURRENT);
     builder.freshness("db", Freshness.CURRENT);

@@ -3,7 +3,7 @@ package io.paceline.http.internal;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
-import io.paceline.catalog.internal.front.CatalogFront;
+import io.paceline.catalog.internal.lookup.DefaultServiceCatalog;
 import io.paceline.catalog.internal.registry.ManagedRegistry;
 import io.paceline.catalog.internal.source.RoundTrips;
 import io.paceline.gossip.internal.node.DefaultGossipNode;
@@ -29,7 +29,7 @@ import io.paceline.http.internal.health.HealthApi;
 import io.paceline.http.internal.local.LocalAgent;
 import io.paceline.http.internal.local.PoolDatacenters;
 import io.paceline.http.internal.proxy.ConsulAcls;
-import io.paceline.http.internal.proxy.PassThrough;
+import io.paceline.http.internal.proxy.ProxyApi;
 import io.paceline.http.internal.registration.CatalogWriteApi;
 import io.paceline.http.internal.routing.HttpCall;
 import io.paceline.http.internal.routing.HttpHandler;
@@ -75,7 +75,7 @@ public final class HttpApi implements HttpHandler {
    *
    * @param node the name of the node that hosts the registry's services
    */
-  public static Builder builder(CatalogFront catalog, ManagedRegistry registry, String node) {
+  public static Builder builder(DefaultServiceCatalog catalog, ManagedRegistry registry, String node) {
     return new Builder(catalog, registry, node);
   }
 
@@ -108,7 +108,7 @@ public final class HttpApi implements HttpHandler {
   /** Handles a request. The stage never fails: errors become 4xx or 5xx responses. */
   @Override
   public CompletionStage<HttpReply> handle(HttpCall call) {
-    boolean forwarded = router.longestRoute(call.path()).equals(PassThrough.ROUTE);
+    boolean forwarded = router.longestRoute(call.path()).equals(ProxyApi.ROUTE);
     return forwarded ? router.handle(call) : router.handle(call).thenApply(this::withAclPolicy);
   }
 
@@ -119,7 +119,7 @@ public final class HttpApi implements HttpHandler {
 
   /** Configures the API's data sources and optional endpoints. Not thread-safe. */
   public static final class Builder {
-    private final CatalogFront catalog;
+    private final DefaultServiceCatalog catalog;
     private final ManagedRegistry registry;
     private final String node;
     private final List<Consumer<Router.Builder>> moreRoutes = new ArrayList<>();
@@ -130,12 +130,12 @@ public final class HttpApi implements HttpHandler {
     private CheckTargets checkTargets = CheckTargets.THIS_HOST;
     private Function<String, RoundTrips> roundTripsFrom = from -> RoundTrips.UNKNOWN;
     private Optional<DefaultGossipNode> gossip = Optional.empty();
-    private Optional<PassThrough> passThrough = Optional.empty();
+    private Optional<ProxyApi> proxyApi = Optional.empty();
 
     private Optional<Supplier<CompletionStage<Void>>> writtenToConsul = Optional.empty();
     private Optional<ConsulAcls> acls = Optional.empty();
 
-    private Builder(CatalogFront catalog, ManagedRegistry registry, String node) {
+    private Builder(DefaultServiceCatalog catalog, ManagedRegistry registry, String node) {
       this.catalog = catalog;
       this.registry = requireNonNull(registry, "registry");
       this.node = requireNonNull(node, "node");
@@ -184,13 +184,13 @@ public final class HttpApi implements HttpHandler {
      * Forwards the requests for Consul's API that the agent does not serve to the Consul servers.
      * By default, they return 501.
      */
-    public Builder passThrough(PassThrough value) {
-      passThrough = Optional.of(value);
+    public Builder passThrough(ProxyApi value) {
+      proxyApi = Optional.of(value);
       return this;
     }
 
     /**
-     * Leaves all of Consul's API except {@code /v1/agent/} to the {@link #passThrough}. By default,
+     * Leaves all of Consul's API except {@code /v1/agent/} to the {@link #proxyApi}. By default,
      * the catalog, health, status, event, coordinate and keyring endpoints are served locally.
      *
      * @param written waits until the servers have the changes made to the registry so far
@@ -225,8 +225,8 @@ public final class HttpApi implements HttpHandler {
 
       LeaseApi leases = new LeaseApi(agent, acls.isPresent());
       Router.Builder routes = Router.builder().afterWrite(this::visibleToReads);
-      if (passThrough.isPresent()) {
-        passThrough.get().addTo(routes); // the servers enforce ACLs on these routes
+      if (proxyApi.isPresent()) {
+        proxyApi.get().addTo(routes); // the servers enforce ACLs on these routes
       } else {
         new MissingStoreApi().addTo(routes);
         UnsupportedApi.addServerRoutes(routes);
@@ -269,7 +269,7 @@ public final class HttpApi implements HttpHandler {
       }
       if (gossip.isPresent()) {
         DefaultGossipNode member = gossip.get();
-        ConsulMemberView members = new ConsulMemberView(agent, /* server= */ passThrough.isEmpty());
+        ConsulMemberView members = new ConsulMemberView(agent, /* server= */ proxyApi.isEmpty());
         new SelfApi(agent, member, members, version, clientAddress).addTo(routes);
         new ClusterApi(member, datacenter).addTo(routes);
         new ChangesApi(member, catalog, RequestPool.EXECUTOR).addTo(routes);

@@ -13,7 +13,7 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Transport;
 import io.paceline.catalog.Weights;
 import io.paceline.catalog.internal.footprint.HeapSize;
-import io.paceline.catalog.internal.footprint.SharedParts;
+import io.paceline.catalog.internal.footprint.InstanceInterner;
 import io.paceline.catalog.internal.registry.StoredService;
 import io.paceline.catalog.internal.snapshot.InstanceBuilder;
 import io.paceline.catalog.internal.snapshot.Origin;
@@ -79,7 +79,7 @@ final class InstancePropertiesTest {
     return List.of(
         roundTrip("gossip", InstancePropertiesTest::throughGossip),
         roundTrip("stored registrations", InstancePropertiesTest::throughDataDirectory),
-        roundTrip("shared parts", instance -> new SharedParts().acquire(instance)),
+        roundTrip("shared parts", instance -> new InstanceInterner().acquire(instance)),
         roundTrip("Consul's catalog", InstancePropertiesTest::throughConsul)
             .omits(NO_EXTERNAL_NODE, "externalNode"),
         roundTrip("an agent's /v1/health/service", InstancePropertiesTest::throughHealthEndpoint)

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.NodeEntry;
-import io.paceline.catalog.internal.front.CatalogFront;
+import io.paceline.catalog.internal.lookup.DefaultServiceCatalog;
 import io.paceline.catalog.internal.registry.ManagedRegistry;
 import io.paceline.catalog.internal.source.RoundTrips;
 import io.paceline.gossip.internal.message.PeerAddress;
@@ -39,17 +39,17 @@ public final class TestAgent implements AutoCloseable {
     this(name, DefaultGossipNode::catalog);
   }
 
-  public TestAgent(String name, Function<DefaultGossipNode, CatalogFront> catalog) {
+  public TestAgent(String name, Function<DefaultGossipNode, DefaultServiceCatalog> catalog) {
     this(GossipConfig.lan(name).bind("127.0.0.1", 0).build(), catalog);
   }
 
-  TestAgent(GossipConfig config, Function<DefaultGossipNode, CatalogFront> catalog) {
+  TestAgent(GossipConfig config, Function<DefaultGossipNode, DefaultServiceCatalog> catalog) {
     try {
       node = DefaultGossipNode.start(config);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    CatalogFront services = catalog.apply(node);
+    DefaultServiceCatalog services = catalog.apply(node);
     Function<String, RoundTrips> estimates = member -> roundTrips.apply(member);
     local =
         new LocalAgent(

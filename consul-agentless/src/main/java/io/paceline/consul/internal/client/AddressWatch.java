@@ -28,7 +28,7 @@ public final class AddressWatch implements Subscription {
     void onLocated(List<InetAddress> servers) throws IOException;
   }
 
-  private final ServerGroup servers;
+  private final FailoverClient servers;
   private final Listener listener;
   private final CoalescedTask check;
   private final AtomicBoolean due = new AtomicBoolean();
@@ -41,14 +41,14 @@ public final class AddressWatch implements Subscription {
   // Confined to the task.
   private List<InetAddress> hostAddresses = List.of();
 
-  private AddressWatch(ServerGroup servers, Listener listener) {
+  private AddressWatch(FailoverClient servers, Listener listener) {
     this.servers = servers;
     this.listener = listener;
     this.check = new CoalescedTask("the address check", this::check, SharedThreads.EXECUTOR);
   }
 
   /** Reports the address from which this host reaches the servers, whether or not it is new. */
-  public static Subscription ofRoute(ServerGroup servers, Consumer<String> listener) {
+  public static Subscription ofRoute(FailoverClient servers, Consumer<String> listener) {
     AtomicBoolean warned = new AtomicBoolean();
     Listener choice =
         found -> {
@@ -66,7 +66,7 @@ public final class AddressWatch implements Subscription {
   }
 
   /** Reports the servers' own addresses, for a gossip member that makes the choice itself. */
-  public static Subscription ofServers(ServerGroup servers, Consumer<List<InetAddress>> listener) {
+  public static Subscription ofServers(FailoverClient servers, Consumer<List<InetAddress>> listener) {
     return new AddressWatch(servers, listener::accept).start();
   }
 

@@ -18,18 +18,18 @@ import org.jspecify.annotations.Nullable;
 public final class CatalogActivity {
   private static final long QUIET_NANOS = Duration.ofSeconds(30).toNanos();
 
-  private final ServerGroup servers;
+  private final FailoverClient servers;
   private final Runnable onChange;
 
-  private Pending<Long> request = Pending.none();
-  private Pending<Long> blocking = Pending.none();
+  private DriverFuture<Long> request = DriverFuture.none();
+  private DriverFuture<Long> blocking = DriverFuture.none();
   // True while a blocking query is used instead of polling.
   private boolean quiet;
   private long index; // 0 if unknown
   private long changedAt;
   private @Nullable ConsulAddress indexedBy;
 
-  CatalogActivity(ServerGroup servers, Runnable onChange) {
+  CatalogActivity(FailoverClient servers, Runnable onChange) {
     this.servers = servers;
     this.onChange = onChange;
   }
@@ -91,7 +91,7 @@ public final class CatalogActivity {
     }
   }
 
-  private Pending<Long> send(ConsulAddress server, ConsulRequest read) {
+  private DriverFuture<Long> send(ConsulAddress server, ConsulRequest read) {
     return servers.sendTo(server, read).map(response -> response.headers().index().orElse(0));
   }
 

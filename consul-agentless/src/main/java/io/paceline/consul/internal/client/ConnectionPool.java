@@ -31,7 +31,7 @@ final class ConnectionPool {
   /** Whether new connections may use pipelining. Shared by all of the transport's pools. */
   final CircuitBreaker pipelining;
 
-  private final LoadedConfig config;
+  private final ResolvedConsulConfig config;
   private final Dialer dialer;
   private final Duration idleTimeout;
   private final Runnable onEmpty;
@@ -41,7 +41,7 @@ final class ConnectionPool {
 
   /** Creates a pool that runs {@code onEmpty} whenever its last connection has closed. */
   ConnectionPool(
-      LoadedConfig config,
+      ResolvedConsulConfig config,
       Dialer dialer,
       Duration idleTimeout,
       CircuitBreaker pipelining,

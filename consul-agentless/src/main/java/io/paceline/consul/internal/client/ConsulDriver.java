@@ -35,10 +35,10 @@ public interface ConsulDriver extends Executor, AutoCloseable {
    * arrives in a later task, within the request's deadline. If no complete response arrives, the
    * result fails with {@code UNREACHABLE}, {@code BAD_RESPONSE} or {@code OVERLOADED}.
    */
-  Pending<ConsulResponse> send(ConsulAddress server, ConsulRequest request);
+  DriverFuture<ConsulResponse> send(ConsulAddress server, ConsulRequest request);
 
   /** Looks up the IP addresses of a host. The list is empty if the name cannot be resolved. */
-  Pending<List<String>> resolve(String host);
+  DriverFuture<List<String>> resolve(String host);
 
   /**
    * Aborts all requests and timers. Tasks that are already queued still run; later ones are

@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.internal.registry.ManagedRegistry;
 import io.paceline.catalog.internal.registry.ServiceToken;
-import io.paceline.common.internal.files.FollowedFile;
+import io.paceline.common.internal.files.ReloadingFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -77,7 +77,7 @@ public final class ConsulToken {
   /** Returns a token that is reloaded from a file. It keeps its last value if a reload fails. */
   static ConsulToken ofFile(Path file) throws IOException {
     return suppliedBy(
-        new FollowedFile<>(
+        new ReloadingFile<>(
             "token file " + file,
             () -> Files.readString(file).strip(),
             secret -> {

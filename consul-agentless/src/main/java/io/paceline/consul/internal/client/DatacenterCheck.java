@@ -5,7 +5,7 @@ import com.google.gson.JsonPrimitive;
 import io.paceline.common.internal.validation.Names;
 import io.paceline.consul.ConsulException;
 import io.paceline.consul.ConsulException.Kind;
-import io.paceline.consul.internal.client.Pending.Done;
+import io.paceline.consul.internal.client.DriverFuture.Done;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -30,7 +30,7 @@ public final class DatacenterCheck {
    */
   private record Key(ConsulAddress server, Duration deadline) {}
 
-  private final Map<Key, Pending<Done>> running = new HashMap<>();
+  private final Map<Key, DriverFuture<Done>> running = new HashMap<>();
   private final String expected;
   private final Consumer<String> onMismatch;
   private boolean done;
@@ -78,17 +78,17 @@ public final class DatacenterCheck {
    * refused but the request succeeds, assumes that a proxy is blocking the check's endpoint and
    * skips the check from then on.
    */
-  Pending<ConsulResponse> verifyThen(
+  DriverFuture<ConsulResponse> verifyThen(
       ConsulAddress server,
       Duration deadline,
-      Function<ConsulRequest, Pending<ConsulResponse>> send,
-      Supplier<Pending<ConsulResponse>> next) {
+      Function<ConsulRequest, DriverFuture<ConsulResponse>> send,
+      Supplier<DriverFuture<ConsulResponse>> next) {
     return check(new Key(server, deadline), send)
         .recover(
             e ->
-                ServerGroup.isRefusal(e) || e.kind() == Kind.NOT_FOUND
-                    ? Pending.done()
-                    : Pending.failed(e))
+                FailoverClient.isRefusal(e) || e.kind() == Kind.NOT_FOUND
+                    ? DriverFuture.done()
+                    : DriverFuture.failed(e))
         .then(checked -> next.get())
         .map(
             response -> {
@@ -102,8 +102,8 @@ public final class DatacenterCheck {
             });
   }
 
-  private Pending<Done> check(Key key, Function<ConsulRequest, Pending<ConsulResponse>> send) {
-    Pending<Done> check = running.get(key);
+  private DriverFuture<Done> check(Key key, Function<ConsulRequest, DriverFuture<ConsulResponse>> send) {
+    DriverFuture<Done> check = running.get(key);
     if (check == null) {
       check = send.apply(request(key.deadline())).map(this::verify);
       running.put(key, check);

@@ -39,12 +39,12 @@ final class Dialer {
    */
   private static final ByteBufAllocator ALLOCATOR = new UnpooledByteBufAllocator(false);
 
-  private final LoadedConfig config;
+  private final ResolvedConsulConfig config;
   private final EventLoop loop;
   private final Map<String, CompletableFuture<List<InetAddress>>> lookups =
       new ConcurrentHashMap<>();
 
-  Dialer(LoadedConfig config, EventLoop loop) {
+  Dialer(ResolvedConsulConfig config, EventLoop loop) {
     this.config = config;
     this.loop = loop;
   }

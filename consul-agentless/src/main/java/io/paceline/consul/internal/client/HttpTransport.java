@@ -53,7 +53,7 @@ public final class HttpTransport implements AutoCloseable {
 
   private record Route(ConsulAddress server, Pool pool) {}
 
-  private final LoadedConfig config;
+  private final ResolvedConsulConfig config;
   private final Duration idleTimeout;
   private final FailStop failStop = new FailStop();
   private final OwnedThreads thread =
@@ -73,13 +73,13 @@ public final class HttpTransport implements AutoCloseable {
   private boolean warnedOfPlainText;
 
   /** Creates the client and starts its thread. */
-  public HttpTransport(LoadedConfig config) {
+  public HttpTransport(ResolvedConsulConfig config) {
     this(config, IDLE_TIMEOUT);
   }
 
   // NioEventLoopGroup is deprecated in Netty 4.2, but 4.1 lacks its replacement (ADR 21).
   @SuppressWarnings("deprecation")
-  HttpTransport(LoadedConfig config, Duration idleTimeout) {
+  HttpTransport(ResolvedConsulConfig config, Duration idleTimeout) {
     this.config = config;
     this.idleTimeout = idleTimeout;
     this.group = new NioEventLoopGroup(1, thread);

@@ -38,7 +38,7 @@ public final class NodeAddress {
    *
    * @throws IOException if the servers are remote, and this host has no usable address
    */
-  public static String choose(LoadedConfig consul) throws IOException {
+  public static String choose(ResolvedConsulConfig consul) throws IOException {
     return toward(servers(consul));
   }
 
@@ -65,7 +65,7 @@ public final class NodeAddress {
    *
    * @throws IOException if the agents are remote, and this host has no usable address
    */
-  public static String towardAgents(LoadedConfig agents) throws IOException {
+  public static String towardAgents(ResolvedConsulConfig agents) throws IOException {
     return toward(resolve(agents));
   }
 
@@ -74,13 +74,13 @@ public final class NodeAddress {
    * address may be a client agent, a proxy or one server of several, so it is asked for the Raft
    * peers, unless this host is offline. That request needs no token.
    */
-  public static List<InetAddress> servers(LoadedConfig consul) throws IOException {
+  public static List<InetAddress> servers(ResolvedConsulConfig consul) throws IOException {
     List<InetAddress> configured = resolve(consul);
     return isLoopback(configured) && !isOffline() ? resolve(raftPeers(consul)) : configured;
   }
 
   /** Returns the IP addresses of a client's {@link #servers} or agents. */
-  static List<InetAddress> locate(ServerGroup client) throws IOException {
+  static List<InetAddress> locate(FailoverClient client) throws IOException {
     return client.kind() == ServerKind.AGENT ? resolve(client.config()) : servers(client.config());
   }
 
@@ -89,7 +89,7 @@ public final class NodeAddress {
    * secondary network of this host. That may be a container bridge that other hosts can't reach, or
    * a private network that they can. We can't tell which.
    */
-  static boolean mayBeInternal(LoadedConfig consul, List<InetAddress> servers) throws IOException {
+  static boolean mayBeInternal(ResolvedConsulConfig consul, List<InetAddress> servers) throws IOException {
     if (!consul.servers().stream().allMatch(ConsulAddress::isLoopback)) {
       return false;
     }
@@ -130,7 +130,7 @@ public final class NodeAddress {
     return !addresses.isEmpty() && addresses.stream().allMatch(InetAddress::isLoopbackAddress);
   }
 
-  private static List<InetAddress> resolve(LoadedConfig config) {
+  private static List<InetAddress> resolve(ResolvedConsulConfig config) {
     return resolve(config.servers().stream().map(ConsulAddress::host).toList());
   }
 
@@ -138,9 +138,9 @@ public final class NodeAddress {
     return HostAddress.resolve(hosts).values().stream().flatMap(List::stream).toList();
   }
 
-  private static List<String> raftPeers(LoadedConfig consul) {
+  private static List<String> raftPeers(ResolvedConsulConfig consul) {
     ConsulRequest request = ConsulRequest.get(MAX_WAIT, "status", "peers");
-    return ConsulConnection.ask(consul, request, NodeAddress::parsePeers, MAX_WAIT)
+    return DefaultConsulServers.ask(consul, request, NodeAddress::parsePeers, MAX_WAIT)
         .orElse(List.of());
   }
 

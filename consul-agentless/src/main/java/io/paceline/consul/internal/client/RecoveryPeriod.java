@@ -1,7 +1,7 @@
 package io.paceline.consul.internal.client;
 
 import io.paceline.catalog.Freshness;
-import io.paceline.catalog.internal.snapshot.Cause;
+import io.paceline.catalog.internal.snapshot.FreshnessCause;
 import java.time.Duration;
 
 /**
@@ -84,7 +84,7 @@ public final class RecoveryPeriod {
       restart(
           atNanos,
           exceedsMaxStale(atNanos)
-              ? Cause.LOADING.stale(leaderAtNanos, reason)
+              ? FreshnessCause.LOADING.stale(leaderAtNanos, reason)
               : Freshness.CURRENT);
     }
   }
@@ -98,7 +98,7 @@ public final class RecoveryPeriod {
 
   /** Records a sign that the servers have lost data. */
   public void onDataLoss(long nowNanos) {
-    restart(nowNanos, Cause.LOADING.stale(nowNanos, kind.source() + " may have lost data"));
+    restart(nowNanos, FreshnessCause.LOADING.stale(nowNanos, kind.source() + " may have lost data"));
   }
 
   /** Records the end of an outage of any length. This does not start the period. */
@@ -130,7 +130,7 @@ public final class RecoveryPeriod {
     }
     // A query has succeeded, but no probe has confirmed the recovery yet.
     if (exceedsMaxStale(nowNanos)) {
-      return Cause.UNAVAILABLE.stale(leaderAtNanos, kind.noResponse());
+      return FreshnessCause.UNAVAILABLE.stale(leaderAtNanos, kind.noResponse());
     }
     return isRunning(nowNanos) ? freshness : reported;
   }

@@ -53,7 +53,7 @@ final class ServerConnection extends SimpleChannelInboundHandler<HttpObject> {
   private static final int MAX_CHUNK_BYTES = 8 << 10;
 
   private final ConnectionPool pool;
-  private final LoadedConfig config;
+  private final ResolvedConsulConfig config;
   private final CompletableFuture<Channel> dialing;
   private final boolean pipelines;
   private final long openedAt = System.nanoTime();
@@ -69,7 +69,7 @@ final class ServerConnection extends SimpleChannelInboundHandler<HttpObject> {
   private boolean closed;
 
   /** Creates a connection that queues its exchanges until the dialer has finished. */
-  ServerConnection(ConnectionPool pool, LoadedConfig config, CompletableFuture<Channel> dialing) {
+  ServerConnection(ConnectionPool pool, ResolvedConsulConfig config, CompletableFuture<Channel> dialing) {
     this.pool = pool;
     this.config = config;
     this.dialing = dialing;
@@ -143,7 +143,7 @@ final class ServerConnection extends SimpleChannelInboundHandler<HttpObject> {
     }
   }
 
-  private static FullHttpRequest message(Exchange exchange, LoadedConfig config) {
+  private static FullHttpRequest message(Exchange exchange, ResolvedConsulConfig config) {
     WireRequest request = exchange.request;
     boolean hasBody = !WITHOUT_BODY.contains(request.method());
     FullHttpRequest message =

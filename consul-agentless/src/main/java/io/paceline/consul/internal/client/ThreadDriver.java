@@ -82,8 +82,8 @@ final class ThreadDriver implements ConsulDriver {
   }
 
   @Override
-  public Pending<ConsulResponse> send(ConsulAddress server, ConsulRequest request) {
-    Pending<ConsulResponse> response = onDriver(this, transport.fetch(server, request));
+  public DriverFuture<ConsulResponse> send(ConsulAddress server, ConsulRequest request) {
+    DriverFuture<ConsulResponse> response = onDriver(this, transport.fetch(server, request));
     // The event loop enforces the deadline, but may lose the request if it runs out of memory.
     Subscription lost =
         schedule(
@@ -93,8 +93,8 @@ final class ThreadDriver implements ConsulDriver {
   }
 
   /** Adapts a response from the transport, so that it arrives on the driver thread. */
-  static <T> Pending<T> onDriver(ConsulDriver driver, CompletableFuture<T> response) {
-    Pending<T> result = new Pending<>();
+  static <T> DriverFuture<T> onDriver(ConsulDriver driver, CompletableFuture<T> response) {
+    DriverFuture<T> result = new DriverFuture<>();
     result.onCancel(() -> response.cancel(false));
     response.whenComplete(
         (received, failure) -> {
@@ -112,8 +112,8 @@ final class ThreadDriver implements ConsulDriver {
   }
 
   @Override
-  public Pending<List<String>> resolve(String host) {
-    Pending<List<String>> result = new Pending<>();
+  public DriverFuture<List<String>> resolve(String host) {
+    DriverFuture<List<String>> result = new DriverFuture<>();
     Subscription timeout = schedule(RESOLVE_TIMEOUT.toNanos(), () -> result.complete(List.of()));
     transport
         .resolve(host)

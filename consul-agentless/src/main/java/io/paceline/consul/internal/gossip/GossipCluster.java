@@ -1,9 +1,9 @@
 package io.paceline.consul.internal.gossip;
 
 import io.paceline.catalog.Subscription;
-import io.paceline.catalog.internal.front.CatalogFront;
+import io.paceline.catalog.internal.lookup.DefaultServiceCatalog;
 import io.paceline.catalog.internal.registry.ManagedRegistry;
-import io.paceline.consul.internal.cluster.Cluster;
+import io.paceline.consul.internal.cluster.ClusterView;
 import io.paceline.consul.internal.cluster.ClusterMember;
 import io.paceline.consul.internal.cluster.ClusterMember.Status;
 import io.paceline.gossip.cluster.Member;
@@ -15,7 +15,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /** A {@link DefaultGossipNode}'s view of its cluster. Thread-safe. */
-public final class GossipCluster implements Cluster {
+public final class GossipCluster implements ClusterView {
   private final DefaultGossipNode node;
 
   private GossipCluster(DefaultGossipNode node) {
@@ -26,7 +26,7 @@ public final class GossipCluster implements Cluster {
    * Returns a view of the given node's cluster. The caller remains responsible for closing the
    * node.
    */
-  public static Cluster of(DefaultGossipNode node) {
+  public static ClusterView of(DefaultGossipNode node) {
     return new GossipCluster(node);
   }
 
@@ -56,7 +56,7 @@ public final class GossipCluster implements Cluster {
   }
 
   @Override
-  public CatalogFront catalog() {
+  public DefaultServiceCatalog catalog() {
     return node.catalog();
   }
 

@@ -1,6 +1,6 @@
 package io.paceline.consul.internal.proxy;
 
-import io.paceline.consul.internal.client.Pending;
+import io.paceline.consul.internal.client.DriverFuture;
 import io.paceline.consul.internal.client.RelayedResponse;
 import io.paceline.consul.internal.json.GoDuration;
 import java.util.Arrays;
@@ -36,15 +36,15 @@ final class CachedReads {
 
   private final LastResponses last;
   private final LongSupplier nanoTime;
-  private final Function<ForwardedRequest, Pending<RelayedResponse>> relay;
+  private final Function<ForwardedRequest, DriverFuture<RelayedResponse>> relay;
 
   /** The misses in flight. A request includes its token, so callers never share across tokens. */
-  private final Map<ForwardedRequest, Pending<RelayedResponse>> misses = new HashMap<>();
+  private final Map<ForwardedRequest, DriverFuture<RelayedResponse>> misses = new HashMap<>();
 
   CachedReads(
       LastResponses last,
       LongSupplier nanoTime,
-      Function<ForwardedRequest, Pending<RelayedResponse>> relay) {
+      Function<ForwardedRequest, DriverFuture<RelayedResponse>> relay) {
     this.last = last;
     this.nanoTime = nanoTime;
     this.relay = relay;
@@ -66,13 +66,13 @@ final class CachedReads {
   }
 
   /** Answers a read that does not block. */
-  Pending<RelayedResponse> read(ForwardedRequest request) {
+  DriverFuture<RelayedResponse> read(ForwardedRequest request) {
     ForwardedRequest read = uncached(request);
     if (needsServer(read)) {
       return fetch(read);
     }
     return last.recent(read, nanoTime.getAsLong())
-        .map(hit -> Pending.of(hit.withHeaders(Map.of("X-Cache", "HIT", "Age", "0"))))
+        .map(hit -> DriverFuture.of(hit.withHeaders(Map.of("X-Cache", "HIT", "Age", "0"))))
         .orElseGet(() -> fetchOnce(read));
   }
 
@@ -87,21 +87,21 @@ final class CachedReads {
   }
 
   /** A shared request runs to its end even if its callers leave, so that it fills the cache. */
-  private Pending<RelayedResponse> fetchOnce(ForwardedRequest read) {
-    Pending<RelayedResponse> running = misses.get(read);
+  private DriverFuture<RelayedResponse> fetchOnce(ForwardedRequest read) {
+    DriverFuture<RelayedResponse> running = misses.get(read);
     if (running != null) {
       // A stream has only one consumer, so each further caller must read the result for itself.
       return running
           .fork()
-          .then(shared -> shared.stream().isEmpty() ? Pending.of(shared) : fetch(read));
+          .then(shared -> shared.stream().isEmpty() ? DriverFuture.of(shared) : fetch(read));
     }
-    Pending<RelayedResponse> miss = fetch(read);
+    DriverFuture<RelayedResponse> miss = fetch(read);
     misses.put(read, miss);
     miss.onResult(response -> misses.remove(read), failure -> misses.remove(read));
     return miss.fork();
   }
 
-  private Pending<RelayedResponse> fetch(ForwardedRequest read) {
+  private DriverFuture<RelayedResponse> fetch(ForwardedRequest read) {
     return relay.apply(read).map(CachedReads::labeled);
   }
 

@@ -5,7 +5,7 @@ import static java.util.stream.Collectors.toSet;
 
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.ServiceEntry;
-import io.paceline.catalog.internal.snapshot.Cause;
+import io.paceline.catalog.internal.snapshot.FreshnessCause;
 import io.paceline.common.internal.ratelimit.Backoff;
 import io.paceline.common.internal.ratelimit.TokenBucket;
 import io.paceline.consul.ConsulException;
@@ -16,7 +16,7 @@ import io.paceline.consul.internal.client.ConsulAddress;
 import io.paceline.consul.internal.client.ConsulRequest;
 import io.paceline.consul.internal.client.ConsulResponse;
 import io.paceline.consul.internal.client.LeaderContact;
-import io.paceline.consul.internal.client.LoadedConfig;
+import io.paceline.consul.internal.client.ResolvedConsulConfig;
 import io.paceline.consul.internal.client.ServerKind;
 import io.paceline.consul.internal.client.ServerMonitor;
 import java.time.Duration;
@@ -64,7 +64,7 @@ import org.jspecify.annotations.Nullable;
  * requests per second, because draining an instance waits for the query to be reissued.
  */
 final class BlockingQuery {
-  static final Freshness DENIED = Cause.UNAVAILABLE.unknown(ServerKind.CONSUL.denied());
+  static final Freshness DENIED = FreshnessCause.UNAVAILABLE.unknown(ServerKind.CONSUL.denied());
 
   private static final String UNCONFIRMED = "Consul's leader has not confirmed the result";
   private static final int MAX_IDLE_RESPONSES = 10;
@@ -74,7 +74,7 @@ final class BlockingQuery {
   private final List<String> path;
   private final ReadConsistency consistency;
   private final Duration maxStale;
-  private final LoadedConfig config;
+  private final ResolvedConsulConfig config;
   private final Supplier<Duration> wait;
   private final Backoff backoff;
   private final LongConsumer onDataLoss;
@@ -112,7 +112,7 @@ final class BlockingQuery {
   BlockingQuery(
       ServerKind kind,
       List<String> path,
-      LoadedConfig config,
+      ResolvedConsulConfig config,
       Supplier<Duration> wait,
       Backoff backoff,
       LongConsumer onDataLoss,
@@ -335,14 +335,14 @@ final class BlockingQuery {
   Freshness freshness(long nowNanos, String ofProbes) {
     String reason = failureReason(ofProbes);
     if (contact == null) {
-      return Cause.UNAVAILABLE.unknown(reason + lastError);
+      return FreshnessCause.UNAVAILABLE.unknown(reason + lastError);
     }
     Freshness freshness = contact.freshness(nowNanos, maxStale, kind, reason);
     if (unknownToAgent) {
-      freshness = freshness.and(Cause.UNAVAILABLE.stale(contact.atNanos(), reason));
+      freshness = freshness.and(FreshnessCause.UNAVAILABLE.stale(contact.atNanos(), reason));
     }
     if (unconfirmed && contact.leaderKnown()) {
-      freshness = freshness.and(Cause.LOADING.stale(contact.atNanos(), UNCONFIRMED));
+      freshness = freshness.and(FreshnessCause.LOADING.stale(contact.atNanos(), UNCONFIRMED));
     }
     return freshness;
   }

@@ -1,7 +1,7 @@
 package io.paceline.consul.internal.read;
 
-import io.paceline.consul.internal.client.Alarm;
-import io.paceline.consul.internal.client.ServerGroup;
+import io.paceline.consul.internal.client.ResettableTimer;
+import io.paceline.consul.internal.client.FailoverClient;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
@@ -15,15 +15,15 @@ final class EarlyProbes {
   /** A healthy Consul delivers a change within this time, and is then not probed at all. */
   private static final long INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
 
-  private final ServerGroup servers;
+  private final FailoverClient servers;
   private final BooleanSupplier isMissing;
-  private final Alarm next;
+  private final ResettableTimer next;
   private long endsAtNanos;
 
-  EarlyProbes(ServerGroup servers, BooleanSupplier isMissing) {
+  EarlyProbes(FailoverClient servers, BooleanSupplier isMissing) {
     this.servers = servers;
     this.isMissing = isMissing;
-    this.next = new Alarm(servers.driver(), this::probe);
+    this.next = new ResettableTimer(servers.driver(), this::probe);
   }
 
   /** Starts the probes, or extends them. */

@@ -9,7 +9,7 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.SuspicionLevel;
 import io.paceline.catalog.internal.eligibility.Availability;
-import io.paceline.catalog.internal.snapshot.Cause;
+import io.paceline.catalog.internal.snapshot.FreshnessCause;
 import io.paceline.catalog.internal.snapshot.Difference;
 import io.paceline.catalog.internal.snapshot.InstanceBuilder;
 import io.paceline.catalog.internal.snapshot.MemberNode;
@@ -118,7 +118,7 @@ final class GossipOverlay {
 
   /** Returns whether a lookup that Consul cannot answer should wait for gossip to load. */
   boolean isLoading(String query) {
-    return supplies && (query.equals(Interest.ALL) ? source.requestAll() : source.request(query));
+    return supplies && (query.equals(ServicesInUse.ALL) ? source.requestAll() : source.request(query));
   }
 
   /** Returns whether a node in Consul belongs to an alive member of this cluster. */
@@ -288,7 +288,7 @@ final class GossipOverlay {
   private boolean isComplete(String service) {
     ServiceView view = gossip.service(service);
     return gossip.freshness().isCurrent()
-        && (view.freshness().isCurrent() || Cause.PEER.explains(view.freshness()));
+        && (view.freshness().isCurrent() || FreshnessCause.PEER.explains(view.freshness()));
   }
 
   /** Returns the node that a member has in Consul, so that DNS names stay valid after an outage. */

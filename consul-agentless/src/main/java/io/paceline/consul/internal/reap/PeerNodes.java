@@ -7,8 +7,8 @@ import io.paceline.consul.ConsulException;
 import io.paceline.consul.ReadConsistency;
 import io.paceline.consul.internal.client.ConsulRequest;
 import io.paceline.consul.internal.client.ConsulResponse;
-import io.paceline.consul.internal.client.Pending;
-import io.paceline.consul.internal.client.ServerGroup;
+import io.paceline.consul.internal.client.DriverFuture;
+import io.paceline.consul.internal.client.FailoverClient;
 import io.paceline.consul.internal.json.CheckJson;
 import io.paceline.consul.internal.json.ConsulJson;
 import io.paceline.consul.internal.json.NodeJson;
@@ -69,19 +69,19 @@ final class PeerNodes {
     HIDDEN
   }
 
-  private final ServerGroup servers;
+  private final FailoverClient servers;
   private final NodeConfig config;
 
   /**
    * Creates a view of the nodes that have the same prefix and cluster as the given registration.
    */
-  PeerNodes(ServerGroup servers, NodeConfig config) {
+  PeerNodes(FailoverClient servers, NodeConfig config) {
     this.servers = servers;
     this.config = config;
   }
 
   /** Lists the members that have a node, with each node's version. Uses a stale read. */
-  Pending<Map<String, Long>> list() {
+  DriverFuture<Map<String, Long>> list() {
     return servers
         .send(staleRead("catalog", "nodes").with("node-meta", "agentless:paceline"))
         .map(
@@ -98,7 +98,7 @@ final class PeerNodes {
    * Returns the subset of the given members whose liveness check is not critical. Uses a stale
    * read.
    */
-  Pending<List<String>> notCritical(List<String> members) {
+  DriverFuture<List<String>> notCritical(List<String> members) {
     return servers
         .send(staleRead("health", "state", "critical").with("node-meta", "agentless:paceline"))
         .map(
@@ -117,7 +117,7 @@ final class PeerNodes {
   }
 
   /** Lists the members that hold a session, as {@link #holders} does. */
-  Pending<Map<String, String>> listHolders() {
+  DriverFuture<Map<String, String>> listHolders() {
     return servers.send(staleRead("session", "list")).map(this::holders);
   }
 
@@ -150,7 +150,7 @@ final class PeerNodes {
         .filter(member -> node.node().equals(NodeConfig.nodeOf(member)));
   }
 
-  Pending<SessionState> sessionOf(String member) {
+  DriverFuture<SessionState> sessionOf(String member) {
     return fromLeader("session", member)
         .map(
             response -> {
@@ -165,7 +165,7 @@ final class PeerNodes {
    * Reads a member's node, or returns empty if this cluster has no such node. The check is read
    * before the node, so that a registration between the two reads shows up as a new node version.
    */
-  Pending<Optional<PeerRecord>> read(String member) {
+  DriverFuture<Optional<PeerRecord>> read(String member) {
     return fromLeader("health", member)
         .map(response -> livenessOf(member, response.asList(CheckJson.class)))
         .then(
@@ -192,7 +192,7 @@ final class PeerNodes {
         .orElseGet(() -> CheckJson.forServers(node, id, id, HealthStatus.PASSING, null));
   }
 
-  private Pending<ConsulResponse> fromLeader(String api, String member) {
+  private DriverFuture<ConsulResponse> fromLeader(String api, String member) {
     return servers.send(
         ConsulRequest.get(DEADLINE, api, "node", NodeConfig.nodeOf(member))
             .with(ReadConsistency.CONSISTENT));
@@ -202,7 +202,7 @@ final class PeerNodes {
    * Sets the liveness check's status, unless it has been modified since it was read. The write
    * drops the check definition, but the member restores it when it comes back.
    */
-  Pending<ConsulResponse> mark(PeerRecord record, HealthStatus status, String reason) {
+  DriverFuture<ConsulResponse> mark(PeerRecord record, HealthStatus status, String reason) {
     return transact(TxnOpJson.compareAndSet(record.liveness().withResult(status, reason)));
   }
 
@@ -210,11 +210,11 @@ final class PeerNodes {
    * Removes the node along with its services and checks, unless it has been modified since it was
    * read.
    */
-  Pending<ConsulResponse> remove(PeerRecord record) {
+  DriverFuture<ConsulResponse> remove(PeerRecord record) {
     return transact(TxnOpJson.compareAndDelete(record.node()));
   }
 
-  private Pending<ConsulResponse> transact(TxnOpJson operation) {
+  private DriverFuture<ConsulResponse> transact(TxnOpJson operation) {
     return servers.send(ConsulRequest.put(DEADLINE, ConsulJson.write(List.of(operation)), "txn"));
   }
 }

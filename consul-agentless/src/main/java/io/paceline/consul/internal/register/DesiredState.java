@@ -8,7 +8,7 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.internal.snapshot.DrainCheck;
 import io.paceline.catalog.internal.snapshot.InstanceBuilder;
 import io.paceline.catalog.internal.snapshot.NodeChecks;
-import io.paceline.catalog.internal.snapshot.NodeRecord;
+import io.paceline.catalog.internal.snapshot.NodePlaceholder;
 import io.paceline.consul.internal.client.ConsulToken;
 import io.paceline.consul.internal.mapping.NodeIdentity;
 import java.util.ArrayList;
@@ -147,7 +147,7 @@ public record DesiredState(
           checks.add(NodeChecks.unmark(keepsId ? check : qualified(instance, check, taken)));
         }
       }
-      if (!NodeRecord.isOfMember(instance)) {
+      if (!NodePlaceholder.isOfMember(instance)) {
         services.put(instance.id(), InstanceBuilder.from(instance).checkReports(checks).build());
       }
     }

@@ -17,14 +17,14 @@ import io.paceline.consul.ConsulException;
 import io.paceline.consul.ConsulException.Kind;
 import io.paceline.consul.internal.client.AddressWatch;
 import io.paceline.consul.internal.client.ConsulAddress;
-import io.paceline.consul.internal.client.ConsulConnection;
+import io.paceline.consul.internal.client.DefaultConsulServers;
 import io.paceline.consul.internal.client.NodeAddress;
-import io.paceline.consul.internal.client.ServerGroup;
-import io.paceline.consul.internal.cluster.Cluster;
-import io.paceline.consul.internal.cluster.LocalServices;
-import io.paceline.consul.internal.read.ConsulFront;
+import io.paceline.consul.internal.client.FailoverClient;
+import io.paceline.consul.internal.cluster.ClusterView;
+import io.paceline.consul.internal.cluster.SingleNodeCluster;
+import io.paceline.consul.internal.read.ConsulCatalog;
 import io.paceline.consul.internal.read.ConsulSource;
-import io.paceline.consul.internal.read.OwnInstances;
+import io.paceline.consul.internal.read.LocalOverlay;
 import io.paceline.consul.internal.reap.DeadPeerReaper;
 import java.time.Duration;
 import java.util.List;
@@ -67,8 +67,8 @@ public final class NodeRegistrar implements AutoCloseable {
   /** The timeout for removing the node. It allows failover past two unresponsive servers. */
   private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(5);
 
-  private final ServerGroup servers;
-  private final Cluster cluster;
+  private final FailoverClient servers;
+  private final ClusterView cluster;
   private final Optional<ConsulSource> lookups;
   private final AtomicReference<NodeConfig> config;
 
@@ -100,13 +100,13 @@ public final class NodeRegistrar implements AutoCloseable {
    *     without waiting for Consul. New instances appear only after Consul accepts them
    */
   public NodeRegistrar(
-      ConsulConnection connection,
+      DefaultConsulServers consulServers,
       NodeConfig config,
-      Cluster cluster,
-      Optional<ConsulFront> catalog) {
-    this.servers = connection.group();
+      ClusterView cluster,
+      Optional<ConsulCatalog> catalog) {
+    this.servers = consulServers.client();
     this.cluster = cluster;
-    this.lookups = catalog.map(ConsulFront::source);
+    this.lookups = catalog.map(ConsulCatalog::source);
     this.config = new AtomicReference<>(config);
     this.reader = new RegistryReader(cluster);
     this.engine = new RegistrationEngine(servers, config, this::onRound);
@@ -169,7 +169,7 @@ public final class NodeRegistrar implements AutoCloseable {
 
     String datacenter = published.node(cluster.localName()).map(NodeEntry::dc).orElse("");
     lookups.ifPresent(
-        source -> source.overlay(new OwnInstances(desired, datacenter, status.conflict())));
+        source -> source.overlay(new LocalOverlay(desired, datacenter, status.conflict())));
 
     if (retry || !desired.hasSameEntries(engine.desired())) {
       futures.onChanged(desired.changedSince(engine.desired()));
@@ -356,7 +356,7 @@ public final class NodeRegistrar implements AutoCloseable {
 
   /** Without gossip, we can't ask clients whether they have read a change, so we give them time. */
   private CompletableFuture<Acknowledgements> afterClientsHaveRead(Acknowledgements written) {
-    return cluster instanceof LocalServices && written.isComplete()
+    return cluster instanceof SingleNodeCluster && written.isComplete()
         ? SharedThreads.completeAfter(READ_DELAY, new CompletableFuture<>(), written)
         : CompletableFuture.completedFuture(written);
   }

@@ -1,18 +1,18 @@
 package io.paceline.consul.internal.register;
 
-import static io.paceline.consul.internal.client.ServerGroup.isRefusal;
+import static io.paceline.consul.internal.client.FailoverClient.isRefusal;
 
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Subscription;
 import io.paceline.common.internal.ratelimit.Backoff;
 import io.paceline.consul.ConsulException;
 import io.paceline.consul.ReadConsistency;
-import io.paceline.consul.internal.client.Alarm;
+import io.paceline.consul.internal.client.ResettableTimer;
 import io.paceline.consul.internal.client.ChangeWatch;
 import io.paceline.consul.internal.client.ConsulResponse;
-import io.paceline.consul.internal.client.Pending;
-import io.paceline.consul.internal.client.Pending.Done;
-import io.paceline.consul.internal.client.ServerGroup;
+import io.paceline.consul.internal.client.DriverFuture;
+import io.paceline.consul.internal.client.DriverFuture.Done;
+import io.paceline.consul.internal.client.FailoverClient;
 import io.paceline.consul.internal.json.CheckJson;
 import io.paceline.consul.internal.json.NodeJson;
 import io.paceline.consul.internal.json.NodeServicesJson;
@@ -115,13 +115,13 @@ public final class RegistrationEngine implements AutoCloseable {
   /** A unit of work that runs during a round if it is needed and due. */
   private final class Task {
     final BooleanSupplier needed;
-    final Supplier<Pending<Done>> work;
+    final Supplier<DriverFuture<Done>> work;
     final Backoff backoff =
         Backoff.withFullJitter(INITIAL_BACKOFF, MAX_BACKOFF, servers.random());
     long dueAt = servers.nanoTime();
     @Nullable ConsulException problem;
 
-    Task(BooleanSupplier needed, Supplier<Pending<Done>> work) {
+    Task(BooleanSupplier needed, Supplier<DriverFuture<Done>> work) {
       this.needed = needed;
       this.work = work;
     }
@@ -139,7 +139,7 @@ public final class RegistrationEngine implements AutoCloseable {
     }
   }
 
-  private final ServerGroup servers;
+  private final FailoverClient servers;
   private final NodeConfig config;
   private final Runnable onRound;
   private final NodeClaim claim;
@@ -147,7 +147,7 @@ public final class RegistrationEngine implements AutoCloseable {
   private final NodeClient client;
   private final ServiceSyncer syncer;
   private final Session session;
-  private final Alarm nextRound;
+  private final ResettableTimer nextRound;
 
   // A round runs these in this order: check for drift, write what differs, open the session.
   private final Task verify;
@@ -165,7 +165,7 @@ public final class RegistrationEngine implements AutoCloseable {
   private long graceStartedAt;
   // Whether a warning has been logged for the current run of failures.
   private boolean hasWarned;
-  private Pending<Done> round = Pending.done();
+  private DriverFuture<Done> round = DriverFuture.done();
   private Runnable afterRound = () -> {};
   // Set if the servers refused the node in the last round.
   private @Nullable ConsulException nodeRefusal;
@@ -179,7 +179,7 @@ public final class RegistrationEngine implements AutoCloseable {
    *
    * @param onRound called after each round, when the state may have changed
    */
-  public RegistrationEngine(ServerGroup servers, NodeConfig config, Runnable onRound) {
+  public RegistrationEngine(FailoverClient servers, NodeConfig config, Runnable onRound) {
     this.servers = servers;
     this.config = config;
     this.onRound = onRound;
@@ -189,7 +189,7 @@ public final class RegistrationEngine implements AutoCloseable {
     this.client = new NodeClient(servers, claim, servers.requestDeadline());
     this.syncer = new ServiceSyncer(desired, claim, liveness, client, servers.driver());
     this.session = new Session(servers, config, this::onNodeLost);
-    this.nextRound = new Alarm(servers.driver(), this::startRound);
+    this.nextRound = new ResettableTimer(servers.driver(), this::startRound);
     this.verify = new Task(() -> isWritten() || stage == Stage.ABSENT, this::verify);
     this.write = new Task(this::hasSomethingToWrite, this::write);
     this.openSession = new Task(() -> stage == Stage.WRITTEN, this::openSession);
@@ -295,7 +295,7 @@ public final class RegistrationEngine implements AutoCloseable {
 
   private void startRound() {
     round =
-        Pending.done().thenRun(this::takeUpdates).then(done -> Pending.forEach(tasks, this::run));
+        DriverFuture.done().thenRun(this::takeUpdates).then(done -> DriverFuture.forEach(tasks, this::run));
     round.onResult(done -> endRound(), bug -> endRound());
   }
 
@@ -346,18 +346,18 @@ public final class RegistrationEngine implements AutoCloseable {
     syncer.setDesired(desired);
   }
 
-  private Pending<Done> run(Task task) {
+  private DriverFuture<Done> run(Task task) {
     if (closed || task.waitNanos() > 0) {
-      return Pending.done();
+      return DriverFuture.done();
     }
-    return Pending.done()
+    return DriverFuture.done()
         .then(start -> task.work.get())
         .thenRun(
             () -> {
               task.backoff.reset();
               task.problem = null;
             })
-        .recover(e -> Pending.done().thenRun(() -> onFailure(task, e)));
+        .recover(e -> DriverFuture.done().thenRun(() -> onFailure(task, e)));
   }
 
   /**
@@ -402,7 +402,7 @@ public final class RegistrationEngine implements AutoCloseable {
     return isWritten() ? syncer.waitNanos() != Long.MAX_VALUE : stage != Stage.ABSENT;
   }
 
-  private Pending<Done> write() {
+  private DriverFuture<Done> write() {
     return switch (stage) {
       case UNKNOWN, ABSENT -> lookForEarlierNode();
       case UNCLAIMED -> writeNode().then(done -> syncer.write());
@@ -416,23 +416,23 @@ public final class RegistrationEngine implements AutoCloseable {
    * leader returns a result, because a follower may lag and a rejected token may become valid
    * again.
    */
-  private Pending<Done> lookForEarlierNode() {
+  private DriverFuture<Done> lookForEarlierNode() {
     verify.dueIn(VERIFY_ABSENT_NANOS);
     return nodeExists(ReadConsistency.CONSISTENT)
         .then(
             found -> {
               stage = found ? Stage.UNCLAIMED : Stage.ABSENT;
-              return Pending.done();
+              return DriverFuture.done();
             });
   }
 
-  private Pending<Boolean> nodeExists(ReadConsistency consistency) {
+  private DriverFuture<Boolean> nodeExists(ReadConsistency consistency) {
     return client
         .readNode(consistency)
         .map(stored -> config.isOurs(stored.node().id(), stored.node().meta()));
   }
 
-  private Pending<Done> writeNode() {
+  private DriverFuture<Done> writeNode() {
     verify.dueIn(verifyInterval());
     openSession.dueIn(0); // skip its backoff: it may have failed only for lack of a node
     return client
@@ -443,19 +443,19 @@ public final class RegistrationEngine implements AutoCloseable {
   }
 
   /** Prepares to overwrite the node, or fails if another process is entitled to it (rule A10). */
-  private Pending<Done> claimNode(NodeJson found) throws ConsulException {
+  private DriverFuture<Done> claimNode(NodeJson found) throws ConsulException {
     if (claim.isForeign(found)) {
       throw giveWay(found);
     }
     if (needsGeneration()) {
       claim.chooseGeneration(found, servers.driver());
     }
-    return (found.node().isEmpty() ? Pending.of(false) : readLiveness().map(liveness::isAliveIn))
+    return (found.node().isEmpty() ? DriverFuture.of(false) : readLiveness().map(liveness::isAliveIn))
         .then(
             passing -> {
               liveness.setPassing(passing);
               // A process that outranks us keeps the node only while it is running.
-              return claim.isOutrankedBy(found) ? hasStayedAlive() : Pending.of(false);
+              return claim.isOutrankedBy(found) ? hasStayedAlive() : DriverFuture.of(false);
             })
         .map(
             keptByOther -> {
@@ -471,8 +471,8 @@ public final class RegistrationEngine implements AutoCloseable {
   }
 
   /** Returns whether the node that has just been read is not critical, and has its session. */
-  private Pending<Boolean> hasStayedAlive() {
-    return liveness.isPassing() ? session.find().map(Optional::isPresent) : Pending.of(false);
+  private DriverFuture<Boolean> hasStayedAlive() {
+    return liveness.isPassing() ? session.find().map(Optional::isPresent) : DriverFuture.of(false);
   }
 
   /** Leaves the node and its session to another process, and returns the error to report. */
@@ -488,14 +488,14 @@ public final class RegistrationEngine implements AutoCloseable {
    * it becomes alive again. If it stayed alive across a restart, applications get a short grace
    * period after the restart to re-register them.
    */
-  private Pending<Done> dropLeftovers(NodeServicesJson found) {
+  private DriverFuture<Done> dropLeftovers(NodeServicesJson found) {
     List<String> leftovers =
         found.services().keySet().stream()
             .filter(id -> !syncer.desired().instances().containsKey(id))
             .sorted()
             .toList();
     if (leftovers.isEmpty()) {
-      return Pending.done();
+      return DriverFuture.done();
     }
     return hasStayedAlive()
         .then(
@@ -509,7 +509,7 @@ public final class RegistrationEngine implements AutoCloseable {
                 claim.setAddress(found.node().address());
               }
               verify.dueIn(graceNanos());
-              return Pending.done();
+              return DriverFuture.done();
             });
   }
 
@@ -519,12 +519,12 @@ public final class RegistrationEngine implements AutoCloseable {
 
   // Session management.
 
-  private Pending<Done> openSession() {
+  private DriverFuture<Done> openSession() {
     return session
         .open()
         .then(
             isNew ->
-                isLivenessPassing().then(passing -> passing ? Pending.done() : turnPassing(isNew)))
+                isLivenessPassing().then(passing -> passing ? DriverFuture.done() : turnPassing(isNew)))
         .thenRun(this::onAlive);
   }
 
@@ -533,24 +533,24 @@ public final class RegistrationEngine implements AutoCloseable {
    * created, so a reused session is replaced. If a new session has no effect either, the servers
    * are too old for session checks, and this process writes the status itself.
    */
-  private Pending<Done> turnPassing(boolean sessionIsNew) {
+  private DriverFuture<Done> turnPassing(boolean sessionIsNew) {
     if (liveness.isSessionBacked() && !sessionIsNew) {
       return session
           .destroy()
           .then(done -> session.open())
           .then(isNew -> isLivenessPassing())
-          .then(passing -> passing ? Pending.done() : turnPassing(true));
+          .then(passing -> passing ? DriverFuture.done() : turnPassing(true));
     }
     liveness.onSessionCheckIgnored();
     liveness.setPassing(true);
     return client.writeNode(liveness, null);
   }
 
-  private Pending<Boolean> isLivenessPassing() {
+  private DriverFuture<Boolean> isLivenessPassing() {
     return readLiveness().map(found -> !liveness.isLostIn(found));
   }
 
-  private Pending<List<CheckJson>> readLiveness() {
+  private DriverFuture<List<CheckJson>> readLiveness() {
     return client
         .readChecks(ReadConsistency.CONSISTENT)
         .map(
@@ -577,7 +577,7 @@ public final class RegistrationEngine implements AutoCloseable {
 
   // Drift detection.
 
-  private Pending<Done> verify() {
+  private DriverFuture<Done> verify() {
     return stage == Stage.ABSENT ? verifyAbsent() : verifyWritten();
   }
 
@@ -585,10 +585,10 @@ public final class RegistrationEngine implements AutoCloseable {
    * Checks that no backup or late write has brought back a previous run's node. A failure is not a
    * problem to report, because this process has nothing to register.
    */
-  private Pending<Done> verifyAbsent() {
+  private DriverFuture<Done> verifyAbsent() {
     verify.dueIn(VERIFY_ABSENT_NANOS);
     return nodeExists(ReadConsistency.STALE)
-        .recover(e -> Pending.of(false))
+        .recover(e -> DriverFuture.of(false))
         .map(
             seen -> {
               if (seen) {
@@ -599,11 +599,11 @@ public final class RegistrationEngine implements AutoCloseable {
             });
   }
 
-  private Pending<Done> verifyWritten() {
+  private DriverFuture<Done> verifyWritten() {
     verify.dueIn(isWatched() ? VERIFY_WATCHED.toNanos() : verifyInterval());
     return drift(ReadConsistency.STALE)
-        .then(seen -> seen.isNone() ? Pending.of(seen) : drift(ReadConsistency.CONSISTENT))
-        .then(confirmed -> Pending.done().thenRun(() -> repair(confirmed)));
+        .then(seen -> seen.isNone() ? DriverFuture.of(seen) : drift(ReadConsistency.CONSISTENT))
+        .then(confirmed -> DriverFuture.done().thenRun(() -> repair(confirmed)));
   }
 
   /**
@@ -618,7 +618,7 @@ public final class RegistrationEngine implements AutoCloseable {
    * Compares the node with what was written. The liveness check is ignored while the session is
    * still being opened.
    */
-  private Pending<Drift> drift(ReadConsistency consistency) {
+  private DriverFuture<Drift> drift(ReadConsistency consistency) {
     return syncer
         .drift(consistency)
         .map(drift -> stage == Stage.ALIVE ? drift : drift.withoutLiveness());
@@ -663,9 +663,9 @@ public final class RegistrationEngine implements AutoCloseable {
    *
    * @return false if the node was left alone, because it belongs to another process
    */
-  public Pending<Boolean> leave() {
+  public DriverFuture<Boolean> leave() {
     stop();
-    Pending<Done> quiet = new Pending<>();
+    DriverFuture<Done> quiet = new DriverFuture<>();
     if (round.isOpen()) {
       afterRound = () -> quiet.complete(Done.DONE);
       servers.driver().schedule(LAST_WRITE_NANOS, afterRound);
@@ -676,13 +676,13 @@ public final class RegistrationEngine implements AutoCloseable {
   }
 
   /** Asks the leader whether the node has sessions besides the one that shows its liveness. */
-  Pending<Boolean> hasApplicationSessions() {
+  DriverFuture<Boolean> hasApplicationSessions() {
     return session.hasOthers();
   }
 
-  private Pending<Boolean> remove() {
+  private DriverFuture<Boolean> remove() {
     if (stage == Stage.UNKNOWN || stage == Stage.ABSENT) {
-      return Pending.of(true);
+      return DriverFuture.of(true);
     }
     NodeClient last = new NodeClient(servers, claim, LEAVE_REQUEST_TIMEOUT);
     // The first read is stale, so that a process can leave during an election.
@@ -691,13 +691,13 @@ public final class RegistrationEngine implements AutoCloseable {
             seen ->
                 claim.isOfOtherGeneration(seen.node())
                     ? last.readNode(ReadConsistency.CONSISTENT)
-                    : Pending.of(seen))
+                    : DriverFuture.of(seen))
         .then(
             stored -> {
               NodeJson found = stored.node();
               if (claim.isForeign(found) || claim.isNeededByOther(found)) {
                 log.info("not deregistering node {}, because another process has it", claim.name());
-                return Pending.of(false);
+                return DriverFuture.of(false);
               }
               return last.removeNode().map(done -> true);
             });

@@ -3,8 +3,8 @@ package io.paceline.consul.internal.register;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.common.internal.concurrent.SharedThreads;
 import io.paceline.consul.ConsulException;
-import io.paceline.consul.internal.client.Pending;
-import io.paceline.consul.internal.client.ServerGroup;
+import io.paceline.consul.internal.client.DriverFuture;
+import io.paceline.consul.internal.client.FailoverClient;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Lets other threads wait for the {@link RegistrationEngine}. This is the only place in the package
- * where the two future types meet: the engine works with {@link Pending} on the driver thread, and
+ * where the two future types meet: the engine works with {@link DriverFuture} on the driver thread, and
  * callers get a {@link CompletableFuture}.
  *
  * <p>A future waits for an instance ID, not for one version of the instance. If the instance
@@ -23,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
  * block.
  */
 final class RegistrationFutures {
-  private final ServerGroup servers;
+  private final FailoverClient servers;
   private final RegistrationEngine engine;
   private final CompletableFuture<Void> nodeAlive = new CompletableFuture<>();
 
@@ -32,7 +32,7 @@ final class RegistrationFutures {
   private final Map<String, CompletableFuture<Void>> unaccepted = new LinkedHashMap<>();
   private boolean closed;
 
-  RegistrationFutures(ServerGroup servers, RegistrationEngine engine) {
+  RegistrationFutures(FailoverClient servers, RegistrationEngine engine) {
     this.servers = servers;
     this.engine = engine;
   }
@@ -41,7 +41,7 @@ final class RegistrationFutures {
 
   /** Runs a task on the driver thread. The future fails if the Consul client is closed first. */
   CompletableFuture<Void> runOnDriver(Runnable task) {
-    return servers.submit(() -> Pending.done().thenRun(task::run)).thenApply(done -> null);
+    return servers.submit(() -> DriverFuture.done().thenRun(task::run)).thenApply(done -> null);
   }
 
   /** Completes when the catalog first shows the node as alive. Never fails. */
@@ -58,7 +58,7 @@ final class RegistrationFutures {
    */
   CompletableFuture<Void> accepted(String id, Runnable update) {
     return servers
-        .submit(() -> Pending.done().thenRun(update::run).map(done -> awaitAcceptance(id)))
+        .submit(() -> DriverFuture.done().thenRun(update::run).map(done -> awaitAcceptance(id)))
         .thenCompose(accepted -> accepted);
   }
 

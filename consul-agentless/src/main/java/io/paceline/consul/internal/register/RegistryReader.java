@@ -6,10 +6,10 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.internal.registry.RegisteredService;
 import io.paceline.catalog.internal.snapshot.InstanceBuilder;
-import io.paceline.catalog.internal.snapshot.NodeRecord;
+import io.paceline.catalog.internal.snapshot.NodePlaceholder;
 import io.paceline.catalog.internal.snapshot.Origin;
 import io.paceline.consul.internal.client.ConsulToken;
-import io.paceline.consul.internal.cluster.Cluster;
+import io.paceline.consul.internal.cluster.ClusterView;
 import io.paceline.consul.internal.json.AddressFamily;
 import io.paceline.consul.internal.json.CheckJson;
 import io.paceline.consul.internal.mapping.ServiceMeta;
@@ -34,12 +34,12 @@ final class RegistryReader {
   private static final String SAME_ID =
       "the ID of another service of this member differs from it only in case; change one of the two";
 
-  private final Cluster cluster;
+  private final ClusterView cluster;
 
   // The instances that the last read skipped, so that each is logged only once.
   private Set<String> skippedIds = Set.of();
 
-  RegistryReader(Cluster cluster) {
+  RegistryReader(ClusterView cluster) {
     this.cluster = cluster;
   }
 
@@ -57,7 +57,7 @@ final class RegistryReader {
     // A placeholder instance carries the node's checks, because the node may have no service.
     published
         .node(member)
-        .flatMap(self -> NodeRecord.ofMember(self.checks()))
+        .flatMap(self -> NodePlaceholder.ofMember(self.checks()))
         .ifPresent(instances::add);
     instances.replaceAll(this::withCheckTimes);
     return DesiredState.of(node, instances).withTokens(tokens(instances));

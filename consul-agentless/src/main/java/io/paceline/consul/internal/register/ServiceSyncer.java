@@ -2,7 +2,7 @@ package io.paceline.consul.internal.register;
 
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.internal.snapshot.NodeRecord;
+import io.paceline.catalog.internal.snapshot.NodePlaceholder;
 import io.paceline.common.internal.ratelimit.Backoff;
 import io.paceline.common.internal.validation.Names;
 import io.paceline.consul.ConsulException;
@@ -10,8 +10,8 @@ import io.paceline.consul.ConsulException.Kind;
 import io.paceline.consul.ReadConsistency;
 import io.paceline.consul.internal.client.ConsulDriver;
 import io.paceline.consul.internal.client.ConsulToken;
-import io.paceline.consul.internal.client.Pending;
-import io.paceline.consul.internal.client.Pending.Done;
+import io.paceline.consul.internal.client.DriverFuture;
+import io.paceline.consul.internal.client.DriverFuture.Done;
 import io.paceline.consul.internal.json.CheckJson;
 import io.paceline.consul.internal.json.ServiceJson;
 import java.time.Duration;
@@ -51,7 +51,7 @@ final class ServiceSyncer {
    * @param content identifies what the request would write. It is never logged, because it may hold
    *     a token
    */
-  private record Change(String action, Object content, Supplier<Pending<Done>> write) {}
+  private record Change(String action, Object content, Supplier<DriverFuture<Done>> write) {}
 
   private record Failure(Object content, ConsulException reason, Backoff backoff, long retryAt) {}
 
@@ -188,7 +188,7 @@ final class ServiceSyncer {
   // Writing.
 
   /** Writes the node and its liveness check, together with the first service if possible. */
-  Pending<Done> writeNode() {
+  DriverFuture<Done> writeNode() {
     Optional<ServiceInstance> first =
         unwritten().stream()
             .filter(service -> !token(service.id()).isPresent())
@@ -208,7 +208,7 @@ final class ServiceSyncer {
    * Performs the writes that are due, in an order that never shows a service as passing before its
    * checks pass.
    */
-  Pending<Done> write() {
+  DriverFuture<Done> write() {
     return apply(serviceRemovals())
         .then(done -> apply(nodeCheckWrites()))
         .then(done -> apply(serviceWrites()))
@@ -216,17 +216,17 @@ final class ServiceSyncer {
   }
 
   /** Removes services left over from a previous run, unless they are still desired. */
-  Pending<Done> remove(List<String> leftovers) {
+  DriverFuture<Done> remove(List<String> leftovers) {
     present.addAll(leftovers);
     return apply(serviceRemovals());
   }
 
-  private Pending<Done> apply(List<Change> changes) {
-    return Pending.forEach(
-        changes, change -> waitNanos(change) > 0 ? Pending.done() : attempt(change));
+  private DriverFuture<Done> apply(List<Change> changes) {
+    return DriverFuture.forEach(
+        changes, change -> waitNanos(change) > 0 ? DriverFuture.done() : attempt(change));
   }
 
-  private Pending<Done> attempt(Change change) {
+  private DriverFuture<Done> attempt(Change change) {
     return change
         .write()
         .get()
@@ -239,11 +239,11 @@ final class ServiceSyncer {
    * for an invalid item and when it has no leader, so this method issues a read to tell the two
    * apart.
    */
-  private Pending<Done> requireCausedByItem(ConsulException e) {
+  private DriverFuture<Done> requireCausedByItem(ConsulException e) {
     return switch (e.kind()) {
-      case DENIED, REJECTED, CONFLICT -> Pending.done();
+      case DENIED, REJECTED, CONFLICT -> DriverFuture.done();
       case SERVER_ERROR -> client.readChecks(ReadConsistency.CONSISTENT).map(read -> Done.DONE);
-      default -> Pending.failed(e);
+      default -> DriverFuture.failed(e);
     };
   }
 
@@ -273,33 +273,33 @@ final class ServiceSyncer {
    * that a deleted token cannot leave a failed service looking healthy in Consul. Removal requires
    * only the {@code node:write} permission.
    */
-  private Pending<Done> writeOrWithdraw(ServiceInstance service, ConsulToken token) {
+  private DriverFuture<Done> writeOrWithdraw(ServiceInstance service, ConsulToken token) {
     return write(service, token)
         .recover(
             e ->
                 e.kind() == Kind.DENIED && isCritical(service)
-                    ? withdraw(service.id()).then(done -> Pending.<Done>failed(e))
-                    : Pending.failed(e));
+                    ? withdraw(service.id()).then(done -> DriverFuture.<Done>failed(e))
+                    : DriverFuture.failed(e));
   }
 
   /**
    * Removes the service if Consul might show it as healthy. If there is no record of writing the
    * service, reads the node to see whether a previous run registered it.
    */
-  private Pending<Done> withdraw(String id) {
+  private DriverFuture<Done> withdraw(String id) {
     ServiceInstance last = written.get(id);
-    Pending<Boolean> maySeemHealthy =
+    DriverFuture<Boolean> maySeemHealthy =
         last == null
             ? client.readNode(ReadConsistency.CONSISTENT).map(n -> n.services().containsKey(id))
-            : Pending.of(!isCritical(last));
-    return maySeemHealthy.then(healthy -> healthy ? removeService(id) : Pending.done());
+            : DriverFuture.of(!isCritical(last));
+    return maySeemHealthy.then(healthy -> healthy ? removeService(id) : DriverFuture.done());
   }
 
   private static boolean isCritical(ServiceInstance service) {
     return service.health() == HealthStatus.CRITICAL;
   }
 
-  private Pending<Done> write(ServiceInstance service, ConsulToken token) {
+  private DriverFuture<Done> write(ServiceInstance service, ConsulToken token) {
     present.add(service.id());
     return withCatalogTags(service)
         .then(client.with(token)::writeService)
@@ -310,10 +310,10 @@ final class ServiceSyncer {
    * Returns the service with the catalog's tags if {@code EnableTagOverride} is set, unless this
    * process has changed the tags itself.
    */
-  private Pending<ServiceInstance> withCatalogTags(ServiceInstance service) {
+  private DriverFuture<ServiceInstance> withCatalogTags(ServiceInstance service) {
     boolean retagged = !written.getOrDefault(service.id(), service).tags().equals(service.tags());
     if (!service.enableTagOverride() || retagged) {
-      return Pending.of(service);
+      return DriverFuture.of(service);
     }
     return client
         .readNode(ReadConsistency.CONSISTENT)
@@ -342,11 +342,11 @@ final class ServiceSyncer {
         .forEach(check -> checks.put(check.checkId(), check));
   }
 
-  private Pending<Done> write(CheckJson check) {
+  private DriverFuture<Done> write(CheckJson check) {
     return client.writeCheck(check).thenRun(() -> checks.put(check.checkId(), check));
   }
 
-  private Pending<Done> removeService(String id) {
+  private DriverFuture<Done> removeService(String id) {
     return client
         .with(token(id))
         .removeService(id)
@@ -358,7 +358,7 @@ final class ServiceSyncer {
             });
   }
 
-  private Pending<Done> removeCheck(CheckJson check) {
+  private DriverFuture<Done> removeCheck(CheckJson check) {
     return client
         .with(token(check.serviceId()))
         .removeCheck(check.checkId())
@@ -374,7 +374,7 @@ final class ServiceSyncer {
   // Drift detection.
 
   /** Reads the node and compares it with what this process wrote. */
-  Pending<Drift> drift(ReadConsistency consistency) {
+  DriverFuture<Drift> drift(ReadConsistency consistency) {
     return client
         .readNode(consistency)
         .then(
@@ -421,7 +421,7 @@ final class ServiceSyncer {
   /** Returns whether the catalog contains this exact service or node record. */
   boolean has(ServiceInstance instance) {
     return desired.contains(instance)
-        && (NodeRecord.isOfMember(instance)
+        && (NodePlaceholder.isOfMember(instance)
             ? nodeCheckWrites().isEmpty()
             : isWritten(instance.id()));
   }

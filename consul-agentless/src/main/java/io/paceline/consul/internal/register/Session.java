@@ -4,11 +4,11 @@ import io.paceline.common.internal.ratelimit.Backoff;
 import io.paceline.consul.ConsulException;
 import io.paceline.consul.ConsulException.Kind;
 import io.paceline.consul.ReadConsistency;
-import io.paceline.consul.internal.client.Alarm;
+import io.paceline.consul.internal.client.ResettableTimer;
 import io.paceline.consul.internal.client.ConsulRequest;
-import io.paceline.consul.internal.client.Pending;
-import io.paceline.consul.internal.client.Pending.Done;
-import io.paceline.consul.internal.client.ServerGroup;
+import io.paceline.consul.internal.client.DriverFuture;
+import io.paceline.consul.internal.client.DriverFuture.Done;
+import io.paceline.consul.internal.client.FailoverClient;
 import io.paceline.consul.internal.json.ConsulJson;
 import io.paceline.consul.internal.json.SessionJson;
 import java.time.Duration;
@@ -28,11 +28,11 @@ final class Session {
   private static final Duration INITIAL_BACKOFF = Duration.ofSeconds(1);
   private static final Duration MAX_BACKOFF = Duration.ofSeconds(4);
 
-  private final ServerGroup servers;
+  private final FailoverClient servers;
   private final NodeConfig config;
   private final long ttlNanos;
   private final Runnable onEnded;
-  private final Alarm nextRenewal;
+  private final ResettableTimer nextRenewal;
   private final Backoff backoff = Backoff.withoutJitter(INITIAL_BACKOFF, MAX_BACKOFF);
 
   private @Nullable String id;
@@ -42,25 +42,25 @@ final class Session {
   /** When the first renewal since the last successful one was sent. */
   private long dueAt;
 
-  private Pending<Boolean> renewal = Pending.none();
+  private DriverFuture<Boolean> renewal = DriverFuture.none();
 
   /**
    * Creates a session without opening it. {@code onEnded} runs if a renewal finds that Consul has
    * invalidated the session.
    */
-  Session(ServerGroup servers, NodeConfig config, Runnable onEnded) {
+  Session(FailoverClient servers, NodeConfig config, Runnable onEnded) {
     this.servers = servers;
     this.config = config;
     this.ttlNanos = servers.config().settings().sessionTtl().toNanos();
     this.onEnded = onEnded;
-    this.nextRenewal = new Alarm(servers.driver(), this::renewHeld);
+    this.nextRenewal = new ResettableTimer(servers.driver(), this::renewHeld);
   }
 
   /**
    * Opens the session and returns whether it is new. A previous run's session is reused if
    * possible, because letting it expire would turn the liveness check critical.
    */
-  Pending<Boolean> open() {
+  DriverFuture<Boolean> open() {
     forget();
     return find()
         .then(
@@ -75,11 +75,11 @@ final class Session {
   }
 
   /** Destroys the session. Used when it no longer keeps the liveness check passing. */
-  Pending<Done> destroy() {
+  DriverFuture<Done> destroy() {
     String held = id;
     forget();
     return held == null
-        ? Pending.done()
+        ? DriverFuture.done()
         : servers.send(put("{}", "session", "destroy", held)).thenRun(() -> {});
   }
 
@@ -101,18 +101,18 @@ final class Session {
   }
 
   /** Asks the leader for the ID of the node's session, which a previous run may have created. */
-  Pending<Optional<String>> find() {
+  DriverFuture<Optional<String>> find() {
     return list().map(all -> all.stream().filter(this::isOwn).map(SessionJson::id).findFirst());
   }
 
   /**
    * Asks the leader whether the node has other sessions, such as those of an application's locks.
    */
-  Pending<Boolean> hasOthers() {
+  DriverFuture<Boolean> hasOthers() {
     return list().map(all -> !all.stream().allMatch(this::isOwn));
   }
 
-  private Pending<List<SessionJson>> list() {
+  private DriverFuture<List<SessionJson>> list() {
     ConsulRequest request =
         ConsulRequest.get(servers.requestDeadline(), "session", "node", config.node())
             .with(ReadConsistency.CONSISTENT);
@@ -123,11 +123,11 @@ final class Session {
     return session.name().equals(config.sessionName());
   }
 
-  private Pending<String> reuse(String found) {
-    return renew(found).then(valid -> valid ? Pending.of(found) : create());
+  private DriverFuture<String> reuse(String found) {
+    return renew(found).then(valid -> valid ? DriverFuture.of(found) : create());
   }
 
-  private Pending<String> create() {
+  private DriverFuture<String> create() {
     SessionJson.Create body = NodeJsonFactory.createSession(config, Duration.ofNanos(ttlNanos));
     return servers
         .send(put(ConsulJson.write(body), "session", "create"))
@@ -143,11 +143,11 @@ final class Session {
   }
 
   /** Renews a session and returns whether it still exists. */
-  private Pending<Boolean> renew(String session) {
+  private DriverFuture<Boolean> renew(String session) {
     return servers
         .send(put("", "session", "renew", session))
         .map(response -> true)
-        .recover(e -> e.kind() == Kind.NOT_FOUND ? Pending.of(false) : Pending.failed(e));
+        .recover(e -> e.kind() == Kind.NOT_FOUND ? DriverFuture.of(false) : DriverFuture.failed(e));
   }
 
   private ConsulRequest put(String body, String... segments) {
@@ -192,7 +192,7 @@ final class Session {
   private void onFailure(ConsulException e) {
     log.debug("could not renew the session of node {}: {}", config.node(), e.getMessage());
     failing = true;
-    if (!ServerGroup.isRefusal(e)) {
+    if (!FailoverClient.isRefusal(e)) {
       servers.monitor().recovery().onFailedRenewal(dueAt, servers.nanoTime());
     }
     boolean overdue = servers.nanoTime() - renewedAt > 2 * ttlNanos;

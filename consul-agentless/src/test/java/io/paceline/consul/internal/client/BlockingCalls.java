@@ -9,13 +9,13 @@ public final class BlockingCalls {
   private BlockingCalls() {}
 
   /** Sends a request and waits for the response. */
-  public static ConsulResponse call(ServerGroup servers, ConsulRequest request)
+  public static ConsulResponse call(FailoverClient servers, ConsulRequest request)
       throws ConsulException {
     return run(servers, () -> servers.send(request));
   }
 
   /** Submits the work and waits for its result. */
-  public static <T> T run(ServerGroup servers, Supplier<Pending<T>> work) throws ConsulException {
+  public static <T> T run(FailoverClient servers, Supplier<DriverFuture<T>> work) throws ConsulException {
     try {
       return servers.submit(work).join();
     } catch (CompletionException e) {

@@ -57,7 +57,7 @@ final class HttpTransportTest {
     server = new ScriptedServer(ScriptedServer.always(200, "\"10.0.0.1:8300\""));
     transport =
         new HttpTransport(
-            LoadedConfig.builder(server.address().toString())
+            ResolvedConsulConfig.builder(server.address().toString())
                 .token(ConsulToken.of(SECRET))
                 .maxBodyBytes(64 * 1024)
                 .build());
@@ -102,7 +102,7 @@ final class HttpTransportTest {
   @Test
   void without_a_token_there_is_no_empty_header() throws ConsulException {
     try (HttpTransport anonymous =
-        new HttpTransport(LoadedConfig.of(server.address().toString()))) {
+        new HttpTransport(ResolvedConsulConfig.of(server.address().toString()))) {
       fetch(anonymous, READ);
     }
     assertThat(server.received().get(0).headers()).doesNotContainKey("x-consul-token");
@@ -110,7 +110,7 @@ final class HttpTransportTest {
 
   @Test
   void connection_to_a_server_that_is_no_longer_used_is_closed() throws ConsulException {
-    LoadedConfig config = LoadedConfig.of(server.address().toString());
+    ResolvedConsulConfig config = ResolvedConsulConfig.of(server.address().toString());
     try (HttpTransport brief = new HttpTransport(config, Duration.ofMillis(30))) {
       fetch(brief, READ);
 
@@ -131,7 +131,7 @@ final class HttpTransportTest {
     server.script(ScriptedServer.always(200, "x".repeat(100_000)));
     ConsulException tooLarge = failure(READ);
     assertThat(tooLarge.toString()).doesNotContain(SECRET);
-    assertThat(LoadedConfig.builder("h").token(ConsulToken.of(SECRET)).build().toString())
+    assertThat(ResolvedConsulConfig.builder("h").token(ConsulToken.of(SECRET)).build().toString())
         .doesNotContain(SECRET);
     assertThatThrownBy(() -> ConsulToken.of(SECRET + "\r\nX-Evil: 1"))
         .isInstanceOf(IllegalArgumentException.class)
@@ -377,8 +377,8 @@ final class HttpTransportTest {
       throws ConsulException {
     server.script(
         (request, out) -> request.path().contains("held") || ScriptedServer.write(out, 200, ""));
-    LoadedConfig patient =
-        LoadedConfig.builder(server.address().toString()).connectTimeout(LONG).build();
+    ResolvedConsulConfig patient =
+        ResolvedConsulConfig.builder(server.address().toString()).connectTimeout(LONG).build();
     try (HttpTransport client = new HttpTransport(patient)) {
       List<CompletableFuture<ConsulResponse>> held =
           Stream.generate(() -> client.fetch(server.address(), ConsulRequest.get(LONG, "held")))

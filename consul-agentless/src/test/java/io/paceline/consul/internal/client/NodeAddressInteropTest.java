@@ -14,13 +14,13 @@ class NodeAddressInteropTest {
   @Test
   void a_development_server_gets_the_loopback_address() throws IOException {
     try (ConsulProcess consul = ConsulProcess.startDev()) {
-      assertThat(NodeAddress.choose(LoadedConfig.of(consul.http()))).isEqualTo("127.0.0.1");
+      assertThat(NodeAddress.choose(ResolvedConsulConfig.of(consul.http()))).isEqualTo("127.0.0.1");
     }
   }
 
   @Test
   void a_local_consul_that_is_down_is_not_assumed_to_be_a_development_server() throws IOException {
-    assertThat(NodeAddress.choose(LoadedConfig.of("127.0.0.1:" + Ports.free())))
+    assertThat(NodeAddress.choose(ResolvedConsulConfig.of("127.0.0.1:" + Ports.free())))
         .doesNotStartWith("127.");
   }
 }

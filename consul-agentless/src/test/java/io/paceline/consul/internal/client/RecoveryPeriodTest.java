@@ -3,13 +3,13 @@ package io.paceline.consul.internal.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.Freshness;
-import io.paceline.catalog.internal.snapshot.Cause;
+import io.paceline.catalog.internal.snapshot.FreshnessCause;
 import io.paceline.testing.Promise;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 class RecoveryPeriodTest {
-  private static final Freshness UNKNOWN = Cause.LOADING.unknown("not read yet");
+  private static final Freshness UNKNOWN = FreshnessCause.LOADING.unknown("not read yet");
   private final RecoveryPeriod period =
       new RecoveryPeriod(ServerKind.CONSUL, Duration.ofSeconds(30), at(0));
 

@@ -2,9 +2,9 @@ package io.paceline.consul.internal.gossip;
 
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.Subscription;
-import io.paceline.catalog.internal.front.CatalogFront;
+import io.paceline.catalog.internal.lookup.DefaultServiceCatalog;
 import io.paceline.catalog.internal.registry.ManagedRegistry;
-import io.paceline.consul.internal.cluster.Cluster;
+import io.paceline.consul.internal.cluster.ClusterView;
 import io.paceline.consul.internal.cluster.ClusterMember;
 import java.util.List;
 import java.util.Optional;
@@ -12,7 +12,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /** A cluster without local services, whose alive members are the nodes of a given catalog. */
-public record FakeCluster(String localName, CatalogFront catalog) implements Cluster {
+public record FakeCluster(String localName, DefaultServiceCatalog catalog) implements ClusterView {
   /** Gives a node's member another {@link ClusterMember.Status}. */
   public static final String STATUS_TAG = "status";
 

@@ -2,10 +2,10 @@ package io.paceline.consul.internal.gossip;
 
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.Subscription;
-import io.paceline.catalog.internal.front.CatalogFront;
+import io.paceline.catalog.internal.lookup.DefaultServiceCatalog;
 import io.paceline.catalog.internal.registry.ManagedRegistry;
 import io.paceline.catalog.internal.source.MemorySource;
-import io.paceline.consul.internal.cluster.Cluster;
+import io.paceline.consul.internal.cluster.ClusterView;
 import io.paceline.consul.internal.cluster.ClusterMember;
 import io.paceline.gossip.internal.serf.SerfMemberEvent;
 import io.paceline.simulator.Checker;
@@ -21,11 +21,11 @@ import java.util.function.Consumer;
  * The equivalent of {@link GossipCluster} for a simulated node, valid until the node stops.
  * Register it with the simulation so that it receives the node's events.
  */
-public final class VirtualCluster implements Cluster, Checker {
+public final class VirtualCluster implements ClusterView, Checker {
   private final VirtualNode node;
   private final long run;
   private final MemorySource published = new MemorySource();
-  private final CatalogFront catalog = CatalogFront.open(published);
+  private final DefaultServiceCatalog catalog = DefaultServiceCatalog.open(published);
   private final List<Consumer<ClusterMember>> listeners = new ArrayList<>();
 
   /** Creates a cluster view for a newly started node. */
@@ -84,7 +84,7 @@ public final class VirtualCluster implements Cluster, Checker {
   }
 
   @Override
-  public CatalogFront catalog() {
+  public DefaultServiceCatalog catalog() {
     return catalog;
   }
 

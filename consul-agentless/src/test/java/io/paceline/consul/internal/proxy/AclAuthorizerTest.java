@@ -7,11 +7,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.paceline.consul.ManualClock;
 import io.paceline.consul.internal.client.ConsulToken;
 import io.paceline.consul.internal.client.HttpTransport;
-import io.paceline.consul.internal.client.LoadedConfig;
+import io.paceline.consul.internal.client.ResolvedConsulConfig;
 import io.paceline.consul.internal.client.ScriptedServer;
 import io.paceline.consul.internal.client.ScriptedServer.Received;
 import io.paceline.consul.internal.client.ScriptedServer.Script;
-import io.paceline.consul.internal.client.ServerGroup;
+import io.paceline.consul.internal.client.FailoverClient;
 import io.paceline.testing.Promise;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -34,9 +34,9 @@ final class AclAuthorizerTest {
 
   private final ManualClock clock = new ManualClock();
   private final ScriptedServer consul = new ScriptedServer(this::answer);
-  private final LoadedConfig config = LoadedConfig.of(consul.address().toString());
-  private final ServerGroup servers =
-      new ServerGroup(config, new HttpTransport(config), clock, new Random(1));
+  private final ResolvedConsulConfig config = ResolvedConsulConfig.of(consul.address().toString());
+  private final FailoverClient servers =
+      new FailoverClient(config, new HttpTransport(config), clock, new Random(1));
   private final AclAuthorizer authorizer = new AclAuthorizer(servers);
 
   AclAuthorizerTest() throws IOException {}

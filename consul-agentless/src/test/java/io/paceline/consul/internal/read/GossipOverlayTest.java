@@ -10,7 +10,7 @@ import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.ServiceView;
-import io.paceline.catalog.internal.snapshot.Cause;
+import io.paceline.catalog.internal.snapshot.FreshnessCause;
 import io.paceline.catalog.internal.snapshot.InstanceBuilder;
 import io.paceline.catalog.internal.snapshot.MemberNode;
 import io.paceline.catalog.internal.snapshot.Origin;
@@ -203,7 +203,7 @@ class GossipOverlayTest {
 
   @Test
   void first_lookup_waits_while_gossip_is_loading() {
-    gossip.remove(web(81)).freshness(Cause.LOADING.unknown("joining")).pending(true);
+    gossip.remove(web(81)).freshness(FreshnessCause.LOADING.unknown("joining")).pending(true);
     start(Link.REFUSED);
     reader.catalog.source().request("web");
     reader.pass(5);
@@ -260,7 +260,7 @@ class GossipOverlayTest {
 
   @Test
   void instance_that_gossip_has_not_loaded_is_not_withdrawn() {
-    gossip.remove(web(81)).freshness(Cause.LOADING.unknown("joining"));
+    gossip.remove(web(81)).freshness(FreshnessCause.LOADING.unknown("joining"));
     watch(/* supply= */ true, /* wholeCatalog= */ false);
     reader.driver.setLink(Link.REFUSED);
     reader.pass(60);

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.paceline.catalog.ServiceView;
 import io.paceline.consul.ConsulConfig;
 import io.paceline.consul.internal.client.ConsulToken;
-import io.paceline.consul.internal.client.LoadedConfig;
+import io.paceline.consul.internal.client.ResolvedConsulConfig;
 import io.paceline.consul.model.ConsulModel;
 import io.paceline.consul.model.VirtualDriver;
 import java.time.Duration;
@@ -15,7 +15,7 @@ import java.util.function.BooleanSupplier;
 /** A simulated process that reads from a {@link ConsulModel} in virtual time. */
 public final class ReadingProcess {
   public final VirtualDriver driver;
-  public final ConsulFront catalog;
+  public final ConsulCatalog catalog;
   private final ConsulModel consul;
 
   public ReadingProcess(ConsulModel consul) {
@@ -27,13 +27,13 @@ public final class ReadingProcess {
   }
 
   public ReadingProcess(ConsulModel consul, ConsulConfig settings) {
-    this(consul, LoadedConfig.builder(settings).build());
+    this(consul, ResolvedConsulConfig.builder(settings).build());
   }
 
-  private ReadingProcess(ConsulModel consul, LoadedConfig config) {
+  private ReadingProcess(ConsulModel consul, ResolvedConsulConfig config) {
     this.consul = consul;
     this.driver = new VirtualDriver(consul, config, 1);
-    this.catalog = new ConsulFront(new ConsulSource(driver.servers()));
+    this.catalog = new ConsulCatalog(new ConsulSource(driver.servers()));
   }
 
   /** Registers a single-instance service on the "ext" node. */

@@ -7,7 +7,7 @@ import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceView;
 import io.paceline.consul.ConsulConfig;
 import io.paceline.consul.internal.client.ConsulToken;
-import io.paceline.consul.internal.client.ServerGroup;
+import io.paceline.consul.internal.client.FailoverClient;
 import io.paceline.consul.internal.client.ServerKind;
 import io.paceline.consul.model.ConsulModel;
 import io.paceline.consul.model.ModelServer;
@@ -214,7 +214,7 @@ final class SessionWatchTest {
         request ->
             Optional.of(VirtualDriver.error(200, entries))
                 .filter(response -> request.target().contains("/paceline/health"));
-    ServerGroup agents = new ServerGroup(ServerKind.AGENT, driver.servers().config(), driver);
+    FailoverClient agents = new FailoverClient(ServerKind.AGENT, driver.servers().config(), driver);
     ConsulSource source = new ConsulSource(agents);
 
     source.request("web");

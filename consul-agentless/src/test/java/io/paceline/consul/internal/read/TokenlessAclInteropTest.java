@@ -3,9 +3,9 @@ package io.paceline.consul.internal.read;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.paceline.catalog.internal.front.CatalogFront;
-import io.paceline.consul.internal.client.LoadedConfig;
-import io.paceline.consul.internal.client.ServerGroup;
+import io.paceline.catalog.internal.lookup.DefaultServiceCatalog;
+import io.paceline.consul.internal.client.ResolvedConsulConfig;
+import io.paceline.consul.internal.client.FailoverClient;
 import io.paceline.testing.ConsulOverHttp;
 import io.paceline.testing.ConsulProcess;
 import io.paceline.testing.Promise;
@@ -30,7 +30,7 @@ final class TokenlessAclInteropTest {
   @Promise("C2")
   void hidden_service_is_unknown_rather_than_missing() throws Exception {
     try (ConsulProcess consul = ConsulProcess.startDev(ACLS);
-        ServerGroup servers = ServerGroup.of(LoadedConfig.of(consul.http()))) {
+        FailoverClient servers = FailoverClient.of(ResolvedConsulConfig.of(consul.http()))) {
       consul.put(
           "/v1/catalog/register",
           "{\"Node\":\"ext\",\"Address\":\"10.9.9.9\",\"Service\":{\"Service\":\"db\"}}");
@@ -44,8 +44,8 @@ final class TokenlessAclInteropTest {
     }
   }
 
-  private static void assertHiddenServiceIsUnknown(ServerGroup servers) {
-    try (var catalog = CatalogFront.open(new ConsulSource(servers))) {
+  private static void assertHiddenServiceIsUnknown(FailoverClient servers) {
+    try (var catalog = DefaultServiceCatalog.open(new ConsulSource(servers))) {
       await()
           .atMost(Duration.ofSeconds(60))
           .untilAsserted(

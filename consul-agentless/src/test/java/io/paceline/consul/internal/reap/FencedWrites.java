@@ -3,7 +3,7 @@ package io.paceline.consul.internal.reap;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.consul.ConsulException;
 import io.paceline.consul.internal.client.BlockingCalls;
-import io.paceline.consul.internal.client.ServerGroup;
+import io.paceline.consul.internal.client.FailoverClient;
 import io.paceline.consul.internal.reap.PeerNodes.PeerRecord;
 import io.paceline.consul.internal.register.NodeConfig;
 
@@ -12,11 +12,11 @@ import io.paceline.consul.internal.register.NodeConfig;
  * real server.
  */
 public final class FencedWrites {
-  private final ServerGroup servers;
+  private final FailoverClient servers;
   private final PeerNodes peers;
   private final PeerRecord record;
 
-  public FencedWrites(ServerGroup servers, String member) throws ConsulException {
+  public FencedWrites(FailoverClient servers, String member) throws ConsulException {
     this.servers = servers;
     this.peers = new PeerNodes(servers, NodeConfig.of("reaper", "10.0.0.1"));
     this.record = BlockingCalls.run(servers, () -> peers.read(member)).orElseThrow();

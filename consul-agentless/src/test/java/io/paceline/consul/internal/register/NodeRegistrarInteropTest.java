@@ -7,8 +7,8 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.internal.registry.OriginRegistry;
 import io.paceline.catalog.internal.snapshot.Origin;
 import io.paceline.consul.BackgroundDriver;
-import io.paceline.consul.internal.client.ConsulConnection;
-import io.paceline.consul.internal.cluster.LocalServices;
+import io.paceline.consul.internal.client.DefaultConsulServers;
+import io.paceline.consul.internal.cluster.SingleNodeCluster;
 import io.paceline.testing.Interop;
 import java.time.Duration;
 import java.util.Optional;
@@ -23,8 +23,8 @@ final class NodeRegistrarInteropTest {
   void keeps_the_node_but_not_its_services_if_consul_does_not_list_its_sessions() throws Exception {
     var config = NodeConfig.builder("a", "10.0.0.1").expectedProcesses(1).build();
     NodeEntry self = NodeEntry.builder("a", "10.0.0.1", "dc1").build();
-    try (var servers = new ConsulConnection(driver.start());
-        var services = new LocalServices(self, servers::startCatalog, instance -> {});
+    try (var servers = new DefaultConsulServers(driver.start());
+        var services = new SingleNodeCluster(self, servers::startCatalog, instance -> {});
         var node = new NodeRegistrar(servers, config, services, Optional.empty())) {
       node.start();
       assertThat(node.registerNode().get()).isTrue();

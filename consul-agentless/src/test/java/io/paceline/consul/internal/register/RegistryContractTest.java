@@ -13,7 +13,7 @@ import io.paceline.catalog.internal.registry.ServiceToken;
 import io.paceline.catalog.internal.snapshot.InstanceBuilder;
 import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.HealthCheck;
-import io.paceline.consul.internal.cluster.LocalServices;
+import io.paceline.consul.internal.cluster.SingleNodeCluster;
 import io.paceline.gossip.internal.node.DefaultGossipNode;
 import io.paceline.gossip.internal.node.GossipConfig;
 import java.io.IOException;
@@ -53,8 +53,8 @@ final class RegistryContractTest {
       registry = node.registry();
       stop = node::abort;
     } else {
-      LocalServices local =
-          new LocalServices(
+      SingleNodeCluster local =
+          new SingleNodeCluster(
               NodeEntry.builder("a", "127.0.0.1", "dc1").build(),
               () -> {
                 throw new AssertionError("no check is an alias of another node");
@@ -93,9 +93,9 @@ final class RegistryContractTest {
   void invalid_change_fails_as_a_whole_and_alone() throws Exception {
     CompletableFuture<?> invalid =
         registry.change(
-            draft -> {
-              draft.register(DB, List.of());
-              draft.register(WEB.toBuilder().meta(Map.of("consul-role", "")).build(), List.of());
+            transaction -> {
+              transaction.register(DB, List.of());
+              transaction.register(WEB.toBuilder().meta(Map.of("consul-role", "")).build(), List.of());
               return null;
             });
     get(registry.registerAsync(WEB));
@@ -111,8 +111,8 @@ final class RegistryContractTest {
     get(registry.report("web", "ttl", CheckResult.of(HealthStatus.WARNING, "slow")));
     get(
         registry.change(
-            draft -> {
-              draft.beginMaintenance(RegisteredService.NODE, "");
+            transaction -> {
+              transaction.beginMaintenance(RegisteredService.NODE, "");
               return null;
             }));
     get(registry.registerAsync(WEB, checks));
@@ -126,7 +126,7 @@ final class RegistryContractTest {
     CompletableFuture<Void> chained = new CompletableFuture<>();
     CompletableFuture<?> both =
         registry
-            .change(draft -> chained.join()) // must not complete before the callback is attached
+            .change(transaction -> chained.join()) // must not complete before the callback is attached
             .thenRun(() -> registry.registerAsync(DB).join());
     chained.complete(null);
     get(both);
@@ -138,8 +138,8 @@ final class RegistryContractTest {
     get(registry.registerAsync(WEB));
     get(
         registry.change(
-            draft -> {
-              draft.setToken("web", ServiceToken.of("s3cret"));
+            transaction -> {
+              transaction.setToken("web", ServiceToken.of("s3cret"));
               return null;
             }));
     get(registry.drain("web", Duration.ofMinutes(1)));

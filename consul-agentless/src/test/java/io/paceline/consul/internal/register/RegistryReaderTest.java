@@ -3,7 +3,7 @@ package io.paceline.consul.internal.register;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.internal.front.CatalogFront;
+import io.paceline.catalog.internal.lookup.DefaultServiceCatalog;
 import io.paceline.catalog.internal.snapshot.Origin;
 import io.paceline.catalog.internal.source.MemorySource;
 import io.paceline.consul.internal.gossip.FakeCluster;
@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 final class RegistryReaderTest {
   private static List<String> selectedIds(ServiceInstance... registered) {
-    try (CatalogFront catalog = CatalogFront.open(new MemorySource())) {
+    try (DefaultServiceCatalog catalog = DefaultServiceCatalog.open(new MemorySource())) {
       RegistryReader reader = new RegistryReader(new FakeCluster("a", catalog));
       return reader.select(List.of(registered)).stream().map(ServiceInstance::id).toList();
     }

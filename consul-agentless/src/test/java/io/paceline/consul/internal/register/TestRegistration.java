@@ -3,24 +3,24 @@ package io.paceline.consul.internal.register;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.internal.registry.ManagedRegistry;
-import io.paceline.consul.internal.client.ConsulConnection;
-import io.paceline.consul.internal.cluster.LocalServices;
+import io.paceline.consul.internal.client.DefaultConsulServers;
+import io.paceline.consul.internal.cluster.SingleNodeCluster;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** A real registry and its registrar. It leaves without the drain, which would take two seconds. */
 public final class TestRegistration implements AutoCloseable {
-  private final LocalServices services;
+  private final SingleNodeCluster singleNode;
   private final NodeRegistrar registrar;
 
-  private TestRegistration(ConsulConnection servers, NodeConfig config) {
+  private TestRegistration(DefaultConsulServers servers, NodeConfig config) {
     NodeEntry self = NodeEntry.builder(config.member(), config.address(), "").build();
-    services = new LocalServices(self, servers::startCatalog, NodeRegistrar::requireValid);
-    registrar = new NodeRegistrar(servers, config, services, Optional.empty());
+    singleNode = new SingleNodeCluster(self, servers::startCatalog, NodeRegistrar::requireValid);
+    registrar = new NodeRegistrar(servers, config, singleNode, Optional.empty());
     registrar.start();
   }
 
-  public static TestRegistration start(ConsulConnection servers, NodeConfig config) {
+  public static TestRegistration start(DefaultConsulServers servers, NodeConfig config) {
     return new TestRegistration(servers, config);
   }
 
@@ -29,7 +29,7 @@ public final class TestRegistration implements AutoCloseable {
   }
 
   public ManagedRegistry registry() {
-    return services.registry();
+    return singleNode.registry();
   }
 
   public String node() {
@@ -60,12 +60,12 @@ public final class TestRegistration implements AutoCloseable {
   /** Stops like a killed process, which leaves its node behind. */
   public void abort() {
     registrar.close();
-    services.close();
+    singleNode.close();
   }
 
   @Override
   public void close() {
     leave();
-    services.close();
+    singleNode.close();
   }
 }

@@ -3,7 +3,7 @@ package io.paceline.dns.internal.mdns;
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.Subscription;
-import io.paceline.catalog.internal.front.CatalogFront;
+import io.paceline.catalog.internal.lookup.DefaultServiceCatalog;
 import io.paceline.catalog.internal.registry.ManagedRegistry;
 import io.paceline.catalog.internal.registry.OriginRegistry;
 import io.paceline.catalog.internal.snapshot.Origin;
@@ -60,7 +60,7 @@ public final class MdnsDriver implements AutoCloseable {
   private final MdnsConfig config;
   private final String node;
   private final Name host;
-  private final CatalogFront catalog;
+  private final DefaultServiceCatalog catalog;
   private final long startNanos = System.nanoTime();
   private final Selector selector;
   private final List<MdnsLink> links = new ArrayList<>();
@@ -88,7 +88,7 @@ public final class MdnsDriver implements AutoCloseable {
    * @param catalog a catalog that includes instances from both the local registry and other members
    */
   public static MdnsDriver start(
-      MdnsConfig config, String node, CatalogFront catalog, ManagedRegistry registry) {
+      MdnsConfig config, String node, DefaultServiceCatalog catalog, ManagedRegistry registry) {
     RequiredLibraries.of("multicast DNS")
         .requireDnsjava()
         .require("org.jmdns", "jmdns", "javax.jmdns.JmDNS");
@@ -104,7 +104,7 @@ public final class MdnsDriver implements AutoCloseable {
   }
 
   private MdnsDriver(
-      MdnsConfig config, String node, CatalogFront catalog, ManagedRegistry registry) {
+      MdnsConfig config, String node, DefaultServiceCatalog catalog, ManagedRegistry registry) {
     this.config = config;
     this.node = node;
     this.host = Publications.hostName(node);

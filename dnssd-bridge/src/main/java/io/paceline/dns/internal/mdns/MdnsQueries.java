@@ -33,13 +33,13 @@ final class MdnsQueries {
    */
   private record Delayed(Map<RecordGroup, Boolean> answers, long deadline) {}
 
-  private final Responses responses;
+  private final MulticastSender sender;
   private final RandomGenerator random;
   private final Map<PacketSource, Delayed> delayed = new LinkedHashMap<>();
   private long sharedDeadline;
 
-  MdnsQueries(Responses responses, RandomGenerator random) {
-    this.responses = responses;
+  MdnsQueries(MulticastSender sender, RandomGenerator random) {
+    this.sender = sender;
     this.random = random;
   }
 
@@ -47,7 +47,7 @@ final class MdnsQueries {
     Map<RecordGroup, Boolean> answers = answers(from, query);
     if (from.isLegacy()) {
       if (from.isInSubnet() && !answers.isEmpty()) {
-        responses.legacy(now, from, query, answers.keySet());
+        sender.legacy(now, from, query, answers.keySet());
       }
       return;
     }
@@ -70,7 +70,7 @@ final class MdnsQueries {
       if (question.isForInternet()) {
         // Section 11: a host in another subnet would ignore a unicast response.
         boolean unicast = (question.prefersUnicast() || from.direct()) && from.isInSubnet();
-        for (RecordGroup group : responses.zone().answers(question.name(), question.type())) {
+        for (RecordGroup group : sender.zone().answers(question.name(), question.type())) {
           answers.merge(group, unicast, Boolean::logicalAnd);
         }
       }
@@ -86,13 +86,13 @@ final class MdnsQueries {
       if (group.first().isUnique() && probed.contains(group.first().name())) {
         // Multicast even if unicast was requested, because unicast reaches only one responder per
         // host (section 15.1).
-        responses.defend(now, group);
+        sender.defend(now, group);
         if (requireNonNull(answers.remove(group))) {
           unicast.add(group);
         }
       }
     }
-    responses.unicast(now, from, unicast);
+    sender.unicast(now, from, unicast);
   }
 
   /**
@@ -162,12 +162,12 @@ final class MdnsQueries {
     answers.forEach(
         (group, acceptsUnicast) -> {
           long quarterTtlMillis = group.first().ttlSeconds() * 1_000L / 4;
-          if (acceptsUnicast && responses.wasMulticast(now, group, quarterTtlMillis)) {
+          if (acceptsUnicast && sender.wasMulticast(now, group, quarterTtlMillis)) {
             unicast.add(group);
           } else {
-            responses.answer(now, group);
+            sender.answer(now, group);
           }
         });
-    responses.unicast(now, to, unicast);
+    sender.unicast(now, to, unicast);
   }
 }

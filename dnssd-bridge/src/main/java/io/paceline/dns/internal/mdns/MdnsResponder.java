@@ -29,7 +29,7 @@ final class MdnsResponder {
 
   private final MdnsOutbox outbox;
   private final Claims claims;
-  private final Responses responses;
+  private final MulticastSender sender;
   private final MdnsQueries queries;
 
   /** Records that other hosts may have cached. A goodbye must eventually be sent for each. */
@@ -40,8 +40,8 @@ final class MdnsResponder {
   MdnsResponder(MdnsOutbox outbox, RandomGenerator random) {
     this.outbox = outbox;
     claims = new Claims(random);
-    responses = new Responses(outbox);
-    queries = new MdnsQueries(responses, random);
+    sender = new MulticastSender(outbox);
+    queries = new MdnsQueries(sender, random);
   }
 
   /** Returns an immutable map from requested to actual names, for successfully probed names. */
@@ -83,7 +83,7 @@ final class MdnsResponder {
   }
 
   long nextDeadline() {
-    long next = Math.min(queries.nextDeadline(), responses.nextDeadline());
+    long next = Math.min(queries.nextDeadline(), sender.nextDeadline());
     for (Claim claim : claims.all()) {
       next = Math.min(next, claim.deadline());
     }
@@ -95,7 +95,7 @@ final class MdnsResponder {
     announce(now, due.stream().filter(claim -> !claim.needsProbe()).toList());
     probe(now, due.stream().filter(Claim::needsProbe).toList());
     queries.onDeadline(now);
-    responses.onDeadline(now);
+    sender.onDeadline(now);
   }
 
   private void probe(long now, List<Claim> due) {
@@ -121,7 +121,7 @@ final class MdnsResponder {
     if (changed) {
       refresh(now);
     }
-    records.forEach(r -> responses.announce(now, requireNonNull(responses.zone().groupOf(r))));
+    records.forEach(r -> sender.announce(now, requireNonNull(sender.zone().groupOf(r))));
   }
 
   private void resolveConflicts(long now, PacketSource from, MdnsMessage response) {
@@ -156,7 +156,7 @@ final class MdnsResponder {
 
   /** Handles our own records in a response from another responder or interface. */
   private void cooperate(long now, MdnsMessage response) {
-    LinkZone zone = responses.zone();
+    LinkZone zone = sender.zone();
     Set<LinkRecord> duplicates = new HashSet<>();
     for (MdnsMessage.Entry entry : response.entries()) {
       LinkRecord record = entry.record();
@@ -164,15 +164,15 @@ final class MdnsResponder {
       if (own == null) {
         // This record flushes this interface's addresses from caches, so resend them (section 14).
         if (claims.isHostAddress(record)) {
-          zone.answers(record.name(), Type.ANY).forEach(group -> responses.answer(now, group));
+          zone.answers(record.name(), Type.ANY).forEach(group -> sender.answer(now, group));
         }
       } else if (!entry.isFresh()) {
         // Re-announce with the full TTL, or caches would expire the record too early (section 6.6).
-        responses.announce(now, own);
+        sender.announce(now, own);
       } else if (entry.ttlSeconds() >= record.ttlSeconds()) {
         duplicates.add(record);
         if (duplicates.containsAll(own.records())) {
-          responses.onMulticast(now, own);
+          sender.onMulticast(now, own);
         }
       }
     }
@@ -182,7 +182,7 @@ final class MdnsResponder {
   private void refresh(long now) {
     claims.resolve(now);
     LinkZone zone = new LinkZone(claims.all());
-    responses.onZone(zone);
+    sender.onZone(zone);
     queries.onZone(zone);
 
     Set<LinkRecord> withdrawn = new LinkedHashSet<>(cached);

@@ -17,7 +17,7 @@ import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.DatagramPacket;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import io.paceline.common.internal.concurrent.LoggedTask;
-import io.paceline.dns.internal.wire.MessageCodec;
+import io.paceline.dns.internal.wire.DnsCodec;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -232,7 +232,7 @@ public final class Recursor {
   private static @Nullable Message responseTo(byte[] query, byte[] received) {
     try {
       Record question = new Message(query).getQuestion();
-      Message response = MessageCodec.decodeResponse(received);
+      Message response = DnsCodec.decodeResponse(received);
       boolean same =
           response.getHeader().getID() == ((query[0] & 0xff) << 8 | (query[1] & 0xff))
               && question.equals(response.getQuestion());

@@ -2,7 +2,7 @@ package io.paceline.dns.internal.resolve;
 
 import io.paceline.catalog.HostAndPort;
 import io.paceline.common.internal.validation.DisplayText;
-import io.paceline.dns.internal.wire.MessageCodec;
+import io.paceline.dns.internal.wire.DnsCodec;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.DatagramPacket;
@@ -137,9 +137,9 @@ public final class SrvLookup {
   }
 
   private static Message exchange(InetSocketAddress server, Message query) throws IOException {
-    Message response = MessageCodec.decodeResponse(overUdp(server, query.toWire()));
+    Message response = DnsCodec.decodeResponse(overUdp(server, query.toWire()));
     if (response.getHeader().getFlag(Flags.TC)) {
-      response = MessageCodec.decodeResponse(overTcp(server, query.toWire()));
+      response = DnsCodec.decodeResponse(overTcp(server, query.toWire()));
     }
     if (response.getHeader().getID() != query.getHeader().getID()) {
       throw new IOException("the response belongs to another query");

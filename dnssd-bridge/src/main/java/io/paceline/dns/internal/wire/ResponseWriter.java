@@ -54,8 +54,8 @@ public final class ResponseWriter {
     }
     List<Answer> order = IndexedResponse.shuffled(all, random);
     Message message = message(empty, order, records.additional(order));
-    byte[] wire = MessageCodec.encode(message, maxBytes);
-    Header written = MessageCodec.header(wire);
+    byte[] wire = DnsCodec.encode(message, maxBytes);
+    Header written = DnsCodec.header(wire);
     if (written.getFlag(Flags.TC)) {
       return null;
     }
@@ -82,7 +82,7 @@ public final class ResponseWriter {
     }
     Message message = message(empty, order, List.of());
     message.getHeader().setFlag(Flags.TC);
-    return MessageCodec.encode(message, maxBytes);
+    return DnsCodec.encode(message, maxBytes);
   }
 
   /**
@@ -104,7 +104,7 @@ public final class ResponseWriter {
         message.addRecord(copy, Section.ADDITIONAL);
       }
     }
-    return MessageCodec.encode(message, maxBytes);
+    return DnsCodec.encode(message, maxBytes);
   }
 
   /**

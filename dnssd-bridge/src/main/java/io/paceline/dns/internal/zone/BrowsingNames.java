@@ -52,7 +52,7 @@ final class BrowsingNames {
     /** Returns the domain name, preserving the case used in the query. */
     Name name();
 
-    Candidates instances(String service);
+    MatchingInstances instances(String service);
 
     Stream<ServiceEntry> allInstances();
 
@@ -161,7 +161,7 @@ final class BrowsingNames {
    */
   private @Nullable NameRecords pointers(
       ServiceType type, Domain domain, Lookup lookup, Predicate<ServiceEntry> wanted) {
-    Candidates candidates = domain.instances(type.service());
+    MatchingInstances candidates = domain.instances(type.service());
     List<ServiceEntry> all =
         candidates.entries().stream()
             .filter(e -> e.instance().transport() == type.transport() && wanted.test(e))
@@ -193,7 +193,7 @@ final class BrowsingNames {
   private Map<ServiceEntry, InstanceRecords> instances(
       ServiceType type, Domain domain, Lookup lookup) {
     Name parent = type.in(domain.name());
-    Candidates candidates = domain.instances(type.service());
+    MatchingInstances candidates = domain.instances(type.service());
     List<ServiceEntry> all = candidates.entries();
     // Generate names from all instances, healthy or not, so that a health change never renames an
     // instance.

@@ -137,13 +137,13 @@ final class ConsulZone implements Zone {
    * Wraps a forwarded result. It is not cached, because the catalog cannot tell when the result
    * changes.
    */
-  private static Candidates forwarded(Lookup lookup, List<ServiceEntry> entries) {
+  private static MatchingInstances forwarded(Lookup lookup, List<ServiceEntry> entries) {
     SelectionContext context = lookup.context().toBuilder().roundTrips(RoundTrips.UNKNOWN).build();
-    return new Candidates(entries, context, null);
+    return new MatchingInstances(entries, context, null);
   }
 
   private @Nullable ServiceRecords records(
-      Lookup lookup, Candidates candidates, Optional<Duration> ownTtl) {
+      Lookup lookup, MatchingInstances candidates, Optional<Duration> ownTtl) {
     List<ServiceEntry> entries = candidates.entries();
     SelectedInstances selected = SelectedInstances.of(entries, policy, candidates.context());
     if (selected.isEmpty()) {
@@ -205,7 +205,7 @@ final class ConsulZone implements Zone {
   }
 
   /** Returns the matching instances in the queried datacenter. */
-  private Candidates candidates(
+  private MatchingInstances candidates(
       ConsulName name, Lookup lookup, String service, Predicate<ServiceEntry> wanted) {
     if (hosts.isForeign(name, lookup)) {
       List<ServiceEntry> all = lookup.forwarded().service(name.datacenter(), service);
@@ -214,7 +214,7 @@ final class ConsulZone implements Zone {
     ServiceView view = lookup.service(service);
     List<ServiceEntry> entries =
         view.select(wanted.and(entry -> hosts.isIn(entry.node(), name.datacenter())));
-    return new Candidates(entries, lookup.context(), CacheDependency.of(view));
+    return new MatchingInstances(entries, lookup.context(), CacheDependency.of(view));
   }
 
   private static boolean hasTagBelow(ServiceEntry entry, String tag) {
@@ -242,7 +242,7 @@ final class ConsulZone implements Zone {
     }
 
     @Override
-    public Candidates instances(String service) {
+    public MatchingInstances instances(String service) {
       return candidates(queried, lookup, service, entry -> true);
     }
 

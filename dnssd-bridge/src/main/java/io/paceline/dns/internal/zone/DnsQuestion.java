@@ -21,6 +21,6 @@ public record DnsQuestion(
     boolean overTcp,
     QuerySource source,
     HostCache.Lookups hosts,
-    ServiceLoads loads,
+    PendingLoads loads,
     long seed,
     long nowEpochMillis) {}

@@ -3,7 +3,7 @@ package io.paceline.dns.internal.zone;
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.internal.eligibility.SelectionContext;
-import io.paceline.catalog.internal.front.LocalCaller;
+import io.paceline.catalog.internal.lookup.LocalCaller;
 import io.paceline.catalog.internal.source.RoundTrips;
 import io.paceline.common.internal.validation.Names;
 import io.paceline.dns.DnsConfig;

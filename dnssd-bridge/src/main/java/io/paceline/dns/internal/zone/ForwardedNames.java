@@ -4,7 +4,7 @@ import io.paceline.catalog.Freshness;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.Transport;
-import io.paceline.catalog.internal.snapshot.Cause;
+import io.paceline.catalog.internal.snapshot.FreshnessCause;
 import io.paceline.catalog.internal.source.ForwardedLookups;
 import io.paceline.catalog.internal.source.ForwardedLookups.PreparedQueryResult;
 import io.paceline.common.internal.validation.Names;
@@ -21,7 +21,7 @@ import java.util.function.Function;
  * retried once the result arrives.
  */
 record ForwardedNames(Zone.Lookup lookup) {
-  private static final Freshness NO_RESULT = Cause.LOADING.unknown("no result from Consul");
+  private static final Freshness NO_RESULT = FreshnessCause.LOADING.unknown("no result from Consul");
 
   boolean isAvailable() {
     return lookup.loads().canForward();

@@ -6,8 +6,8 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.internal.eligibility.Availability;
 import io.paceline.catalog.internal.eligibility.SelectionContext;
 import io.paceline.catalog.internal.eligibility.SelectionPolicy;
-import io.paceline.catalog.internal.eligibility.Selector;
-import io.paceline.catalog.internal.eligibility.Shares;
+import io.paceline.catalog.internal.eligibility.InstanceSelector;
+import io.paceline.catalog.internal.eligibility.TrafficShares;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -43,8 +43,8 @@ record SelectedInstances(
     List<ServiceEntry> weightless = all.stream().filter(e -> configuredWeight(e) == 0).toList();
     List<ServiceEntry> weighted =
         weightless.isEmpty() ? all : all.stream().filter(e -> configuredWeight(e) > 0).toList();
-    Shares first = Selector.select(weighted, policy, context);
-    Shares last = Selector.select(weightless, policy, context);
+    TrafficShares first = InstanceSelector.select(weighted, policy, context);
+    TrafficShares last = InstanceSelector.select(weightless, policy, context);
     // A last resort of one group is still skipped if the other group has a better instance.
     Predicate<ServiceEntry> isKept =
         Availability.bestAmong(
@@ -89,7 +89,7 @@ record SelectedInstances(
     return hash ^ hash >>> 16;
   }
 
-  private static List<Integer> weights(Shares selection) {
+  private static List<Integer> weights(TrafficShares selection) {
     // The highest traffic share per unit of weight, reached by instances whose weight is not
     // reduced.
     double most = 0;

@@ -42,7 +42,7 @@ interface Zone {
       CatalogSnapshot catalog,
       CatalogIndex index,
       SelectionContext context,
-      ServiceLoads loads,
+      PendingLoads loads,
       DataRead read) {
 
     /** Returns a service's view from the catalog and records its freshness. */

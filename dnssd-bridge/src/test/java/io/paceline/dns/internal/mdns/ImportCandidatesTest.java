@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.internal.snapshot.Cause;
+import io.paceline.catalog.internal.snapshot.FreshnessCause;
 import io.paceline.catalog.internal.snapshot.InstanceBuilder;
 import io.paceline.catalog.internal.snapshot.Origin;
 import io.paceline.catalog.internal.snapshot.SnapshotBuilder;
@@ -59,7 +59,7 @@ class ImportCandidatesTest {
   @Test
   void another_cluster_is_imported_once_the_members_are_known_but_no_instance_at_an_address_host() {
     SnapshotBuilder joining = new SnapshotBuilder();
-    joining.freshness(Cause.UNAVAILABLE.unknown("joining"));
+    joining.freshness(FreshnessCause.UNAVAILABLE.unknown("joining"));
     assertThat(isSelected(seen("a", "printer"), joining.snapshot())).isTrue();
     assertThat(isSelected(seen("a", "paceline-x"), joining.snapshot())).isFalse();
     assertThat(isSelected(seen("a", "paceline-x"), Catalogs.of())).isTrue();

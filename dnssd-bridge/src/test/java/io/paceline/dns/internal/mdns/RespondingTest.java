@@ -275,7 +275,7 @@ class RespondingTest {
   @Test
   void unicast_responses_and_delayed_queries_are_limited() {
     IntStream.range(0, 1_100).forEach(i -> link.receive(LEGACY, query("h.local. A")));
-    assertThat(link.run(1_000)).hasSize(Responses.MAX_UNICASTS_PER_SECOND);
+    assertThat(link.run(1_000)).hasSize(MulticastSender.MAX_UNICASTS_PER_SECOND);
     IntStream.range(0, 100)
         .forEach(i -> link.receive(source("10.9.0." + i, 5353), query(BROWSE + " QU")));
     assertThat(link.run(0)).hasSize(100 - MdnsQueries.MAX_DELAYED_RESPONSES);

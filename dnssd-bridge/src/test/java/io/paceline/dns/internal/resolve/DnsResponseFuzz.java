@@ -7,7 +7,7 @@ import io.paceline.dns.DnsConfig;
 import io.paceline.dns.internal.query.QueryOutcome.Forwarded;
 import io.paceline.dns.internal.query.QueryProcessor;
 import io.paceline.dns.internal.query.WireExchange;
-import io.paceline.dns.internal.wire.MessageCodec;
+import io.paceline.dns.internal.wire.DnsCodec;
 import io.paceline.testing.FuzzRules;
 import io.paceline.testing.fakes.FakeSource;
 import java.util.List;
@@ -35,7 +35,7 @@ public final class DnsResponseFuzz {
 
   public static void fuzzerTestOneInput(byte[] in) {
     Message response =
-        FuzzRules.decode(EXPANSION * in.length, () -> MessageCodec.decodeResponse(in));
+        FuzzRules.decode(EXPANSION * in.length, () -> DnsCodec.decodeResponse(in));
     if (response != null) {
       assertThat(relay(response, false).length).isLessThanOrEqualTo(512);
       assertThat(relay(response, true).length).isLessThanOrEqualTo(65_535);

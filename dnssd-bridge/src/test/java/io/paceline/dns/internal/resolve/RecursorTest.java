@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.util.NetUtil;
-import io.paceline.catalog.internal.front.CatalogFront;
+import io.paceline.catalog.internal.lookup.DefaultServiceCatalog;
 import io.paceline.catalog.internal.snapshot.InstanceBuilder;
 import io.paceline.dns.ConsulVectorCatalog;
 import io.paceline.dns.DnsConfig;
@@ -148,7 +148,7 @@ class RecursorTest {
     return (InetSocketAddress) held.getLocalSocketAddress();
   }
 
-  private static CatalogFront empty() {
+  private static DefaultServiceCatalog empty() {
     return new FakeSource().serviceCatalog();
   }
 

@@ -3,7 +3,7 @@ package io.paceline.dns.internal.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.paceline.catalog.internal.snapshot.Cause;
+import io.paceline.catalog.internal.snapshot.FreshnessCause;
 import io.paceline.catalog.internal.snapshot.InstanceBuilder;
 import io.paceline.dns.LoopbackDns;
 import io.paceline.dns.internal.query.WireExchange;
@@ -38,7 +38,7 @@ class WaitingQueryTest {
 
   private void assertWaitsWithoutBlocking(NettyTransport transport, boolean tcp)
       throws IOException {
-    source.instance(instance("db", "10.0.0.2")).freshness(Cause.LOADING.unknown("loading"));
+    source.instance(instance("db", "10.0.0.2")).freshness(FreshnessCause.LOADING.unknown("loading"));
     source.pending("web", true);
     // With a single event loop, a query that blocked it would hold up all others.
     try (UnicastServer server =

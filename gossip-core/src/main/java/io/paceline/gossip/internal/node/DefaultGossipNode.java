@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.Subscription;
-import io.paceline.catalog.internal.front.CatalogFront;
+import io.paceline.catalog.internal.lookup.DefaultServiceCatalog;
 import io.paceline.catalog.internal.registry.ManagedRegistry;
 import io.paceline.catalog.internal.source.RoundTrips;
 import io.paceline.common.ListenException;
@@ -25,7 +25,7 @@ import io.paceline.gossip.internal.engine.Command;
 import io.paceline.gossip.internal.engine.DirectMessages;
 import io.paceline.gossip.internal.engine.EngineConfig;
 import io.paceline.gossip.internal.engine.GossipEngine;
-import io.paceline.gossip.internal.engine.LayeredEngine;
+import io.paceline.gossip.internal.engine.DefaultGossipEngine;
 import io.paceline.gossip.internal.engine.PreviousRun;
 import io.paceline.gossip.internal.engine.RestartingPeers;
 import io.paceline.gossip.internal.message.Coordinate;
@@ -145,7 +145,7 @@ public final class DefaultGossipNode implements GossipNode {
     @Nullable KeyManager keys = stored.orElse(null);
     RandomGenerator random = new SplittableRandom(new SecureRandom().nextLong());
     driver.start(
-        (out, sizer) -> new LayeredEngine(engineConfig, sizer, random, keys, out, driver.heap()));
+        (out, sizer) -> new DefaultGossipEngine(engineConfig, sizer, random, keys, out, driver.heap()));
     driver.commands(List.of(new Command.ExpectCluster(config.hasSeeds(), previous))).join();
     // Restore saved registrations before accepting any other request.
     catalog.restore(store.lastRegistrations()).join();
@@ -210,7 +210,7 @@ public final class DefaultGossipNode implements GossipNode {
   public void startGossip() {
     gossiping = true;
     store.onGossipStarted();
-    onSerfMembership(new MemberLog(this::suspicionHistory, System::nanoTime));
+    onSerfMembership(new MemberLogger(this::suspicionHistory, System::nanoTime));
     driver.receive();
     if (config.hasSeeds()) {
       join(
@@ -365,7 +365,7 @@ public final class DefaultGossipNode implements GossipNode {
   }
 
   @Override
-  public CatalogFront catalog() {
+  public DefaultServiceCatalog catalog() {
     return catalog.serviceCatalog();
   }
 

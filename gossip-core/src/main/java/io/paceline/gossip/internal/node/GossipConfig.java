@@ -13,7 +13,7 @@ import io.paceline.gossip.cluster.Encryption;
 import io.paceline.gossip.cluster.GossipProfile;
 import io.paceline.gossip.cluster.SeedProvider;
 import io.paceline.gossip.internal.engine.EngineConfig;
-import io.paceline.gossip.internal.engine.LayeredEngine;
+import io.paceline.gossip.internal.engine.DefaultGossipEngine;
 import io.paceline.gossip.internal.engine.RestartingPeers;
 import io.paceline.gossip.internal.host.Cidr;
 import io.paceline.gossip.internal.host.OptionNames;
@@ -365,7 +365,7 @@ public abstract class GossipConfig {
   }
 
   private static Map<String, String> requireTags(Map<String, String> tags) {
-    int bytes = LayeredEngine.meta(tags).size();
+    int bytes = DefaultGossipEngine.meta(tags).size();
     if (bytes > WireLimits.META_BYTES) {
       throw new IllegalArgumentException(
           "tags must have at most "

@@ -5,7 +5,7 @@ import io.paceline.catalog.Freshness;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.Subscription;
-import io.paceline.catalog.internal.snapshot.Cause;
+import io.paceline.catalog.internal.snapshot.FreshnessCause;
 import io.paceline.catalog.internal.source.ForwardedLookups;
 import io.paceline.catalog.internal.source.MemorySource;
 import io.paceline.catalog.internal.source.SnapshotSource;
@@ -73,7 +73,7 @@ final class GossipSource implements SnapshotSource {
 
   /** Returns whether the member is loading and not yet ready. Once ready, it serves what it has. */
   private static boolean isStarting(Freshness freshness) {
-    return freshness.isUnknown() && Cause.LOADING.explains(freshness);
+    return freshness.isUnknown() && FreshnessCause.LOADING.explains(freshness);
   }
 
   @Override

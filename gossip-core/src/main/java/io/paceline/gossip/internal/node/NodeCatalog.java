@@ -1,10 +1,10 @@
 package io.paceline.gossip.internal.node;
 
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.internal.front.CatalogFront;
+import io.paceline.catalog.internal.lookup.DefaultServiceCatalog;
 import io.paceline.catalog.internal.registry.LocalRegistry;
 import io.paceline.catalog.internal.registry.ManagedRegistry;
-import io.paceline.catalog.internal.registry.RegistryOwner;
+import io.paceline.catalog.internal.registry.RegistryBackend;
 import io.paceline.catalog.internal.registry.StoredService;
 import io.paceline.catalog.internal.source.RoundTrips;
 import io.paceline.gossip.internal.engine.Command;
@@ -22,7 +22,7 @@ import java.util.function.Supplier;
 /** Holds a node's view of the catalog and the registry for its own services. */
 final class NodeCatalog implements AutoCloseable {
   private final NettyDriver driver;
-  private final CatalogFront serviceCatalog;
+  private final DefaultServiceCatalog serviceCatalog;
   private final NodeStore store;
   private final Consumer<ServiceInstance> validator;
   private final NettyProber prober;
@@ -41,7 +41,7 @@ final class NodeCatalog implements AutoCloseable {
       Predicate<? super InetAddress> checkTargets,
       Consumer<ServiceInstance> validator) {
     this.driver = driver;
-    this.serviceCatalog = CatalogFront.open(new GossipSource(events.catalog(), driver), driver.heap());
+    this.serviceCatalog = DefaultServiceCatalog.open(new GossipSource(events.catalog(), driver), driver.heap());
     this.store = store;
     this.validator = validator;
     this.prober = new NettyProber(nodeName, checkTargets);
@@ -55,7 +55,7 @@ final class NodeCatalog implements AutoCloseable {
     serviceCatalog.setCaller(nodeName, roundTrips::from);
   }
 
-  CatalogFront serviceCatalog() {
+  DefaultServiceCatalog serviceCatalog() {
     return serviceCatalog;
   }
 
@@ -86,9 +86,9 @@ final class NodeCatalog implements AutoCloseable {
   /**
    * Publishes the registry's services through the engine and persists them in the data directory.
    */
-  private final class Owner implements RegistryOwner {
+  private final class Owner implements RegistryBackend {
     @Override
-    public CatalogFront catalog() {
+    public DefaultServiceCatalog catalog() {
       return serviceCatalog;
     }
 
@@ -125,7 +125,7 @@ final class NodeCatalog implements AutoCloseable {
    * A handle to a reservation. The engine holds the encoded records until they are published or
    * released.
    */
-  private final class EngineReservation implements RegistryOwner.Reservation {
+  private final class EngineReservation implements RegistryBackend.Reservation {
     @Override
     public CompletableFuture<Void> publish(List<ServiceInstance> latest) {
       return driver.commands(List.of(new Command.PublishReserved(latest)));

@@ -16,9 +16,9 @@ import io.paceline.gossip.internal.engine.EngineEvent;
 import io.paceline.gossip.internal.message.PeerAddress;
 import io.paceline.gossip.internal.serf.SerfMemberEvent;
 import io.paceline.gossip.internal.storage.NodeStore;
-import io.paceline.gossip.internal.transport.EngineOwner;
+import io.paceline.gossip.internal.transport.EngineListener;
 import io.paceline.gossip.internal.transport.NettyDriver;
-import io.paceline.gossip.internal.transport.NodeState;
+import io.paceline.gossip.internal.transport.EngineSnapshot;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * #state}, {@link #catalog}, {@link #coordinates} and the payload listeners is confined to the
  * engine's thread.
  */
-final class NodeEvents implements EngineOwner {
+final class NodeEvents implements EngineListener {
   private static final Logger log = LoggerFactory.getLogger(NodeEvents.class);
 
   /** An application's message to this member. */
@@ -46,8 +46,8 @@ final class NodeEvents implements EngineOwner {
   private final MemorySource catalog = new MemorySource();
   private final CoordinateWatches coordinates = new CoordinateWatches();
   private final JoinTracker joins = new JoinTracker();
-  private final SeedLog seeds = new SeedLog();
-  private final FreshnessLog freshnessLog = new FreshnessLog();
+  private final SeedLogger seeds = new SeedLogger();
+  private final FreshnessLogger freshnessLogger = new FreshnessLogger();
   private final KeyOperationTracker keyOperations = new KeyOperationTracker();
   private final List<ListenerFeed> feeds = new ArrayList<>();
   private final SendTracker sends = new SendTracker();
@@ -69,7 +69,7 @@ final class NodeEvents implements EngineOwner {
   private final Consumer<PeerAddress> onNameLost;
   private final Consumer<Command.AnswerMessage> answers;
 
-  private volatile @Nullable NodeState state;
+  private volatile @Nullable EngineSnapshot state;
   private volatile @Nullable AckTracker acks;
 
   /**
@@ -92,12 +92,12 @@ final class NodeEvents implements EngineOwner {
   }
 
   @Override
-  public void onState(NodeState newState) {
-    NodeState last = state;
+  public void onState(EngineSnapshot newState) {
+    EngineSnapshot last = state;
     state = newState;
     if (catalog.snapshot() != newState.catalog()) {
       catalog.publish(newState.catalog());
-      freshnessLog.onPublished(newState.catalog().freshness());
+      freshnessLogger.onPublished(newState.catalog().freshness());
     }
     if (last == null || last.members() != newState.members()) {
       store.keepPeers(newState.members());
@@ -177,8 +177,8 @@ final class NodeEvents implements EngineOwner {
   }
 
   /** Returns the latest state. Any thread may call this once the driver has started. */
-  NodeState state() {
-    NodeState current = state;
+  EngineSnapshot state() {
+    EngineSnapshot current = state;
     if (current == null) {
       throw new IllegalStateException("the node has not started");
     }
@@ -197,7 +197,7 @@ final class NodeEvents implements EngineOwner {
     return joins;
   }
 
-  SeedLog seeds() {
+  SeedLogger seeds() {
     return seeds;
   }
 

@@ -44,7 +44,7 @@ final class NodeProblems {
    * Returns a warning for each failing seed, and for each kind of configuration mismatch that
    * recently caused this node to reject gossip. Call this method on the engine's thread.
    */
-  static List<String> warnings(SeedLog seeds, NettyDriver driver) {
+  static List<String> warnings(SeedLogger seeds, NettyDriver driver) {
     List<String> warnings = new ArrayList<>();
     seeds.failures().stream().limit(MAX_EXAMPLES).forEach(warnings::add);
     for (Map.Entry<Reason, String> mismatch : MISMATCHES) {

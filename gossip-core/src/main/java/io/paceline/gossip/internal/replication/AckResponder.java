@@ -13,7 +13,7 @@ import java.util.Map;
  * to local readers.
  *
  * <p>If the log exceeds this member's limits, the member still sends an ack once it has {@linkplain
- * OwnerLog#withholdOutdated hidden the instances} that must no longer receive requests.
+ * LogReplica#withholdOutdated hidden the instances} that must no longer receive requests.
  */
 final class AckResponder {
   /**
@@ -97,7 +97,7 @@ final class AckResponder {
    * leaving a gap.
    */
   private boolean continuesCopy(LogBlock block) {
-    OwnerLog copy = replicas.log(block.owner());
+    LogReplica copy = replicas.log(block.owner());
     return block.whole()
         || (copy != null && copy.logId().equals(block.logId()) && block.from() <= copy.upTo());
   }
@@ -107,7 +107,7 @@ final class AckResponder {
   }
 
   private boolean respondIfReached(String owner) {
-    OwnerLog copy = awaited.containsKey(owner) ? replicas.log(owner) : null;
+    LogReplica copy = awaited.containsKey(owner) ? replicas.log(owner) : null;
     return copy != null && respondIfReached(owner, LogState.of(copy));
   }
 

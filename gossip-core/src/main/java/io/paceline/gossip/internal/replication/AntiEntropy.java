@@ -99,7 +99,7 @@ final class AntiEntropy {
   }
 
   /** Asks an owner for the current state of its log, which is hidden on this node. */
-  void askOwner(CatalogPeer owner, OwnerLog hidden) {
+  void askOwner(CatalogPeer owner, LogReplica hidden) {
     // Send our replica's state first. An owner that restarted without services publishes its log
     // only after learning that a peer has a replica.
     remind(owner);
@@ -109,7 +109,7 @@ final class AntiEntropy {
 
   /** Tells a peer which version of its log this node holds. */
   void remind(CatalogPeer peer) {
-    OwnerLog log = replicas.log(peer.name());
+    LogReplica log = replicas.log(peer.name());
     List<LogState> remembered = log == null ? List.of() : List.of(LogState.of(log));
     transmitter.send(peer, new Summary(localName, List.of(), remembered));
   }
@@ -117,7 +117,7 @@ final class AntiEntropy {
   /** Reports rejected log states to their owners, so that the owners can refute forgeries. */
   void reportRefusals() {
     for (LogState state : refused.nextToReport()) {
-      OwnerLog log = replicas.log(state.owner());
+      LogReplica log = replicas.log(state.owner());
       if (log != null) {
         refused.onMerged(log);
       }
@@ -145,7 +145,7 @@ final class AntiEntropy {
    */
   void requestChanges(CatalogPeer owner) {
     if (!fetches.isFetching(owner.name(), owner)) {
-      OwnerLog copy = replicas.log(owner.name());
+      LogReplica copy = replicas.log(owner.name());
       LogState held = copy == null ? LogState.none(owner.name()) : LogState.of(copy);
       transmitter.send(owner, new Request(localName, List.of(held)));
     }
@@ -182,7 +182,7 @@ final class AntiEntropy {
    * the log was rejected for exceeding a limit, since the replica may be full of forged records.
    */
   private LogState wanted(String owner) {
-    OwnerLog log = replicas.log(owner);
+    LogReplica log = replicas.log(owner);
     return log == null || log.isBehindFloor() || refused.contains(owner)
         ? LogState.none(owner)
         : LogState.of(log);
@@ -253,7 +253,7 @@ final class AntiEntropy {
   private void sendSummaries(CatalogPeer to, List<HashRange> ranges) {
     int bytes = 0;
     for (HashRange range : ranges) {
-      for (OwnerLog log : replicas.visibleIn(range)) {
+      for (LogReplica log : replicas.visibleIn(range)) {
         bytes += CatalogCodec.stateBytes(log.owner());
       }
     }
@@ -284,7 +284,7 @@ final class AntiEntropy {
       }
     }
     for (HashRange range : summary.ranges()) {
-      for (OwnerLog log : replicas.visibleIn(range)) {
+      for (LogReplica log : replicas.visibleIn(range)) {
         if (listed.contains(log.owner())) {
           continue;
         }
@@ -315,7 +315,7 @@ final class AntiEntropy {
       LogState theirs,
       List<LogState> wanted,
       List<LogState> ahead) {
-    OwnerLog log = replicas.log(theirs.owner());
+    LogReplica log = replicas.log(theirs.owner());
     if (log != null) {
       boolean far = log.logId().isFarFrom(theirs.logId());
       if (sender.name().equals(log.owner())) {
@@ -338,7 +338,7 @@ final class AntiEntropy {
    * Returns whether a peer's replica contains changes that this node is missing and would accept.
    */
   boolean wants(long nowNanos, LogState theirs) {
-    OwnerLog log = replicas.log(theirs.owner());
+    LogReplica log = replicas.log(theirs.owner());
     LogState ours = log == null ? LogState.none(theirs.owner()) : LogState.of(log);
     return theirs.isAheadOf(ours)
         && (log == null || !log.logId().isFarFrom(theirs.logId()))
@@ -395,7 +395,7 @@ final class AntiEntropy {
     // Send a single page, because streaming a whole catalog would exceed both sides' memory.
     long bytesLeft = CatalogLimits.PAGE_BYTES - BlockPacker.HEAD_BYTES;
     for (LogState theirs : requested) {
-      OwnerLog log = replicas.log(theirs.owner());
+      LogReplica log = replicas.log(theirs.owner());
       if (log != null && isUseful(log, theirs)) {
         LogBlock block = log.blockAfter(theirs.logId(), theirs.upTo());
         bytesLeft -= BlockPacker.bytes(block);
@@ -409,7 +409,7 @@ final class AntiEntropy {
   }
 
   /** Returns whether this replica can supply changes that the peer is missing. */
-  private boolean isUseful(OwnerLog log, LogState theirs) {
+  private boolean isUseful(LogReplica log, LogState theirs) {
     return replicas.isVisible(log) && !log.isBehindFloor() && LogState.of(log).isAheadOf(theirs);
   }
 
@@ -439,10 +439,10 @@ final class AntiEntropy {
     }
 
     /** Adds a range and all of its logs, in hash order. */
-    void add(HashRange range, List<OwnerLog> logs) {
+    void add(HashRange range, List<LogReplica> logs) {
       long first = range.first();
       bytes += RANGE_BYTES;
-      for (OwnerLog log : logs) {
+      for (LogReplica log : logs) {
         int more = CatalogCodec.stateBytes(log.owner());
         if (bytes + more > maxBytes && log.hash() != first) {
           ranges.add(new HashRange(first, log.hash() - 1));

@@ -122,13 +122,13 @@ final class BlockReceiver {
    * copy of its log was written by a different process, or if there is no copy to compare with.
    */
   private boolean mayFollowRestart(LogBlock block) {
-    OwnerLog log = replicas.log(block.owner());
+    LogReplica log = replicas.log(block.owner());
     return log == null || (log.logId().bootId() != block.logId().bootId() && replicas.isVisible(log));
   }
 
   /** Notifies the owner if it sent a block with an epoch that this node doesn't accept. */
   private void notifyIfStaleEpoch(@Nullable CatalogPeer sender, LogBlock block) {
-    OwnerLog log = replicas.log(block.owner());
+    LogReplica log = replicas.log(block.owner());
     if (log != null
         && (log.logId().isAfter(block.logId()) || log.logId().isFarFrom(block.logId()))
         && sender != null
@@ -152,7 +152,7 @@ final class BlockReceiver {
 
   private void onRefused(long nowNanos, LogBlock block) {
     counters.increment(CatalogCounter.REFUSED);
-    OwnerLog held = replicas.log(block.owner());
+    LogReplica held = replicas.log(block.owner());
     refused.onRefused(nowNanos, requireNonNull(peers.capable(block.owner())), block, held);
     if (held != null) {
       held.withholdOutdated(block);
@@ -168,7 +168,7 @@ final class BlockReceiver {
    */
 
   private void detectGap(long nowNanos, @Nullable CatalogPeer sender, LogBlock block) {
-    OwnerLog log = replicas.log(block.owner());
+    LogReplica log = replicas.log(block.owner());
     if (sender != null
         && log != null
         && log.hasGap()
@@ -182,7 +182,7 @@ final class BlockReceiver {
 
   /** Requests the changes that are still missing from an owner's log. */
   private void repairGap(String owner) {
-    OwnerLog log = replicas.log(owner);
+    LogReplica log = replicas.log(owner);
     CatalogPeer sender = peers.capable(requireNonNull(senderByGap.remove(owner)));
     if (log != null && log.hasGap() && sender != null) {
       antiEntropy.request(sender, owner);

@@ -188,7 +188,7 @@ final class CatalogBroadcasts {
   }
 
   private @Nullable LogBlock current(Broadcast broadcast) {
-    OwnerLog log = replicas.log(broadcast.owner);
+    LogReplica log = replicas.log(broadcast.owner);
     if (log == null || !log.logId().equals(broadcast.logId)) {
       return null;
     }

@@ -243,7 +243,7 @@ final class CatalogCodec {
 
     private Digest digest() throws WireFormatException {
       if (ranges.isEmpty() || checksums.size() != HashRange.PARTS) {
-        throw invalid("digest needs a range and " + HashRange.PARTS + " folds");
+        throw invalid("digest needs a range and " + HashRange.PARTS + " checksums");
       }
       return new Digest(sender, ranges.get(0), checksums, asks);
     }
@@ -259,7 +259,7 @@ final class CatalogCodec {
   }
 
   private static List<Long> readChecksums(MsgpackReader in) throws WireFormatException {
-    ByteBuffer bytes = readFixed(in, CHECKSUM_BYTES * HashRange.PARTS, "folds");
+    ByteBuffer bytes = readFixed(in, CHECKSUM_BYTES * HashRange.PARTS, "checksums");
     List<Long> checksums = new ArrayList<>(HashRange.PARTS);
     while (bytes.hasRemaining()) {
       checksums.add(bytes.getLong());

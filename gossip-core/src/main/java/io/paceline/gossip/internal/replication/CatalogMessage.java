@@ -97,7 +97,7 @@ sealed interface CatalogMessage {
   /**
    * Describes how much of a log a member has replicated.
    *
-   * @param checksum the log's {@link OwnerLog#checksum}, or 0 if unknown
+   * @param checksum the log's {@link LogReplica#checksum}, or 0 if unknown
    */
   record LogState(String owner, LogId logId, long upTo, long floor, long checksum) {
     /** Returns a state indicating that none of the owner's log has been replicated. */
@@ -105,7 +105,7 @@ sealed interface CatalogMessage {
       return new LogState(owner, new LogId(0, 0), 0, 0, 0);
     }
 
-    static LogState of(OwnerLog log) {
+    static LogState of(LogReplica log) {
       return new LogState(log.owner(), log.logId(), log.upTo(), log.floor(), log.checksum());
     }
 
@@ -117,7 +117,7 @@ sealed interface CatalogMessage {
     /**
      * Returns whether this state has reached the same version as a log, but has different content.
      */
-    boolean divergesFrom(OwnerLog log) {
+    boolean divergesFrom(LogReplica log) {
       return logId.equals(log.logId())
           && upTo == log.upTo()
           && floor == log.floor()

@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The main components, starting from the core:
  *
  * <ul>
- *   <li>{@link OwnerLog} holds one owner's log and implements the merge rules
+ *   <li>{@link LogReplica} holds one owner's log and implements the merge rules
  *   <li>{@link Replicas} holds all logs, controls their visibility and enforces their limits
  *   <li>{@link RefusedLogs} tracks logs that exceed those limits
  *   <li>{@link LocalLog} holds this node's log; {@link LogPublisher} manages its epoch and
@@ -190,7 +190,7 @@ public final class CatalogProtocol {
       digests.start(nowNanos);
     }
     peers.put(peer);
-    OwnerLog kept = replicas.onUp(peer);
+    LogReplica kept = replicas.onUp(peer);
     if (kept != null) {
       returned.onReturned(nowNanos, kept);
     }
@@ -229,7 +229,7 @@ public final class CatalogProtocol {
    */
   public void onMemberFailed(long nowNanos, String name, long suspectedNanos, boolean isolated) {
     CatalogPeer peer = peers.up(name);
-    OwnerLog log = replicas.log(name);
+    LogReplica log = replicas.log(name);
     onMemberDown(nowNanos, name);
     if (peer == null || peer.crashedNanos() != null) {
       return;

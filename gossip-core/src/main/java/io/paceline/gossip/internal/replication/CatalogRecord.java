@@ -58,7 +58,7 @@ record CatalogRecord(
     return bodyBytes == 0;
   }
 
-  /** Returns this record's contribution to {@link OwnerLog#checksum}. */
+  /** Returns this record's contribution to {@link LogReplica#checksum}. */
   long hash() {
     return StableHash.with(
         StableHash.with(StableHash.of(id), version), StableHash.of(body().toByteArray()));

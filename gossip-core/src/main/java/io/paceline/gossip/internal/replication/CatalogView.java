@@ -5,7 +5,7 @@ import io.paceline.catalog.Freshness;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.internal.snapshot.NodeRecord;
+import io.paceline.catalog.internal.snapshot.NodePlaceholder;
 import io.paceline.catalog.internal.snapshot.Origin;
 import io.paceline.catalog.internal.snapshot.SnapshotBuilder;
 import io.paceline.gossip.internal.swim.DeadlineQueue;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class CatalogView {
   private final PeerTable peers;
   private final SnapshotBuilder builder = new SnapshotBuilder();
-  private final ShownNodes nodes = new ShownNodes(builder, name -> up(name) != null);
+  private final CatalogNodes nodes = new CatalogNodes(builder, name -> up(name) != null);
   private final ExternalNodes external = new ExternalNodes(builder, nodes::has);
   private final IncompleteServices incomplete;
 
@@ -167,8 +167,8 @@ final class CatalogView {
 
   private void put(CatalogPeer owner, ServiceInstance instance) {
     Long crashedNanos = owner.crashedNanos();
-    if (NodeRecord.isOfMember(instance)) {
-      nodes.setChecks(owner.name(), NodeRecord.checks(instance));
+    if (NodePlaceholder.isOfMember(instance)) {
+      nodes.setChecks(owner.name(), NodePlaceholder.checks(instance));
     } else if (instance.externalNode().isPresent()) {
       NodeEntry node = instance.externalNode().get();
       external.put(owner.name(), ServiceEntry.of(instance, node, owner.suspicion()));
@@ -183,7 +183,7 @@ final class CatalogView {
   }
 
   private void remove(String owner, ServiceInstance instance) {
-    if (NodeRecord.isOfMember(instance)) {
+    if (NodePlaceholder.isOfMember(instance)) {
       nodes.setChecks(owner, List.of());
     } else if (instance.externalNode().isPresent()) {
       external.remove(owner, instance);

@@ -3,7 +3,7 @@ package io.paceline.gossip.internal.replication;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.internal.snapshot.NodeRecord;
+import io.paceline.catalog.internal.snapshot.NodePlaceholder;
 import io.paceline.catalog.internal.snapshot.SnapshotBuilder;
 import io.paceline.common.internal.validation.Names;
 import java.util.Comparator;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks external nodes (nodes that are not cluster members) and the services that members register
- * on them. A node is visible as long as it has a service or a {@link NodeRecord}. If several
+ * on them. A node is visible as long as it has a service or a {@link NodePlaceholder}. If several
  * members register the same service on the same node, the member whose name sorts first wins, so
  * the result does not depend on arrival order. An external node is hidden if it has the same name
  * as a member, because a member's services may be defined only by that member. Node names are
@@ -95,7 +95,7 @@ final class ExternalNodes {
       ServiceInstance removed = before.instance();
       builder.remove(removed.service(), before.node().name(), removed.id());
     }
-    if (after != null && !NodeRecord.is(after.instance()) && !isMember.test(after.node().name())) {
+    if (after != null && !NodePlaceholder.is(after.instance()) && !isMember.test(after.node().name())) {
       builder.put(after);
     }
   }
@@ -109,8 +109,8 @@ final class ExternalNodes {
       return;
     }
     NodeEntry first = claims.firstEntry().getValue().node();
-    ServiceEntry own = effectiveEntry(claims, NodeRecord.id(first.name()));
+    ServiceEntry own = effectiveEntry(claims, NodePlaceholder.id(first.name()));
     builder.putNode(
-        own != null && NodeRecord.is(own.instance()) ? NodeRecord.node(own.instance()) : first);
+        own != null && NodePlaceholder.is(own.instance()) ? NodePlaceholder.node(own.instance()) : first);
   }
 }

@@ -6,8 +6,8 @@ import static java.util.Objects.requireNonNullElse;
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.internal.snapshot.Cause;
-import io.paceline.catalog.internal.snapshot.NodeRecord;
+import io.paceline.catalog.internal.snapshot.FreshnessCause;
+import io.paceline.catalog.internal.snapshot.NodePlaceholder;
 import io.paceline.catalog.internal.snapshot.SnapshotBuilder;
 import io.paceline.common.internal.validation.Names;
 import io.paceline.gossip.internal.swim.DeadlineQueue;
@@ -83,7 +83,7 @@ final class IncompleteServices {
     add(
         new Key(Kind.CRASHED, member),
         Stream.of(service),
-        Cause.PEER.partial(sinceNanos, member.concat(" seems to have crashed")));
+        FreshnessCause.PEER.partial(sinceNanos, member.concat(" seems to have crashed")));
   }
 
   void endCrash(String member) {
@@ -95,9 +95,9 @@ final class IncompleteServices {
   }
 
   /** A member that was cut off itself cannot blame its peers for their silence, or their return. */
-  private Cause causeAt(long nanos) {
+  private FreshnessCause causeAt(long nanos) {
     boolean isolated = isolatedAtNanos != null && nanos - isolatedAtNanos < SILENT_FOR.toNanos();
-    return isolated ? Cause.UNAVAILABLE : Cause.PEER;
+    return isolated ? FreshnessCause.UNAVAILABLE : FreshnessCause.PEER;
   }
 
   /** Marks the services that have no instance left, now that a silent member's are hidden. */
@@ -173,7 +173,7 @@ final class IncompleteServices {
 
   private static Stream<String> servicesOf(List<ServiceInstance> records) {
     return records.stream()
-        .filter(record -> !NodeRecord.isOfMember(record))
+        .filter(record -> !NodePlaceholder.isOfMember(record))
         .map(ServiceInstance::service);
   }
 

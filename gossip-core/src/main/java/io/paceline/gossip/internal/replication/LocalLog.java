@@ -57,7 +57,7 @@ final class LocalLog {
   private final String node;
   private final Deque<Tombstone> tombstones = new ArrayDeque<>();
 
-  private final OwnerLog log;
+  private final LogReplica log;
   private final HeapAccount account;
 
   /** The epoch that this run has chosen, or the stored epoch if it has not chosen one yet. */
@@ -69,7 +69,7 @@ final class LocalLog {
   LocalLog(ReplicationConfig config, String node, HeapBudget heap) {
     this.config = config;
     this.node = node;
-    this.log = new OwnerLog(node, new LogId(0, 0));
+    this.log = new LogReplica(node, new LogId(0, 0));
     this.account = heap.open(HeapShare.REGISTRATIONS);
     account.utilization(this::utilization);
   }
@@ -86,7 +86,7 @@ final class LocalLog {
     return Math.max(ofHeap, Math.max(ofBytes, ofRecords));
   }
 
-  OwnerLog log() {
+  LogReplica log() {
     return log;
   }
 

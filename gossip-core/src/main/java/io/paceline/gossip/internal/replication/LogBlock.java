@@ -9,7 +9,7 @@ import java.util.List;
  * replica removes any records up to that version that are not in the block. A whole block may also
  * include later records.
  *
- * @param floor the version up to which tombstones have been dropped; see {@link OwnerLog}
+ * @param floor the version up to which tombstones have been dropped; see {@link LogReplica}
  * @param records the records, in ascending version order
  */
 record LogBlock(

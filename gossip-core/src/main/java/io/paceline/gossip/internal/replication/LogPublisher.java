@@ -171,7 +171,7 @@ final class LogPublisher {
   private void flush(long nowNanos) {
     flush = null;
     lastFlushNanos = nowNanos;
-    OwnerLog log = local.log();
+    LogReplica log = local.log();
     if (!announced) {
       announceLog(nowNanos);
     } else if (log.upTo() > sentUpTo) {

@@ -2,7 +2,7 @@ package io.paceline.gossip.internal.replication;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.internal.footprint.SharedParts;
+import io.paceline.catalog.internal.footprint.InstanceInterner;
 
 /**
  * Reduces the memory used by replicated records. Values that instances have in common are
@@ -10,7 +10,7 @@ import io.paceline.catalog.internal.footprint.SharedParts;
  * newer release cannot be recreated, so it is kept.
  */
 final class RecordPool {
-  private final SharedParts parts = new SharedParts();
+  private final InstanceInterner interner = new InstanceInterner();
   private long droppedBodyBytes;
 
   /**
@@ -25,19 +25,19 @@ final class RecordPool {
     boolean drops = RecordCodec.encode(instance).equals(body);
     droppedBodyBytes += drops ? record.bodyHeapBytes() : 0;
     return new CatalogRecord(
-        record.id(), record.version(), drops ? null : body, body.size(), parts.acquire(instance));
+        record.id(), record.version(), drops ? null : body, body.size(), interner.acquire(instance));
   }
 
   void release(CatalogRecord record) {
     ServiceInstance instance = record.instance();
     if (instance != null) {
       droppedBodyBytes -= record.encoded() == null ? record.bodyHeapBytes() : 0;
-      parts.release(instance);
+      interner.release(instance);
     }
   }
 
   /** Returns the bytes saved compared with the sum of {@link CatalogRecord#heapBytes}. */
   long savedBytes() {
-    return droppedBodyBytes + parts.savedBytes();
+    return droppedBodyBytes + interner.savedBytes();
   }
 }

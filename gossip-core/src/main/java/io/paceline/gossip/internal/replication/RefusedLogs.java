@@ -4,7 +4,7 @@ import static java.util.stream.Collectors.toSet;
 
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.internal.snapshot.Cause;
+import io.paceline.catalog.internal.snapshot.FreshnessCause;
 import io.paceline.common.internal.validation.Names;
 import io.paceline.gossip.internal.replication.CatalogMessage.LogState;
 import java.util.HashMap;
@@ -90,7 +90,7 @@ final class RefusedLogs {
    * Records a rejected block and marks its services as stale. {@code held} is the local replica of
    * the owner's log, if any.
    */
-  void onRefused(long nowNanos, CatalogPeer owner, LogBlock block, @Nullable OwnerLog held) {
+  void onRefused(long nowNanos, CatalogPeer owner, LogBlock block, @Nullable LogReplica held) {
     String name = owner.name();
     LogState state = LogState.of(block);
     Refusal refusal = refuse(nowNanos, state);
@@ -139,7 +139,7 @@ final class RefusedLogs {
         new Refusal(
             before != null && before.state.isAheadOf(state) ? before.state : state,
             nowNanos + CatalogLimits.REFUSAL_NANOS,
-            before != null ? before.freshness : Cause.LIMIT.partial(nowNanos, REASON),
+            before != null ? before.freshness : FreshnessCause.LIMIT.partial(nowNanos, REASON),
             before != null ? before.services : new TreeSet<>(Names.ORDER));
     byOwner.put(state.owner(), refusal);
     return refusal;
@@ -147,7 +147,7 @@ final class RefusedLogs {
 
   private void markUnnamed(long nowNanos, String owner) {
     if (unnamed.add(owner) && unnamed.size() == 1) {
-      view.limitedFreshness(Cause.LIMIT.partial(nowNanos, REASON));
+      view.limitedFreshness(FreshnessCause.LIMIT.partial(nowNanos, REASON));
     }
   }
 
@@ -160,7 +160,7 @@ final class RefusedLogs {
   }
 
   /** Returns the instances that a block would add, change or remove, decoding them lazily. */
-  private static Stream<ServiceInstance> changedInstances(LogBlock block, @Nullable OwnerLog held) {
+  private static Stream<ServiceInstance> changedInstances(LogBlock block, @Nullable LogReplica held) {
     Stream<ServiceInstance> changed =
         block.records().stream().flatMap(record -> changedInstances(block.owner(), record, held));
     if (held == null || !block.whole()) {
@@ -172,7 +172,7 @@ final class RefusedLogs {
   }
 
   private static Stream<ServiceInstance> changedInstances(
-      String owner, CatalogRecord record, @Nullable OwnerLog held) {
+      String owner, CatalogRecord record, @Nullable LogReplica held) {
     CatalogRecord old = held == null ? null : held.record(record.id());
     if (old != null && old.body().equals(record.body())) {
       return Stream.empty();
@@ -206,7 +206,7 @@ final class RefusedLogs {
         (name, last) -> new Refusal(last.state, retryAtNanos, last.freshness, last.services));
   }
 
-  void onMerged(OwnerLog log) {
+  void onMerged(LogReplica log) {
     if (requested != null
         && requested.owner().equals(log.owner())
         && !requested.isAheadOf(LogState.of(log))) {

@@ -1,7 +1,7 @@
 package io.paceline.gossip.internal.replication;
 
 import io.paceline.catalog.Freshness;
-import io.paceline.catalog.internal.snapshot.Cause;
+import io.paceline.catalog.internal.snapshot.FreshnessCause;
 import io.paceline.gossip.internal.swim.DeadlineQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +33,7 @@ final class RefusedMembers {
       expiry.cancel();
     } else {
       view.membersFreshness(
-          Cause.LIMIT.partial(nowNanos, "the members exceed a limit of this node"));
+          FreshnessCause.LIMIT.partial(nowNanos, "the members exceed a limit of this node"));
     }
     expiry = timers.at(nowNanos + QUIET_NANOS, now -> view.membersFreshness(Freshness.CURRENT));
   }

@@ -51,7 +51,7 @@ final class Replicas {
         ((Comparator<RingKey>) (a, b) -> Long.compareUnsigned(a.hash, b.hash))
             .thenComparing(RingKey::owner);
 
-    static RingKey of(OwnerLog log) {
+    static RingKey of(LogReplica log) {
       return new RingKey(log.hash(), log.owner());
     }
   }
@@ -61,8 +61,8 @@ final class Replicas {
   private final CatalogView view;
   private final Counters<CatalogCounter> counters;
 
-  private final Map<String, OwnerLog> logs = new LinkedHashMap<>();
-  private final TreeMap<RingKey, OwnerLog> visibleLogs = new TreeMap<>(RingKey.ORDER);
+  private final Map<String, LogReplica> logs = new LinkedHashMap<>();
+  private final TreeMap<RingKey, LogReplica> visibleLogs = new TreeMap<>(RingKey.ORDER);
 
   /** Maps each departed owner to the time it died or left, oldest first. */
   private final Map<String, Long> downSince = new LinkedHashMap<>();
@@ -76,7 +76,7 @@ final class Replicas {
   /** The portion of {@link #heapBytes} used by logs whose owners have died or left. */
   private long downHeapBytes;
 
-  private final RunningFolds checksums = new RunningFolds();
+  private final DigestChecksums checksums = new DigestChecksums();
 
   Replicas(
       ReplicationConfig config,
@@ -92,12 +92,12 @@ final class Replicas {
     account.utilization(this::utilization);
   }
 
-  @Nullable OwnerLog log(String owner) {
+  @Nullable LogReplica log(String owner) {
     return logs.get(owner);
   }
 
   /** Returns whether a log is visible and included in digests. */
-  boolean isVisible(OwnerLog log) {
+  boolean isVisible(LogReplica log) {
     return visibleLogs.containsKey(RingKey.of(log));
   }
 
@@ -133,7 +133,7 @@ final class Replicas {
     long largest =
         logs.values().stream()
             .filter(log -> peers.capable(log.owner()) != null)
-            .mapToLong(OwnerLog::heapBytes)
+            .mapToLong(LogReplica::heapBytes)
             .max()
             .orElse(0);
     return account.partOfLimit(heapBytesOfOwnersUp() + largest);
@@ -141,18 +141,18 @@ final class Replicas {
 
   /** Returns the number of records in all logs, including tombstones. */
   int records() {
-    return logs.values().stream().mapToInt(OwnerLog::size).sum();
+    return logs.values().stream().mapToInt(LogReplica::size).sum();
   }
 
   /** Returns the visible logs in a range, in hash order. */
-  List<OwnerLog> visibleIn(HashRange range) {
+  List<LogReplica> visibleIn(HashRange range) {
     return visibleIn(range, Integer.MAX_VALUE);
   }
 
   /** Returns the first {@code max} visible logs in a range, in hash order. */
-  List<OwnerLog> visibleIn(HashRange range, int max) {
-    List<OwnerLog> found = new ArrayList<>();
-    for (OwnerLog log : visibleLogs.tailMap(new RingKey(range.first(), ""), true).values()) {
+  List<LogReplica> visibleIn(HashRange range, int max) {
+    List<LogReplica> found = new ArrayList<>();
+    for (LogReplica log : visibleLogs.tailMap(new RingKey(range.first(), ""), true).values()) {
       if (found.size() == max || !range.contains(log.hash())) {
         break;
       }
@@ -180,22 +180,22 @@ final class Replicas {
    * Starts including the local log in digests. Local changes are applied directly to that log,
    * bypassing this class.
    */
-  void publish(OwnerLog local) {
+  void publish(LogReplica local) {
     add(local);
   }
 
-  private void add(OwnerLog log) {
+  private void add(LogReplica log) {
     logs.put(log.owner(), log);
     makeVisible(log);
   }
 
-  private void makeVisible(OwnerLog log) {
+  private void makeVisible(LogReplica log) {
     if (visibleLogs.put(RingKey.of(log), log) == null) {
       checksums.add(log);
     }
   }
 
-  private void hide(OwnerLog log) {
+  private void hide(LogReplica log) {
     if (visibleLogs.remove(RingKey.of(log)) != null) {
       checksums.remove(log);
     }
@@ -207,8 +207,8 @@ final class Replicas {
    * Handles a peer that is alive or suspect. Returns its log, still hidden, if one was retained
    * while the peer was down; otherwise returns null.
    */
-  @Nullable OwnerLog onUp(CatalogPeer peer) {
-    OwnerLog log = logs.get(peer.name());
+  @Nullable LogReplica onUp(CatalogPeer peer) {
+    LogReplica log = logs.get(peer.name());
     List<ServiceInstance> visible = visibleInstances(log);
     view.publish(peer, peer.isCapable() ? visible : List.of());
     // Drop the log if the member was replaced by a process without catalog support.
@@ -220,30 +220,30 @@ final class Replicas {
   }
 
   /** Removes the log's owner from the set of departed owners. Returns whether it was in the set. */
-  private boolean clearDown(OwnerLog log) {
+  private boolean clearDown(LogReplica log) {
     boolean wasDown = downSince.remove(log.owner()) != null;
     downHeapBytes -= wasDown ? log.heapBytes() : 0;
     return wasDown;
   }
 
   /** Hides a log until it is confirmed to be current. */
-  void onUnconfirmed(OwnerLog log) {
+  void onUnconfirmed(LogReplica log) {
     view.hideServices(log.owner(), log.instances());
     hide(log);
   }
 
   /** Makes a returning owner's log visible again, now that it is known to be current. */
-  void onConfirmed(OwnerLog log) {
+  void onConfirmed(LogReplica log) {
     makeVisible(log);
     log.instances().forEach(instance -> view.change(log.owner(), null, instance));
   }
 
-  private List<ServiceInstance> visibleInstances(@Nullable OwnerLog log) {
+  private List<ServiceInstance> visibleInstances(@Nullable LogReplica log) {
     return log != null && isVisible(log) ? log.instances() : List.of();
   }
 
   void onDown(long nowNanos, String name) {
-    OwnerLog log = logs.get(name);
+    LogReplica log = logs.get(name);
     view.hide(name, visibleInstances(log));
     if (log != null) {
       hide(log);
@@ -272,7 +272,7 @@ final class Replicas {
     forget(requireNonNull(logs.get(downSince.keySet().iterator().next())));
   }
 
-  private void forget(OwnerLog log) {
+  private void forget(LogReplica log) {
     heapBytes -= log.heapBytes();
     log.records().forEach(pool::release);
     logs.remove(log.owner());
@@ -287,7 +287,7 @@ final class Replicas {
     if (peers.capable(block.owner()) == null) {
       return Outcome.UNKNOWN_OWNER;
     }
-    OwnerLog log = logs.get(block.owner());
+    LogReplica log = logs.get(block.owner());
     if (log != null
         && (log.logId().isAfter(block.logId()) || log.logId().isFarFrom(block.logId()))) {
       return Outcome.KNOWN;
@@ -306,7 +306,7 @@ final class Replicas {
     return outcome;
   }
 
-  private Outcome merge(OwnerLog log, LogBlock block) {
+  private Outcome merge(LogReplica log, LogBlock block) {
     long before = log.heapBytes();
     boolean restarts = block.logId().isAfter(log.logId());
     if (restarts) {
@@ -319,17 +319,17 @@ final class Replicas {
   }
 
   /** Clears a replica and switches it to the generation reported by its owner. */
-  void reset(OwnerLog log, LogId logId) {
+  void reset(LogReplica log, LogId logId) {
     long before = log.heapBytes();
     log.restart(logId);
     heapBytes += log.heapBytes() - before;
     account.resize(heapBytes());
   }
 
-  private OwnerLog newLog(LogBlock block) {
+  private LogReplica newLog(LogBlock block) {
     String owner = block.owner();
     // Epoch -1 sorts before every real generation.
-    OwnerLog log = new OwnerLog(owner, new LogId(-1, 0), pool);
+    LogReplica log = new LogReplica(owner, new LogId(-1, 0), pool);
     log.listener(
         (before, after) -> {
           if (isVisible(log)) {
@@ -342,8 +342,8 @@ final class Replicas {
   }
 
   /** Returns the block with its new records decoded, or null if the block would exceed a limit. */
-  private @Nullable LogBlock decodeIfRoom(@Nullable OwnerLog log, boolean begins, LogBlock block) {
-    OwnerLog base = log == null || begins ? new OwnerLog(block.owner(), block.logId()) : log;
+  private @Nullable LogBlock decodeIfRoom(@Nullable LogReplica log, boolean begins, LogBlock block) {
+    LogReplica base = log == null || begins ? new LogReplica(block.owner(), block.logId()) : log;
     long ownerBytes = base.bytes() + base.growth(block);
     // Enforce the limits only if the log grows, so that an owner that is over a limit can still
     // remove services.
@@ -352,7 +352,7 @@ final class Replicas {
             || base.sizeWith(block) > config.maxOwnerRecords() + CatalogLimits.TOMBSTONES)) {
       return null;
     }
-    OwnerLog.Decoded decoded = base.decode(block, this::makeRoomToDecode);
+    LogReplica.Decoded decoded = base.decode(block, this::makeRoomToDecode);
     if (decoded == null) {
       return null;
     }
@@ -386,7 +386,7 @@ final class Replicas {
     return true;
   }
 
-  private void countNotUnderstood(OwnerLog log, LogBlock block) {
+  private void countNotUnderstood(LogReplica log, LogBlock block) {
     for (CatalogRecord record : block.records()) {
       CatalogRecord held = log.record(record.id());
       if (held != null && !held.isTombstone() && held.instance() == null) {

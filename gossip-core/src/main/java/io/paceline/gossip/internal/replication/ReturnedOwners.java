@@ -48,12 +48,12 @@ final class ReturnedOwners {
   private static final Duration OWNER_WAIT = Duration.ofSeconds(2);
 
   private static final class Unconfirmed {
-    final OwnerLog log;
+    final LogReplica log;
     final LogState kept;
     @Nullable LogState reported;
     boolean ownerHasReported;
 
-    Unconfirmed(OwnerLog log) {
+    Unconfirmed(LogReplica log) {
       this.log = log;
       this.kept = LogState.of(log);
     }
@@ -85,7 +85,7 @@ final class ReturnedOwners {
     this.antiEntropy = antiEntropy;
   }
 
-  void onReturned(long nowNanos, OwnerLog kept) {
+  void onReturned(long nowNanos, LogReplica kept) {
     byOwner.put(kept.owner(), new Unconfirmed(kept));
     view.publishUnconfirmed(nowNanos, kept.owner(), kept.instances());
     if (byOwner.size() <= OWNERS_PER_ROUND) {
@@ -106,7 +106,7 @@ final class ReturnedOwners {
   void onCatchUp(long nowNanos, Summary complete) {
     Set<String> listed = complete.logs().stream().map(LogState::owner).collect(Collectors.toSet());
     for (HashRange range : complete.ranges()) {
-      for (OwnerLog log : replicas.visibleIn(range)) {
+      for (LogReplica log : replicas.visibleIn(range)) {
         if (!listed.contains(log.owner()) && peers.capable(log.owner()) != null) {
           replicas.onUnconfirmed(log);
           onReturned(nowNanos, log);
@@ -122,7 +122,7 @@ final class ReturnedOwners {
     return !byOwner.isEmpty() && nowNanos - firstReturnNanos < OWNER_WAIT.toNanos();
   }
 
-  /** Stops waiting for a member, because its log is shown, or it is down or has no catalog. */
+  /** Stops waiting for a member, because its log is visible, or it is down or has no catalog. */
   void forget(String owner) {
     if (byOwner.remove(owner) != null) {
       view.endUnconfirmed(owner);
@@ -199,7 +199,7 @@ final class ReturnedOwners {
     retryAfter(nowNanos, backoff.nextNanos());
   }
 
-  private void askOwner(OwnerLog log) {
+  private void askOwner(LogReplica log) {
     antiEntropy.askOwner(requireNonNull(peers.capable(log.owner())), log);
   }
 

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class MemberStates {
   private final MemberDirectory directory;
-  private final KnownTags tags;
+  private final TagCache tags;
   private final int maxMembers;
   private final Consumer<SerfMemberEvent> events;
   private final Consumer<String> forgotten;
@@ -46,7 +46,7 @@ final class MemberStates {
    */
   MemberStates(
       MemberDirectory directory,
-      KnownTags tags,
+      TagCache tags,
       int maxMembers,
       Consumer<SerfMemberEvent> events,
       Consumer<String> forgotten) {

@@ -32,7 +32,7 @@ final class EngineLoop {
   }
 
   private final EventLoop loop;
-  private final EngineOwner owner;
+  private final EngineListener listener;
   private final Faults faults;
   private final EngineTimer timer;
   private final Queue<Runnable> afterPublish = new ArrayDeque<>();
@@ -40,12 +40,12 @@ final class EngineLoop {
   private @Nullable GossipEngine engine;
   private Runnable flush = () -> {};
   private List<EngineEvent> events = new ArrayList<>();
-  private volatile @Nullable NodeState published;
+  private volatile @Nullable EngineSnapshot published;
   private volatile String stopReason = "the node is closed";
 
-  EngineLoop(EventLoop loop, EngineOwner owner, Faults faults) {
+  EngineLoop(EventLoop loop, EngineListener listener, Faults faults) {
     this.loop = loop;
-    this.owner = owner;
+    this.listener = listener;
     this.faults = faults;
     this.timer = new EngineTimer(loop, this::nextDeadline, this::onDeadline);
   }
@@ -145,7 +145,7 @@ final class EngineLoop {
   }
 
   /** Returns the last published state, or null if the loop has not started. Thread-safe. */
-  @Nullable NodeState state() {
+  @Nullable EngineSnapshot state() {
     return published;
   }
 
@@ -188,7 +188,7 @@ final class EngineLoop {
     CatalogSnapshot catalog = owned.catalog();
     Set<String> withCoordinate = owned.membersWithCoordinate();
     boolean isolated = owned.seemsIsolated();
-    NodeState last = published;
+    EngineSnapshot last = published;
     boolean same =
         last != null
             && last.members() == members
@@ -197,9 +197,9 @@ final class EngineLoop {
             && last.membersWithCoordinate() == withCoordinate
             && last.seemsIsolated() == isolated;
     if (!same) {
-      NodeState state = new NodeState(members, local, catalog, withCoordinate, isolated);
+      EngineSnapshot state = new EngineSnapshot(members, local, catalog, withCoordinate, isolated);
       published = state;
-      owner.onState(state);
+      listener.onState(state);
     }
   }
 
@@ -207,7 +207,7 @@ final class EngineLoop {
     if (!events.isEmpty()) {
       List<EngineEvent> batch = events;
       events = new ArrayList<>();
-      batch.forEach(event -> step(() -> owner.onEvent(event)));
+      batch.forEach(event -> step(() -> listener.onEvent(event)));
     }
   }
 

@@ -4,7 +4,7 @@ import static io.paceline.gossip.internal.engine.DialingEngine.address;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.Freshness;
-import io.paceline.catalog.internal.snapshot.Cause;
+import io.paceline.catalog.internal.snapshot.FreshnessCause;
 import io.paceline.gossip.internal.engine.PreviousRun.Peer;
 import io.paceline.gossip.internal.message.PeerAddress;
 import io.paceline.testing.Promise;
@@ -25,7 +25,7 @@ class ClusterSearchTest {
   void a_node_is_still_loading_when_it_is_ready_and_names_the_seeds_that_fail() {
     DialingEngine a = start(PreviousRun.NONE, "refusing");
     a.pass(CatalogFreshness.READY_AFTER.plusSeconds(2));
-    assertThat(a.freshness()).matches(Freshness::isStale).matches(Cause.LOADING::explains);
+    assertThat(a.freshness()).matches(Freshness::isStale).matches(FreshnessCause.LOADING::explains);
     assertThat(a.freshness().reason()).contains("could not join " + SEED);
   }
 

@@ -65,7 +65,7 @@ final class DialingEngine implements Outbox {
 
   DialingEngine(long seed) {
     engine =
-        new LayeredEngine(
+        new DefaultGossipEngine(
             EngineConfig.builder("a", address(1), Map.of(), SwimConfig.lan()).build(),
             new Sizer(),
             new SplittableRandom(seed),

@@ -151,7 +151,7 @@ final class EngineNet {
       this.packets = new PacketCodec(wire);
       this.streams = new StreamCodec(wire);
       this.engine =
-          new LayeredEngine(
+          new DefaultGossipEngine(
               EngineConfig.builder(name, address, Map.of("role", name), SwimConfig.lan()).build(),
               new Sizer(packets.overheadBytes()),
               random.split(),

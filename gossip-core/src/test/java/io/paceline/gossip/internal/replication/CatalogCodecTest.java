@@ -189,7 +189,7 @@ class CatalogCodecTest {
   void the_documented_example_is_what_is_sent() throws WireFormatException {
     ServiceInstance web =
         InstanceBuilder.of("web").node("n1").id("w1").port(8080).tags("v2").build();
-    OwnerLog log = new OwnerLog("n1", LOG_ID);
+    LogReplica log = new LogReplica("n1", LOG_ID);
     log.put("w0", RecordCodec.encode(web), web);
     log.remove("w0");
     log.put("w1", RecordCodec.encode(web), web);
@@ -199,8 +199,8 @@ class CatalogCodecTest {
     assertThat(withRecords(broadcast)).isEqualTo(new Blocks(List.of(log.block(1, 3)), true));
   }
 
-  private static OwnerLog log() {
-    OwnerLog log = new OwnerLog("n1", LOG_ID);
+  private static LogReplica log() {
+    LogReplica log = new LogReplica("n1", LOG_ID);
     ServiceInstance web = InstanceBuilder.of("web").node("n1").id("w1").port(80).build();
     log.put("w1", RecordCodec.encode(web), web);
     log.put("w2", RecordCodec.encode(web), web.toBuilder().id("w2").build());

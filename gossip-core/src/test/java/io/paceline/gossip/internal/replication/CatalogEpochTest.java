@@ -129,7 +129,7 @@ class CatalogEpochTest {
     cluster.node("n1").register("web", "w1");
     cluster.node("n1").register("web", "w2");
     cluster.runFor(SETTLED);
-    OwnerLog later = new OwnerLog("n1", new LogId(9, 9));
+    LogReplica later = new LogReplica("n1", new LogId(9, 9));
     var web = cluster.node("n1").registrations().get(0);
     later.put("w1", RecordCodec.encode(web), web);
     later.put("w3", RecordCodec.encode(web), web.toBuilder().id("w3").build());
@@ -162,7 +162,7 @@ class CatalogEpochTest {
   }
 
   private static Bytes claimOf(String owner, LogId logId) {
-    return broadcast(new OwnerLog(owner, logId).wholeBlock());
+    return broadcast(new LogReplica(owner, logId).wholeBlock());
   }
 
   private static Bytes broadcast(LogBlock block) {

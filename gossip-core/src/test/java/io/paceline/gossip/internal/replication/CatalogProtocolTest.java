@@ -124,7 +124,7 @@ class CatalogProtocolTest {
     node("n1").register("web", "w1");
     cluster.runFor(SETTLED);
     node("n2").catalog.onMemberDown(cluster.now(), "n1");
-    OwnerLog log = new OwnerLog("n1", new LogId(1, node("n1").bootId));
+    LogReplica log = new LogReplica("n1", new LogId(1, node("n1").bootId));
     log.put("w1", Bytes.utf8("unused"), node("n1").registrations().get(0));
     log.remove("w1");
     Blocks answer = new Blocks(List.of(log.block(1, 2)), false);

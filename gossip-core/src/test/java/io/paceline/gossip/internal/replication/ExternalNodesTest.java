@@ -7,7 +7,7 @@ import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.internal.snapshot.InstanceBuilder;
-import io.paceline.catalog.internal.snapshot.NodeRecord;
+import io.paceline.catalog.internal.snapshot.NodePlaceholder;
 import io.paceline.gossip.internal.replication.VirtualCatalogs.Node;
 import io.paceline.testing.Promise;
 import java.time.Duration;
@@ -146,7 +146,7 @@ class ExternalNodesTest {
     CheckReport ping = CheckReport.builder("ping", HealthStatus.WARNING).build();
     node("n1")
         .register(
-            InstanceBuilder.from(NodeRecord.of(db("rds", "db", 1).externalNode().orElseThrow()))
+            InstanceBuilder.from(NodePlaceholder.of(db("rds", "db", 1).externalNode().orElseThrow()))
                 .putCheckReport(ping)
                 .build());
     cluster.runFor(SETTLED);
@@ -154,7 +154,7 @@ class ExternalNodesTest {
       assertThat(each.visible()).isEmpty();
       assertThat(each.snapshot().node("rds").orElseThrow().checks()).containsExactly(ping);
     }
-    node("n1").deregister(NodeRecord.id("rds"));
+    node("n1").deregister(NodePlaceholder.id("rds"));
     cluster.runFor(SETTLED);
     cluster.running().forEach(n -> assertThat(n.snapshot().node("rds")).isEmpty());
   }
@@ -162,7 +162,7 @@ class ExternalNodesTest {
   @Test
   void checks_of_a_member_without_services_reach_its_peers() {
     CheckReport disk = CheckReport.builder("disk", HealthStatus.CRITICAL).build();
-    node("n1").register(NodeRecord.ofMember(List.of(disk)).orElseThrow());
+    node("n1").register(NodePlaceholder.ofMember(List.of(disk)).orElseThrow());
     cluster.runFor(SETTLED);
     cluster.notifyUp(node("n2"), node("n1"), true);
     for (Node each : cluster.running()) {
@@ -173,7 +173,7 @@ class ExternalNodesTest {
     node("n3").catalog.onMemberDown(cluster.now(), "n1");
     assertThat(node("n3").snapshot().node("n1")).isEmpty();
 
-    node("n1").deregister(NodeRecord.MEMBER_ID);
+    node("n1").deregister(NodePlaceholder.MEMBER_ID);
     cluster.runFor(SETTLED);
     assertThat(node("n2").snapshot().node("n1").orElseThrow().checks()).isEmpty();
   }

@@ -72,7 +72,7 @@ class HeapEstimateTest {
   private static long assertEstimate(
       @Nullable RecordPool pool, long bytes, IntFunction<ServiceInstance> instances) {
     SnapshotBuilder catalog = new SnapshotBuilder();
-    OwnerLog log = new OwnerLog(NODE.name(), new LogId(1, 1), pool);
+    LogReplica log = new LogReplica(NODE.name(), new LogId(1, 1), pool);
     long before = usedBytes();
 
     long charged = 0;

@@ -47,7 +47,7 @@ class ReleasedCatalogMessagesTest {
    */
   @Test
   void decodes_the_messages_of_every_release() throws Exception {
-    OwnerLog log = new OwnerLog("n1", LOG_ID);
+    LogReplica log = new LogReplica("n1", LOG_ID);
     for (String id : List.of("w0", "w1")) {
       ServiceInstance web = InstanceBuilder.of("web").id(id).node("n1").port(80).build();
       log.put(id, RecordCodec.encode(web), web);

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.ServiceView;
-import io.paceline.catalog.internal.snapshot.Cause;
+import io.paceline.catalog.internal.snapshot.FreshnessCause;
 import io.paceline.gossip.internal.replication.CatalogMessage.Blocks;
 import io.paceline.gossip.internal.replication.CatalogMessage.LogState;
 import io.paceline.gossip.internal.replication.CatalogMessage.Summary;
@@ -250,7 +250,7 @@ class ReturnedOwnersTest {
   void a_service_is_never_fresher_than_its_catalog() {
     cluster.notifyDown("n1");
     cluster.notifyUp(reader, owner, false);
-    reader.catalog.freshness(Cause.UNAVAILABLE.unknown("joining"));
+    reader.catalog.freshness(FreshnessCause.UNAVAILABLE.unknown("joining"));
     assertThat(view("web").freshness().isUnknown()).isTrue();
     reader.catalog.freshness(Freshness.CURRENT);
     assertThat(view("web").freshness().isStale()).isTrue();

@@ -247,18 +247,18 @@ final class NettyDriverTest {
             Duration.ofSeconds(1),
             source -> true,
             SeedProviders.NONE);
-    EngineOwner owner = new IgnoringOwner();
+    EngineListener listener = new IgnoringOwner();
 
-    assertThatThrownBy(() -> NettyDriver.bind(same, owner))
+    assertThatThrownBy(() -> NettyDriver.bind(same, listener))
         .isInstanceOf(BindException.class)
         .hasMessageContaining(":" + first.driver.address().getPort())
         .hasMessageContaining("in use");
     assertThat(threadsOf("second")).isEmpty();
   }
 
-  private static final class IgnoringOwner implements EngineOwner {
+  private static final class IgnoringOwner implements EngineListener {
     @Override
-    public void onState(NodeState state) {}
+    public void onState(EngineSnapshot state) {}
 
     @Override
     public void onEvent(EngineEvent event) {}
@@ -326,8 +326,8 @@ final class NettyDriverTest {
     driver.act(() -> driver.engine.out.event(event));
 
     await().atMost(RunningDriver.TIMEOUT).until(() -> driver.emitted.contains(event));
-    assertThat(driver.emitted.get(0)).isInstanceOf(NodeState.class);
-    assertThat(driver.emitted).filteredOn(NodeState.class::isInstance).hasSize(1);
+    assertThat(driver.emitted.get(0)).isInstanceOf(EngineSnapshot.class);
+    assertThat(driver.emitted).filteredOn(EngineSnapshot.class::isInstance).hasSize(1);
   }
 
   @Test

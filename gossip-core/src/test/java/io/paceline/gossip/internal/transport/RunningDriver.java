@@ -58,9 +58,9 @@ final class RunningDriver implements AutoCloseable {
     return !refused.contains(source);
   }
 
-  private final class Owner implements EngineOwner {
+  private final class Owner implements EngineListener {
     @Override
-    public void onState(NodeState state) {
+    public void onState(EngineSnapshot state) {
       emitted.add(state);
     }
 

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.paceline.common.internal.memory.HeapBudget;
 import io.paceline.gossip.internal.engine.EngineConfig;
 import io.paceline.gossip.internal.engine.EngineEvent;
-import io.paceline.gossip.internal.engine.LayeredEngine;
+import io.paceline.gossip.internal.engine.DefaultGossipEngine;
 import io.paceline.gossip.internal.message.Message;
 import io.paceline.gossip.internal.message.Message.Ack;
 import io.paceline.gossip.internal.message.Message.Ping;
@@ -49,16 +49,16 @@ final class RunningEngine implements AutoCloseable {
             .build();
     driver.start(
         (out, sizer) ->
-            new LayeredEngine(config, sizer, new SplittableRandom(1), null, out, new HeapBudget()));
+            new DefaultGossipEngine(config, sizer, new SplittableRandom(1), null, out, new HeapBudget()));
     driver.receive();
     nonMember = new DatagramSocket(0, InetAddress.getLoopbackAddress());
     nonMember.setSoTimeout(500);
     codec = new PacketCodec(wire);
   }
 
-  private final class Owner implements EngineOwner {
+  private final class Owner implements EngineListener {
     @Override
-    public void onState(NodeState state) {
+    public void onState(EngineSnapshot state) {
       members = state.members().size();
     }
 

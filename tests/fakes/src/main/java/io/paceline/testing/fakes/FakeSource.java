@@ -7,7 +7,7 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.SuspicionLevel;
-import io.paceline.catalog.internal.front.CatalogFront;
+import io.paceline.catalog.internal.lookup.DefaultServiceCatalog;
 import io.paceline.catalog.internal.snapshot.SnapshotBuilder;
 import io.paceline.catalog.internal.source.ForwardedLookups;
 import io.paceline.catalog.internal.source.MemorySource;
@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * A catalog source that the test populates, exposed through the production {@link CatalogFront}. It
+ * A catalog source that the test populates, exposed through the production {@link DefaultServiceCatalog}. It
  * detects no failures, but records probe requests. Thread-safe.
  */
 public final class FakeSource implements SnapshotSource {
@@ -29,13 +29,13 @@ public final class FakeSource implements SnapshotSource {
   private final MemorySource published = new MemorySource();
   private final Set<String> probed = ConcurrentHashMap.newKeySet();
   private final Set<String> pendingServices = ConcurrentHashMap.newKeySet();
-  private final CatalogFront serviceCatalog = CatalogFront.open(this);
+  private final DefaultServiceCatalog serviceCatalog = DefaultServiceCatalog.open(this);
 
   private volatile boolean pending;
   private volatile boolean requested;
 
   /** Returns the catalog backed by this source. */
-  public CatalogFront serviceCatalog() {
+  public DefaultServiceCatalog serviceCatalog() {
     return serviceCatalog;
   }
 

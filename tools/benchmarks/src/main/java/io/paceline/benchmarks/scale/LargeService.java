@@ -3,7 +3,7 @@ package io.paceline.benchmarks.scale;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.balancer.ServiceChooser;
-import io.paceline.catalog.internal.front.CatalogFront;
+import io.paceline.catalog.internal.lookup.DefaultServiceCatalog;
 import io.paceline.catalog.internal.snapshot.SnapshotBuilder;
 import io.paceline.catalog.internal.source.MemorySource;
 import io.paceline.dns.DnsConfig;
@@ -50,7 +50,7 @@ final class LargeService {
       builder.put(entry(i, 1));
     }
     MemorySource source = new MemorySource();
-    try (CatalogFront catalog = CatalogFront.open(source);
+    try (DefaultServiceCatalog catalog = DefaultServiceCatalog.open(source);
         DatagramSocket client = new DatagramSocket();
         UnicastServer dns =
             UnicastServer.start(DnsConfig.builder().bind("127.0.0.1:0").build(), catalog)) {

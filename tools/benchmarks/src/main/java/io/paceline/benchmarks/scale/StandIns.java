@@ -1,7 +1,7 @@
 package io.paceline.benchmarks.scale;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.gossip.internal.engine.LayeredEngine;
+import io.paceline.gossip.internal.engine.DefaultGossipEngine;
 import io.paceline.gossip.internal.message.Coordinate;
 import io.paceline.gossip.internal.message.Message;
 import io.paceline.gossip.internal.message.Message.Ack;
@@ -53,7 +53,7 @@ import org.jspecify.annotations.Nullable;
 final class StandIns implements AutoCloseable {
   private static final int TIMEOUT_MILLIS = 30_000;
   private static final Bytes META =
-      LayeredEngine.meta(Map.of("dc", "dc1", CatalogProtocol.AGENT_TAG, "1"));
+      DefaultGossipEngine.meta(Map.of("dc", "dc1", CatalogProtocol.AGENT_TAG, "1"));
   private static final Bytes COORDINATE =
       SerfCodec.encodeCoordinate(new Coordinate(Vector.of(new double[8]), 1, 0, 1e-4));
 

@@ -1,6 +1,6 @@
 package io.paceline.simulator.balancing;
 
-import io.paceline.catalog.internal.front.CatalogFront;
+import io.paceline.catalog.internal.lookup.DefaultServiceCatalog;
 import io.paceline.simulator.SeededRandom;
 import io.paceline.simulator.balancing.CallBalancer.Pick;
 import io.paceline.simulator.balancing.SimulatedInstance.Reply;
@@ -39,7 +39,7 @@ final class CallSimulation {
   static CallResults run(Situation situation, Contender contender) {
     long seed = SeededRandom.mix(situation.seed()) + (contender == Contender.CONTROL ? 1 : 0);
     SeededRandom choices = new SeededRandom(seed).split();
-    try (CatalogFront catalog = ChooserBalancer.catalog(situation.instances())) {
+    try (DefaultServiceCatalog catalog = ChooserBalancer.catalog(situation.instances())) {
       List<CallBalancer> callers =
           Stream.generate(() -> contender.create(catalog, situation.instances(), choices))
               .limit(situation.callers())

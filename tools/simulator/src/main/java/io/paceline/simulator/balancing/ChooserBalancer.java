@@ -7,7 +7,7 @@ import io.paceline.catalog.balancer.CallOutcome;
 import io.paceline.catalog.balancer.ServiceChooser;
 import io.paceline.catalog.internal.balancer.Balancer;
 import io.paceline.catalog.internal.balancer.CallAttempt;
-import io.paceline.catalog.internal.front.CatalogFront;
+import io.paceline.catalog.internal.lookup.DefaultServiceCatalog;
 import io.paceline.catalog.internal.snapshot.InstanceBuilder;
 import io.paceline.catalog.internal.snapshot.SnapshotBuilder;
 import io.paceline.catalog.internal.source.MemorySource;
@@ -32,7 +32,7 @@ final class ChooserBalancer implements CallBalancer {
   }
 
   /** Returns a catalog that never changes. An instance's port is its index plus one. */
-  static CatalogFront catalog(int instances) {
+  static DefaultServiceCatalog catalog(int instances) {
     SnapshotBuilder snapshot = new SnapshotBuilder();
     for (int i = 0; i < instances; i++) {
       String name = String.format(Locale.ROOT, "node-%03d", i);
@@ -43,7 +43,7 @@ final class ChooserBalancer implements CallBalancer {
     }
     MemorySource source = new MemorySource();
     source.publish(snapshot.snapshot());
-    return CatalogFront.open(source);
+    return DefaultServiceCatalog.open(source);
   }
 
   @Override

@@ -101,7 +101,7 @@ final class Mutations {
             "offer",
             getsZeroFrom("containsKey")),
         new Mutation(
-            "an older record of a service counts", CATALOG + "OwnerLog", "isNewer", returns(1)),
+            "an older record of a service counts", CATALOG + "LogReplica", "isNewer", returns(1)),
         new Mutation(
             "services of a dead owner stay", CATALOG + "Replicas", "onDown", doesNothing()),
         new Mutation(
@@ -127,7 +127,7 @@ final class Mutations {
         new Mutation("a joiner never catches up", CATALOG + "CatchUp", "onSummary", doesNothing()),
         new Mutation(
             "a digest is not updated when the logs change",
-            CATALOG + "RunningFolds",
+            CATALOG + "DigestChecksums",
             "beforeChange",
             doesNothing()));
   }

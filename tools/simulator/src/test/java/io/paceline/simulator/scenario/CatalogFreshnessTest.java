@@ -8,7 +8,7 @@ import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Transport;
-import io.paceline.catalog.internal.snapshot.Cause;
+import io.paceline.catalog.internal.snapshot.FreshnessCause;
 import io.paceline.catalog.internal.snapshot.InstanceBuilder;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.internal.engine.Command;
@@ -278,8 +278,8 @@ class CatalogFreshnessTest {
     List<VirtualNode> all = cluster(size);
     List<VirtualNode> alone = all.subList(size - 1, size);
     List<VirtualNode> rest = all.subList(0, size - 1);
-    eachCatalog(rest, catalog -> doubts(catalog, alone).allMatch(Cause.PEER::explains));
-    eachCatalog(alone, catalog -> doubts(catalog, rest).noneMatch(Cause.PEER::explains));
+    eachCatalog(rest, catalog -> doubts(catalog, alone).allMatch(FreshnessCause.PEER::explains));
+    eachCatalog(alone, catalog -> doubts(catalog, rest).noneMatch(FreshnessCause.PEER::explains));
 
     simulation.split(List.of(alone, rest));
     simulation.run(ofSeconds(55));

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.internal.eligibility.SelectionContext;
 import io.paceline.catalog.internal.eligibility.SelectionPolicy;
-import io.paceline.catalog.internal.eligibility.Selector;
+import io.paceline.catalog.internal.eligibility.InstanceSelector;
 import io.paceline.simulator.Simulation;
 import io.paceline.simulator.SimulationOptions;
 import io.paceline.simulator.VirtualNode;
@@ -128,7 +128,7 @@ class SilentHostTest {
 
   /** Returns the number of instances that the member's callers choose from. */
   private static int choices(VirtualNode member, String service) {
-    return Selector.select(
+    return InstanceSelector.select(
             member.catalog().service(service).entries(),
             SelectionPolicy.DEFAULT,
             SelectionContext.at(Instant.EPOCH))

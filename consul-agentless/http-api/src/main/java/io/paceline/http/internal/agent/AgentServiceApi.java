@@ -19,7 +19,7 @@ import io.paceline.consul.internal.proxy.AclPermission;
 import io.paceline.http.internal.access.Permission;
 import io.paceline.http.internal.blocking.BlockingQueries;
 import io.paceline.http.internal.blocking.ContentHash;
-import io.paceline.http.internal.health.ShownChecks;
+import io.paceline.http.internal.health.CheckLists;
 import io.paceline.http.internal.local.LocalAgent;
 import io.paceline.http.internal.routing.HttpCall;
 import io.paceline.http.internal.routing.HttpProblem;
@@ -136,7 +136,7 @@ public final class AgentServiceApi {
 
   private Health health(ServiceInstance instance) {
     List<CheckJson> checks =
-        new ShownChecks(agent.registry(), agent.name()).ofAgent(List.of(instance));
+        new CheckLists(agent.registry(), agent.name()).ofAgent(List.of(instance));
     return new Health(
         Status.of(instance).text(),
         AgentServiceJson.of(instance, agent.datacenter()),

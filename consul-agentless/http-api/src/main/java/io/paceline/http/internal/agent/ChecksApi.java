@@ -14,7 +14,7 @@ import io.paceline.http.internal.access.AclCheck;
 import io.paceline.http.internal.access.Permission;
 import io.paceline.http.internal.checks.CheckTargets;
 import io.paceline.http.internal.filter.ConsulFilters;
-import io.paceline.http.internal.health.ShownChecks;
+import io.paceline.http.internal.health.CheckLists;
 import io.paceline.http.internal.local.LocalAgent;
 import io.paceline.http.internal.registration.CheckDefinitions;
 import io.paceline.http.internal.registration.Registration;
@@ -58,7 +58,7 @@ final class ChecksApi {
     Predicate<CheckJson> filter = ConsulFilters.of(call, ConsulFilters.CHECK);
     String consulNode = call.caller().acl().map(AclCheck::node).orElse(node);
     return call.replyWithReadable(
-        new ShownChecks(registry, node).ofAgent(LocalAgent.ownServices(registry)),
+        new CheckLists(registry, node).ofAgent(LocalAgent.ownServices(registry)),
         check ->
             check.serviceName().isEmpty()
                 ? AclPermission.readNode(consulNode)
@@ -76,15 +76,15 @@ final class ChecksApi {
     requireAliasAllowed(call, json);
     return new ScopedRegistry(registry, call)
         .change(
-            draft -> {
-              if (draft.service(check.serviceId()).isEmpty()) {
+            transaction -> {
+              if (transaction.service(check.serviceId()).isEmpty()) {
                 throw new HttpProblem(
                     404,
                     // Same message as Consul.
                     "ServiceID \"" + check.serviceId() + "\" does not exist");
               }
-              Registration.requireOwnId(draft, check);
-              draft.putCheck(check.serviceId(), check.check());
+              Registration.requireOwnId(transaction, check);
+              transaction.putCheck(check.serviceId(), check.check());
               return HttpReply.empty();
             });
   }
@@ -102,8 +102,8 @@ final class ChecksApi {
     String id = call.rest();
     return new ScopedRegistry(registry, call)
         .change(
-            draft ->
-                Registration.removeCheck(draft, id) ? HttpReply.empty() : unknownCheck(id).reply());
+            transaction ->
+                Registration.removeCheck(transaction, id) ? HttpReply.empty() : unknownCheck(id).reply());
   }
 
   private HttpHandler reporting(HealthStatus status) {
@@ -149,15 +149,15 @@ final class ChecksApi {
     boolean enable = enable(call);
     return new ScopedRegistry(registry, call)
         .change(
-            draft -> {
+            transaction -> {
               RegisteredService service =
-                  draft
+                  transaction
                       .service(id)
                       .orElseThrow(() -> new HttpProblem(404, RegistryApi.unknownId(id)));
               if (enable) {
-                draft.beginMaintenance(id, reason(service, call));
+                transaction.beginMaintenance(id, reason(service, call));
               } else {
-                draft.endMaintenance(id);
+                transaction.endMaintenance(id);
               }
               return HttpReply.empty();
             });

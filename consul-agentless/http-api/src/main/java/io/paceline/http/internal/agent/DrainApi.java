@@ -2,7 +2,7 @@ package io.paceline.http.internal.agent;
 
 import io.paceline.catalog.internal.registry.ManagedRegistry;
 import io.paceline.catalog.internal.registry.RegisteredService;
-import io.paceline.catalog.internal.registry.RegistryDraft;
+import io.paceline.catalog.internal.registry.RegistryTransaction;
 import io.paceline.catalog.internal.snapshot.InstanceBuilder;
 import io.paceline.catalog.registry.Acknowledgements;
 import io.paceline.common.internal.concurrent.SharedThreads;
@@ -53,18 +53,18 @@ final class DrainApi {
   /** Drains one instance. An empty ID is rejected, since it may be an unset shell variable. */
   private CompletionStage<HttpReply> drainOne(HttpCall call) {
     String id = call.requireRest("service ID");
-    return drain(call, draft -> List.of(id));
+    return drain(call, transaction -> List.of(id));
   }
 
-  private static List<String> ownIds(RegistryDraft draft) {
-    return draft.services().stream()
+  private static List<String> ownIds(RegistryTransaction transaction) {
+    return transaction.services().stream()
         .filter(service -> service.instance().externalNode().isEmpty())
         .map(RegisteredService::key)
         .toList();
   }
 
   private CompletionStage<HttpReply> drain(
-      HttpCall call, Function<RegistryDraft, List<String>> selection) {
+      HttpCall call, Function<RegistryTransaction, List<String>> selection) {
     boolean enable = !call.has("enable") || ChecksApi.enable(call);
     Duration linger = duration(call, "linger", Duration.ZERO, MAX_LINGER);
     Duration time =
@@ -73,9 +73,9 @@ final class DrainApi {
             .plus(duration(call, "stop-time", STOP_TIME, MAX_STOP_TIME));
     return new ScopedRegistry(registry, call)
         .change(
-            draft -> {
-              List<String> ids = selection.apply(draft);
-              ids.forEach(id -> change(draft, id, enable, time));
+            transaction -> {
+              List<String> ids = selection.apply(transaction);
+              ids.forEach(id -> change(transaction, id, enable, time));
               return ids;
             })
         .thenCompose(
@@ -93,14 +93,14 @@ final class DrainApi {
             outcome -> SharedThreads.completeAfter(linger, new CompletableFuture<>(), outcome));
   }
 
-  private static void change(RegistryDraft draft, String id, boolean enable, Duration time) {
-    if (draft.service(id).isEmpty()) {
+  private static void change(RegistryTransaction transaction, String id, boolean enable, Duration time) {
+    if (transaction.service(id).isEmpty()) {
       throw new HttpProblem(404, RegistryApi.unknownId(id));
     }
     // This call also checks permissions, so it is needed even when canceling a drain.
-    draft.drainUntilRestart(id, time);
+    transaction.drainUntilRestart(id, time);
     if (!enable) {
-      draft.update(id, instance -> InstanceBuilder.from(instance).notDraining().build());
+      transaction.update(id, instance -> InstanceBuilder.from(instance).notDraining().build());
     }
   }
 

@@ -108,11 +108,11 @@ public final class LeaseApi {
             .withToken(keepsTokens ? call.aclToken().orElse("") : "");
     return new ScopedRegistry(registry, call)
         .change(
-            draft -> {
+            transaction -> {
               if (stopping) {
                 return STOPPING;
               }
-              registration.applyTo(draft, checkId -> true);
+              registration.applyTo(transaction, checkId -> true);
               renewals.remove(instance.id());
               return HttpReply.empty();
             });
@@ -160,8 +160,8 @@ public final class LeaseApi {
         .thenCompose(
             waited ->
                 scoped.change(
-                    draft ->
-                        renewals.get(id) == reply && lease(id).isPresent() && draft.deregister(id)))
+                    transaction ->
+                        renewals.get(id) == reply && lease(id).isPresent() && transaction.deregister(id)))
         .thenAccept(
             removed -> {
               if (removed) {

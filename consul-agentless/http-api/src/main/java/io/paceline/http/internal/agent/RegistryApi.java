@@ -85,8 +85,8 @@ public final class RegistryApi {
     boolean replace = List.of("", "1", "true").contains(call.parameter(REPLACE).orElse("false"));
     return new ScopedRegistry(registry, call)
         .change(
-            draft -> {
-              registration.applyTo(draft, checkId -> replace);
+            transaction -> {
+              registration.applyTo(transaction, checkId -> replace);
               return HttpReply.empty();
             });
   }
@@ -94,7 +94,7 @@ public final class RegistryApi {
   private CompletionStage<HttpReply> deregister(HttpCall call) {
     String id = call.requireRest("service ID");
     return new ScopedRegistry(registry, call)
-        .change(draft -> draft.deregister(id))
+        .change(transaction -> transaction.deregister(id))
         .thenApply(found -> found ? HttpReply.empty() : HttpReply.text(404, unknownId(id)));
   }
 

@@ -1,7 +1,7 @@
 package io.paceline.http.internal.blocking;
 
 import io.paceline.catalog.CatalogSnapshot;
-import io.paceline.catalog.internal.front.CatalogFront;
+import io.paceline.catalog.internal.lookup.DefaultServiceCatalog;
 import io.paceline.consul.internal.json.GoDuration;
 import io.paceline.consul.internal.proxy.ConsulProxy;
 import io.paceline.http.internal.blocking.HttpResponseCache.Response;
@@ -53,7 +53,7 @@ public final class BlockingQueries {
    */
   private static final Map<String, String> CACHE_HIT = Map.of("X-Cache", "HIT", "Age", "0");
 
-  private final CatalogFront catalog;
+  private final DefaultServiceCatalog catalog;
   private final Executor executor;
   private final QueryIndexes indexes;
 
@@ -67,7 +67,7 @@ public final class BlockingQueries {
    *
    * @param executor the executor that builds responses to timed-out queries
    */
-  public BlockingQueries(CatalogFront catalog, Executor executor) {
+  public BlockingQueries(DefaultServiceCatalog catalog, Executor executor) {
     this.catalog = catalog;
     this.indexes = new QueryIndexes(catalog.heap(), InstantSource.system());
     this.executor = executor;

@@ -6,7 +6,7 @@ import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceFilter;
 import io.paceline.catalog.ServiceView;
-import io.paceline.catalog.internal.snapshot.Cause;
+import io.paceline.catalog.internal.snapshot.FreshnessCause;
 import io.paceline.catalog.internal.snapshot.ChangeToken;
 import io.paceline.catalog.internal.snapshot.MemberNode;
 import io.paceline.catalog.internal.snapshot.SnapshotBuilder;
@@ -70,7 +70,7 @@ public final class CatalogRead {
     CatalogRead read = new CatalogRead(call, agent);
     Freshness freshness = read.catalog.freshness();
     boolean acceptsStale = call.has("stale") || call.has("max_stale");
-    if (freshness.isPartial() && Cause.LOADING.explains(freshness) && !acceptsStale) {
+    if (freshness.isPartial() && FreshnessCause.LOADING.explains(freshness) && !acceptsStale) {
       requireCurrent(freshness);
     }
     return read;
@@ -221,7 +221,7 @@ public final class CatalogRead {
    */
   private Freshness freshnessOf(String service) {
     Freshness freshness = catalog.service(service).freshness();
-    boolean isFinal = Cause.PEER.explains(freshness) && !call.path().startsWith("/v1/paceline/");
+    boolean isFinal = FreshnessCause.PEER.explains(freshness) && !call.path().startsWith("/v1/paceline/");
     return isFinal ? catalog.freshness() : freshness;
   }
 
@@ -263,7 +263,7 @@ public final class CatalogRead {
         body,
         Stream.concat(catalog.services().stream(), catalog.unknownServices().stream())
             .map(ServiceView::freshness)
-            .filter(candidate -> candidate.isStale() && Cause.LIMIT.explains(candidate))
+            .filter(candidate -> candidate.isStale() && FreshnessCause.LIMIT.explains(candidate))
             .reduce(catalog.freshness(), Freshness::and));
   }
 

@@ -6,7 +6,7 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.internal.eligibility.SelectionContext;
 import io.paceline.catalog.internal.eligibility.SelectionPolicy;
 import io.paceline.catalog.internal.eligibility.SelectionPolicy.Locality;
-import io.paceline.catalog.internal.eligibility.Selector;
+import io.paceline.catalog.internal.eligibility.InstanceSelector;
 import io.paceline.http.internal.access.Permission;
 import io.paceline.http.internal.blocking.BlockingQueries;
 import io.paceline.http.internal.local.LocalAgent;
@@ -65,7 +65,7 @@ public final class PacelineApi {
     SelectionPolicy policy = policy(call);
     CatalogRead read = new CatalogRead(call, agent);
     List<ServiceEntry> chosen =
-        Selector.select(read.service(name), policy, context(call, read))
+        InstanceSelector.select(read.service(name), policy, context(call, read))
             .shuffled(max(call), ThreadLocalRandom.current());
     return read.replyOfService(name, json(chosen));
   }

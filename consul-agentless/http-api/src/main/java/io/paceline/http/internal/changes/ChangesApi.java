@@ -3,7 +3,7 @@ package io.paceline.http.internal.changes;
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.Subscription;
-import io.paceline.catalog.internal.front.CatalogFront;
+import io.paceline.catalog.internal.lookup.DefaultServiceCatalog;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.internal.node.DefaultGossipNode;
 import io.paceline.http.internal.access.Permission;
@@ -32,12 +32,12 @@ public final class ChangesApi {
   private static final long HEARTBEAT_SECONDS = 10;
 
   private final ChangeFeed.Source source;
-  private final CatalogFront services;
+  private final DefaultServiceCatalog services;
   private final Executor executor;
   // Keys are compared by identity.
   private final Map<HttpStream, ChangeFeed> feeds = new ConcurrentHashMap<>();
 
-  public ChangesApi(DefaultGossipNode node, CatalogFront services, Executor executor) {
+  public ChangesApi(DefaultGossipNode node, DefaultServiceCatalog services, Executor executor) {
     History history = new History(this::onChange);
     this.source = new NodeSource(node, services, history);
     this.services = services;

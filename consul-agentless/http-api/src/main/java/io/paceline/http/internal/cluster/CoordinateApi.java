@@ -4,7 +4,7 @@ import io.paceline.catalog.Bytes;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.internal.registry.RegisteredService;
-import io.paceline.catalog.internal.snapshot.NodeRecord;
+import io.paceline.catalog.internal.snapshot.NodePlaceholder;
 import io.paceline.common.internal.concurrent.SharedThreads;
 import io.paceline.common.internal.validation.Names;
 import io.paceline.consul.internal.json.ConsulJson;
@@ -34,7 +34,7 @@ import java.util.stream.Collectors;
 
 /**
  * Serves network coordinates under {@code /v1/coordinate/}. Each member computes its own
- * coordinate. An external node's coordinate is set by a client and stored in its {@link NodeRecord}
+ * coordinate. An external node's coordinate is set by a client and stored in its {@link NodePlaceholder}
  * metadata.
  */
 public final class CoordinateApi {
@@ -122,7 +122,7 @@ public final class CoordinateApi {
     Map<String, Coord> coordinates = new TreeMap<>();
     for (ServiceInstance record : agent.registry().registrations()) {
       String stored = record.meta().get(META_KEY);
-      if (stored != null && NodeRecord.is(record)) {
+      if (stored != null && NodePlaceholder.is(record)) {
         coordinates.put(
             record.node().orElseThrow(), ConsulJson.readRequest(Bytes.utf8(stored), Coord.class));
       }
@@ -139,19 +139,19 @@ public final class CoordinateApi {
     }
     String node = request.node();
     Map<String, String> meta = Map.of(META_KEY, ConsulJson.write(request.coord()));
-    String id = NodeRecord.id(node);
+    String id = NodePlaceholder.id(node);
     return new ScopedRegistry(agent.registry(), call)
         .change(
-            draft -> {
-              if (draft
+            transaction -> {
+              if (transaction
                   .service(id)
                   .map(RegisteredService::instance)
-                  .filter(NodeRecord::is)
+                  .filter(NodePlaceholder::is)
                   .isEmpty()) {
                 throw new HttpProblem(
                     409, "node \"" + node + "\" is not an external node of this agent");
               }
-              draft.update(id, record -> record.toBuilder().meta(meta).build());
+              transaction.update(id, record -> record.toBuilder().meta(meta).build());
               return HttpReply.empty();
             })
         .whenComplete((reply, failure) -> blocking.onChange());

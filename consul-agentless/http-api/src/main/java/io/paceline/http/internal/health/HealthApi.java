@@ -103,7 +103,7 @@ public final class HealthApi {
     routes.get(path, Permission.READ, loading.ofAll(watchers.tracking(held)));
   }
 
-  /** Combines catalog cache inputs with the state that {@link ShownChecks} depends on. */
+  /** Combines catalog cache inputs with the state that {@link CheckLists} depends on. */
   private Object withChecks(Object part, Object results) {
     return List.of(
         part, results, members.token(agent.members()), checks.token(agent.registry().checks()));
@@ -131,11 +131,11 @@ public final class HealthApi {
     Predicate<ServiceEntry> healthy =
         entry -> DrainCheck.addedTo(entry.instance()).health().compareTo(worst) <= 0;
     Predicate<HealthEntry> filter = ConsulFilters.of(call, ConsulFilters.HEALTH);
-    ShownChecks shown = new ShownChecks(agent, outputs());
+    CheckLists checkLists = new CheckLists(agent, outputs());
     List<HealthEntry> entries =
         read.service(call.rest()).stream()
             .filter(healthy)
-            .map(entry -> new HealthEntry(entry, shown.of(entry)))
+            .map(entry -> new HealthEntry(entry, checkLists.of(entry)))
             .filter(filter)
             .toList();
     Predicate<ServiceEntry> isKept =
@@ -157,7 +157,7 @@ public final class HealthApi {
    */
   private HttpReply everything(HttpCall call) {
     CatalogRead read = new CatalogRead(call, agent);
-    ShownChecks shown = new ShownChecks(agent, outputs());
+    CheckLists checkLists = new CheckLists(agent, outputs());
     CatalogSnapshot catalog = read.catalog();
     List<Object> items = new ArrayList<>(read.everything());
     Stream.concat(catalog.services().stream(), catalog.unknownServices().stream())
@@ -165,7 +165,7 @@ public final class HealthApi {
         .filter(view -> !view.freshness().equals(catalog.freshness()))
         .forEach(view -> items.add(Map.of("Service", Map.of("Service", view.service()))));
     Function<Object, Object> toJson =
-        item -> item instanceof ServiceEntry serviceEntry ? HealthEntryJson.of(serviceEntry, shown.of(serviceEntry)) : item;
+        item -> item instanceof ServiceEntry serviceEntry ? HealthEntryJson.of(serviceEntry, checkLists.of(serviceEntry)) : item;
     return read.reply(CatalogRead.converted(items, toJson));
   }
 
@@ -173,11 +173,11 @@ public final class HealthApi {
   HttpReply checks(HttpCall call) {
     call.requireRest("service name");
     CatalogRead read = new CatalogRead(call, agent);
-    ShownChecks shown = new ShownChecks(agent, outputs());
+    CheckLists checkLists = new CheckLists(agent, outputs());
     return read.replyOfService(
         call.rest(),
         read.service(call.rest()).stream()
-            .flatMap((ServiceEntry entry) -> shown.of(entry).stream())
+            .flatMap((ServiceEntry entry) -> checkLists.of(entry).stream())
             .filter(check -> !check.isOfNode())
             .filter(ConsulFilters.of(call, ConsulFilters.CHECK))
             .toList());
@@ -188,7 +188,7 @@ public final class HealthApi {
     CatalogRead read = new CatalogRead(call, agent);
     List<CheckJson> checks =
         read.node(call.rest())
-            .map(node -> new ShownChecks(agent, outputs()).ofNode(node, read.instancesAt(node)))
+            .map(node -> new CheckLists(agent, outputs()).ofNode(node, read.instancesAt(node)))
             .orElse(List.of());
     return read.reply(checks.stream().filter(ConsulFilters.of(call, ConsulFilters.CHECK)).toList());
   }
@@ -197,10 +197,10 @@ public final class HealthApi {
   HttpReply state(HttpCall call) {
     call.requireRest("check state");
     CatalogRead read = CatalogRead.ofListing(call, agent);
-    ShownChecks shown = new ShownChecks(agent, outputs());
+    CheckLists checkLists = new CheckLists(agent, outputs());
     String state = call.rest();
     return read.replyOfAllServices(
-        shown.ofNodes(read.nodes(), read.catalog()).stream()
+        checkLists.ofNodes(read.nodes(), read.catalog()).stream()
             .filter(check -> state.equals("any") || check.status().equals(state))
             .filter(ConsulFilters.of(call, ConsulFilters.CHECK))
             .toList());

@@ -2,7 +2,7 @@ package io.paceline.http.internal.local;
 
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.internal.front.CatalogFront;
+import io.paceline.catalog.internal.lookup.DefaultServiceCatalog;
 import io.paceline.catalog.internal.registry.ManagedRegistry;
 import io.paceline.catalog.internal.source.RoundTrips;
 import io.paceline.common.internal.concurrent.SharedThreads;
@@ -26,7 +26,7 @@ import java.util.function.Function;
 public record LocalAgent(
     String name,
     String datacenter,
-    CatalogFront services,
+    DefaultServiceCatalog services,
     ManagedRegistry registry,
     Optional<DefaultGossipNode> gossip,
     Function<String, RoundTrips> roundTripsFrom,

@@ -6,9 +6,9 @@ import io.paceline.catalog.internal.registry.ManagedRegistry;
 import io.paceline.catalog.internal.registry.RegisteredService;
 import io.paceline.common.internal.concurrent.Futures;
 import io.paceline.consul.ConsulException;
-import io.paceline.consul.internal.client.ConsulConnection;
+import io.paceline.consul.internal.client.DefaultConsulServers;
 import io.paceline.consul.internal.client.ConsulToken;
-import io.paceline.consul.internal.client.ServerGroup;
+import io.paceline.consul.internal.client.FailoverClient;
 import io.paceline.consul.internal.json.ConsulJson;
 import io.paceline.consul.internal.json.ServiceDefinitionJson;
 import io.paceline.consul.internal.proxy.AclAuthorizer;
@@ -59,7 +59,7 @@ public final class ConsulAcls {
   private static final Pattern CATALOG =
       Pattern.compile("/v1/(catalog|health|status|coordinate)/.*");
 
-  private final ServerGroup servers;
+  private final FailoverClient servers;
   private final AclAuthorizer authorizer;
   private final ConsulToken defaultToken;
   private final boolean exposesConsul;
@@ -73,11 +73,11 @@ public final class ConsulAcls {
    * @param node the agent's node in Consul; empty if the agent does not register its services there
    */
   public ConsulAcls(
-      ConsulConnection servers,
+      DefaultConsulServers servers,
       ConsulToken defaultToken,
       boolean exposesConsul,
       Optional<String> node) {
-    this.servers = servers.group();
+    this.servers = servers.client();
     this.authorizer = new AclAuthorizer(this.servers);
     this.defaultToken = defaultToken;
     this.exposesConsul = exposesConsul;

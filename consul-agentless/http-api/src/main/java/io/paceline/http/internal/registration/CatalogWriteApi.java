@@ -7,10 +7,10 @@ import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.internal.registry.RegisteredService;
-import io.paceline.catalog.internal.registry.RegistryDraft;
+import io.paceline.catalog.internal.registry.RegistryTransaction;
 import io.paceline.catalog.internal.snapshot.InstanceBuilder;
 import io.paceline.catalog.internal.snapshot.NodeChecks;
-import io.paceline.catalog.internal.snapshot.NodeRecord;
+import io.paceline.catalog.internal.snapshot.NodePlaceholder;
 import io.paceline.common.internal.validation.Names;
 import io.paceline.consul.internal.json.ConsulJson;
 import io.paceline.consul.internal.json.DeregisterJson;
@@ -71,14 +71,14 @@ public final class CatalogWriteApi {
      * Adds the check result to its service's record. Throws if the service is not on the given
      * node.
      */
-    void writeTo(RegistryDraft draft, String recordId, String node) {
-      if (draft
+    void writeTo(RegistryTransaction transaction, String recordId, String node) {
+      if (transaction
           .service(recordId)
           .filter(service -> service.instance().node().equals(Optional.of(node)))
           .isEmpty()) {
         throw new HttpProblem(500, "failed inserting check: Missing service registration");
       }
-      draft.update(recordId, old -> InstanceBuilder.from(old).putCheckReport(check).build());
+      transaction.update(recordId, old -> InstanceBuilder.from(old).putCheckReport(check).build());
     }
   }
 
@@ -97,28 +97,28 @@ public final class CatalogWriteApi {
                 .toList());
     String node = writableNode(call, requireNonNullElse(json.datacenter(), ""), json.node());
     return node.equals(agent.name())
-        ? change(call, draft -> registerLocally(draft, request))
-        : change(call, draft -> registerExternal(draft, node, request));
+        ? change(call, transaction -> registerLocally(transaction, request))
+        : change(call, transaction -> registerExternal(transaction, node, request));
   }
 
   /**
    * Applies a registration to the local node. The node address and metadata in the request are
    * ignored, because Consul would revert them.
    */
-  private void registerLocally(RegistryDraft draft, Request request) {
+  private void registerLocally(RegistryTransaction transaction, Request request) {
     if (request.service().isPresent()) {
       ServiceInstance service = request.service().get();
-      Optional<RegisteredService> old = draft.predecessor(service);
+      Optional<RegisteredService> old = transaction.predecessor(service);
       List<CheckReport> results = old.map(known -> known.instance().checks()).orElse(List.of());
-      draft.register(
+      transaction.register(
           InstanceBuilder.from(service).checkReports(results).build(),
           old.map(RegisteredService::checks).orElse(List.of()));
     }
     for (Result result : request.results()) {
       if (result.isOfNode()) {
-        draft.update(RegisteredService.NODE, node -> withNodeCheck(node, result.check()));
+        transaction.update(RegisteredService.NODE, node -> withNodeCheck(node, result.check()));
       } else {
-        result.writeTo(draft, result.serviceId(), agent.name());
+        result.writeTo(transaction, result.serviceId(), agent.name());
       }
     }
   }
@@ -137,7 +137,7 @@ public final class CatalogWriteApi {
     String service = json.serviceId();
     String check = json.checkId();
     if (!node.equals(agent.name())) {
-      return change(call, draft -> deregisterExternal(draft, node, service, check));
+      return change(call, transaction -> deregisterExternal(transaction, node, service, check));
     }
     if (service.isEmpty() && check.isEmpty()) {
       throw new HttpProblem(
@@ -147,8 +147,8 @@ public final class CatalogWriteApi {
               + "\": it is this agent; use 'paceline leave' instead");
     }
     return service.isEmpty()
-        ? change(call, draft -> Registration.removeCheck(draft, check))
-        : change(call, draft -> draft.deregister(service));
+        ? change(call, transaction -> Registration.removeCheck(transaction, check))
+        : change(call, transaction -> transaction.deregister(service));
   }
 
   /** Returns the node's canonical name, or throws if this agent may not write to it. */
@@ -177,11 +177,11 @@ public final class CatalogWriteApi {
     return own.orElse(name);
   }
 
-  private CompletionStage<HttpReply> change(HttpCall call, Consumer<RegistryDraft> change) {
+  private CompletionStage<HttpReply> change(HttpCall call, Consumer<RegistryTransaction> change) {
     return new ScopedRegistry(agent.registry(), call)
         .change(
-            draft -> {
-              change.accept(draft);
+            transaction -> {
+              change.accept(transaction);
               return HttpReply.json(Bytes.utf8("true"));
             });
   }
@@ -205,31 +205,31 @@ public final class CatalogWriteApi {
    * Returns the records registered through this agent for a node: the node record and its service
    * records.
    */
-  private static List<ServiceInstance> on(String node, RegistryDraft draft) {
-    return draft.services().stream()
+  private static List<ServiceInstance> on(String node, RegistryTransaction transaction) {
+    return transaction.services().stream()
         .map(RegisteredService::instance)
         .filter(service -> isOn(node, service))
         .toList();
   }
 
   /** Registers or updates an external node, and at most one of its services. */
-  private void registerExternal(RegistryDraft draft, String name, Request request) {
-    List<ServiceInstance> known = on(name, draft);
+  private void registerExternal(RegistryTransaction transaction, String name, Request request) {
+    List<ServiceInstance> known = on(name, transaction);
     NodeEntry node =
         request.json().skipNodeUpdate() && !known.isEmpty()
             ? known.get(0).externalNode().orElseThrow()
             : describedNode(name, request.json());
-    removeFormerName(draft, node);
+    removeFormerName(transaction, node);
     for (ServiceInstance record : known) {
-      draft.update(record.id(), old -> old.toBuilder().externalNode(node).build());
+      transaction.update(record.id(), old -> old.toBuilder().externalNode(node).build());
     }
-    if (known.stream().noneMatch(NodeRecord::is)) {
-      add(draft, NodeRecord.of(node), known);
+    if (known.stream().noneMatch(NodePlaceholder::is)) {
+      add(transaction, NodePlaceholder.of(node), known);
     }
     if (request.service().isPresent()) {
       ServiceInstance service = request.service().get();
       add(
-          draft,
+          transaction,
           service.toBuilder()
               .id(ServiceJson.externalId(name, service.id()))
               .externalNode(node)
@@ -238,17 +238,17 @@ public final class CatalogWriteApi {
     }
     for (Result result : request.results()) {
       if (result.isOfNode()) {
-        on(name, draft)
+        on(name, transaction)
             .forEach(
                 record ->
-                    draft.update(
+                    transaction.update(
                         record.id(),
                         old ->
                             InstanceBuilder.from(old)
                                 .putCheckReport(NodeChecks.mark(result.check()))
                                 .build()));
       } else {
-        result.writeTo(draft, ServiceJson.externalId(name, result.serviceId()), name);
+        result.writeTo(transaction, ServiceJson.externalId(name, result.serviceId()), name);
       }
     }
   }
@@ -264,13 +264,13 @@ public final class CatalogWriteApi {
    * Handles a node rename. As in Consul, if the same node ID is registered under a different name,
    * the old node and all its services are removed.
    */
-  private static void removeFormerName(RegistryDraft draft, NodeEntry node) {
+  private static void removeFormerName(RegistryTransaction transaction, NodeEntry node) {
     Predicate<NodeEntry> renamed =
         old ->
             old.id().isPresent() && old.id().equals(node.id()) && !old.name().equals(node.name());
-    for (RegisteredService service : List.copyOf(draft.services())) {
+    for (RegisteredService service : List.copyOf(transaction.services())) {
       if (service.instance().externalNode().filter(renamed).isPresent()) {
-        draft.deregister(service.instance().id());
+        transaction.deregister(service.instance().id());
       }
     }
   }
@@ -280,14 +280,14 @@ public final class CatalogWriteApi {
    * registration.
    */
   private static void add(
-      RegistryDraft draft, ServiceInstance record, List<ServiceInstance> known) {
-    if (draft
+      RegistryTransaction transaction, ServiceInstance record, List<ServiceInstance> known) {
+    if (transaction
         .service(record.id())
         .filter(old -> !isOn(record.node().orElseThrow(), old.instance()))
         .isPresent()) {
       throw new HttpProblem(409, "the ID \"" + record.id() + "\" is already used on another node");
     }
-    boolean continues = draft.predecessor(record).isPresent();
+    boolean continues = transaction.predecessor(record).isPresent();
     ServiceInstance checked = record;
     for (ServiceInstance other : known) {
       for (CheckReport check : other.checks()) {
@@ -296,18 +296,18 @@ public final class CatalogWriteApi {
         }
       }
     }
-    draft.register(checked, List.of());
+    transaction.register(checked, List.of());
   }
 
   /** Removes the service if given, otherwise the check if given, otherwise the whole node. */
   private static void deregisterExternal(
-      RegistryDraft draft, String node, String serviceId, String checkId) {
-    for (ServiceInstance service : on(node, draft)) {
+      RegistryTransaction transaction, String node, String serviceId, String checkId) {
+    for (ServiceInstance service : on(node, transaction)) {
       if (serviceId.isEmpty() && !checkId.isEmpty()) {
-        draft.update(
+        transaction.update(
             service.id(), old -> InstanceBuilder.from(old).removeCheckReport(checkId).build());
       } else if (serviceId.isEmpty() || serviceId.equals(ServiceJson.idAtNode(service))) {
-        draft.deregister(service.id());
+        transaction.deregister(service.id());
       }
     }
   }

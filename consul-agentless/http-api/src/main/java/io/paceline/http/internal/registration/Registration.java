@@ -3,7 +3,7 @@ package io.paceline.http.internal.registration;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.internal.registry.RegisteredCheck;
 import io.paceline.catalog.internal.registry.RegisteredService;
-import io.paceline.catalog.internal.registry.RegistryDraft;
+import io.paceline.catalog.internal.registry.RegistryTransaction;
 import io.paceline.catalog.internal.registry.ServiceToken;
 import io.paceline.catalog.internal.snapshot.InstanceBuilder;
 import io.paceline.catalog.registry.HealthCheck;
@@ -56,20 +56,20 @@ public record Registration(
 
   /**
    * Registers the service. As in Consul, existing checks from its {@linkplain
-   * RegistryDraft#predecessor predecessor} are kept even if this registration omits them.
+   * RegistryTransaction#predecessor predecessor} are kept even if this registration omits them.
    *
    * @param replaced matches the IDs of existing checks that should be removed instead
    */
-  public void applyTo(RegistryDraft draft, Predicate<String> replaced) {
+  public void applyTo(RegistryTransaction transaction, Predicate<String> replaced) {
     List<HealthCheck> all = new ArrayList<>();
-    draft.predecessor(instance).ifPresent(before -> all.addAll(before.checks()));
+    transaction.predecessor(instance).ifPresent(before -> all.addAll(before.checks()));
     all.removeIf(old -> replaced.test(old.id()) || checkIds().anyMatch(old.id()::equals));
     for (HealthCheck check : checks) {
-      requireOwnId(draft, new RegisteredCheck(instance.id(), check));
+      requireOwnId(transaction, new RegisteredCheck(instance.id(), check));
       all.add(check);
     }
-    draft.register(instance, all);
-    token.ifPresent(aclToken -> draft.setToken(instance.id(), aclToken));
+    transaction.register(instance, all);
+    token.ifPresent(aclToken -> transaction.setToken(instance.id(), aclToken));
   }
 
   /**
@@ -78,8 +78,8 @@ public record Registration(
    *
    * @param replaced see {@link #applyTo}
    */
-  public void reconcile(RegistryDraft draft, Predicate<String> replaced) {
-    draft.predecessor(instance).map(this::keepingWhatMatches).orElse(this).applyTo(draft, replaced);
+  public void reconcile(RegistryTransaction transaction, Predicate<String> replaced) {
+    transaction.predecessor(instance).map(this::keepingWhatMatches).orElse(this).applyTo(transaction, replaced);
   }
 
   private Registration keepingWhatMatches(RegisteredService present) {
@@ -109,8 +109,8 @@ public record Registration(
    * Rejects a duplicate check ID. As in Consul, IDs must be unique within an agent. The message
    * does not name the other service, which the caller may not be allowed to read.
    */
-  public static void requireOwnId(RegistryDraft draft, RegisteredCheck check) {
-    Stream.concat(draft.services().stream(), draft.service(RegisteredService.NODE).stream())
+  public static void requireOwnId(RegistryTransaction transaction, RegisteredCheck check) {
+    Stream.concat(transaction.services().stream(), transaction.service(RegisteredService.NODE).stream())
         .filter(service -> !service.key().equals(check.serviceId()))
         .filter(service -> service.checks().stream().anyMatch(c -> c.id().equals(check.id())))
         .findFirst()
@@ -127,16 +127,16 @@ public record Registration(
    * Removes the check with the given ID, even if it is a maintenance check, and returns whether it
    * existed.
    */
-  public static boolean removeCheck(RegistryDraft draft, String id) {
+  public static boolean removeCheck(RegistryTransaction transaction, String id) {
     List<String> owners =
-        Stream.concat(draft.services().stream(), draft.service(RegisteredService.NODE).stream())
+        Stream.concat(transaction.services().stream(), transaction.service(RegisteredService.NODE).stream())
             .filter(owner -> owner.instance().externalNode().isEmpty())
             .filter(owner -> owner.instance().check(id).isPresent())
             .map(RegisteredService::key)
             .toList();
     for (String owner : owners) {
-      draft.removeCheck(owner, id);
-      draft.update(owner, old -> InstanceBuilder.from(old).removeCheckReport(id).build());
+      transaction.removeCheck(owner, id);
+      transaction.update(owner, old -> InstanceBuilder.from(old).removeCheckReport(id).build());
     }
     return !owners.isEmpty();
   }

@@ -6,10 +6,10 @@ import io.paceline.catalog.internal.registry.ManagedRegistry;
 import io.paceline.catalog.internal.registry.OriginRegistry;
 import io.paceline.catalog.internal.registry.RegisteredCheck;
 import io.paceline.catalog.internal.registry.RegisteredService;
-import io.paceline.catalog.internal.registry.RegistryDraft;
+import io.paceline.catalog.internal.registry.RegistryTransaction;
 import io.paceline.catalog.internal.registry.ServiceToken;
 import io.paceline.catalog.internal.snapshot.DrainCheck;
-import io.paceline.catalog.internal.snapshot.NodeRecord;
+import io.paceline.catalog.internal.snapshot.NodePlaceholder;
 import io.paceline.catalog.internal.snapshot.Origin;
 import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.HealthCheck;
@@ -65,11 +65,11 @@ public final class ScopedRegistry {
   }
 
   /** Runs {@link ManagedRegistry#change} and adds the modified records to the audit log. */
-  public <T> CompletableFuture<T> change(Function<RegistryDraft, T> change) {
+  public <T> CompletableFuture<T> change(Function<RegistryTransaction, T> change) {
     String token = call.caller().identity().tokenName().orElse("");
-    Function<RegistryDraft, T> checked =
-        draft -> {
-          ScopedDraft scoped = new ScopedDraft(draft);
+    Function<RegistryTransaction, T> checked =
+        transaction -> {
+          ScopedTransaction scoped = new ScopedTransaction(transaction);
           T result = change.apply(scoped);
           call.caller().changes(String.join(", ", scoped.written));
           return result;
@@ -135,7 +135,7 @@ public final class ScopedRegistry {
   }
 
   private static boolean isNode(String id, ServiceInstance record) {
-    return id.equals(RegisteredService.NODE) || NodeRecord.is(record);
+    return id.equals(RegisteredService.NODE) || NodePlaceholder.is(record);
   }
 
   private void requireCovered(String id, ServiceInstance record) {
@@ -163,38 +163,38 @@ public final class ScopedRegistry {
     }
   }
 
-  private final class ScopedDraft implements RegistryDraft {
-    private final RegistryDraft draft;
+  private final class ScopedTransaction implements RegistryTransaction {
+    private final RegistryTransaction transaction;
     private final Set<String> written = new LinkedHashSet<>();
 
-    ScopedDraft(RegistryDraft draft) {
-      this.draft = draft;
+    ScopedTransaction(RegistryTransaction transaction) {
+      this.transaction = transaction;
     }
 
     @Override
     public List<RegisteredService> services() {
-      return draft.services();
+      return transaction.services();
     }
 
     @Override
     public Optional<RegisteredService> service(String id) {
-      return draft.service(id);
+      return transaction.service(id);
     }
 
     @Override
     public Optional<RegisteredService> predecessor(ServiceInstance instance) {
-      return draft.predecessor(instance);
+      return transaction.predecessor(instance);
     }
 
     @Override
     public void register(ServiceInstance instance, List<HealthCheck> checks) {
       requireCovered(instance.id(), instance);
-      write(instance.id(), () -> draft.register(instance, checks));
+      write(instance.id(), () -> transaction.register(instance, checks));
     }
 
     @Override
     public void setToken(String id, ServiceToken token) {
-      write(id, () -> draft.setToken(id, token));
+      write(id, () -> transaction.setToken(id, token));
     }
 
     /**
@@ -203,42 +203,42 @@ public final class ScopedRegistry {
      */
     @Override
     public void update(String id, UnaryOperator<ServiceInstance> change) {
-      Optional<ServiceInstance> old = draft.service(id).map(RegisteredService::instance);
+      Optional<ServiceInstance> old = transaction.service(id).map(RegisteredService::instance);
       if (old.isEmpty() || !change.apply(old.get()).equals(old.get())) {
-        write(id, () -> draft.update(id, change));
+        write(id, () -> transaction.update(id, change));
       }
     }
 
     @Override
     public void drainUntilRestart(String id, Duration time) {
-      write(id, () -> draft.drainUntilRestart(id, time));
+      write(id, () -> transaction.drainUntilRestart(id, time));
     }
 
     @Override
     public boolean deregister(String id) {
       admit(id);
-      return draft.deregister(id);
+      return transaction.deregister(id);
     }
 
     @Override
     public void putCheck(String serviceId, HealthCheck check) {
-      write(serviceId, () -> draft.putCheck(serviceId, check));
+      write(serviceId, () -> transaction.putCheck(serviceId, check));
     }
 
     @Override
     public boolean removeCheck(String serviceId, String checkId) {
       admit(serviceId);
-      return draft.removeCheck(serviceId, checkId);
+      return transaction.removeCheck(serviceId, checkId);
     }
 
     @Override
     public void beginMaintenance(String serviceId, String reason) {
-      write(serviceId, () -> draft.beginMaintenance(serviceId, reason));
+      write(serviceId, () -> transaction.beginMaintenance(serviceId, reason));
     }
 
     @Override
     public void endMaintenance(String serviceId) {
-      write(serviceId, () -> draft.endMaintenance(serviceId));
+      write(serviceId, () -> transaction.endMaintenance(serviceId));
     }
 
     /**
@@ -255,7 +255,7 @@ public final class ScopedRegistry {
     }
 
     private Optional<RegisteredService> admit(String id) {
-      Optional<RegisteredService> record = draft.service(id);
+      Optional<RegisteredService> record = transaction.service(id);
       if (record.isPresent()) {
         ServiceInstance instance = record.get().instance();
         requireCovered(id, instance);
@@ -280,7 +280,7 @@ public final class ScopedRegistry {
       if (added.contains(liveness) || added.stream().anyMatch(ScopedRegistry::isReserved)) {
         requireCovered(RegisteredService.NODE, after);
       }
-      Stream.concat(draft.services().stream(), draft.service(RegisteredService.NODE).stream())
+      Stream.concat(transaction.services().stream(), transaction.service(RegisteredService.NODE).stream())
           .filter(other -> other.instance().externalNode().equals(after.externalNode()))
           .filter(
               other ->
@@ -301,7 +301,7 @@ public final class ScopedRegistry {
   /** Returns a record's check IDs in lower case, except those copied from its external node. */
   private static Set<String> checkIds(ServiceInstance record) {
     return record.checks().stream()
-        .filter(check -> !check.isNodeCheck() || NodeRecord.is(record))
+        .filter(check -> !check.isNodeCheck() || NodePlaceholder.is(record))
         .map(check -> lowerCase(check.id()))
         .collect(Collectors.toCollection(HashSet::new));
   }

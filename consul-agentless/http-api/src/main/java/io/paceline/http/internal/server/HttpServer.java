@@ -273,7 +273,7 @@ public final class HttpServer implements AutoCloseable {
       ChannelPipeline pipeline = channel.pipeline();
       security.tls().ifPresent(files -> pipeline.addLast(new SslHandler(files.serverEngine())));
       pipeline.addLast(deadline);
-      pipeline.addLast(new HeadMeter(reader, faults));
+      pipeline.addLast(new HeaderSizeLimiter(reader, faults));
       pipeline.addLast(new HttpServerCodec(decoderConfig()));
       pipeline.addLast(new HttpConnection(handler, reader, responses, deadline, streams, faults));
     }

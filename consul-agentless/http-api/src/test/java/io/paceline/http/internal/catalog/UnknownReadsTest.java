@@ -7,8 +7,8 @@ import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.NodeEntry;
-import io.paceline.catalog.internal.front.CatalogFront;
-import io.paceline.catalog.internal.snapshot.Cause;
+import io.paceline.catalog.internal.lookup.DefaultServiceCatalog;
+import io.paceline.catalog.internal.snapshot.FreshnessCause;
 import io.paceline.catalog.internal.snapshot.InstanceBuilder;
 import io.paceline.catalog.internal.snapshot.SnapshotBuilder;
 import io.paceline.catalog.internal.source.MemorySource;
@@ -28,9 +28,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests reads while the catalog is stale or unknown. */
 class UnknownReadsTest {
-  private static final Freshness UNKNOWN = Cause.UNAVAILABLE.unknown("no seed has answered");
+  private static final Freshness UNKNOWN = FreshnessCause.UNAVAILABLE.unknown("no seed has answered");
   private static final Freshness STALE =
-      Cause.UNAVAILABLE.stale(
+      FreshnessCause.UNAVAILABLE.stale(
           System.nanoTime() - Duration.ofHours(1).toNanos(), "Consul is unreachable");
 
   private final FakeSource catalog =
@@ -106,7 +106,7 @@ class UnknownReadsTest {
   @ParameterizedTest
   @ValueSource(strings = {"catalog/services", "catalog/nodes", "health/state/any"})
   void catalog_that_is_loading_from_peers_is_listed_only_for_stale_reads(String path) {
-    Freshness alone = Cause.LOADING.partial(0, "no seed has answered");
+    Freshness alone = FreshnessCause.LOADING.partial(0, "no seed has answered");
     CheckReport check = CheckReport.builder("http", HealthStatus.PASSING).build();
     catalog.instance(
         InstanceBuilder.of("web").node("n1").port(80).checkReports(List.of(check)).build());
@@ -127,7 +127,7 @@ class UnknownReadsTest {
   @ParameterizedTest
   @ValueSource(strings = {"catalog/services?consistent", "health/state/any?consistent"})
   void lists_of_all_services_are_not_current_while_one_exceeds_a_limit(String path) {
-    Freshness limited = Cause.LIMIT.partial(0, "no room");
+    Freshness limited = FreshnessCause.LIMIT.partial(0, "no room");
     assertFails(get(path, Freshness.CURRENT, limited), limited);
   }
 
@@ -142,9 +142,9 @@ class UnknownReadsTest {
   @Promise("F4")
   void consuls_endpoints_list_a_failed_peers_service_as_empty_unless_this_member_is_at_fault(
       String path) {
-    Freshness failed = Cause.PEER.partial(0, "n2 has stopped responding");
-    Freshness cutOff = Cause.UNAVAILABLE.partial(0, "n2 has stopped responding");
-    Freshness loading = Cause.LOADING.partial(1, "loading the catalog from peers");
+    Freshness failed = FreshnessCause.PEER.partial(0, "n2 has stopped responding");
+    Freshness cutOff = FreshnessCause.UNAVAILABLE.partial(0, "n2 has stopped responding");
+    Freshness loading = FreshnessCause.LOADING.partial(1, "loading the catalog from peers");
 
     HttpReply reply = get(path, Freshness.CURRENT, failed);
     assertThat(reply.body().utf8().strip()).isEqualTo("[]");
@@ -158,7 +158,7 @@ class UnknownReadsTest {
   @ValueSource(
       strings = {"paceline/health/db", "paceline/choose/db", "paceline/services?service=db"})
   void pacelines_own_endpoints_report_a_failed_peers_service_as_unknown(String path) {
-    Freshness failed = Cause.PEER.partial(0, "n2 has stopped responding");
+    Freshness failed = FreshnessCause.PEER.partial(0, "n2 has stopped responding");
     assertFails(get(path, Freshness.CURRENT, failed), failed);
   }
 
@@ -169,7 +169,7 @@ class UnknownReadsTest {
     builder.freshness("db", ofDb);
     MemorySource source = new MemorySource();
     source.publish(builder.snapshot());
-    try (CatalogFront serviceCatalog = CatalogFront.open(source);
+    try (DefaultServiceCatalog serviceCatalog = DefaultServiceCatalog.open(source);
         TestAgent agent = new TestAgent("self", node -> serviceCatalog)) {
       return agent.get("/v1/" + path);
     }

@@ -8,7 +8,7 @@ import io.paceline.catalog.Freshness;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.internal.snapshot.Cause;
+import io.paceline.catalog.internal.snapshot.FreshnessCause;
 import io.paceline.catalog.internal.snapshot.InstanceBuilder;
 import io.paceline.catalog.internal.snapshot.SnapshotBuilder;
 import io.paceline.gossip.cluster.Member;
@@ -143,7 +143,7 @@ class ChangeFeedTest implements ChangeFeed.Source {
 
   @Test
   void changes_of_a_catalog_that_is_not_current_lie_between_two_freshness_events() {
-    services.freshness(Cause.UNAVAILABLE.unknown("starting"));
+    services.freshness(FreshnessCause.UNAVAILABLE.unknown("starting"));
     put("web", "w1", 80);
     ChangeFeed feed = new ChangeFeed(this, EnumSet.of(Topic.SERVICES), "", stream);
     feed.offerChanges();

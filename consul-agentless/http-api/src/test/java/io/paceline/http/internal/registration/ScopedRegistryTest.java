@@ -201,9 +201,9 @@ class ScopedRegistryTest {
         agent
             .registry()
             .change(
-                draft -> {
+                transaction -> {
                   gate.join();
-                  draft.register(
+                  transaction.register(
                       ServiceInstance.builder("db").port(0).id("web-1").build(), List.of());
                   return true;
                 });

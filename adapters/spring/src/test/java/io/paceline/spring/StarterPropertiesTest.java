@@ -1,0 +1,222 @@
+package io.paceline.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.paceline.Paceline;
+import io.paceline.catalog.ServiceCatalog;
+import java.time.Duration;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.cloud.client.ServiceInstance;
+import org.springframework.cloud.client.discovery.DiscoveryClient;
+import org.springframework.cloud.client.serviceregistry.Registration;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.env.StandardEnvironment;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
+
+/**
+ * Tests an application that still has the properties of its former starter. {@code SpringStarterIT}
+ * compares the registration with that of Eureka's real client.
+ */
+@ExtendWith(OutputCaptureExtension.class)
+class StarterPropertiesTest {
+  private static final String REMOTE_EUREKA =
+      "eureka.client.serviceUrl.defaultZone=http://admin:hunter2@192.0.2.9:8761/eureka";
+
+  static final String KEY = "paceline.key=" + "A".repeat(43) + "=";
+
+  @ImportAutoConfiguration({
+    PacelineAutoConfiguration.class,
+    PacelineDiscoveryAutoConfiguration.class,
+    PacelineRegistrationAutoConfiguration.class
+  })
+  static class App {}
+
+  @Test
+  void consuls_properties_describe_the_instance() {
+    try (var context =
+        start(
+            "spring.cloud.consul.discovery.serviceName=billing",
+            "spring.cloud.consul.discovery.hostname=billing.example.com",
+            "spring.cloud.consul.discovery.scheme=https",
+            "spring.cloud.consul.discovery.port=8443",
+            "spring.cloud.consul.discovery.instance-zone=b",
+            "spring.cloud.consul.discovery.tags=v1,blue",
+            "spring.cloud.consul.discovery.metadata.team=red")) {
+      ServiceInstance instance = instance(context, "billing");
+
+      assertThat(instance.getServiceId()).isEqualTo("billing");
+      assertThat(instance.getUri()).hasToString("https://billing.example.com:8443");
+      assertThat(instance.getMetadata()).containsEntry("zone", "b").containsEntry("team", "red");
+      assertThat(context.getBean(ServiceCatalog.class).lookup("billing").entries())
+          .flatExtracting(entry -> entry.instance().tags())
+          .containsExactly("v1", "blue");
+    }
+  }
+
+  @Test
+  void pacelines_properties_win_and_metadata_is_merged_but_not_logged(CapturedOutput output) {
+    try (var context =
+        start(
+            "eureka.instance.hostname=old.example.com",
+            "eureka.instance.non-secure-port=80",
+            "eureka.instance.metadata-map.team=old",
+            "eureka.instance.metadata-map.user.password=hunter2",
+            "paceline.registration.address=new.example.com",
+            "paceline.registration.metadata.team=new")) {
+      ServiceInstance instance = instance(context, "orders");
+
+      assertThat(instance.getServiceId()).isEqualTo("ORDERS");
+      assertThat(instance.getUri()).hasToString("http://new.example.com:80");
+      assertThat(instance.getMetadata())
+          .containsEntry("team", "new")
+          .containsEntry("user.password", "hunter2");
+      assertThat(output).contains("eureka.instance.non-secure-port").doesNotContain("hunter2");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "server.port=8080, not registered, paceline.registration.port",
+    "eureka.client.register-with-eureka=false, register-with-eureka, not registered",
+    "spring.cloud.consul.discovery.register=false, discovery.register, not registered",
+    "spring.cloud.service-registry.auto-registration.enabled=false, not registered, auto-reg",
+    "spring.cloud.discovery.enabled=false, is disabled, spring.cloud.discovery.enabled",
+    "eureka.client.enabled=false, ignores eureka.client.enabled, paceline.enabled",
+    "eureka.client.healthcheck.enabled=true, ignores eureka.client.health, paceline.health.group",
+    "spring.cloud.consul.discovery.default-query-tag=v1, default-query-tag, ChooserCustomizer",
+    "spring.config.import=optional:consul:, names Consul, spring-cloud-starter-consul-config"
+  })
+  void a_skipped_registration_or_an_ignored_property_is_logged(
+      String property, String first, String second, CapturedOutput output) {
+    start(property).close();
+    assertThat(output).containsSubsequence(first, second);
+  }
+
+  @Test
+  void one_warning_names_exactly_the_unused_properties(CapturedOutput output) {
+    start(
+            "eureka.instance.initial-status=OUT_OF_SERVICE",
+            "eureka.client.proxy-password=hunter2",
+            "eureka.client.serviceUrl.defaultZone=http://localhost:8761/eureka",
+            "eureka.instance.preferIpAddress=true",
+            "eureka.instance.metadata-map.team=red",
+            "spring.cloud.consul.discovery.register=true",
+            "spring.cloud.consul.discovery.register-health-check=false")
+        .close();
+    assertThat(output).doesNotContain("hunter2");
+    assertThat(output.getAll().lines().filter(line -> line.contains("Paceline ignores")))
+        .singleElement()
+        .asString()
+        .endsWith(
+            ": eureka.client.proxy-password, eureka.instance.initial-status,"
+                + " spring.cloud.consul.discovery.register-health-check");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        REMOTE_EUREKA,
+        REMOTE_EUREKA + " paceline.join=",
+        REMOTE_EUREKA + " eureka.client.registerWithEureka=false",
+        "eureka.client.service-url.b=http://localhost/eureka,http://[2001:db8::1]:8761/eureka",
+        "spring.cloud.consul.host=192.0.2.9"
+      })
+  void a_registry_on_another_host_requires_seeds(String properties, CapturedOutput output) {
+    assertThatThrownBy(() -> start(properties.split(" ")).close())
+        .hasRootCauseInstanceOf(StartupException.class);
+    assertThat(output).contains("has no seeds", "Set paceline.join").doesNotContain("hunter2");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"SERVICEURL", "SERVICE_URL"})
+  void a_remote_registry_is_detected_in_an_environment_variable(String spelling) {
+    var environment = new StandardEnvironment();
+    environment
+        .getPropertySources()
+        .addFirst(
+            new SystemEnvironmentPropertySource(
+                StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME,
+                Map.of(
+                    "EUREKA_CLIENT_" + spelling + "_DEFAULTZONE", "http://192.0.2.9:8761/eureka")));
+    assertThat(new StarterProperties(environment).remoteRegistry()).isPresent();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "paceline.join=127.0.0.1:1",
+        "paceline.enabled=false",
+        "eureka.client.enabled=false",
+        "eureka.client.registerWithEureka=false eureka.client.fetchRegistry=false",
+        "spring.main.sources=io.paceline.spring.StarterPropertiesTest$SeedsInCode",
+        "org.springframework.boot.test.context.SpringBootTestContextBootstrapper=true"
+      })
+  void seeds_a_disabled_starter_or_a_test_allow_a_registry_on_another_host(String properties) {
+    assertThatCode(() -> start((REMOTE_EUREKA + " " + properties).split(" ")).close())
+        .doesNotThrowAnyException();
+  }
+
+  @Test
+  void a_key_without_seeds_is_reported_until_a_peer_joins(CapturedOutput output) {
+    try (var first = start(KEY)) {
+      var lifecycle = first.getBean(PacelineLifecycle.class);
+      assertThat(health(lifecycle).status()).isEqualTo("unknown");
+      assertThat(health(lifecycle).details().get("reason")).asString().contains("paceline.join");
+      assertThat(lifecycle.firstCatalog()).succeedsWithin(Duration.ofMinutes(1));
+
+      int port = lifecycle.paceline().gossip().orElseThrow().address().getPort();
+      var second = start(KEY, "paceline.join=127.0.0.1:" + port);
+      try (second) {
+        await().until(() -> health(lifecycle).status().equals("up"));
+      }
+    }
+    start(KEY, "spring.main.sources=" + SeedsInCode.class.getName()).close();
+    assertThat(output).containsOnlyOnce("but paceline.join is not");
+  }
+
+  private static NodeHealth<String> health(PacelineLifecycle lifecycle) {
+    return NodeHealth.of(lifecycle, "up", "unknown", "down");
+  }
+
+  static class SeedsInCode implements PacelineCustomizer {
+    @Override
+    public void customize(Paceline.Builder builder) {
+      builder.gossip(gossip -> gossip.join("127.0.0.1:1"));
+    }
+  }
+
+  @Test
+  void the_application_finds_itself_under_the_id_of_its_registration() {
+    try (var context = start("paceline.node=a", "paceline.registration.port=80")) {
+      assertThat(context.getBean(Registration.class).getInstanceId())
+          .isEqualTo("a/orders")
+          .isEqualTo(instance(context, "orders").getInstanceId());
+    }
+  }
+
+  private static ServiceInstance instance(ConfigurableApplicationContext context, String service) {
+    return context.getBean(DiscoveryClient.class).getInstances(service).get(0);
+  }
+
+  private static ConfigurableApplicationContext start(String... properties) {
+    return new SpringApplicationBuilder(App.class)
+        .web(WebApplicationType.NONE)
+        .properties(
+            "spring.application.name=orders", "paceline.profile=local", "paceline.bind=127.0.0.1:0")
+        .run(Stream.of(properties).map("--"::concat).toArray(String[]::new));
+  }
+}

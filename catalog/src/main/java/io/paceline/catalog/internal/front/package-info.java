@@ -1,8 +1,0 @@
-/**
- * Implements {@link io.paceline.catalog.ServiceCatalog}, including watches and on-demand loading.
- * Not public API.
- */
-@NullMarked
-package io.paceline.catalog.internal.front;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,75 @@
+package io.paceline.consul.internal.read;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.consul.ConsulException;
+import io.paceline.consul.ConsulException.Kind;
+import io.paceline.consul.internal.client.ConsulAddress;
+import io.paceline.consul.internal.client.ConsulRequest;
+import io.paceline.consul.internal.client.ConsulResponse;
+import io.paceline.consul.internal.client.DatacenterCheck;
+import io.paceline.consul.internal.client.DriverFuture;
+import io.paceline.consul.internal.client.FailoverClient;
+import io.paceline.consul.internal.json.NodeInfoJson;
+import io.paceline.consul.internal.mapping.HealthResponse;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.Reader;
+import java.util.List;
+
+/**
+ * Reads all nodes and service instances with a single query to Consul's node dump endpoint (rule
+ * A3).
+ */
+final class NodeDumpQuery implements CatalogQuery {
+  private final FailoverClient servers;
+  private String datacenter = "";
+  private List<ServiceEntry> previous = List.of();
+
+  NodeDumpQuery(FailoverClient servers) {
+    this.servers = servers;
+  }
+
+  @Override
+  public List<String> path() {
+    return List.of("internal", "ui", "nodes");
+  }
+
+  @Override
+  public DriverFuture<Result> read(ConsulAddress server, ConsulRequest request) {
+    return findDatacenter(server)
+        .then(found -> servers.sendTo(server, request))
+        .map(response -> decode(server, request, response));
+  }
+
+  private Result decode(ConsulAddress server, ConsulRequest request, ConsulResponse response)
+      throws ConsulException {
+    if (!request.query().containsKey("stale") && !response.headers().knownLeader().orElse(true)) {
+      // Without a leader, this endpoint falls back to a stale read instead of failing.
+      throw new ConsulException(Kind.SERVER_ERROR, server + " has no leader");
+    }
+    NodeDump dump = new NodeDump(datacenter, previous);
+    try (Reader body = new InputStreamReader(response.open(), UTF_8)) {
+      HealthResponse.forEach(body, NodeInfoJson.class, dump::add);
+    } catch (IOException e) {
+      throw new ConsulException(Kind.BAD_RESPONSE, "not a list of nodes: " + e.getMessage(), e);
+    }
+    // The "consul" service always exists, so an empty result means that ACLs hid everything.
+    if (dump.entries().isEmpty()) {
+      throw new ConsulException(Kind.DENIED, "the token cannot read any service");
+    }
+    previous = dump.entries();
+    return new Result(response.headers(), dump.entries(), dump.nodes());
+  }
+
+  /** Looks up the datacenter name, which is not included in the node dump. */
+  private DriverFuture<String> findDatacenter(ConsulAddress server) {
+    if (!datacenter.isEmpty()) {
+      return DriverFuture.of(datacenter);
+    }
+    return servers
+        .sendTo(server, DatacenterCheck.request(servers.requestDeadline()))
+        .map(response -> datacenter = DatacenterCheck.parse(response));
+  }
+}
