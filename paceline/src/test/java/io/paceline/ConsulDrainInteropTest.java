@@ -220,9 +220,7 @@ class ConsulDrainInteropTest {
 
   private void awaitRequests(Instance instance) {
     int wanted = instance.requests().get() + 50;
-    await()
-        .atMost(TIMEOUT)
-        .until(() -> instance.requests().get() >= wanted || !failures.isEmpty());
+    await().atMost(TIMEOUT).until(() -> instance.requests().get() >= wanted || !failures.isEmpty());
     assertThat(failures).isEmpty();
   }
 

@@ -28,8 +28,8 @@ import io.paceline.catalog.internal.source.MemorySource;
 import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.catalog.registry.ServiceRegistration;
-import io.paceline.internal.wiring.PacelineInternals;
 import io.paceline.internal.wiring.Closer;
+import io.paceline.internal.wiring.PacelineInternals;
 import io.paceline.testing.Promise;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -133,7 +133,8 @@ final class ThroughAgentTest {
     alone.problem(Optional.of("this member is alone"));
     MemorySource source = new MemorySource();
     source.publish(alone.snapshot());
-    EmbeddedAgent agent = closer.add(new EmbeddedAgent(closer.add(DefaultServiceCatalog.open(source))));
+    EmbeddedAgent agent =
+        closer.add(new EmbeddedAgent(closer.add(DefaultServiceCatalog.open(source))));
 
     awaitLookupError(
         application("read", agent),
@@ -191,7 +192,8 @@ final class ThroughAgentTest {
       throws IOException {
     MemorySource source = new MemorySource();
     source.publish(twoOrders(SuspicionLevel.NONE));
-    EmbeddedAgent agent = closer.add(new EmbeddedAgent(closer.add(DefaultServiceCatalog.open(source))));
+    EmbeddedAgent agent =
+        closer.add(new EmbeddedAgent(closer.add(DefaultServiceCatalog.open(source))));
     Paceline reader = application("read", agent);
     ServiceChooser chooser = reader.service("orders");
     eventually(() -> chooser.selection().entries().size() == 2);
@@ -227,7 +229,8 @@ final class ThroughAgentTest {
     atAgent.put(ServiceEntry.of(ServiceInstance.builder("billing").port(9090).build(), node));
     MemorySource source = new MemorySource();
     source.publish(atAgent.snapshot());
-    EmbeddedAgent agent = closer.add(new EmbeddedAgent(closer.add(DefaultServiceCatalog.open(source))));
+    EmbeddedAgent agent =
+        closer.add(new EmbeddedAgent(closer.add(DefaultServiceCatalog.open(source))));
     ServiceCatalog catalog = application("read", agent).catalog();
     AtomicReference<CatalogSnapshot> seen = new AtomicReference<>(catalog.snapshot());
     closer.add(catalog.watchAll(seen::set));

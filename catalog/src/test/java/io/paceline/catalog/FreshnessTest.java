@@ -13,7 +13,8 @@ import org.junit.jupiter.api.Test;
 
 class FreshnessTest {
   private static final Freshness STARTING = FreshnessCause.UNAVAILABLE.unknown("starting");
-  private static final Freshness ISOLATED = FreshnessCause.UNAVAILABLE.stale(System.nanoTime(), "isolated");
+  private static final Freshness ISOLATED =
+      FreshnessCause.UNAVAILABLE.stale(System.nanoTime(), "isolated");
 
   private final WatchedCatalog source = new WatchedCatalog();
   private final ServiceCatalog catalog = source.serviceCatalog();
@@ -69,7 +70,8 @@ class FreshnessTest {
   @Test
   void only_stale_data_has_an_age() {
     Duration hour = Duration.ofHours(1);
-    assertThat(FreshnessCause.UNAVAILABLE.stale(System.nanoTime() - hour.toNanos(), "isolated").age())
+    assertThat(
+            FreshnessCause.UNAVAILABLE.stale(System.nanoTime() - hour.toNanos(), "isolated").age())
         .isGreaterThanOrEqualTo(hour);
     assertThat(STARTING.age()).isZero();
     assertThat(Freshness.CURRENT.age()).isZero();

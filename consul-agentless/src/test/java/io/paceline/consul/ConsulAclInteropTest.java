@@ -5,8 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.internal.lookup.DefaultServiceCatalog;
-import io.paceline.consul.internal.client.DefaultConsulServers;
 import io.paceline.consul.internal.client.ConsulToken;
+import io.paceline.consul.internal.client.DefaultConsulServers;
 import io.paceline.consul.internal.client.ResolvedConsulConfig;
 import io.paceline.consul.internal.reap.FencedWrites;
 import io.paceline.consul.internal.register.NodeConfig;
@@ -119,8 +119,7 @@ final class ConsulAclInteropTest {
       register(registration, "a1");
       register(registration, "a2");
       eventually(() -> catalog.lookup("shop-a").entries().size() == 2);
-      assertThat(registration.deregister("a2").get(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
-          .isTrue();
+      assertThat(registration.deregister("a2").get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
       assertThat(registration.leave()).isTrue();
     }
     assertThat(consul.get("/v1/catalog/node/paceline-a")).isEqualToIgnoringWhitespace("null");
@@ -162,7 +161,8 @@ final class ConsulAclInteropTest {
   @Test
   void token_that_loses_its_permissions_loses_no_cached_data() throws Exception {
     allow("own-b", String.format(OWN, "b"));
-    try (DefaultConsulServers servers = servers("own-b", settings().maxStale(Duration.ofSeconds(1)));
+    try (DefaultConsulServers servers =
+            servers("own-b", settings().maxStale(Duration.ofSeconds(1)));
         TestRegistration registration = start(servers, "b");
         DefaultServiceCatalog catalog = servers.startCatalog()) {
       register(registration, "b1");

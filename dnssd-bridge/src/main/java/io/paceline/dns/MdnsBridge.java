@@ -42,7 +42,8 @@ public final class MdnsBridge implements AutoCloseable {
           "the registry must belong to a member or an InMemoryCatalog, but is a "
               + registry.getClass().getName());
     }
-    return new MdnsBridge(MdnsDriver.start(config, node, DefaultServiceCatalog.of(catalog), managed));
+    return new MdnsBridge(
+        MdnsDriver.start(config, node, DefaultServiceCatalog.of(catalog), managed));
   }
 
   /** Returns the published instance names, after conflict resolution. */

@@ -81,7 +81,8 @@ class ConsulParityTest {
   void consuls_record_limit_gives_consuls_three_answers_without_tc() {
     var exchange =
         new WireExchange(
-            DnsConfig.builder().recordLimit(3).build(), ConsulVectorCatalog.load().serviceCatalog());
+            DnsConfig.builder().recordLimit(3).build(),
+            ConsulVectorCatalog.load().serviceCatalog());
     Message response = RecordedResponse.resolve(exchange, "many.service.consul SRV");
     assertThat(response.getSection(Section.ANSWER)).hasSize(3);
     assertThat(response.getSection(Section.ADDITIONAL)).hasSize(3);

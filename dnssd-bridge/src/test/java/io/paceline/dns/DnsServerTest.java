@@ -185,7 +185,8 @@ class DnsServerTest {
       assertThat(readEnd(open)).isTrue();
     }
     DnsConfig again = DnsConfig.builder().bind(address).build();
-    UnicastServer.start(again, LoopbackDns.LIMITS, new FakeSource().serviceCatalog(), transport).close();
+    UnicastServer.start(again, LoopbackDns.LIMITS, new FakeSource().serviceCatalog(), transport)
+        .close();
   }
 
   @EachTransport

@@ -35,7 +35,8 @@ class LiveConsulInteropTest {
       consul.register(catalog);
       InstanceBuilder itself = InstanceBuilder.of("consul").port(0).node("srv1");
       catalog.instance(itself.port(consul.serverPort));
-      var paceline = new WireExchange(DnsConfig.builder().node("srv1").build(), catalog.serviceCatalog());
+      var paceline =
+          new WireExchange(DnsConfig.builder().node("srv1").build(), catalog.serviceCatalog());
       Map<String, Object> different = new LinkedHashMap<>();
       for (ConsulVector vector : ConsulVector.all()) {
         String query = vector.query();

@@ -39,7 +39,8 @@ public final class LoopbackDns {
 
   private static UnicastServer start(NettyTransport transport, DnsConfig config, DnsLimits limits)
       throws IOException {
-    return UnicastServer.start(config, limits, ConsulVectorCatalog.load().serviceCatalog(), transport);
+    return UnicastServer.start(
+        config, limits, ConsulVectorCatalog.load().serviceCatalog(), transport);
   }
 
   public static boolean readEnd(Socket socket) {

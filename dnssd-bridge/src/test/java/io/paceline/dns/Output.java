@@ -15,7 +15,8 @@ public final class Output {
   /** Runs a program to completion and returns its output. */
   public static String of(List<String> command) throws IOException {
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-    CompletableFuture<Process> end = process.onExit().orTimeout(EXIT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    CompletableFuture<Process> end =
+        process.onExit().orTimeout(EXIT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
     // Kill a hung process to unblock the read below. Using the process handle keeps the output
     // stream open.
     end.exceptionally(late -> kill(process));

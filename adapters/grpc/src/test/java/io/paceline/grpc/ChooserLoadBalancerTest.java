@@ -70,7 +70,8 @@ class ChooserLoadBalancerTest {
 
   private final AtomicLong nanos = new AtomicLong();
   private final ServiceChooser.Builder chooser =
-      ServiceChooser.builder(catalog.serviceCatalog(), "orders").clock(() -> start.plusNanos(nanos.get()));
+      ServiceChooser.builder(catalog.serviceCatalog(), "orders")
+          .clock(() -> start.plusNanos(nanos.get()));
   private final List<Runnable> closers = new ArrayList<>();
   private ManagedChannel channel = open(builder());
 

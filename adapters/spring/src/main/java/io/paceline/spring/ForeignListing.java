@@ -50,7 +50,8 @@ final class ForeignListing {
   @SuppressWarnings("ReferenceEquality") // an unchanged, non-empty view is the same object
   ServiceView addTo(ServiceView primary) {
     Union union = last;
-    if (union == null || !(union.primary == primary || (primary.isEmpty() && union.primary.equals(primary)))) {
+    if (union == null
+        || !(union.primary == primary || (primary.isEmpty() && union.primary.equals(primary)))) {
       union = new Union(primary, merge(primary));
       last = union;
     }

@@ -78,7 +78,9 @@ final class MemberProperties {
             binder(sources).bind(name, Bindable.mapOf(String.class, String.class)).orElse(null))
         .map(
             map ->
-                map.entrySet().stream().map(entry -> entry.getKey() + "=" + entry.getValue()).toList());
+                map.entrySet().stream()
+                    .map(entry -> entry.getKey() + "=" + entry.getValue())
+                    .toList());
   }
 
   private Binder binder(Iterable<ConfigurationPropertySource> from) {

@@ -77,7 +77,8 @@ final class UnionSource implements SnapshotSource {
     UnionSnapshot last = requireNonNull(latest.get());
     return last.primary() == primary.snapshot()
         ? last
-        : latest.updateAndGet(it -> new UnionSnapshot(primary.snapshot(), it.listings(), it.changes()));
+        : latest.updateAndGet(
+            it -> new UnionSnapshot(primary.snapshot(), it.listings(), it.changes()));
   }
 
   @Override

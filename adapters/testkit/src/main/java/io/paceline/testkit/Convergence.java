@@ -126,7 +126,9 @@ final class Convergence {
         .flatMap(service -> service.entries().stream())
         .filter(entry -> entry.node().name().equals(owner.name()))
         .map(ServiceEntry::instance)
-        .collect(toMap(ServiceInstance::id, instance -> instance, (first, second) -> first, TreeMap::new));
+        .collect(
+            toMap(
+                ServiceInstance::id, instance -> instance, (first, second) -> first, TreeMap::new));
   }
 
   private Optional<Member> member(TestNode node) {

@@ -36,7 +36,8 @@ public final class LoadedFiles {
       Setting<?> setting, String what, ReloadingFile.Source<C> source, Function<C, T> parser)
       throws IOException {
     ReloadingFile<T> file =
-        new ReloadingFile<>(what, source, content -> parse(what, content, parser), System::nanoTime);
+        new ReloadingFile<>(
+            what, source, content -> parse(what, content, parser), System::nanoTime);
     secrets.put(setting.name(), file);
     return file;
   }

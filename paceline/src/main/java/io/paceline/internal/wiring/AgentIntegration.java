@@ -2,8 +2,8 @@ package io.paceline.internal.wiring;
 
 import io.paceline.catalog.internal.lookup.DefaultServiceCatalog;
 import io.paceline.consul.internal.agent.RemoteAgents;
-import io.paceline.consul.internal.client.ResolvedConsulConfig;
 import io.paceline.consul.internal.client.FailoverClient;
+import io.paceline.consul.internal.client.ResolvedConsulConfig;
 import io.paceline.consul.internal.cluster.ClusterView;
 import io.paceline.gossip.cluster.Metric;
 import java.net.InetSocketAddress;
@@ -23,7 +23,8 @@ final class AgentIntegration implements RemoteRegistry {
    * @param address supplies the address to register
    * @param closer collects the components that must be closed on shutdown
    */
-  AgentIntegration(ResolvedConsulConfig config, ClusterView local, Supplier<String> address, Closer closer) {
+  AgentIntegration(
+      ResolvedConsulConfig config, ClusterView local, Supplier<String> address, Closer closer) {
     this.address = address;
     this.agents = closer.add(new RemoteAgents(config, local, atAgents(address.get())));
   }

@@ -192,7 +192,8 @@ final class MemberServiceSource implements SnapshotSource {
 
     synchronized ServiceView view(CatalogSnapshot catalog, List<Member> members) {
       Set<String> changed = new HashSet<>();
-      Members.differences(lastMembers, members).forEach(difference -> changed.add(difference.latest().name()));
+      Members.differences(lastMembers, members)
+          .forEach(difference -> changed.add(difference.latest().name()));
       Difference.ofNodes(lastNodes, catalog.nodes())
           .forEach(difference -> changed.add(difference.latest().name()));
       for (ServiceEntry entry : lastRegistered) {

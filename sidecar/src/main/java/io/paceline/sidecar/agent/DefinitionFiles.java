@@ -109,7 +109,9 @@ final class DefinitionFiles {
         mistakes.add(String.valueOf(e.getMessage()));
       }
       now.put(file, content);
-      content.services().forEach(registration -> services.put(registration.instance().id(), registration));
+      content
+          .services()
+          .forEach(registration -> services.put(registration.instance().id(), registration));
     }
     byFile = now;
     if (acceptsScripts) {
@@ -133,7 +135,8 @@ final class DefinitionFiles {
     Content content = isConfig(file) ? parser.read(ConfigFile.definitions(file)) : parser.read();
     Set<String> ids = new HashSet<>();
     for (Registration registration : content.services()) {
-      if (takenIds.contains(registration.instance().id()) || !ids.add(registration.instance().id())) {
+      if (takenIds.contains(registration.instance().id())
+          || !ids.add(registration.instance().id())) {
         throw new IllegalArgumentException(
             file + ": service id \"" + registration.instance().id() + "\" is defined twice");
       }

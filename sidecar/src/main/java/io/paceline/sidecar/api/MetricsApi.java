@@ -117,7 +117,9 @@ public final class MetricsApi {
    */
   private static Summary summary(List<Metric> all) {
     List<Value> gauges =
-        all.stream().map(metric -> new Value(metric.name(), metric.value(), metric.tags())).toList();
+        all.stream()
+            .map(metric -> new Value(metric.name(), metric.value(), metric.tags()))
+            .toList();
     return new Summary(Instant.now().toString(), gauges, List.of(), List.of(), List.of());
   }
 

@@ -43,7 +43,9 @@ final class AgentJson {
   /** Returns a JSON array with only the objects that match the predicate. */
   static String filter(String json, Predicate<JsonObject> test) {
     JsonArray all = JsonParser.parseString(json).getAsJsonArray();
-    return all.asList().removeIf(element -> !test.test(element.getAsJsonObject())) ? all.toString() : json;
+    return all.asList().removeIf(element -> !test.test(element.getAsJsonObject()))
+        ? all.toString()
+        : json;
   }
 
   /** Writes a record or a map as JSON, with field names in the style of the agent's responses. */

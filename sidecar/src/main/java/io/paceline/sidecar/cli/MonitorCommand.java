@@ -28,8 +28,7 @@ final class MonitorCommand implements Runnable {
     String path = "/v1/agent/monitor?loglevel=" + AgentClient.encode(level);
     String form = agent.json() ? "&logjson" : "";
     UnaryOperator<String> escape = agent.json() ? DisplayText::json : DisplayText::lines;
-    agent
-        .client()
-        .stream(path + form, Duration.ZERO, line -> System.out.println(escape.apply(line)));
+    agent.client().stream(
+        path + form, Duration.ZERO, line -> System.out.println(escape.apply(line)));
   }
 }

@@ -24,7 +24,8 @@ final class AgentHelp {
     for (String section : AgentSettings.SECTIONS) {
       List<Setting<?>> listed =
           AgentSettings.all().stream()
-              .filter(setting -> setting.section().equals(section) && (all || common.contains(setting)))
+              .filter(
+                  setting -> setting.section().equals(section) && (all || common.contains(setting)))
               .toList();
       if (!listed.isEmpty()) {
         text.heading(section);

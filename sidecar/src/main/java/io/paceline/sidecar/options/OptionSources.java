@@ -131,7 +131,9 @@ public final class OptionSources {
 
   private static String yamlValue(Given found) {
     List<String> quoted =
-        found.texts().stream().map(text -> quoted(text.replaceAll("(://)[^/]*@", "$1***@"))).toList();
+        found.texts().stream()
+            .map(text -> quoted(text.replaceAll("(://)[^/]*@", "$1***@")))
+            .toList();
     return switch (found.setting().type().shape()) {
       case SWITCH -> found.texts().get(0);
       case SINGLE -> quoted.get(0);

@@ -97,7 +97,8 @@ class ConsulOptionsTest {
 
   @Test
   void setting_a_tls_server_name_enables_tls() throws IOException {
-    ResolvedConsulConfig servers = settings("--consul c --consul-tls-server-name server.dc1.x").servers();
+    ResolvedConsulConfig servers =
+        settings("--consul c --consul-tls-server-name server.dc1.x").servers();
     assertThat(servers.servers()).containsExactly(ConsulAddress.of(true, "c", 8501));
     assertThat(servers.settings().tlsServerName()).contains("server.dc1.x");
   }

@@ -119,7 +119,9 @@ public final class TestOutput implements TestExecutionListener {
           .distinct()
           .map(
               reason ->
-                  reason.length() > MAX_REASON_LENGTH ? reason.substring(0, MAX_REASON_LENGTH) + " ..." : reason)
+                  reason.length() > MAX_REASON_LENGTH
+                      ? reason.substring(0, MAX_REASON_LENGTH) + " ..."
+                      : reason)
           .forEach(reason -> console.println("Skipped in " + name + ": " + reason));
       if (failed) {
         console.println("--- " + file + "\n" + endOfOutput() + "---");

@@ -1,8 +1,8 @@
 package io.paceline.simulator;
 
+import io.paceline.gossip.internal.engine.DefaultGossipEngine;
 import io.paceline.gossip.internal.engine.EngineConfig;
 import io.paceline.gossip.internal.engine.GossipEngine;
-import io.paceline.gossip.internal.engine.DefaultGossipEngine;
 import io.paceline.gossip.internal.engine.Outbox;
 import io.paceline.gossip.internal.message.Message;
 import io.paceline.gossip.internal.swim.MessageSizer;

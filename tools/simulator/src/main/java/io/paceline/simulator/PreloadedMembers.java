@@ -3,8 +3,8 @@ package io.paceline.simulator;
 import io.paceline.catalog.internal.snapshot.SnapshotBuilder;
 import io.paceline.common.internal.collect.SortedTree;
 import io.paceline.gossip.cluster.MemberStatus;
-import io.paceline.gossip.internal.engine.GossipEngine;
 import io.paceline.gossip.internal.engine.DefaultGossipEngine;
+import io.paceline.gossip.internal.engine.GossipEngine;
 import io.paceline.gossip.internal.replication.CatalogPeer;
 import io.paceline.gossip.internal.swim.MemberSize;
 import io.paceline.gossip.internal.swim.SwimMember;
@@ -58,8 +58,8 @@ final class PreloadedMembers {
   }
 
   /**
-   * Starts a {@link DefaultGossipEngine}, loading the members after its catalog starts and before its
-   * membership protocol starts.
+   * Starts a {@link DefaultGossipEngine}, loading the members after its catalog starts and before
+   * its membership protocol starts.
    */
   void start(GossipEngine layered, long nowNanos) {
     Internals engine = new Internals(layered);

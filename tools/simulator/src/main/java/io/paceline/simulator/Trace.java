@@ -155,21 +155,28 @@ final class Trace {
   }
 
   private static long content(Suspect suspect) {
-    return digestChecksum(digestChecksum(suspect.incarnation(), suspect.node().hashCode()), suspect.from().hashCode());
+    return digestChecksum(
+        digestChecksum(suspect.incarnation(), suspect.node().hashCode()),
+        suspect.from().hashCode());
   }
 
   private static long content(Alive alive) {
-    return digestChecksum(digestChecksum(alive.incarnation(), alive.node().hashCode()), alive.meta().hashCode());
+    return digestChecksum(
+        digestChecksum(alive.incarnation(), alive.node().hashCode()), alive.meta().hashCode());
   }
 
   private static long content(Dead dead) {
-    return digestChecksum(digestChecksum(dead.incarnation(), dead.node().hashCode()), dead.from().hashCode());
+    return digestChecksum(
+        digestChecksum(dead.incarnation(), dead.node().hashCode()), dead.from().hashCode());
   }
 
   private static long content(PushPull pushPull) {
     long hash = pushPull.userState().hashCode();
     for (PushPullNode node : pushPull.nodes()) {
-      hash = digestChecksum(digestChecksum(hash, node.name().hashCode()), node.incarnation() * 4 + node.state().code());
+      hash =
+          digestChecksum(
+              digestChecksum(hash, node.name().hashCode()),
+              node.incarnation() * 4 + node.state().code());
     }
     return hash;
   }

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  * @param turn the round-robin counter. Each filter has its own, because sharing one would cause
  *     instances to be skipped
  */
-record Candidates(Selection selection, List<ChosenEntry> chosen, AtomicLong turn) implements InstanceLoads {
+record Candidates(Selection selection, List<ChosenEntry> chosen, AtomicLong turn)
+    implements InstanceLoads {
   @Override
   public double cost(int index, long nowNanos) {
     return chosen.get(index).load().cost(nowNanos);

@@ -6,8 +6,8 @@ import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.balancer.Routing;
 import io.paceline.catalog.internal.balancer.InstanceLoad.Identity;
 import io.paceline.catalog.internal.eligibility.Availability;
-import io.paceline.catalog.internal.eligibility.SelectionContext;
 import io.paceline.catalog.internal.eligibility.InstanceSelector;
+import io.paceline.catalog.internal.eligibility.SelectionContext;
 import io.paceline.catalog.internal.eligibility.TrafficShares;
 import io.paceline.catalog.internal.source.RoundTrips;
 import java.util.ArrayList;
@@ -210,7 +210,8 @@ final class InstancePool {
       long untilReturn = TimeUnit.NANOSECONDS.toMillis(validNanos) + 1;
       validUntil = Math.min(validUntil, settings.clock().millis() + untilReturn);
     }
-    // Find the ChosenEntry for each selected entry. This takes two passes, because the selection lists
+    // Find the ChosenEntry for each selected entry. This takes two passes, because the selection
+    // lists
     // near instances before far ones, with each group in view order.
     List<ChosenEntry> chosen = new ArrayList<>(shares.size());
     for (int i = 0; i < 2 * instances.size() && chosen.size() < shares.size(); i++) {
@@ -230,11 +231,13 @@ final class InstancePool {
    * a preferred zone.
    */
   private TrafficShares shares(List<ServiceEntry> entries, SelectionContext context) {
-    TrafficShares working = InstanceSelector.select(entries, settings.policy(), context, this::isEjected);
+    TrafficShares working =
+        InstanceSelector.select(entries, settings.policy(), context, this::isEjected);
     if (!isOverloaded || validNanos == 0) {
       return working;
     }
-    TrafficShares reachable = InstanceSelector.select(entries, settings.policy(), context, this::isUnreachable);
+    TrafficShares reachable =
+        InstanceSelector.select(entries, settings.policy(), context, this::isUnreachable);
     return Set.copyOf(reachable.entries()).containsAll(working.entries()) ? reachable : working;
   }
 }

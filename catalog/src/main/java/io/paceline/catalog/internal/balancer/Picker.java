@@ -65,7 +65,8 @@ interface Picker {
    * Returns the candidate with the lowest cost, breaking ties in round-robin order. The search
    * stops at the first idle instance, which is usually the first one examined.
    */
-  private static int cheapest(TrafficShares shares, AtomicLong turns, InstanceLoads loads, long nowNanos) {
+  private static int cheapest(
+      TrafficShares shares, AtomicLong turns, InstanceLoads loads, long nowNanos) {
     long turn = turns.getAndIncrement();
     int owner = ownerOf(turn, shares);
     int best = owner;

@@ -132,7 +132,9 @@ public final class InstanceSelector {
     }
     long caller = StableHash.of(context.caller().orElse(""));
     double[] scores =
-        entries.stream().mapToDouble(e -> TrafficShares.score(caller, TrafficShares.hash(e), 1)).toArray();
+        entries.stream()
+            .mapToDouble(e -> TrafficShares.score(caller, TrafficShares.hash(e), 1))
+            .toArray();
     return IntStream.range(0, entries.size())
         .boxed()
         .sorted(Comparator.comparingDouble(i -> -scores[i]))

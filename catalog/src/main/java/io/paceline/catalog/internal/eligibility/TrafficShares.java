@@ -11,12 +11,13 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The eligible instances and their traffic shares, as computed by {@link InstanceSelector}. Immutable and
- * thread-safe.
+ * The eligible instances and their traffic shares, as computed by {@link InstanceSelector}.
+ * Immutable and thread-safe.
  */
 public final class TrafficShares {
   /** No instances. */
-  public static final TrafficShares EMPTY = new TrafficShares(List.of(), new double[0], 0, Long.MAX_VALUE);
+  public static final TrafficShares EMPTY =
+      new TrafficShares(List.of(), new double[0], 0, Long.MAX_VALUE);
 
   /** Keys are hashed into 256 pages of 256 slots. All callers must use the same layout. */
   private static final int PAGE = 256;
@@ -42,7 +43,8 @@ public final class TrafficShares {
    * @param weights one positive weight for each entry
    * @param near the number of near entries, which come first
    */
-  TrafficShares(List<ServiceEntry> entries, double[] weights, int near, long validUntilEpochMillis) {
+  TrafficShares(
+      List<ServiceEntry> entries, double[] weights, int near, long validUntilEpochMillis) {
     this.entries = List.copyOf(entries);
     this.cumulative = cumulative(weights);
     this.uniform = Arrays.stream(weights).allMatch(weight -> weight == weights[0]);

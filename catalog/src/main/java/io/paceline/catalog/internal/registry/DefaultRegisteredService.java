@@ -20,7 +20,8 @@ import java.util.Set;
  *
  * @param restored whether it was loaded from the data directory and has not been re-registered
  *     since
- * @param restarting whether it is draining because of {@link DefaultRegistryTransaction#drainUntilRestart}
+ * @param restarting whether it is draining because of {@link
+ *     DefaultRegistryTransaction#drainUntilRestart}
  * @param handle the handle that {@code register} returned. It has ended once no service refers to
  *     it
  */
@@ -88,7 +89,8 @@ record DefaultRegisteredService(
   }
 
   DefaultRegisteredService withRestarting(boolean value) {
-    return new DefaultRegisteredService(key, origin, instance, checks, token, restored, value, handle);
+    return new DefaultRegisteredService(
+        key, origin, instance, checks, token, restored, value, handle);
   }
 
   DefaultRegisteredService withHandle(RegistrationHandle value) {
@@ -97,8 +99,8 @@ record DefaultRegisteredService(
   }
 
   /**
-   * Returns whether a drain started by {@link DefaultRegistryTransaction#drainUntilRestart} is still in effect in the
-   * updated instance.
+   * Returns whether a drain started by {@link DefaultRegistryTransaction#drainUntilRestart} is
+   * still in effect in the updated instance.
    */
   boolean isRestartingAs(ServiceInstance described) {
     return restarting && described.drainingUntil().equals(instance.drainingUntil());
@@ -198,7 +200,8 @@ record DefaultRegisteredService(
   }
 
   private DefaultRegisteredService withInstance(ServiceInstance value) {
-    return new DefaultRegisteredService(key, origin, value, checks, token, restored, restarting, handle);
+    return new DefaultRegisteredService(
+        key, origin, value, checks, token, restored, restarting, handle);
   }
 
   // Maintenance.

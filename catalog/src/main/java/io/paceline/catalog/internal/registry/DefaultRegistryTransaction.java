@@ -85,7 +85,9 @@ final class DefaultRegistryTransaction implements RegistryTransaction {
     return changed.containsKey(id)
         ? changed.get(id)
         : Optional.ofNullable(before.get(id))
-            .or(() -> id.isEmpty() ? Optional.of(DefaultRegisteredService.node()) : Optional.empty());
+            .or(
+                () ->
+                    id.isEmpty() ? Optional.of(DefaultRegisteredService.node()) : Optional.empty());
   }
 
   private DefaultRegisteredService require(String id) {
@@ -105,7 +107,8 @@ final class DefaultRegistryTransaction implements RegistryTransaction {
   @Override
   public void register(ServiceInstance instance, List<HealthCheck> checks) {
     String id = instance.id();
-    Arguments.require(!id.equals(NodePlaceholder.MEMBER_ID), "service id", id, "not be a single slash");
+    Arguments.require(
+        !id.equals(NodePlaceholder.MEMBER_ID), "service id", id, "not be a single slash");
     Optional<DefaultRegisteredService> old = continued(instance);
     ServiceInstance described = admit(origin, filledIn(instance, old));
     for (CheckReport check : old.map(s -> s.instance().checks()).orElse(List.of())) {
@@ -128,7 +131,8 @@ final class DefaultRegistryTransaction implements RegistryTransaction {
 
   /** Registers a handle's instance, and returns the handle that this ends. */
   Optional<RegistrationHandle> register(RegistrationHandle handle) {
-    Optional<RegistrationHandle> replaced = find(handle.id()).flatMap(DefaultRegisteredService::handle);
+    Optional<RegistrationHandle> replaced =
+        find(handle.id()).flatMap(DefaultRegisteredService::handle);
     register(handle.instance(), handle.checks());
     put(require(handle.id()).withHandle(handle));
     return replaced;
@@ -150,7 +154,8 @@ final class DefaultRegistryTransaction implements RegistryTransaction {
    * already been registered since startup. A start time restored from disk is ignored, because a
    * restarted process has to warm up again.
    */
-  private ServiceInstance filledIn(ServiceInstance instance, Optional<DefaultRegisteredService> old) {
+  private ServiceInstance filledIn(
+      ServiceInstance instance, Optional<DefaultRegisteredService> old) {
     InstanceBuilder ours = InstanceBuilder.from(instance).node(nodeName);
     if (!instance.warmUp().isZero() && instance.startedAt().isEmpty()) {
       Instant start =
@@ -236,7 +241,8 @@ final class DefaultRegistryTransaction implements RegistryTransaction {
   @Override
   public boolean removeCheck(String serviceId, String checkId) {
     Optional<DefaultRegisteredService> old = find(serviceId);
-    List<HealthCheck> checks = new ArrayList<>(old.map(DefaultRegisteredService::checks).orElse(List.of()));
+    List<HealthCheck> checks =
+        new ArrayList<>(old.map(DefaultRegisteredService::checks).orElse(List.of()));
     boolean existed = checks.removeIf(check -> check.id().equals(checkId));
     if (existed) {
       old.ifPresent(service -> put(service.with(service.instance(), checks)));

@@ -60,8 +60,8 @@ public interface ManagedRegistry extends ServiceRegistry {
   /**
    * Applies several changes atomically.
    *
-   * @param change makes the changes on a transaction. It runs on another thread, must not block, and may
-   *     run more than once. If it throws, the future fails with that exception
+   * @param change makes the changes on a transaction. It runs on another thread, must not block,
+   *     and may run more than once. If it throws, the future fails with that exception
    */
   <T> CompletableFuture<T> change(Function<? super RegistryTransaction, T> change);
 
@@ -136,7 +136,9 @@ public interface ManagedRegistry extends ServiceRegistry {
     Origin origin = ((DefaultRegisteredService) previous).origin();
     return change(
         transaction -> {
-          ((DefaultRegistryTransaction) transaction).from(origin).register(previous.instance(), previous.checks());
+          ((DefaultRegistryTransaction) transaction)
+              .from(origin)
+              .register(previous.instance(), previous.checks());
           previous.token().ifPresent(token -> transaction.setToken(previous.key(), token));
           return null;
         });

@@ -20,9 +20,11 @@ public record OriginRegistry(ManagedRegistry registry, Origin.Kind kind) {
   }
 
   /** Applies a {@linkplain ManagedRegistry#change change} on behalf of the named origin. */
-  public <T> CompletableFuture<T> change(String name, Function<? super RegistryTransaction, T> change) {
+  public <T> CompletableFuture<T> change(
+      String name, Function<? super RegistryTransaction, T> change) {
     Origin origin = new Origin(kind, name);
-    return registry.change(transaction -> change.apply(((DefaultRegistryTransaction) transaction).from(origin)));
+    return registry.change(
+        transaction -> change.apply(((DefaultRegistryTransaction) transaction).from(origin)));
   }
 
   /**
@@ -47,7 +49,9 @@ public record OriginRegistry(ManagedRegistry registry, Origin.Kind kind) {
   }
 
   private boolean owns(Optional<RegisteredService> service) {
-    return service.filter(registered -> ((DefaultRegisteredService) registered).origin().kind() == kind).isPresent();
+    return service
+        .filter(registered -> ((DefaultRegisteredService) registered).origin().kind() == kind)
+        .isPresent();
   }
 
   /** Registers a service with no checks on behalf of an unnamed origin. */
@@ -73,7 +77,8 @@ public record OriginRegistry(ManagedRegistry registry, Origin.Kind kind) {
    * Removes a service, unless its ID has since been re-registered by a different kind of origin.
    */
   public CompletableFuture<Boolean> deregister(String id) {
-    return registry.change(transaction -> owns(transaction.service(id)) && transaction.deregister(id));
+    return registry.change(
+        transaction -> owns(transaction.service(id)) && transaction.deregister(id));
   }
 
   /**

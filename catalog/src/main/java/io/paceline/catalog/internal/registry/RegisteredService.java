@@ -31,6 +31,8 @@ public interface RegisteredService {
   /** Returns the checks that run locally. */
   List<HealthCheck> checks();
 
-  /** Returns the service-specific Consul token, if any. See {@link RegistryTransaction#setToken}. */
+  /**
+   * Returns the service-specific Consul token, if any. See {@link RegistryTransaction#setToken}.
+   */
   Optional<ServiceToken> token();
 }

@@ -24,9 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The registry's {@link ServiceRegistration}. It is open as long as its {@link DefaultRegisteredService} refers
- * to it. Each method tests that on the registry's thread, in the same step as its change, so it
- * cannot touch a successor. Immutable.
+ * The registry's {@link ServiceRegistration}. It is open as long as its {@link
+ * DefaultRegisteredService} refers to it. Each method tests that on the registry's thread, in the
+ * same step as its change, so it cannot touch a successor. Immutable.
  */
 final class RegistrationHandle implements ServiceRegistration {
   private static final Logger log = LoggerFactory.getLogger(RegistrationHandle.class);
@@ -49,7 +49,8 @@ final class RegistrationHandle implements ServiceRegistration {
     Arguments.require(port != 0, "port", port, "be the one that the server has bound");
     ServiceInstance instance = ServiceInstance.builder(service).port(port).build();
     return register(
-        registry, transaction -> new RegistrationHandle(registry, withId(instance, transaction), List.of()));
+        registry,
+        transaction -> new RegistrationHandle(registry, withId(instance, transaction), List.of()));
   }
 
   static ServiceRegistration register(
@@ -66,7 +67,8 @@ final class RegistrationHandle implements ServiceRegistration {
             registry.change(
                 transaction -> {
                   RegistrationHandle handle = create.apply(transaction);
-                  return new Registered(handle, ((DefaultRegistryTransaction) transaction).register(handle));
+                  return new Registered(
+                      handle, ((DefaultRegistryTransaction) transaction).register(handle));
                 }));
     registered.replaced().ifPresent(registered.handle()::warnIfAccidental);
     return registered.handle();
@@ -164,7 +166,8 @@ final class RegistrationHandle implements ServiceRegistration {
 
   @Override
   public void endMaintenance() {
-    requireOpen(registry.awaitVisible(changeIfOpen(transaction -> transaction.endMaintenance(id()))));
+    requireOpen(
+        registry.awaitVisible(changeIfOpen(transaction -> transaction.endMaintenance(id()))));
   }
 
   @Override

@@ -21,7 +21,10 @@ final class RegistryLogger {
   private RegistryLogger() {}
 
   /** Logs a change to a service. Nothing is logged if the service is re-registered unchanged. */
-  static void onChange(String key, Optional<DefaultRegisteredService> before, Optional<DefaultRegisteredService> now) {
+  static void onChange(
+      String key,
+      Optional<DefaultRegisteredService> before,
+      Optional<DefaultRegisteredService> now) {
     if (now.isEmpty()) {
       before.ifPresent(service -> log.info("deregistered {}", subject(key)));
     } else if (before.isEmpty() && !now.get().isNode()) {

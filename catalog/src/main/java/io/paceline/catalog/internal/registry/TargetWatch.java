@@ -28,7 +28,8 @@ final class TargetWatch {
   private int runsBetweenTries = 1;
   private int runsToSkip;
 
-  TargetWatch(Probe probe, Duration timeout, Prober prober, CheckScheduler scheduler, Runnable onLost) {
+  TargetWatch(
+      Probe probe, Duration timeout, Prober prober, CheckScheduler scheduler, Runnable onLost) {
     this.probe = probe;
     this.timeout = timeout;
     this.prober = prober;

@@ -53,7 +53,8 @@ final class TenantQuotas {
    *
    * @throws IllegalArgumentException if a tenant exceeds its share
    */
-  static void require(ServiceTable before, Map<String, Optional<DefaultRegisteredService>> changes) {
+  static void require(
+      ServiceTable before, Map<String, Optional<DefaultRegisteredService>> changes) {
     Map<Tenant, Long> growth = new HashMap<>();
     changes.forEach(
         (id, after) -> {

@@ -52,7 +52,11 @@ public enum FreshnessCause {
   }
 
   private record NotCurrent(
-      FreshnessCause cause, Freshness.State state, String reason, long sinceNanos, boolean isPartial)
+      FreshnessCause cause,
+      Freshness.State state,
+      String reason,
+      long sinceNanos,
+      boolean isPartial)
       implements Freshness {
 
     @Override

@@ -7,8 +7,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Supplies the services to a {@code DefaultServiceCatalog}. The source publishes snapshots, and the catalog
- * tells it which services are in use. Sources do not implement watches or wait for data to load.
+ * Supplies the services to a {@code DefaultServiceCatalog}. The source publishes snapshots, and the
+ * catalog tells it which services are in use. Sources do not implement watches or wait for data to
+ * load.
  *
  * <p>There are deliberately no default methods, so a wrapper cannot forget to delegate one.
  * Implementations must be thread-safe and non-blocking.

@@ -36,7 +36,10 @@ public final class OrderedMap<K, V> extends AbstractMap<K, V> {
   @SuppressWarnings("unchecked") // the array holds only the list's elements
   private OrderedMap(List<Entry<K, V>> list) {
     entries = (Entry<K, V>[]) list.toArray(new Entry<?, ?>[0]);
-    index = list.size() > MAX_LINEAR_SEARCH_SIZE ? list.stream().collect(toMap(Entry::getKey, e -> e)) : null;
+    index =
+        list.size() > MAX_LINEAR_SEARCH_SIZE
+            ? list.stream().collect(toMap(Entry::getKey, e -> e))
+            : null;
   }
 
   /** Returns an immutable copy in the map's iteration order. */

@@ -56,7 +56,8 @@ public final class ReloadingFile<T> implements Supplier<T> {
    * @param source reads the contents, which are compared with {@code equals}
    * @throws IOException if the files are unusable
    */
-  public <C> ReloadingFile(String what, Source<C> source, Parser<C, T> parser, LongSupplier nanoTime)
+  public <C> ReloadingFile(
+      String what, Source<C> source, Parser<C, T> parser, LongSupplier nanoTime)
       throws IOException {
     this(what, source, parser, nanoTime, firstVersion(source, parser));
   }

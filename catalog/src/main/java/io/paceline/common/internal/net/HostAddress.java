@@ -53,9 +53,12 @@ public final class HostAddress {
    *
    * @param routes returns the source address for a destination, or empty if there is no route
    */
-  public HostAddress(List<InetAddress> localAddresses, Function<InetAddress, Optional<InetAddress>> routes) {
+  public HostAddress(
+      List<InetAddress> localAddresses, Function<InetAddress, Optional<InetAddress>> routes) {
     this.candidates =
-        localAddresses.stream().filter(ip -> !ip.isLoopbackAddress() && !ip.isLinkLocalAddress()).toList();
+        localAddresses.stream()
+            .filter(ip -> !ip.isLoopbackAddress() && !ip.isLinkLocalAddress())
+            .toList();
     this.routes = routes;
   }
 

@@ -76,7 +76,8 @@ public final class ConnectionSlots {
     Set<Connection> fromSource = bySource.getOrDefault(source, Set.of());
     int free = max() - sources.size();
     boolean atOwnLimit = fromSource.size() >= maxPerAddress.applyAsInt(free);
-    if ((atOwnLimit || free == 0) && !evictLongestIdle(atOwnLimit ? fromSource : sources.keySet())) {
+    if ((atOwnLimit || free == 0)
+        && !evictLongestIdle(atOwnLimit ? fromSource : sources.keySet())) {
       return false;
     }
 

@@ -99,7 +99,9 @@ public final class DisplayText {
    * Like {@link #line}, but truncated to 200 characters so that remote input cannot flood a log.
    */
   public static String excerpt(String text) {
-    return text.length() <= MAX_EXCERPT_LENGTH ? line(text) : line(text.substring(0, MAX_EXCERPT_LENGTH)) + "...";
+    return text.length() <= MAX_EXCERPT_LENGTH
+        ? line(text)
+        : line(text.substring(0, MAX_EXCERPT_LENGTH)) + "...";
   }
 
   /** Like {@link #line}, but keeps line feeds and tabs, for multi-line text. */

@@ -75,7 +75,8 @@ class ServiceChooserTest {
     /** Hides a node's instance, as crash detection does. */
     void crash(String node) {
       builder.putNode(on(node).node().toBuilder().crashed(true).build());
-      builder.freshness("web", FreshnessCause.UNAVAILABLE.partial(0, node + " seems to have crashed"));
+      builder.freshness(
+          "web", FreshnessCause.UNAVAILABLE.partial(0, node + " seems to have crashed"));
       deregister(node);
     }
 

@@ -7,9 +7,9 @@ import static org.assertj.core.api.Assertions.offset;
 
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.Weights;
+import io.paceline.catalog.internal.eligibility.InstanceSelector;
 import io.paceline.catalog.internal.eligibility.SelectionContext;
 import io.paceline.catalog.internal.eligibility.SelectionPolicy;
-import io.paceline.catalog.internal.eligibility.InstanceSelector;
 import io.paceline.catalog.internal.eligibility.TrafficShares;
 import io.paceline.common.internal.hash.StableHash;
 import io.paceline.testing.Promise;
@@ -149,7 +149,8 @@ class StrategyTest {
   }
 
   private static TrafficShares select(List<ServiceEntry> entries) {
-    return InstanceSelector.select(entries, SelectionPolicy.DEFAULT, SelectionContext.at(Instant.EPOCH));
+    return InstanceSelector.select(
+        entries, SelectionPolicy.DEFAULT, SelectionContext.at(Instant.EPOCH));
   }
 
   private static ServiceEntry weighing(int weight, String node) {

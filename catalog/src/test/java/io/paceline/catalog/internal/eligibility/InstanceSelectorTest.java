@@ -57,7 +57,9 @@ class InstanceSelectorTest {
     List<ServiceEntry> entries = List.of(on("a"), in(HealthStatus.WARNING, "b"));
     SelectionPolicy strict = SelectionPolicy.builder().worstHealth(HealthStatus.PASSING).build();
     assertThat(
-            nodes(InstanceSelector.select(entries, strict, SelectionContext.at(Instant.ofEpochMilli(NOW)))))
+            nodes(
+                InstanceSelector.select(
+                    entries, strict, SelectionContext.at(Instant.ofEpochMilli(NOW)))))
         .containsExactly("a");
   }
 
@@ -90,7 +92,8 @@ class InstanceSelectorTest {
           entries.add(suspect(SuspicionLevel.CONFIRMED, "s" + i));
         }
         int selected =
-            InstanceSelector.select(entries, DEFAULT, SelectionContext.at(Instant.ofEpochMilli(NOW)))
+            InstanceSelector.select(
+                    entries, DEFAULT, SelectionContext.at(Instant.ofEpochMilli(NOW)))
                 .size();
         String which = suspects + " suspects of " + instances;
         assertThat(selected)
@@ -156,20 +159,23 @@ class InstanceSelectorTest {
       assertThat(weight).isGreaterThan(last);
       last = weight;
       long next = selection.validUntilEpochMillis();
-      assertThat(next).isEqualTo(step == InstanceSelector.WARM_UP_STEPS ? Long.MAX_VALUE : now + 1_000);
+      assertThat(next)
+          .isEqualTo(step == InstanceSelector.WARM_UP_STEPS ? Long.MAX_VALUE : now + 1_000);
       now = next;
     }
   }
 
   @Test
   void a_warm_up_of_any_length_does_not_overflow() {
-    TrafficShares selection = select(warming("a", NOW, Duration.ofSeconds(Long.MAX_VALUE)), on("b"));
+    TrafficShares selection =
+        select(warming("a", NOW, Duration.ofSeconds(Long.MAX_VALUE)), on("b"));
     assertThat(selection.share(0)).isLessThan(0.05);
   }
 
   @Test
   void a_start_that_a_wrong_clock_set_far_ahead_does_not_keep_an_instance_cold() {
-    TrafficShares selection = select(warming("a", NOW + 3_600_000, Duration.ofSeconds(20)), on("b"));
+    TrafficShares selection =
+        select(warming("a", NOW + 3_600_000, Duration.ofSeconds(20)), on("b"));
     assertThat(selection.share(0)).isEqualTo(0.5);
     TrafficShares near = select(warming("a", NOW + 5_000, Duration.ofSeconds(20)), on("b"));
     assertThat(near.share(0)).isLessThan(0.05);
@@ -209,7 +215,8 @@ class InstanceSelectorTest {
     assertThat(inZoneNear(entries).size()).isEqualTo(2);
     SelectionPolicy policy = SelectionPolicy.builder().locality(Locality.SAME_ZONE).build();
     assertThat(
-            InstanceSelector.select(entries, policy, SelectionContext.at(Instant.ofEpochMilli(NOW))).size())
+            InstanceSelector.select(entries, policy, SelectionContext.at(Instant.ofEpochMilli(NOW)))
+                .size())
         .isEqualTo(2);
   }
 

@@ -58,7 +58,8 @@ class HealthChecksTest {
   private final HealthChecks checks =
       new HealthChecks(
           listener,
-          new AliasChecks("a", new WatchedCatalog()::serviceCatalog, () -> RegistryState.EMPTY, timer),
+          new AliasChecks(
+              "a", new WatchedCatalog()::serviceCatalog, () -> RegistryState.EMPTY, timer),
           timer,
           new Random(seed),
           this::probe);

@@ -28,7 +28,8 @@ class TenantQuotasTest {
   }
 
   private boolean adds(String token, String id) {
-    DefaultRegistryTransaction transaction = new DefaultRegistryTransaction("a", () -> 0, instance -> {}, services);
+    DefaultRegistryTransaction transaction =
+        new DefaultRegistryTransaction("a", () -> 0, instance -> {}, services);
     List<String> tags = IntStream.range(0, 100).mapToObj(i -> i + LARGE).toList();
     ServiceInstance instance = ServiceInstance.builder("s").id(id).port(1).tags(tags).build();
     transaction.from(new Origin(Origin.Kind.HTTP, token)).register(instance, List.of());

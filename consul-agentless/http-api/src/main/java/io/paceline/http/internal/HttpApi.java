@@ -75,7 +75,8 @@ public final class HttpApi implements HttpHandler {
    *
    * @param node the name of the node that hosts the registry's services
    */
-  public static Builder builder(DefaultServiceCatalog catalog, ManagedRegistry registry, String node) {
+  public static Builder builder(
+      DefaultServiceCatalog catalog, ManagedRegistry registry, String node) {
     return new Builder(catalog, registry, node);
   }
 

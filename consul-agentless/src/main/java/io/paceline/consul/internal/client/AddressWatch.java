@@ -66,7 +66,8 @@ public final class AddressWatch implements Subscription {
   }
 
   /** Reports the servers' own addresses, for a gossip member that makes the choice itself. */
-  public static Subscription ofServers(FailoverClient servers, Consumer<List<InetAddress>> listener) {
+  public static Subscription ofServers(
+      FailoverClient servers, Consumer<List<InetAddress>> listener) {
     return new AddressWatch(servers, listener::accept).start();
   }
 

@@ -33,6 +33,9 @@ public final class ConcurrencyLimiter {
   }
 
   private void startQueued() {
-    turns.stream().limit(maxRunning).toList().forEach(turn -> turn.complete(DriverFuture.Done.DONE));
+    turns.stream()
+        .limit(maxRunning)
+        .toList()
+        .forEach(turn -> turn.complete(DriverFuture.Done.DONE));
   }
 }

@@ -102,7 +102,8 @@ public final class DatacenterCheck {
             });
   }
 
-  private DriverFuture<Done> check(Key key, Function<ConsulRequest, DriverFuture<ConsulResponse>> send) {
+  private DriverFuture<Done> check(
+      Key key, Function<ConsulRequest, DriverFuture<ConsulResponse>> send) {
     DriverFuture<Done> check = running.get(key);
     if (check == null) {
       check = send.apply(request(key.deadline())).map(this::verify);

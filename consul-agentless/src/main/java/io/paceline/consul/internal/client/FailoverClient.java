@@ -90,7 +90,10 @@ public final class FailoverClient implements AutoCloseable {
 
   /** Creates a client with a dedicated thread. Closing it closes the transport. */
   public FailoverClient(
-      ResolvedConsulConfig config, HttpTransport transport, LongSupplier nanoTime, RandomGenerator random) {
+      ResolvedConsulConfig config,
+      HttpTransport transport,
+      LongSupplier nanoTime,
+      RandomGenerator random) {
     this(ServerKind.CONSUL, config, transport, new ThreadDriver(transport, nanoTime, random));
   }
 
@@ -250,7 +253,8 @@ public final class FailoverClient implements AutoCloseable {
   /**
    * Sends a request to the selected server, and stops waiting if the monitor selects another one.
    */
-  private DriverFuture<ConsulResponse> sendWhileSelected(ConsulAddress server, ConsulRequest request) {
+  private DriverFuture<ConsulResponse> sendWhileSelected(
+      ConsulAddress server, ConsulRequest request) {
     boolean slow = request.commits() && !quickWrites.allows(nanoTime());
     DriverFuture<ConsulResponse> sent =
         sendTo(server, slow ? request.withDeadline(WRITE_DEADLINE) : request);
@@ -573,7 +577,8 @@ public final class FailoverClient implements AutoCloseable {
     breakers.keySet().retainAll(resolved);
     resolved.forEach(
         server ->
-            breakers.computeIfAbsent(server, s -> new CircuitBreaker(INITIAL_SKIP_TIME, MAX_SKIP_TIME)));
+            breakers.computeIfAbsent(
+                server, s -> new CircuitBreaker(INITIAL_SKIP_TIME, MAX_SKIP_TIME)));
   }
 
   /** Returns the timeout of a non-blocking request. */

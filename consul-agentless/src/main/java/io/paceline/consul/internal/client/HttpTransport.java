@@ -190,7 +190,8 @@ public final class HttpTransport implements AutoCloseable {
         .computeIfAbsent(
             new Route(exchange.server, exchange.request.pool()),
             route ->
-                new ConnectionPool(config, dialer, idleTimeout, pipelining, () -> pools.remove(route)))
+                new ConnectionPool(
+                    config, dialer, idleTimeout, pipelining, () -> pools.remove(route)))
         .send(exchange);
   }
 

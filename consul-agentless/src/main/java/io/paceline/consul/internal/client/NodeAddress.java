@@ -89,7 +89,8 @@ public final class NodeAddress {
    * secondary network of this host. That may be a container bridge that other hosts can't reach, or
    * a private network that they can. We can't tell which.
    */
-  static boolean mayBeInternal(ResolvedConsulConfig consul, List<InetAddress> servers) throws IOException {
+  static boolean mayBeInternal(ResolvedConsulConfig consul, List<InetAddress> servers)
+      throws IOException {
     if (!consul.servers().stream().allMatch(ConsulAddress::isLoopback)) {
       return false;
     }

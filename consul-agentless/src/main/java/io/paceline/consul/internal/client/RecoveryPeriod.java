@@ -98,7 +98,8 @@ public final class RecoveryPeriod {
 
   /** Records a sign that the servers have lost data. */
   public void onDataLoss(long nowNanos) {
-    restart(nowNanos, FreshnessCause.LOADING.stale(nowNanos, kind.source() + " may have lost data"));
+    restart(
+        nowNanos, FreshnessCause.LOADING.stale(nowNanos, kind.source() + " may have lost data"));
   }
 
   /** Records the end of an outage of any length. This does not start the period. */

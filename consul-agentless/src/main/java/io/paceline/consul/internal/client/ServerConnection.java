@@ -69,7 +69,8 @@ final class ServerConnection extends SimpleChannelInboundHandler<HttpObject> {
   private boolean closed;
 
   /** Creates a connection that queues its exchanges until the dialer has finished. */
-  ServerConnection(ConnectionPool pool, ResolvedConsulConfig config, CompletableFuture<Channel> dialing) {
+  ServerConnection(
+      ConnectionPool pool, ResolvedConsulConfig config, CompletableFuture<Channel> dialing) {
     this.pool = pool;
     this.config = config;
     this.dialing = dialing;

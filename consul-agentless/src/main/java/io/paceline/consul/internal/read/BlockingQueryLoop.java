@@ -3,12 +3,12 @@ package io.paceline.consul.internal.read;
 import io.paceline.catalog.Freshness;
 import io.paceline.consul.ConsulException;
 import io.paceline.consul.ConsulException.Kind;
-import io.paceline.consul.internal.client.ResettableTimer;
 import io.paceline.consul.internal.client.ConsulAddress;
 import io.paceline.consul.internal.client.ConsulDriver;
-import io.paceline.consul.internal.client.LeaderContact;
 import io.paceline.consul.internal.client.DriverFuture;
 import io.paceline.consul.internal.client.FailoverClient;
+import io.paceline.consul.internal.client.LeaderContact;
+import io.paceline.consul.internal.client.ResettableTimer;
 import io.paceline.consul.internal.client.ServerKind;
 import io.paceline.consul.internal.client.ServerMonitor;
 import io.paceline.consul.internal.read.CatchUpCheck.Status;
@@ -53,11 +53,14 @@ final class BlockingQueryLoop {
   private boolean warned;
 
   /**
-   * Creates a loop that calls the listener after each response and each failure, and when the
-   * first result is overdue.
+   * Creates a loop that calls the listener after each response and each failure, and when the first
+   * result is overdue.
    */
   BlockingQueryLoop(
-      Context context, CatalogQuery catalogQuery, BlockingQuery query, Consumer<BlockingQueryLoop> onChange) {
+      Context context,
+      CatalogQuery catalogQuery,
+      BlockingQuery query,
+      Consumer<BlockingQueryLoop> onChange) {
     this.context = context;
     this.catalogQuery = catalogQuery;
     this.query = query;

@@ -1,7 +1,7 @@
 package io.paceline.consul.internal.read;
 
-import io.paceline.consul.internal.client.ResettableTimer;
 import io.paceline.consul.internal.client.FailoverClient;
+import io.paceline.consul.internal.client.ResettableTimer;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 

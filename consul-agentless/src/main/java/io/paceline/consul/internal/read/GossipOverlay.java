@@ -9,8 +9,8 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.SuspicionLevel;
 import io.paceline.catalog.internal.eligibility.Availability;
-import io.paceline.catalog.internal.snapshot.FreshnessCause;
 import io.paceline.catalog.internal.snapshot.Difference;
+import io.paceline.catalog.internal.snapshot.FreshnessCause;
 import io.paceline.catalog.internal.snapshot.InstanceBuilder;
 import io.paceline.catalog.internal.snapshot.MemberNode;
 import io.paceline.catalog.internal.snapshot.Origin;
@@ -118,7 +118,8 @@ final class GossipOverlay {
 
   /** Returns whether a lookup that Consul cannot answer should wait for gossip to load. */
   boolean isLoading(String query) {
-    return supplies && (query.equals(ServicesInUse.ALL) ? source.requestAll() : source.request(query));
+    return supplies
+        && (query.equals(ServicesInUse.ALL) ? source.requestAll() : source.request(query));
   }
 
   /** Returns whether a node in Consul belongs to an alive member of this cluster. */

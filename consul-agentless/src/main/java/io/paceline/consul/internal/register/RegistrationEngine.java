@@ -7,12 +7,12 @@ import io.paceline.catalog.Subscription;
 import io.paceline.common.internal.ratelimit.Backoff;
 import io.paceline.consul.ConsulException;
 import io.paceline.consul.ReadConsistency;
-import io.paceline.consul.internal.client.ResettableTimer;
 import io.paceline.consul.internal.client.ChangeWatch;
 import io.paceline.consul.internal.client.ConsulResponse;
 import io.paceline.consul.internal.client.DriverFuture;
 import io.paceline.consul.internal.client.DriverFuture.Done;
 import io.paceline.consul.internal.client.FailoverClient;
+import io.paceline.consul.internal.client.ResettableTimer;
 import io.paceline.consul.internal.json.CheckJson;
 import io.paceline.consul.internal.json.NodeJson;
 import io.paceline.consul.internal.json.NodeServicesJson;
@@ -116,8 +116,7 @@ public final class RegistrationEngine implements AutoCloseable {
   private final class Task {
     final BooleanSupplier needed;
     final Supplier<DriverFuture<Done>> work;
-    final Backoff backoff =
-        Backoff.withFullJitter(INITIAL_BACKOFF, MAX_BACKOFF, servers.random());
+    final Backoff backoff = Backoff.withFullJitter(INITIAL_BACKOFF, MAX_BACKOFF, servers.random());
     long dueAt = servers.nanoTime();
     @Nullable ConsulException problem;
 
@@ -295,7 +294,9 @@ public final class RegistrationEngine implements AutoCloseable {
 
   private void startRound() {
     round =
-        DriverFuture.done().thenRun(this::takeUpdates).then(done -> DriverFuture.forEach(tasks, this::run));
+        DriverFuture.done()
+            .thenRun(this::takeUpdates)
+            .then(done -> DriverFuture.forEach(tasks, this::run));
     round.onResult(done -> endRound(), bug -> endRound());
   }
 
@@ -450,7 +451,9 @@ public final class RegistrationEngine implements AutoCloseable {
     if (needsGeneration()) {
       claim.chooseGeneration(found, servers.driver());
     }
-    return (found.node().isEmpty() ? DriverFuture.of(false) : readLiveness().map(liveness::isAliveIn))
+    return (found.node().isEmpty()
+            ? DriverFuture.of(false)
+            : readLiveness().map(liveness::isAliveIn))
         .then(
             passing -> {
               liveness.setPassing(passing);
@@ -524,7 +527,8 @@ public final class RegistrationEngine implements AutoCloseable {
         .open()
         .then(
             isNew ->
-                isLivenessPassing().then(passing -> passing ? DriverFuture.done() : turnPassing(isNew)))
+                isLivenessPassing()
+                    .then(passing -> passing ? DriverFuture.done() : turnPassing(isNew)))
         .thenRun(this::onAlive);
   }
 

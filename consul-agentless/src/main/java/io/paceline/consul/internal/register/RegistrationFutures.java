@@ -13,8 +13,8 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Lets other threads wait for the {@link RegistrationEngine}. This is the only place in the package
- * where the two future types meet: the engine works with {@link DriverFuture} on the driver thread, and
- * callers get a {@link CompletableFuture}.
+ * where the two future types meet: the engine works with {@link DriverFuture} on the driver thread,
+ * and callers get a {@link CompletableFuture}.
  *
  * <p>A future waits for an instance ID, not for one version of the instance. If the instance
  * changes again before it is written, the future therefore waits for the replacement.

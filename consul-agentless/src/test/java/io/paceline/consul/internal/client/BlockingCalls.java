@@ -15,7 +15,8 @@ public final class BlockingCalls {
   }
 
   /** Submits the work and waits for its result. */
-  public static <T> T run(FailoverClient servers, Supplier<DriverFuture<T>> work) throws ConsulException {
+  public static <T> T run(FailoverClient servers, Supplier<DriverFuture<T>> work)
+      throws ConsulException {
     try {
       return servers.submit(work).join();
     } catch (CompletionException e) {

@@ -358,7 +358,9 @@ class GossipOverlayTest {
     gossip.instance(InstanceBuilder.of("db").node("b").port(1).build());
     passAMoment();
 
-    assertThat(reader.visible("db").available().entries()).map(ServiceEntry::port).containsExactly(1);
+    assertThat(reader.visible("db").available().entries())
+        .map(ServiceEntry::port)
+        .containsExactly(1);
   }
 
   @Test

@@ -45,7 +45,8 @@ final class LocalOverlayTest {
 
   @Test
   void own_liveness_passes_and_other_node_checks_come_from_the_registry() {
-    assertThat(visible(WEB, withCriticalNodeCheck(node.livenessCheck())).health()).isEqualTo(PASSING);
+    assertThat(visible(WEB, withCriticalNodeCheck(node.livenessCheck())).health())
+        .isEqualTo(PASSING);
     assertThat(visible(WEB, withCriticalNodeCheck("disk")).health()).isEqualTo(PASSING);
     assertThat(visible(withCriticalNodeCheck("disk"), WEB).health()).isEqualTo(CRITICAL);
   }

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.internal.lookup.DefaultServiceCatalog;
-import io.paceline.consul.internal.client.ResolvedConsulConfig;
 import io.paceline.consul.internal.client.FailoverClient;
+import io.paceline.consul.internal.client.ResolvedConsulConfig;
 import io.paceline.testing.ConsulOverHttp;
 import io.paceline.testing.ConsulProcess;
 import io.paceline.testing.Promise;

@@ -95,7 +95,8 @@ final class RegistryContractTest {
         registry.change(
             transaction -> {
               transaction.register(DB, List.of());
-              transaction.register(WEB.toBuilder().meta(Map.of("consul-role", "")).build(), List.of());
+              transaction.register(
+                  WEB.toBuilder().meta(Map.of("consul-role", "")).build(), List.of());
               return null;
             });
     get(registry.registerAsync(WEB));
@@ -126,7 +127,8 @@ final class RegistryContractTest {
     CompletableFuture<Void> chained = new CompletableFuture<>();
     CompletableFuture<?> both =
         registry
-            .change(transaction -> chained.join()) // must not complete before the callback is attached
+            .change(
+                transaction -> chained.join()) // must not complete before the callback is attached
             .thenRun(() -> registry.registerAsync(DB).join());
     chained.complete(null);
     get(both);

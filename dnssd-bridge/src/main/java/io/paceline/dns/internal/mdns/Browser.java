@@ -306,7 +306,8 @@ final class Browser {
     List<Resolved> known = new ArrayList<>();
     for (Resolved resolution : resolved.values()) {
       boolean fresh =
-          !resolution.records.get(0).isStale(wallMillis) && !cache.isEnding(resolution.records.get(0));
+          !resolution.records.get(0).isStale(wallMillis)
+              && !cache.isEnding(resolution.records.get(0));
       for (DNSRecord record : resolution.records) {
         if (!cache.isEnding(record) && record.isStaleAndShouldBeRefreshed(wallMillis)) {
           expiring.add(record);

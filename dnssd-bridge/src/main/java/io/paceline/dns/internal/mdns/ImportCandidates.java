@@ -58,9 +58,14 @@ final class ImportCandidates {
   /** Returns the instances that this node should register. */
   List<DiscoveredInstance> select(List<DiscoveredInstance> onLink, CatalogSnapshot catalog) {
     Map<String, Registered> services = new HashMap<>();
-    onLink.forEach(discovered -> services.computeIfAbsent(discovered.service(), s -> new Registered(catalog, s)));
+    onLink.forEach(
+        discovered ->
+            services.computeIfAbsent(discovered.service(), s -> new Registered(catalog, s)));
     boolean anyUnrecognized =
-        onLink.stream().anyMatch(discovered -> hasDefaultHost(discovered) && !memberHosts.contains(discovered.host()));
+        onLink.stream()
+            .anyMatch(
+                discovered ->
+                    hasDefaultHost(discovered) && !memberHosts.contains(discovered.host()));
     Set<String> hostLabels = anyUnrecognized ? hostLabels(catalog) : Set.of();
     for (DiscoveredInstance discovered : onLink) {
       if (memberHosts.contains(discovered.host())
@@ -72,7 +77,9 @@ final class ImportCandidates {
     }
     return onLink.stream()
         .filter(discovered -> !mayBeFromCluster(discovered, catalog))
-        .filter(discovered -> !requireNonNull(services.get(discovered.service())).hasPrecedenceOver(discovered))
+        .filter(
+            discovered ->
+                !requireNonNull(services.get(discovered.service())).hasPrecedenceOver(discovered))
         .toList();
   }
 

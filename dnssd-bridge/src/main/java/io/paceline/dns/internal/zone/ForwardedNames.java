@@ -21,7 +21,8 @@ import java.util.function.Function;
  * retried once the result arrives.
  */
 record ForwardedNames(Zone.Lookup lookup) {
-  private static final Freshness NO_RESULT = FreshnessCause.LOADING.unknown("no result from Consul");
+  private static final Freshness NO_RESULT =
+      FreshnessCause.LOADING.unknown("no result from Consul");
 
   boolean isAvailable() {
     return lookup.loads().canForward();

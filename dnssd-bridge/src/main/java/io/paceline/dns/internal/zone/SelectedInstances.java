@@ -4,9 +4,9 @@ import static io.paceline.dns.internal.records.SrvRecords.configuredWeight;
 
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.internal.eligibility.Availability;
+import io.paceline.catalog.internal.eligibility.InstanceSelector;
 import io.paceline.catalog.internal.eligibility.SelectionContext;
 import io.paceline.catalog.internal.eligibility.SelectionPolicy;
-import io.paceline.catalog.internal.eligibility.InstanceSelector;
 import io.paceline.catalog.internal.eligibility.TrafficShares;
 import java.util.ArrayList;
 import java.util.List;

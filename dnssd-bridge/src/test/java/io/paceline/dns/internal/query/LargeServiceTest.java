@@ -173,7 +173,8 @@ class LargeServiceTest {
 
   @Test
   void the_record_limit_applies_to_every_type() {
-    var limited = new WireExchange(DnsConfig.builder().recordLimit(2).build(), catalog.serviceCatalog());
+    var limited =
+        new WireExchange(DnsConfig.builder().recordLimit(2).build(), catalog.serviceCatalog());
     for (int type : List.of(Type.A, Type.SRV, Type.TXT)) {
       assertThat(limited.tcp(WireExchange.query(WEB, type)).getSection(Section.ANSWER))
           .as(Type.string(type))

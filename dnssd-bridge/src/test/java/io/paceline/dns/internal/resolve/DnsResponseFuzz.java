@@ -23,7 +23,8 @@ public final class DnsResponseFuzz {
   private static final String HOST = "example";
   private static final QueryProcessor SERVER =
       new WireExchange(
-              DnsConfig.builder().recursors(List.of("127.0.0.1")).build(), new FakeSource().serviceCatalog())
+              DnsConfig.builder().recursors(List.of("127.0.0.1")).build(),
+              new FakeSource().serviceCatalog())
           .processor;
 
   private DnsResponseFuzz() {}
@@ -34,8 +35,7 @@ public final class DnsResponseFuzz {
   }
 
   public static void fuzzerTestOneInput(byte[] in) {
-    Message response =
-        FuzzRules.decode(EXPANSION * in.length, () -> DnsCodec.decodeResponse(in));
+    Message response = FuzzRules.decode(EXPANSION * in.length, () -> DnsCodec.decodeResponse(in));
     if (response != null) {
       assertThat(relay(response, false).length).isLessThanOrEqualTo(512);
       assertThat(relay(response, true).length).isLessThanOrEqualTo(65_535);

@@ -58,7 +58,8 @@ class RecursorTest {
     }
     resolver =
         UnicastServer.start(
-            DnsConfig.builder().bind(ANY_PORT).domain("example").build(), external.serviceCatalog());
+            DnsConfig.builder().bind(ANY_PORT).domain("example").build(),
+            external.serviceCatalog());
   }
 
   @AfterEach

@@ -38,7 +38,9 @@ class WaitingQueryTest {
 
   private void assertWaitsWithoutBlocking(NettyTransport transport, boolean tcp)
       throws IOException {
-    source.instance(instance("db", "10.0.0.2")).freshness(FreshnessCause.LOADING.unknown("loading"));
+    source
+        .instance(instance("db", "10.0.0.2"))
+        .freshness(FreshnessCause.LOADING.unknown("loading"));
     source.pending("web", true);
     // With a single event loop, a query that blocked it would hold up all others.
     try (UnicastServer server =

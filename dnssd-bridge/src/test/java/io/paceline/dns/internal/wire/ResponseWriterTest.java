@@ -67,7 +67,8 @@ class ResponseWriterTest {
               .port(i + 1));
     }
     var server =
-        new WireExchange(DnsConfig.builder().recordLimit(maxAnswers).build(), catalog.serviceCatalog());
+        new WireExchange(
+            DnsConfig.builder().recordLimit(maxAnswers).build(), catalog.serviceCatalog());
 
     for (int limit = 512; limit <= 1_232; limit++) {
       Message response =

@@ -10,7 +10,8 @@ import org.junit.jupiter.api.Test;
 class PendingLoadsTest {
   @Test
   void query_is_answered_again_if_its_service_arrived_after_its_snapshot() {
-    FakeSource source = new FakeSource().freshness(FreshnessCause.UNAVAILABLE.unknown("no response"));
+    FakeSource source =
+        new FakeSource().freshness(FreshnessCause.UNAVAILABLE.unknown("no response"));
     PendingLoads loads = new PendingLoads(source.serviceCatalog());
     loads.start("web", /* needed= */ true);
     assertThat(loads.takePending()).isNull();

@@ -22,10 +22,10 @@ import io.paceline.gossip.cluster.MembershipEvent;
 import io.paceline.gossip.cluster.Metric;
 import io.paceline.gossip.cluster.UserEvent;
 import io.paceline.gossip.internal.engine.Command;
+import io.paceline.gossip.internal.engine.DefaultGossipEngine;
 import io.paceline.gossip.internal.engine.DirectMessages;
 import io.paceline.gossip.internal.engine.EngineConfig;
 import io.paceline.gossip.internal.engine.GossipEngine;
-import io.paceline.gossip.internal.engine.DefaultGossipEngine;
 import io.paceline.gossip.internal.engine.PreviousRun;
 import io.paceline.gossip.internal.engine.RestartingPeers;
 import io.paceline.gossip.internal.message.Coordinate;
@@ -145,7 +145,8 @@ public final class DefaultGossipNode implements GossipNode {
     @Nullable KeyManager keys = stored.orElse(null);
     RandomGenerator random = new SplittableRandom(new SecureRandom().nextLong());
     driver.start(
-        (out, sizer) -> new DefaultGossipEngine(engineConfig, sizer, random, keys, out, driver.heap()));
+        (out, sizer) ->
+            new DefaultGossipEngine(engineConfig, sizer, random, keys, out, driver.heap()));
     driver.commands(List.of(new Command.ExpectCluster(config.hasSeeds(), previous))).join();
     // Restore saved registrations before accepting any other request.
     catalog.restore(store.lastRegistrations()).join();

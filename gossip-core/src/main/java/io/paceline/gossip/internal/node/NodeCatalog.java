@@ -41,7 +41,8 @@ final class NodeCatalog implements AutoCloseable {
       Predicate<? super InetAddress> checkTargets,
       Consumer<ServiceInstance> validator) {
     this.driver = driver;
-    this.serviceCatalog = DefaultServiceCatalog.open(new GossipSource(events.catalog(), driver), driver.heap());
+    this.serviceCatalog =
+        DefaultServiceCatalog.open(new GossipSource(events.catalog(), driver), driver.heap());
     this.store = store;
     this.validator = validator;
     this.prober = new NettyProber(nodeName, checkTargets);

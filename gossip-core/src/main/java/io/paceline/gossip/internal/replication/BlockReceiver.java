@@ -123,7 +123,8 @@ final class BlockReceiver {
    */
   private boolean mayFollowRestart(LogBlock block) {
     LogReplica log = replicas.log(block.owner());
-    return log == null || (log.logId().bootId() != block.logId().bootId() && replicas.isVisible(log));
+    return log == null
+        || (log.logId().bootId() != block.logId().bootId() && replicas.isVisible(log));
   }
 
   /** Notifies the owner if it sent a block with an epoch that this node doesn't accept. */

@@ -47,7 +47,8 @@ final class CatalogCodec {
   private static final int CHECKSUM_BYTES = 8;
 
   /** The encoded size of a digest's range and checksums, including their keys and headers. */
-  private static final int DIGEST_TAIL_BYTES = 2 + 1 + 16 + 2 + 3 + CHECKSUM_BYTES * HashRange.PARTS;
+  private static final int DIGEST_TAIL_BYTES =
+      2 + 1 + 16 + 2 + 3 + CHECKSUM_BYTES * HashRange.PARTS;
 
   private CatalogCodec() {}
 

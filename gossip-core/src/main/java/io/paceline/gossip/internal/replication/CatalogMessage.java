@@ -14,9 +14,9 @@ sealed interface CatalogMessage {
   }
 
   /**
-   * Checksums of the sender's visible logs, one per subrange of a hash range. If a
-   * checksum differs, the receiver responds with a {@link Summary}, or with a finer-grained digest
-   * if the subrange contains many logs.
+   * Checksums of the sender's visible logs, one per subrange of a hash range. If a checksum
+   * differs, the receiver responds with a {@link Summary}, or with a finer-grained digest if the
+   * subrange contains many logs.
    *
    * @param asks whether the receiver must respond even if nothing differs. Set when the sender is
    *     catching up, or needs to know which version of its log the receiver holds

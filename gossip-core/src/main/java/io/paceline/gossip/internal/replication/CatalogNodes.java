@@ -44,7 +44,8 @@ final class CatalogNodes {
     member(key)
         .filter(visible -> !visible.name().equals(node.name()))
         .ifPresent(
-            visible -> spellings.computeIfAbsent(key, k -> new TreeMap<>()).put(visible.name(), visible));
+            visible ->
+                spellings.computeIfAbsent(key, k -> new TreeMap<>()).put(visible.name(), visible));
     NavigableMap<String, NodeEntry> all = spellings.get(key);
     if (all == null) {
       builder.putNode(node);

@@ -10,10 +10,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Incrementally maintains the digest checksums for the whole hash space and for each
- * top-level subrange. Because the checksums are sums, an update takes constant time regardless of
- * the number of logs. Two levels are enough, since digests only go deeper with about 50,000 owners
- * or more.
+ * Incrementally maintains the digest checksums for the whole hash space and for each top-level
+ * subrange. Because the checksums are sums, an update takes constant time regardless of the number
+ * of logs. Two levels are enough, since digests only go deeper with about 50,000 owners or more.
  */
 final class DigestChecksums {
   private final long[] sums = new long[HashRange.PARTS];

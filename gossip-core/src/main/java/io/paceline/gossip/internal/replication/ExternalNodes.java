@@ -95,7 +95,9 @@ final class ExternalNodes {
       ServiceInstance removed = before.instance();
       builder.remove(removed.service(), before.node().name(), removed.id());
     }
-    if (after != null && !NodePlaceholder.is(after.instance()) && !isMember.test(after.node().name())) {
+    if (after != null
+        && !NodePlaceholder.is(after.instance())
+        && !isMember.test(after.node().name())) {
       builder.put(after);
     }
   }
@@ -111,6 +113,8 @@ final class ExternalNodes {
     NodeEntry first = claims.firstEntry().getValue().node();
     ServiceEntry own = effectiveEntry(claims, NodePlaceholder.id(first.name()));
     builder.putNode(
-        own != null && NodePlaceholder.is(own.instance()) ? NodePlaceholder.node(own.instance()) : first);
+        own != null && NodePlaceholder.is(own.instance())
+            ? NodePlaceholder.node(own.instance())
+            : first);
   }
 }

@@ -238,7 +238,9 @@ final class LocalLog {
       if (body.size() > Math.min(CatalogLimits.RECORD_BYTES, free)
           || heapBytes + heapBytes(localInstance, body) > maxHeapBytes) {
         List<CheckReport> silent =
-            localInstance.checks().stream().map(check -> check.toBuilder().output("").build()).toList();
+            localInstance.checks().stream()
+                .map(check -> check.toBuilder().output("").build())
+                .toList();
         body = RecordCodec.encode(InstanceBuilder.from(localInstance).checkReports(silent).build());
       }
       bytes += body.size();
@@ -285,7 +287,8 @@ final class LocalLog {
       return RecordCodec.decode(node, localInstance.id(), body);
     } catch (WireFormatException e) {
       // The cause is an internal type, and has no stack trace to add.
-      throw new IllegalArgumentException("service \"" + localInstance.id() + "\": " + e.getMessage());
+      throw new IllegalArgumentException(
+          "service \"" + localInstance.id() + "\": " + e.getMessage());
     }
   }
 

@@ -25,7 +25,11 @@ final class RecordPool {
     boolean drops = RecordCodec.encode(instance).equals(body);
     droppedBodyBytes += drops ? record.bodyHeapBytes() : 0;
     return new CatalogRecord(
-        record.id(), record.version(), drops ? null : body, body.size(), interner.acquire(instance));
+        record.id(),
+        record.version(),
+        drops ? null : body,
+        body.size(),
+        interner.acquire(instance));
   }
 
   void release(CatalogRecord record) {

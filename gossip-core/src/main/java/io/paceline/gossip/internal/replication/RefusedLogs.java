@@ -160,7 +160,8 @@ final class RefusedLogs {
   }
 
   /** Returns the instances that a block would add, change or remove, decoding them lazily. */
-  private static Stream<ServiceInstance> changedInstances(LogBlock block, @Nullable LogReplica held) {
+  private static Stream<ServiceInstance> changedInstances(
+      LogBlock block, @Nullable LogReplica held) {
     Stream<ServiceInstance> changed =
         block.records().stream().flatMap(record -> changedInstances(block.owner(), record, held));
     if (held == null || !block.whole()) {

@@ -20,10 +20,10 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds this node's copy of every member's log. A log is <em>visible</em> (to readers and
- * included in digests) if its owner supports the catalog protocol and is alive or suspect. When an
- * owner dies or leaves, its log is retained for a while, hidden and read-only. If the owner comes
- * back, {@link ReturnedOwners} decides when to make the log visible again.
+ * Holds this node's copy of every member's log. A log is <em>visible</em> (to readers and included
+ * in digests) if its owner supports the catalog protocol and is alive or suspect. When an owner
+ * dies or leaves, its log is retained for a while, hidden and read-only. If the owner comes back,
+ * {@link ReturnedOwners} decides when to make the log visible again.
  */
 final class Replicas {
   /** How long a hidden log is retained, to avoid transferring it again when a partition heals. */
@@ -342,7 +342,8 @@ final class Replicas {
   }
 
   /** Returns the block with its new records decoded, or null if the block would exceed a limit. */
-  private @Nullable LogBlock decodeIfRoom(@Nullable LogReplica log, boolean begins, LogBlock block) {
+  private @Nullable LogBlock decodeIfRoom(
+      @Nullable LogReplica log, boolean begins, LogBlock block) {
     LogReplica base = log == null || begins ? new LogReplica(block.owner(), block.logId()) : log;
     long ownerBytes = base.bytes() + base.growth(block);
     // Enforce the limits only if the log grows, so that an owner that is over a limit can still

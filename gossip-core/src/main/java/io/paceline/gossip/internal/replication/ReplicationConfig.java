@@ -8,8 +8,8 @@ import io.paceline.common.internal.memory.HeapShare;
  * @param maxOwnerRecords the maximum number of services per member
  * @param maxOwnerBytes the maximum encoded size of one member's records. A whole log is sent as a
  *     single reliable user message, which memberlist limits to 20 MiB
- * @param maxReplicaHeapBytes the combined memory limit for all other members' logs; a single member may
- *     use at most half of it
+ * @param maxReplicaHeapBytes the combined memory limit for all other members' logs; a single member
+ *     may use at most half of it
  * @param maxLocalHeapBytes the memory limit for the local log
  */
 public record ReplicationConfig(

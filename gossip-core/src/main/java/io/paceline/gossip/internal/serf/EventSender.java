@@ -78,7 +78,8 @@ final class EventSender {
   void fire(long nowNanos, long token, String name, Bytes payload) {
     requireFits(name, payload);
     if (waiting.size() == MAX_WAITING_EVENTS) {
-      throw new IllegalStateException(MAX_WAITING_EVENTS + " events are already waiting to be sent");
+      throw new IllegalStateException(
+          MAX_WAITING_EVENTS + " events are already waiting to be sent");
     }
     waiting.add(new Waiting(token, name, payload));
     if (waiting.size() == 1) {

@@ -149,7 +149,9 @@ final class DataDirectory implements AutoCloseable {
   Map<String, StoredService> registrations(String nodeName) throws IOException {
     Map<String, StoredService> services = new LinkedHashMap<>();
     readLines(
-            registrations, MAX_TOTAL_REGISTRATION_BYTES, line -> RegistrationLine.parse(nodeName, line))
+            registrations,
+            MAX_TOTAL_REGISTRATION_BYTES,
+            line -> RegistrationLine.parse(nodeName, line))
         .forEach(service -> services.put(service.key(), service));
     return services;
   }

@@ -9,10 +9,10 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * Keeps the last {@value #MAX_EVENTS_PER_MEMBER} suspicion events for each of the {@value #MAX_MEMBERS}
- * most recently suspected members. A member's history outlives its entry in the member table.
- * Departed members are evicted first, so that a stream of short-lived members cannot displace the
- * history of current ones.
+ * Keeps the last {@value #MAX_EVENTS_PER_MEMBER} suspicion events for each of the {@value
+ * #MAX_MEMBERS} most recently suspected members. A member's history outlives its entry in the
+ * member table. Departed members are evicted first, so that a stream of short-lived members cannot
+ * displace the history of current ones.
  */
 final class SuspicionHistory {
   static final int MAX_EVENTS_PER_MEMBER = 32;

@@ -61,7 +61,8 @@ class DefaultGossipEngineTest {
     net.until(() -> a.sees("b") == MemberStatus.FAILED, 40);
     assertThat(a.engine.seemsIsolated()).isTrue();
     assertThat(a.engine.catalog().service("web").isInconclusive()).isTrue();
-    assertThat(a.engine.catalog().service("web").freshness()).matches(FreshnessCause.PEER::explains);
+    assertThat(a.engine.catalog().service("web").freshness())
+        .matches(FreshnessCause.PEER::explains);
   }
 
   @ParameterizedTest
@@ -75,7 +76,8 @@ class DefaultGossipEngineTest {
     net.crash(c);
 
     net.until(() -> a.sees("b") == MemberStatus.FAILED && a.sees("c") == MemberStatus.FAILED, 60);
-    assertThat(a.engine.catalog().service("web").freshness()).matches(FreshnessCause.UNAVAILABLE::explains);
+    assertThat(a.engine.catalog().service("web").freshness())
+        .matches(FreshnessCause.UNAVAILABLE::explains);
   }
 
   @Test

@@ -40,7 +40,8 @@ class MemberLoggerTest {
 
   @Test
   void joining_a_large_cluster_neither_floods_the_log_nor_hides_a_failure() {
-    MemberLogger log = new MemberLogger(name -> CompletableFuture.completedFuture(List.of()), () -> 0);
+    MemberLogger log =
+        new MemberLogger(name -> CompletableFuture.completedFuture(List.of()), () -> 0);
     ByteArrayOutputStream output = new ByteArrayOutputStream();
     PrintStream original = System.err;
     System.setErr(new PrintStream(output, true, StandardCharsets.UTF_8));

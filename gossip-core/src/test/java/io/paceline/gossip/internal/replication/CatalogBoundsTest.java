@@ -305,7 +305,8 @@ class CatalogBoundsTest {
     node("n1").deregister("n1-0");
     node("n1").deregister("n1-1");
     cluster.runFor(Duration.ofMinutes(3));
-    assertThat(small.visible()).containsExactly("n2-0/n2/n2-0:0", "n2-1/n2/n2-1:0", "n2-2/n2/n2-2:0");
+    assertThat(small.visible())
+        .containsExactly("n2-0/n2/n2-0:0", "n2-1/n2/n2-1:0", "n2-2/n2/n2-2:0");
   }
 
   @Test

@@ -146,7 +146,8 @@ class ExternalNodesTest {
     CheckReport ping = CheckReport.builder("ping", HealthStatus.WARNING).build();
     node("n1")
         .register(
-            InstanceBuilder.from(NodePlaceholder.of(db("rds", "db", 1).externalNode().orElseThrow()))
+            InstanceBuilder.from(
+                    NodePlaceholder.of(db("rds", "db", 1).externalNode().orElseThrow()))
                 .putCheckReport(ping)
                 .build());
     cluster.runFor(SETTLED);

@@ -225,7 +225,9 @@ class LogReplicaTest {
       Collections.shuffle(everything, random);
       everything.forEach(copy::merge);
       assertThat(state(copy)).as("seed %s, round %s", seed, round).isEqualTo(state(source));
-      assertThat(copy.digestChecksum()).as("seed %s, round %s", seed, round).isEqualTo(source.digestChecksum());
+      assertThat(copy.digestChecksum())
+          .as("seed %s, round %s", seed, round)
+          .isEqualTo(source.digestChecksum());
     }
   }
 

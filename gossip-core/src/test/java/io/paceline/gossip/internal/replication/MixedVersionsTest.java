@@ -123,7 +123,9 @@ class MixedVersionsTest {
   }
 
   private static List<String> servicesOf(Node node) {
-    return node.visible().stream().filter(visible -> visible.contains("/" + node.name + "/")).toList();
+    return node.visible().stream()
+        .filter(visible -> visible.contains("/" + node.name + "/"))
+        .toList();
   }
 
   // ---- simulated future version ----

@@ -54,7 +54,8 @@ class ReleasedCatalogMessagesTest {
     }
     log.remove("w0");
     List<LogState> states = List.of(LogState.of(log), new LogState("n3", LOG_ID, 70_000, 12, -7));
-    List<Long> checksums = LongStream.range(0, HashRange.PARTS).mapToObj(i -> i * log.digestChecksum()).toList();
+    List<Long> checksums =
+        LongStream.range(0, HashRange.PARTS).mapToObj(i -> i * log.digestChecksum()).toList();
     List<CatalogMessage> samples =
         List.of(
             new Digest("n2", HashRange.ALL.part(7), checksums, true),

@@ -19,7 +19,8 @@ class DebouncedWriterTest {
 
   @Test
   void pending_changes_are_coalesced_into_one_write() {
-    DebouncedWriter writer = new DebouncedWriter(executor, "test", () -> 60_000, writes::incrementAndGet);
+    DebouncedWriter writer =
+        new DebouncedWriter(executor, "test", () -> 60_000, writes::incrementAndGet);
     writer.touch();
     writer.touch();
     writer.flush();

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.common.internal.memory.HeapBudget;
+import io.paceline.gossip.internal.engine.DefaultGossipEngine;
 import io.paceline.gossip.internal.engine.EngineConfig;
 import io.paceline.gossip.internal.engine.EngineEvent;
-import io.paceline.gossip.internal.engine.DefaultGossipEngine;
 import io.paceline.gossip.internal.message.Message;
 import io.paceline.gossip.internal.message.Message.Ack;
 import io.paceline.gossip.internal.message.Message.Ping;
@@ -49,7 +49,8 @@ final class RunningEngine implements AutoCloseable {
             .build();
     driver.start(
         (out, sizer) ->
-            new DefaultGossipEngine(config, sizer, new SplittableRandom(1), null, out, new HeapBudget()));
+            new DefaultGossipEngine(
+                config, sizer, new SplittableRandom(1), null, out, new HeapBudget()));
     driver.receive();
     nonMember = new DatagramSocket(0, InetAddress.getLoopbackAddress());
     nonMember.setSoTimeout(500);

@@ -46,7 +46,8 @@ class WireMutationTest {
    */
   private <T> @Nullable T attack(
       WireVector vector, byte[] bytes, int maxDecompressedBytes, Decoding<T> decoding) {
-    long bound = ALLOCATED_ALWAYS + ALLOCATED_PER_BYTE * ((long) bytes.length + maxDecompressedBytes);
+    long bound =
+        ALLOCATED_ALWAYS + ALLOCATED_PER_BYTE * ((long) bytes.length + maxDecompressedBytes);
     try {
       return Allocation.within(bound, () -> run(vector, bytes, decoding));
     } catch (Exception e) {

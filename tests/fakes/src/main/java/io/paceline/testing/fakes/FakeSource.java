@@ -20,8 +20,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * A catalog source that the test populates, exposed through the production {@link DefaultServiceCatalog}. It
- * detects no failures, but records probe requests. Thread-safe.
+ * A catalog source that the test populates, exposed through the production {@link
+ * DefaultServiceCatalog}. It detects no failures, but records probe requests. Thread-safe.
  */
 public final class FakeSource implements SnapshotSource {
 

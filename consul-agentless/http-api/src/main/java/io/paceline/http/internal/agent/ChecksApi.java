@@ -103,7 +103,9 @@ final class ChecksApi {
     return new ScopedRegistry(registry, call)
         .change(
             transaction ->
-                Registration.removeCheck(transaction, id) ? HttpReply.empty() : unknownCheck(id).reply());
+                Registration.removeCheck(transaction, id)
+                    ? HttpReply.empty()
+                    : unknownCheck(id).reply());
   }
 
   private HttpHandler reporting(HealthStatus status) {

@@ -93,7 +93,8 @@ final class DrainApi {
             outcome -> SharedThreads.completeAfter(linger, new CompletableFuture<>(), outcome));
   }
 
-  private static void change(RegistryTransaction transaction, String id, boolean enable, Duration time) {
+  private static void change(
+      RegistryTransaction transaction, String id, boolean enable, Duration time) {
     if (transaction.service(id).isEmpty()) {
       throw new HttpProblem(404, RegistryApi.unknownId(id));
     }

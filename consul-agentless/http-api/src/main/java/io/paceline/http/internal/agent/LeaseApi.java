@@ -161,7 +161,9 @@ public final class LeaseApi {
             waited ->
                 scoped.change(
                     transaction ->
-                        renewals.get(id) == reply && lease(id).isPresent() && transaction.deregister(id)))
+                        renewals.get(id) == reply
+                            && lease(id).isPresent()
+                            && transaction.deregister(id)))
         .thenAccept(
             removed -> {
               if (removed) {

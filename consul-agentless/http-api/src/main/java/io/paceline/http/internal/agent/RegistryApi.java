@@ -72,7 +72,9 @@ public final class RegistryApi {
           Map<String, AgentServiceJson> byId = new LinkedHashMap<>();
           readable
               .filter(filter)
-              .forEach(registered -> byId.put(registered.id(), AgentServiceJson.of(registered, datacenter)));
+              .forEach(
+                  registered ->
+                      byId.put(registered.id(), AgentServiceJson.of(registered, datacenter)));
           return byId;
         });
   }

@@ -84,7 +84,8 @@ public final class BlockingQueries {
     long index = index(call);
     indexes.onSeen(index);
     Predicate<String> isSeen =
-        currentIndex -> index == NEXT_CHANGE || Long.compareUnsigned(index, Long.parseLong(currentIndex)) >= 0;
+        currentIndex ->
+            index == NEXT_CHANGE || Long.compareUnsigned(index, Long.parseLong(currentIndex)) >= 0;
     CompletionStage<HttpReply> reply =
         holdWhile(QueryIndexes.HEADER, isSeen, call, indexed, inputs);
     return call.has("cached") ? reply.thenApply(local -> local.withHeaders(CACHE_HIT)) : reply;

@@ -70,8 +70,7 @@ public final class Watchers {
     if (reply.status() == 200 && behind.size() < MAX_BACKLOG && !behind.containsKey(watcher)) {
       CompletableFuture<Void> caughtUp = new CompletableFuture<>();
       behind.put(watcher, caughtUp);
-      SharedThreads.completeAfter(timeout, caughtUp, null)
-          .thenRun(() -> forget(watcher, caughtUp));
+      SharedThreads.completeAfter(timeout, caughtUp, null).thenRun(() -> forget(watcher, caughtUp));
     }
     return reply;
   }

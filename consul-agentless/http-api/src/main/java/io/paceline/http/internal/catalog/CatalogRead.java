@@ -6,8 +6,8 @@ import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceFilter;
 import io.paceline.catalog.ServiceView;
-import io.paceline.catalog.internal.snapshot.FreshnessCause;
 import io.paceline.catalog.internal.snapshot.ChangeToken;
+import io.paceline.catalog.internal.snapshot.FreshnessCause;
 import io.paceline.catalog.internal.snapshot.MemberNode;
 import io.paceline.catalog.internal.snapshot.SnapshotBuilder;
 import io.paceline.catalog.internal.source.RoundTrips;
@@ -221,7 +221,8 @@ public final class CatalogRead {
    */
   private Freshness freshnessOf(String service) {
     Freshness freshness = catalog.service(service).freshness();
-    boolean isFinal = FreshnessCause.PEER.explains(freshness) && !call.path().startsWith("/v1/paceline/");
+    boolean isFinal =
+        FreshnessCause.PEER.explains(freshness) && !call.path().startsWith("/v1/paceline/");
     return isFinal ? catalog.freshness() : freshness;
   }
 

@@ -205,7 +205,8 @@ final class ChangeFeed {
   private static Bytes ofHistory(History.Entry item) {
     return event(
         "history",
-        new HistoryEntry(item.number(), item.at().toString(), item.type(), item.name(), item.detail()));
+        new HistoryEntry(
+            item.number(), item.at().toString(), item.type(), item.name(), item.detail()));
   }
 
   /**

@@ -12,8 +12,8 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * Keeps the most recent member events and user events, up to {@value #MAX_ENTRIES} of each. They are
- * stored separately so that one kind cannot evict the other. Thread-safe.
+ * Keeps the most recent member events and user events, up to {@value #MAX_ENTRIES} of each. They
+ * are stored separately so that one kind cannot evict the other. Thread-safe.
  */
 public final class History {
   static final int MAX_ENTRIES = 256;

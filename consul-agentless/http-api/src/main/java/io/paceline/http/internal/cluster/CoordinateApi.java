@@ -34,8 +34,8 @@ import java.util.stream.Collectors;
 
 /**
  * Serves network coordinates under {@code /v1/coordinate/}. Each member computes its own
- * coordinate. An external node's coordinate is set by a client and stored in its {@link NodePlaceholder}
- * metadata.
+ * coordinate. An external node's coordinate is set by a client and stored in its {@link
+ * NodePlaceholder} metadata.
  */
 public final class CoordinateApi {
   private static final String META_KEY = "coordinate";

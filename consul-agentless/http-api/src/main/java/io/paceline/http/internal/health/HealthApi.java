@@ -165,7 +165,10 @@ public final class HealthApi {
         .filter(view -> !view.freshness().equals(catalog.freshness()))
         .forEach(view -> items.add(Map.of("Service", Map.of("Service", view.service()))));
     Function<Object, Object> toJson =
-        item -> item instanceof ServiceEntry serviceEntry ? HealthEntryJson.of(serviceEntry, checkLists.of(serviceEntry)) : item;
+        item ->
+            item instanceof ServiceEntry serviceEntry
+                ? HealthEntryJson.of(serviceEntry, checkLists.of(serviceEntry))
+                : item;
     return read.reply(CatalogRead.converted(items, toJson));
   }
 

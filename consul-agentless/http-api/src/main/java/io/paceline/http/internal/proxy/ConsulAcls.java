@@ -6,8 +6,8 @@ import io.paceline.catalog.internal.registry.ManagedRegistry;
 import io.paceline.catalog.internal.registry.RegisteredService;
 import io.paceline.common.internal.concurrent.Futures;
 import io.paceline.consul.ConsulException;
-import io.paceline.consul.internal.client.DefaultConsulServers;
 import io.paceline.consul.internal.client.ConsulToken;
+import io.paceline.consul.internal.client.DefaultConsulServers;
 import io.paceline.consul.internal.client.FailoverClient;
 import io.paceline.consul.internal.json.ConsulJson;
 import io.paceline.consul.internal.json.ServiceDefinitionJson;
@@ -129,7 +129,9 @@ public final class ConsulAcls {
         || defaultToken.isPresent()
         || defaultPolicy().equals(Optional.of("deny"))
         || registry.registrations().stream()
-            .flatMap(registered -> registry.service(registered.id()).flatMap(RegisteredService::token).stream())
+            .flatMap(
+                registered ->
+                    registry.service(registered.id()).flatMap(RegisteredService::token).stream())
             .anyMatch(stored -> !stored.hasSecret(call.aclToken().orElse("")));
   }
 

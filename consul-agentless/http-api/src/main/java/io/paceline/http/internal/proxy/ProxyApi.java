@@ -3,12 +3,12 @@ package io.paceline.http.internal.proxy;
 import io.paceline.catalog.Bytes;
 import io.paceline.common.internal.concurrent.Futures;
 import io.paceline.consul.ConsulException;
-import io.paceline.consul.internal.client.DefaultConsulServers;
 import io.paceline.consul.internal.client.ConsulRequest;
 import io.paceline.consul.internal.client.ConsulToken;
+import io.paceline.consul.internal.client.DefaultConsulServers;
+import io.paceline.consul.internal.client.FailoverClient;
 import io.paceline.consul.internal.client.RelayedResponse;
 import io.paceline.consul.internal.client.RelayedResponse.BodyStream;
-import io.paceline.consul.internal.client.FailoverClient;
 import io.paceline.consul.internal.proxy.ConsulProxy;
 import io.paceline.consul.internal.proxy.ForwardedRequest;
 import io.paceline.consul.internal.register.NodeRegistrar;
@@ -110,7 +110,8 @@ public final class ProxyApi {
     Duration wait = blockingTime(call);
     CompletableFuture<Bytes> body =
         call.path().equals("/v1/session/create")
-            ? localNode.map(agent -> agent.assign(call.body()))
+            ? localNode
+                .map(agent -> agent.assign(call.body()))
                 .orElseGet(() -> AgentNode.requireOtherNode(call.body()))
             : CompletableFuture.completedFuture(call.body());
     CompletableFuture<CompletableFuture<RelayedResponse>> sending =

@@ -79,7 +79,11 @@ public record Registration(
    * @param replaced see {@link #applyTo}
    */
   public void reconcile(RegistryTransaction transaction, Predicate<String> replaced) {
-    transaction.predecessor(instance).map(this::keepingWhatMatches).orElse(this).applyTo(transaction, replaced);
+    transaction
+        .predecessor(instance)
+        .map(this::keepingWhatMatches)
+        .orElse(this)
+        .applyTo(transaction, replaced);
   }
 
   private Registration keepingWhatMatches(RegisteredService present) {
@@ -110,7 +114,8 @@ public record Registration(
    * does not name the other service, which the caller may not be allowed to read.
    */
   public static void requireOwnId(RegistryTransaction transaction, RegisteredCheck check) {
-    Stream.concat(transaction.services().stream(), transaction.service(RegisteredService.NODE).stream())
+    Stream.concat(
+            transaction.services().stream(), transaction.service(RegisteredService.NODE).stream())
         .filter(service -> !service.key().equals(check.serviceId()))
         .filter(service -> service.checks().stream().anyMatch(c -> c.id().equals(check.id())))
         .findFirst()
@@ -129,7 +134,9 @@ public record Registration(
    */
   public static boolean removeCheck(RegistryTransaction transaction, String id) {
     List<String> owners =
-        Stream.concat(transaction.services().stream(), transaction.service(RegisteredService.NODE).stream())
+        Stream.concat(
+                transaction.services().stream(),
+                transaction.service(RegisteredService.NODE).stream())
             .filter(owner -> owner.instance().externalNode().isEmpty())
             .filter(owner -> owner.instance().check(id).isPresent())
             .map(RegisteredService::key)

@@ -158,7 +158,10 @@ public final class ScopedRegistry {
    */
   private void requireNoBorrowedToken(RegisteredService service) {
     if (call.caller().hasSkippedAcls()
-        && service.token().filter(stored -> !stored.hasSecret(call.aclToken().orElse(""))).isPresent()) {
+        && service
+            .token()
+            .filter(stored -> !stored.hasSecret(call.aclToken().orElse("")))
+            .isPresent()) {
       throw new HttpProblem(503, "another caller has just registered the service; try again");
     }
   }
@@ -280,7 +283,8 @@ public final class ScopedRegistry {
       if (added.contains(liveness) || added.stream().anyMatch(ScopedRegistry::isReserved)) {
         requireCovered(RegisteredService.NODE, after);
       }
-      Stream.concat(transaction.services().stream(), transaction.service(RegisteredService.NODE).stream())
+      Stream.concat(
+              transaction.services().stream(), transaction.service(RegisteredService.NODE).stream())
           .filter(other -> other.instance().externalNode().equals(after.externalNode()))
           .filter(
               other ->

@@ -32,7 +32,8 @@ final class HostGuard {
 
   HostGuard(InetSocketAddress listenAddress) {
     this.listenAddress = listenAddress.getAddress();
-    this.ownName = this.listenAddress.isLoopbackAddress() ? Optional.empty() : HostAddress.hostName();
+    this.ownName =
+        this.listenAddress.isLoopbackAddress() ? Optional.empty() : HostAddress.hostName();
   }
 
   boolean admits(@Nullable String hostHeader) {

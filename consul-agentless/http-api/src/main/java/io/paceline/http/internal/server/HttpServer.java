@@ -100,7 +100,8 @@ public final class HttpServer implements AutoCloseable {
                 HeapShare.HTTP_CONNECTIONS,
                 HeapShare.HTTP_CONNECTIONS.bytesUpTo(maxConnections * HttpLimits.CONNECTION_BYTES)),
             HttpLimits.CONNECTION_BYTES);
-    requests = new FairBudget<>(heap.open(HeapShare.HTTP_REQUESTS, HttpLimits.MAX_TOTAL_REQUEST_BYTES));
+    requests =
+        new FairBudget<>(heap.open(HeapShare.HTTP_REQUESTS, HttpLimits.MAX_TOTAL_REQUEST_BYTES));
     responses = new ResponseBudget(heap.open(HeapShare.HTTP_RESPONSES), System::nanoTime, faults);
 
     boolean epoll = Epoll.isAvailable();

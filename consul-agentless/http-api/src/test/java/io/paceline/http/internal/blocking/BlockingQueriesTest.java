@@ -38,8 +38,12 @@ class BlockingQueriesTest {
   private static final String WEB = "/v1/health/service/web?passing";
 
   private final FakeSource catalog = ConsulFixture.catalog();
-  @AutoClose private final TestAgent agent = new TestAgent("srv1", node -> catalog.serviceCatalog());
-  private final BlockingQueries queries = new BlockingQueries(catalog.serviceCatalog(), Runnable::run);
+
+  @AutoClose
+  private final TestAgent agent = new TestAgent("srv1", node -> catalog.serviceCatalog());
+
+  private final BlockingQueries queries =
+      new BlockingQueries(catalog.serviceCatalog(), Runnable::run);
   private final Router router;
 
   BlockingQueriesTest() {

@@ -13,7 +13,8 @@ import org.junit.jupiter.api.Test;
 class HttpResponseCacheTest {
   private final FakeSource catalog = new FakeSource();
   private long nanos;
-  private final HttpResponseCache cache = new HttpResponseCache(catalog.serviceCatalog(), () -> nanos);
+  private final HttpResponseCache cache =
+      new HttpResponseCache(catalog.serviceCatalog(), () -> nanos);
   private int reads;
 
   @Test

@@ -27,7 +27,8 @@ class ChoiceApiTest {
   private final FakeSource catalog = ConsulFixture.catalog();
 
   @AutoClose
-  private final TestAgent agent = new TestAgent(ConsulFixture.SELF, node -> catalog.serviceCatalog());
+  private final TestAgent agent =
+      new TestAgent(ConsulFixture.SELF, node -> catalog.serviceCatalog());
 
   @Test
   void critical_instances_are_excluded_and_weights_bias_the_order() {

@@ -28,7 +28,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests reads while the catalog is stale or unknown. */
 class UnknownReadsTest {
-  private static final Freshness UNKNOWN = FreshnessCause.UNAVAILABLE.unknown("no seed has answered");
+  private static final Freshness UNKNOWN =
+      FreshnessCause.UNAVAILABLE.unknown("no seed has answered");
   private static final Freshness STALE =
       FreshnessCause.UNAVAILABLE.stale(
           System.nanoTime() - Duration.ofHours(1).toNanos(), "Consul is unreachable");

@@ -21,7 +21,9 @@ import org.junit.jupiter.api.Test;
  */
 class ChangesApiTest {
   private final FakeSource catalog = ConsulFixture.catalog();
-  @AutoClose private final TestAgent agent = new TestAgent("srv1", node -> catalog.serviceCatalog());
+
+  @AutoClose
+  private final TestAgent agent = new TestAgent("srv1", node -> catalog.serviceCatalog());
 
   @Test
   void writes_a_change_when_the_catalog_notifies() {

@@ -8,8 +8,8 @@ import com.sun.net.httpserver.HttpServer;
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.internal.registry.ServiceToken;
-import io.paceline.consul.internal.client.DefaultConsulServers;
 import io.paceline.consul.internal.client.ConsulToken;
+import io.paceline.consul.internal.client.DefaultConsulServers;
 import io.paceline.consul.internal.client.ResolvedConsulConfig;
 import io.paceline.http.internal.HttpApi;
 import io.paceline.http.internal.TestAgent;
@@ -39,7 +39,8 @@ class ConsulAclsTest {
   private final TestClient client = new TestClient("operate");
   private final HttpServer consul = startConsul();
   private final DefaultConsulServers servers =
-      DefaultConsulServers.of(ResolvedConsulConfig.of("127.0.0.1:" + consul.getAddress().getPort()));
+      DefaultConsulServers.of(
+          ResolvedConsulConfig.of("127.0.0.1:" + consul.getAddress().getPort()));
   private final ConsulAcls acls =
       new ConsulAcls(servers, ConsulToken.of("default"), false, Optional.of("a"));
   private final HttpApi api =
@@ -131,7 +132,8 @@ class ConsulAclsTest {
   @Test
   @Promise("C5")
   void agent_that_has_never_reached_a_server_refuses_only_callers_that_could_borrow_a_token() {
-    try (DefaultConsulServers nobody = DefaultConsulServers.of(ResolvedConsulConfig.of("127.0.0.1:1"))) {
+    try (DefaultConsulServers nobody =
+        DefaultConsulServers.of(ResolvedConsulConfig.of("127.0.0.1:1"))) {
       HttpApi guarded =
           HttpApi.builder(agent.node.catalog(), agent.registry(), "a")
               .acls(new ConsulAcls(nobody, ConsulToken.NONE, true, Optional.of("a")))
@@ -159,7 +161,8 @@ class ConsulAclsTest {
   @Test
   @Promise("C5")
   void request_that_skipped_the_acls_cannot_borrow_a_token_that_is_stored_while_it_is_queued() {
-    try (DefaultConsulServers nobody = DefaultConsulServers.of(ResolvedConsulConfig.of("127.0.0.1:1"))) {
+    try (DefaultConsulServers nobody =
+        DefaultConsulServers.of(ResolvedConsulConfig.of("127.0.0.1:1"))) {
       HttpApi guarded =
           HttpApi.builder(agent.node.catalog(), agent.registry(), "a")
               .acls(new ConsulAcls(nobody, ConsulToken.NONE, true, Optional.of("a")))

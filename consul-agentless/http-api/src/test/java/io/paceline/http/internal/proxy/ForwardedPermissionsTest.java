@@ -2,8 +2,8 @@ package io.paceline.http.internal.proxy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.consul.internal.client.DefaultConsulServers;
 import io.paceline.consul.internal.client.ConsulToken;
+import io.paceline.consul.internal.client.DefaultConsulServers;
 import io.paceline.consul.internal.client.ResolvedConsulConfig;
 import io.paceline.http.internal.access.TestClient;
 import io.paceline.http.internal.routing.HttpReply;
@@ -55,9 +55,9 @@ class ForwardedPermissionsTest {
   @Promise("T3")
   void a_request_is_passed_through_only_if_it_cannot_reach_a_secret_or_an_uncovered_service(
       String permissions, String method, String path, String body, int status) {
-    try (DefaultConsulServers servers = DefaultConsulServers.of(ResolvedConsulConfig.of("127.0.0.1:1"))) {
-      ProxyApi proxyApi =
-          new ProxyApi(servers, ConsulToken.NONE, Optional::empty, Duration.ZERO);
+    try (DefaultConsulServers servers =
+        DefaultConsulServers.of(ResolvedConsulConfig.of("127.0.0.1:1"))) {
+      ProxyApi proxyApi = new ProxyApi(servers, ConsulToken.NONE, Optional::empty, Duration.ZERO);
       Router.Builder routes = Router.builder();
       proxyApi.addTo(routes);
       HttpReply reply =

@@ -3,8 +3,8 @@ package io.paceline.http.internal.proxy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.consul.internal.client.DefaultConsulServers;
 import io.paceline.consul.internal.client.ConsulToken;
+import io.paceline.consul.internal.client.DefaultConsulServers;
 import io.paceline.consul.internal.client.ResolvedConsulConfig;
 import io.paceline.http.internal.access.TestClient;
 import io.paceline.http.internal.routing.HttpCall;
@@ -23,7 +23,8 @@ class ProxyApiTest {
   @Promise("T7")
   void a_write_that_may_have_reached_consul_is_audited_without_its_session_but_a_renewal_is_not() {
     TestClient client = new TestClient("operate");
-    try (DefaultConsulServers unreachable = DefaultConsulServers.of(ResolvedConsulConfig.of("127.0.0.1:1"))) {
+    try (DefaultConsulServers unreachable =
+        DefaultConsulServers.of(ResolvedConsulConfig.of("127.0.0.1:1"))) {
       ProxyApi proxyApi =
           new ProxyApi(unreachable, ConsulToken.NONE, Optional::empty, Duration.ZERO);
       Router.Builder routes = Router.builder();
@@ -55,7 +56,8 @@ class ProxyApiTest {
       })
   @Promise("A9")
   void no_spelling_of_a_path_reaches_the_agent_api_of_a_server(String path) {
-    try (DefaultConsulServers servers = DefaultConsulServers.of(ResolvedConsulConfig.of("127.0.0.1:1"))) {
+    try (DefaultConsulServers servers =
+        DefaultConsulServers.of(ResolvedConsulConfig.of("127.0.0.1:1"))) {
       Router.Builder routes = Router.builder();
       new ProxyApi(servers, ConsulToken.NONE, Optional::empty, Duration.ZERO).addTo(routes);
       HttpCall call = HttpCall.of("GET", path, "", Map.of(), Bytes.EMPTY);
@@ -68,7 +70,8 @@ class ProxyApiTest {
   @Test
   @Promise("A9")
   void a_session_is_not_left_to_a_server_if_the_agent_has_no_node() {
-    try (DefaultConsulServers servers = DefaultConsulServers.of(ResolvedConsulConfig.of("127.0.0.1:1"))) {
+    try (DefaultConsulServers servers =
+        DefaultConsulServers.of(ResolvedConsulConfig.of("127.0.0.1:1"))) {
       Router.Builder routes = Router.builder();
       new ProxyApi(servers, ConsulToken.NONE, Optional::empty, Duration.ZERO).addTo(routes);
       HttpCall call = HttpCall.of("PUT", "/v1/session/create", "", Map.of(), Bytes.EMPTY);
