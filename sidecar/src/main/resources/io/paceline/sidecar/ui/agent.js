@@ -1,7 +1,7 @@
 // The client of the agent that served this page: JSON responses and the change stream.
 
 const TOKEN = 'paceline-token';
-const SILENCE_MAX = 30_000; // the agent sends a keep-alive every 10 s
+const READ_TIMEOUT = 30_000; // the agent sends a keep-alive every 10 s
 
 /** The token is missing or was rejected. */
 export class TokenWanted extends Error {}
@@ -30,7 +30,7 @@ export const get = async (path) => (await ask(path)).json();
  */
 export async function* follow(path) {
   const silence = new AbortController();
-  let timer = setTimeout(() => silence.abort(), SILENCE_MAX);
+  let timer = setTimeout(() => silence.abort(), READ_TIMEOUT);
   // A page in the back/forward cache would keep one of the browser's six connections to the agent.
   addEventListener('pagehide', () => silence.abort(), { signal: silence.signal });
   try {
@@ -38,7 +38,7 @@ export async function* follow(path) {
     let rest = '';
     for (let part = await text.read(); !part.done; part = await text.read()) {
       clearTimeout(timer);
-      timer = setTimeout(() => silence.abort(), SILENCE_MAX);
+      timer = setTimeout(() => silence.abort(), READ_TIMEOUT);
       const blocks = (rest + part.value).split('\n\n');
       rest = blocks.pop();
       yield blocks.flatMap(event);

@@ -1,7 +1,7 @@
 // The cluster as the agent sees it, built from its stream of changes. This module uses neither the
 // DOM nor the network.
 
-const HISTORY_MAX = 500;
+const MAX_HISTORY_ENTRIES = 500;
 
 /** The statuses, worst first. Each has its own shape; see status.js. */
 export const ORDER = ['down', 'critical', 'lost', 'failed', 'suspect', 'warning', 'leaving', 'maintenance', 'draining', 'passing', 'alive', 'left'];
@@ -43,7 +43,7 @@ export class Cluster {
       case 'history':
         this.history.unshift(historyEntry(data));
         this.history.sort(newestFirst); // member events and user events arrive as separate lists
-        this.history.length = Math.min(this.history.length, HISTORY_MAX);
+        this.history.length = Math.min(this.history.length, MAX_HISTORY_ENTRIES);
         break;
       default: // an unknown event
     }

@@ -3,7 +3,7 @@
 import { el } from './dom.js';
 
 const LABEL = /^[\w-]{1,63}$/;
-const TAGS_MAX = 8;
+const MAX_TAGS = 8;
 
 export function dnsNames({ name, tags, instances }, domain) {
   if (!LABEL.test(name)) {
@@ -15,7 +15,7 @@ export function dnsNames({ name, tags, instances }, domain) {
     ...transports.map((transport) => [`_${name}._${transport}`, 'SRV, TXT, PTR']),
     ...tags
       .filter((tag) => tag.split('.').every((label) => LABEL.test(label)))
-      .slice(0, TAGS_MAX)
+      .slice(0, MAX_TAGS)
       .map((tag) => [`${tag}.${name}`, `instances tagged ${tag}`]),
   ];
   return el(

@@ -8,7 +8,7 @@ import { isAlarm, sentence } from './history.js';
 import { place } from './links.js';
 import * as views from './views.js';
 
-const RETRY_MAX = 15_000;
+const MAX_BACKOFF = 15_000;
 const CLOCK = 15_000; // refreshes relative times such as "2 minutes ago"
 
 const VIEWS = { '': 'Overview', services: 'Services', members: 'Members', history: 'History' };
@@ -119,7 +119,7 @@ function announce(events) {
 }
 
 async function stayConnected() {
-  for (let pause = 500; ; pause = Math.min(pause * 2, RETRY_MAX)) {
+  for (let pause = 500; ; pause = Math.min(pause * 2, MAX_BACKOFF)) {
     const begun = Date.now();
     try {
       await live();
@@ -129,7 +129,7 @@ async function stayConnected() {
         continue;
       }
     }
-    if (Date.now() - begun > RETRY_MAX) {
+    if (Date.now() - begun > MAX_BACKOFF) {
       pause = 500;
     }
     lost ||= `Not connected since ${new Date().toLocaleTimeString('en-GB')}`;

@@ -12,7 +12,7 @@ const RADIUS = 90;
 const HALF_WIDTH = 145;
 const HALF_HEIGHT = 112;
 const LABEL_HEIGHT = 12;
-const LABEL_LENGTH_MAX = 24;
+const MAX_LABEL_LENGTH = 24;
 const LETTER_WIDTH = 6;
 const LARGE = 0.75;
 const SMALL = 0.45;
@@ -167,4 +167,4 @@ const overlaps = (box, others) =>
 
 /** Shortens a name but keeps both ends, because generated names differ in their suffix. */
 const shortened = (name) =>
-  name.length <= LABEL_LENGTH_MAX ? name : `${name.slice(0, LABEL_LENGTH_MAX - 9)}…${name.slice(-8)}`;
+  name.length <= MAX_LABEL_LENGTH ? name : `${name.slice(0, MAX_LABEL_LENGTH - 9)}…${name.slice(-8)}`;

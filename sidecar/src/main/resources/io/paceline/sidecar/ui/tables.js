@@ -5,7 +5,7 @@ import { memberLink, serviceLink } from './links.js';
 import { badge } from './status.js';
 import { ago, milliseconds } from './words.js';
 
-const ROWS_MAX = 200;
+const MAX_ROWS = 200;
 
 /**
  * Renders a table.
@@ -14,7 +14,7 @@ const ROWS_MAX = 200;
  * @param all the URL that shows all rows, for tables that may be truncated
  */
 export function table(caption, columns, rows, all) {
-  const shown = all ? rows.slice(0, ROWS_MAX) : rows;
+  const shown = all ? rows.slice(0, MAX_ROWS) : rows;
   return [
     el(
       'div',

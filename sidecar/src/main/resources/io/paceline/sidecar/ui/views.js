@@ -10,10 +10,10 @@ import { badge, shape } from './status.js';
 import { instanceTable, lastSeen, memberTable, memberTags, servedTable, serverTable, serviceTable } from './tables.js';
 import { ago, count, milliseconds } from './words.js';
 
-const TROUBLES_MAX = 12;
-const SERVICES_MAX = 36;
-const LATEST_MAX = 8;
-const FOUND_MAX = 100;
+const MAX_TROUBLES = 12;
+const MAX_SERVICES = 36;
+const MAX_LATEST_EVENTS = 8;
+const MAX_RESULTS = 100;
 const REFRESH = 15_000;
 const MAINTENANCE_CHECK = /^_(node|service)_maintenance/;
 
@@ -122,12 +122,12 @@ function verdict(seen) {
       { class: 'sums' },
       `${count(alive, 'member')} alive · ${count(seen.services.length, 'service')} · ${count(instances, 'instance')}`,
     ),
-    troubles.length > 0 && el('ul', { class: 'troubles' }, troubles.slice(0, TROUBLES_MAX)),
-    troubles.length > TROUBLES_MAX &&
+    troubles.length > 0 && el('ul', { class: 'troubles' }, troubles.slice(0, MAX_TROUBLES)),
+    troubles.length > MAX_TROUBLES &&
       el(
         'p',
         { class: 'more' },
-        `and ${troubles.length - TROUBLES_MAX} more, at the top of `,
+        `and ${troubles.length - MAX_TROUBLES} more, at the top of `,
         el('a', { href: '#/members' }, 'members'),
         ' and ',
         el('a', { href: '#/services' }, 'services'),
@@ -190,7 +190,7 @@ function serviceGrid(services) {
       'ul',
       { class: 'grid' },
       services
-        .slice(0, SERVICES_MAX)
+        .slice(0, MAX_SERVICES)
         .map(({ name, status, serving, instances }) =>
           el(
             'li',
@@ -205,7 +205,7 @@ function serviceGrid(services) {
           ),
         ),
     ),
-    services.length > SERVICES_MAX &&
+    services.length > MAX_SERVICES &&
       el('p', { class: 'more' }, el('a', { href: '#/services' }, `All ${count(services.length, 'service')}`)),
   ];
 }
@@ -214,7 +214,7 @@ const latest = ({ history: all }) =>
   all.length === 0
     ? el('p', { class: 'quiet' }, 'Nothing has happened since this agent started.')
     : [
-        timeline(all.slice(0, LATEST_MAX)),
+        timeline(all.slice(0, MAX_LATEST_EVENTS)),
         el('p', { class: 'more' }, el('a', { href: '#/history' }, 'Full history')),
       ];
 
@@ -267,7 +267,7 @@ export function service(seen, { name }) {
     el('p', { class: 'sums' }, `${found.serving} of ${count(found.instances.length, 'instance')} available`),
     names,
     section('Instances', serverTable(found.instances, checks, weights)),
-    past.length > 0 && section('History', timeline(past.slice(0, FOUND_MAX))),
+    past.length > 0 && section('History', timeline(past.slice(0, MAX_RESULTS))),
   ];
 }
 
@@ -336,9 +336,9 @@ export function found(seen, query) {
   const past = seen.history.filter((one) => matches(one.name, one.type, one.detail));
   return [
     el('h1', {}, count(down.length + instances.length + members.length, 'match', 'matches')),
-    down.length > 0 && section('Services', serviceTable(down.slice(0, FOUND_MAX))),
-    instances.length > 0 && section('Instances', instanceTable(instances.slice(0, FOUND_MAX))),
-    members.length > 0 && section('Members', memberTable(members.slice(0, FOUND_MAX), seen.distances())),
-    past.length > 0 && section('History', timeline(past.slice(0, FOUND_MAX))),
+    down.length > 0 && section('Services', serviceTable(down.slice(0, MAX_RESULTS))),
+    instances.length > 0 && section('Instances', instanceTable(instances.slice(0, MAX_RESULTS))),
+    members.length > 0 && section('Members', memberTable(members.slice(0, MAX_RESULTS), seen.distances())),
+    past.length > 0 && section('History', timeline(past.slice(0, MAX_RESULTS))),
   ];
 }
