@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Utilities for node records. A node record is a placeholder instance that keeps a node and its
- * checks in the catalog even when it has no services. It is replicated like any other instance but
- * is never listed as one (rule R5).
+ * Utilities for node placeholders. A placeholder is an instance that keeps a node and its checks in
+ * the catalog even when it has no services. It is replicated like any other instance but is never
+ * listed as one (rule R5).
  */
 public final class NodePlaceholder {
-  /** The record ID that is reserved for a member's own node. No service can use this ID. */
+  /** The placeholder ID that is reserved for a member's own node. No service can use this ID. */
   public static final String MEMBER_ID = "/";
 
   private static final String SERVICE = "_node";
@@ -20,32 +20,32 @@ public final class NodePlaceholder {
   private NodePlaceholder() {}
 
   /**
-   * Creates the record for an external node. The caller should add the node's checks before
+   * Creates the placeholder for an external node. The caller should add the node's checks before
    * registering it.
    */
   public static ServiceInstance of(NodeEntry node) {
     return ServiceInstance.builder(SERVICE).port(0).id(id(node.name())).externalNode(node).build();
   }
 
-  /** Returns the record ID for the given node. */
+  /** Returns the placeholder ID for the given node. */
   public static String id(String node) {
     return node + "/";
   }
 
-  /** Returns whether the instance is an external node's record. */
-  public static boolean is(ServiceInstance record) {
-    return record.externalNode().isPresent()
-        && record.service().equals(SERVICE)
-        && record.id().equals(id(record.node().orElseThrow()));
+  /** Returns whether the instance is an external node's placeholder. */
+  public static boolean is(ServiceInstance placeholder) {
+    return placeholder.externalNode().isPresent()
+        && placeholder.service().equals(SERVICE)
+        && placeholder.id().equals(id(placeholder.node().orElseThrow()));
   }
 
-  /** Converts a node record to a node entry, including its checks. */
-  public static NodeEntry node(ServiceInstance record) {
-    NodeEntry node = record.externalNode().orElseThrow();
-    return node.toBuilder().checks(checks(record)).build();
+  /** Converts a placeholder to a node entry, including its checks. */
+  public static NodeEntry node(ServiceInstance placeholder) {
+    NodeEntry node = placeholder.externalNode().orElseThrow();
+    return node.toBuilder().checks(checks(placeholder)).build();
   }
 
-  /** Returns the record for a member's own node, or empty if the node has no checks. */
+  /** Returns the placeholder for a member's own node, or empty if the node has no checks. */
   public static Optional<ServiceInstance> ofMember(List<CheckReport> checks) {
     if (checks.isEmpty()) {
       return Optional.empty();
@@ -55,13 +55,13 @@ public final class NodePlaceholder {
         InstanceBuilder.of(SERVICE).port(0).id(MEMBER_ID).checkReports(marked).build());
   }
 
-  /** Returns whether the instance is a member's own node record. */
-  public static boolean isOfMember(ServiceInstance record) {
-    return record.id().equals(MEMBER_ID) && record.service().equals(SERVICE);
+  /** Returns whether the instance is the placeholder for a member's own node. */
+  public static boolean isOfMember(ServiceInstance placeholder) {
+    return placeholder.id().equals(MEMBER_ID) && placeholder.service().equals(SERVICE);
   }
 
-  /** Returns the checks in a node's record. */
-  public static List<CheckReport> checks(ServiceInstance record) {
-    return record.checks().stream().map(NodeChecks::unmark).toList();
+  /** Returns the checks in a node's placeholder. */
+  public static List<CheckReport> checks(ServiceInstance placeholder) {
+    return placeholder.checks().stream().map(NodeChecks::unmark).toList();
   }
 }

@@ -49,8 +49,8 @@ import org.slf4j.LoggerFactory;
  * each change leads to {@link #update}, which hands a new {@link DesiredState} to the {@link
  * RegistrationEngine}. The package documentation has the rest of the path.
  *
- * <p>Thread-safe; only {@link #awaitAccepted} and the methods that leave block. They hold this
- * object's lock while they wait for the driver thread, so that thread must never take it.
+ * <p>Thread-safe; only {@link #awaitAccepted} and the methods that leave block. The latter hold
+ * this object's lock while they wait for the driver thread, so that thread must never take it.
  */
 public final class NodeRegistrar implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(NodeRegistrar.class);
@@ -157,8 +157,9 @@ public final class NodeRegistrar implements AutoCloseable {
    * Reads the desired state, and passes it to this process's lookups and to the engine. Runs on the
    * driver thread.
    *
-   * @param retry whether to pass on an unchanged state too, which makes the engine retry rejected
-   *     writes soon. We usually don't, because the local catalog also changes with every peer
+   * @param retry whether to pass on an unchanged state too, which makes the engine run a round and
+   *     retry rejected writes soon. We usually don't, because the local catalog also changes with
+   *     every peer
    */
   private void update(boolean retry) {
     // Take the snapshot before reading the registry, so that it is never the newer of the two.
@@ -278,7 +279,8 @@ public final class NodeRegistrar implements AutoCloseable {
       throw new IllegalStateException(
           stopped.get() ? "this member has left Consul" : "this member is not active yet");
     }
-    // Don't report an earlier rejection, because the caller may have brought a new token.
+    // Force a round even if nothing has changed, because the future completes only at the end of
+    // one. That also retries a rejected node soon, in case the caller has brought a new token.
     return futures.accepted(id, () -> update(/* retry= */ true));
   }
 

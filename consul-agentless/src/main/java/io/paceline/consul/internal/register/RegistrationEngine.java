@@ -34,8 +34,8 @@ import org.slf4j.LoggerFactory;
  * nothing is written until something is registered. When the first service is registered, the
  * engine claims the name, writes the node with a critical liveness check, and opens a session. Only
  * then does the check pass. Readers and reapers can therefore assume that a passing node without a
- * session belongs to a stopped process. If the node is lost or a peer marks it, the engine claims
- * and writes it again.
+ * session belongs to a stopped process. If the node is lost, or a peer's reaper sets the liveness
+ * check to warning or critical, the engine claims and writes the node again.
  *
  * <p>If another process has the same name, the claim may fail. {@link NodeClaim} has the rules.
  *
@@ -57,7 +57,7 @@ public final class RegistrationEngine implements AutoCloseable {
   private static final long SECOND = Duration.ofSeconds(1).toNanos();
   private static final Duration INITIAL_BACKOFF = Duration.ofMillis(250);
   private static final Duration MAX_BACKOFF = Duration.ofSeconds(30);
-  private static final long VERIFY_NANOS = 30 * SECOND;
+  private static final long DRIFT_CHECK_NANOS = 30 * SECOND;
 
   /** The grace period after a restart, in which a previous run's services may be re-registered. */
   private static final long LEFTOVER_NANOS = 10 * SECOND;
@@ -69,16 +69,16 @@ public final class RegistrationEngine implements AutoCloseable {
   private static final long CONFLICT_RETRY_NANOS = 5 * SECOND;
 
   /** The interval between drift checks of a process that has no node, and so no watch. */
-  private static final long VERIFY_ABSENT_NANOS = 20 * SECOND;
+  private static final long DRIFT_CHECK_ABSENT_NANOS = 20 * SECOND;
 
   /** The interval between drift checks while the watches are working and report no change. */
-  private static final Duration VERIFY_WATCHED = Duration.ofMinutes(5);
+  private static final Duration DRIFT_CHECK_WATCHED = Duration.ofMinutes(5);
 
   /**
    * The delay between a node change and the drift check. Checking sooner would remove a previous
    * run's services before they could be re-registered.
    */
-  private static final long VERIFY_CHANGE_NANOS = LEFTOVER_NANOS;
+  private static final long DRIFT_CHECK_CHANGE_NANOS = LEFTOVER_NANOS;
 
   /** Restoring a lost node takes at least two writes: the registration and the session. */
   private static final int WRITES_PER_REPAIR = 2;
@@ -96,6 +96,7 @@ public final class RegistrationEngine implements AutoCloseable {
   /** The request timeout during a leave. It is short enough to fail over past two hung servers. */
   private static final Duration LEAVE_REQUEST_TIMEOUT = Duration.ofMillis(1_300);
 
+  /** How far the node has got. Here, as in the whole class, the catalog is Consul's. */
   private enum Stage {
     /** No node is needed, but a previous run may have left one that must be reclaimed. */
     UNKNOWN,
@@ -149,7 +150,7 @@ public final class RegistrationEngine implements AutoCloseable {
   private final ResettableTimer nextRound;
 
   // A round runs these in this order: check for drift, write what differs, open the session.
-  private final Task verify;
+  private final Task checkDrift;
   private final Task write;
   private final Task openSession;
   private final List<Task> tasks;
@@ -189,10 +190,10 @@ public final class RegistrationEngine implements AutoCloseable {
     this.syncer = new ServiceSyncer(desired, claim, liveness, client, servers.driver());
     this.session = new Session(servers, config, this::onNodeLost);
     this.nextRound = new ResettableTimer(servers.driver(), this::startRound);
-    this.verify = new Task(() -> isWritten() || stage == Stage.ABSENT, this::verify);
+    this.checkDrift = new Task(() -> isWritten() || stage == Stage.ABSENT, this::checkDrift);
     this.write = new Task(this::hasSomethingToWrite, this::write);
     this.openSession = new Task(() -> stage == Stage.WRITTEN, this::openSession);
-    this.tasks = List.of(verify, write, openSession);
+    this.tasks = List.of(checkDrift, write, openSession);
   }
 
   /** Schedules the first round. Call it once, before {@link #setDesired}. */
@@ -240,14 +241,14 @@ public final class RegistrationEngine implements AutoCloseable {
   }
 
   /**
-   * Detects when a peer marks the node. Session renewal would not reveal this, because the session
-   * remains valid.
+   * Detects when a peer's reaper sets our liveness check to warning or critical. Session renewal
+   * would not reveal this, because the session remains valid.
    */
   private void onChecks(ConsulResponse response) throws ConsulException {
     if (stage == Stage.ALIVE
-        && verify.problem == null
+        && checkDrift.problem == null
         && liveness.isLostIn(response.asList(CheckJson.class))) {
-      verify.dueIn(0);
+      checkDrift.dueIn(0);
     }
     onNodeChanged();
   }
@@ -265,8 +266,8 @@ public final class RegistrationEngine implements AutoCloseable {
   }
 
   private void onNodeChanged() {
-    if (verify.problem == null) {
-      verify.dueNoLaterThan(VERIFY_CHANGE_NANOS + servers.random().nextLong(2 * SECOND));
+    if (checkDrift.problem == null) {
+      checkDrift.dueNoLaterThan(DRIFT_CHECK_CHANGE_NANOS + servers.random().nextLong(2 * SECOND));
       scheduleRound();
     }
   }
@@ -282,7 +283,7 @@ public final class RegistrationEngine implements AutoCloseable {
     if (closed || round.isOpen()) {
       return;
     }
-    long wait = hasUpdates ? 0 : Math.min(verify.waitNanos(), openSession.waitNanos());
+    long wait = hasUpdates ? 0 : Math.min(checkDrift.waitNanos(), openSession.waitNanos());
     if (wait > 0 && write.needed.getAsBoolean()) {
       long itemWait = isWritten() ? syncer.waitNanos() : 0;
       wait = Math.min(wait, Math.max(write.waitNanos(), itemWait));
@@ -372,7 +373,7 @@ public final class RegistrationEngine implements AutoCloseable {
       log.warn("could not register node {}; retrying: {}", claim.name(), e.getMessage());
     }
     task.problem = e;
-    task.dueIn(isRefusal(e) ? verifyInterval() : Math.max(1, task.backoff.nextNanos()));
+    task.dueIn(isRefusal(e) ? driftCheckInterval() : Math.max(1, task.backoff.nextNanos()));
     if (claim.hasConflict()) {
       task.dueNoLaterThan(CONFLICT_RETRY_NANOS);
     }
@@ -418,7 +419,7 @@ public final class RegistrationEngine implements AutoCloseable {
    * again.
    */
   private DriverFuture<Done> lookForEarlierNode() {
-    verify.dueIn(VERIFY_ABSENT_NANOS);
+    checkDrift.dueIn(DRIFT_CHECK_ABSENT_NANOS);
     return nodeExists(ReadConsistency.CONSISTENT)
         .then(
             found -> {
@@ -434,7 +435,7 @@ public final class RegistrationEngine implements AutoCloseable {
   }
 
   private DriverFuture<Done> writeNode() {
-    verify.dueIn(verifyInterval());
+    checkDrift.dueIn(driftCheckInterval());
     openSession.dueIn(0); // skip its backoff: it may have failed only for lack of a node
     return client
         .readNode(ReadConsistency.CONSISTENT)
@@ -511,7 +512,7 @@ public final class RegistrationEngine implements AutoCloseable {
                 // Keep the old address, because the leftovers' process may still be serving there.
                 claim.setAddress(found.node().address());
               }
-              verify.dueIn(graceNanos());
+              checkDrift.dueIn(graceNanos());
               return DriverFuture.done();
             });
   }
@@ -576,21 +577,22 @@ public final class RegistrationEngine implements AutoCloseable {
   }
 
   private ChangeWatch watch(String api, ChangeWatch.Listener listener) {
-    return new ChangeWatch(servers, List.of(api, "node", claim.name()), VERIFY_WATCHED, listener);
+    return new ChangeWatch(
+        servers, List.of(api, "node", claim.name()), DRIFT_CHECK_WATCHED, listener);
   }
 
   // Drift detection.
 
-  private DriverFuture<Done> verify() {
-    return stage == Stage.ABSENT ? verifyAbsent() : verifyWritten();
+  private DriverFuture<Done> checkDrift() {
+    return stage == Stage.ABSENT ? checkStillAbsent() : checkWritten();
   }
 
   /**
    * Checks that no backup or late write has brought back a previous run's node. A failure is not a
    * problem to report, because this process has nothing to register.
    */
-  private DriverFuture<Done> verifyAbsent() {
-    verify.dueIn(VERIFY_ABSENT_NANOS);
+  private DriverFuture<Done> checkStillAbsent() {
+    checkDrift.dueIn(DRIFT_CHECK_ABSENT_NANOS);
     return nodeExists(ReadConsistency.STALE)
         .recover(e -> DriverFuture.of(false))
         .map(
@@ -603,8 +605,8 @@ public final class RegistrationEngine implements AutoCloseable {
             });
   }
 
-  private DriverFuture<Done> verifyWritten() {
-    verify.dueIn(isWatched() ? VERIFY_WATCHED.toNanos() : verifyInterval());
+  private DriverFuture<Done> checkWritten() {
+    checkDrift.dueIn(isWatched() ? DRIFT_CHECK_WATCHED.toNanos() : driftCheckInterval());
     return drift(ReadConsistency.STALE)
         .then(seen -> seen.isNone() ? DriverFuture.of(seen) : drift(ReadConsistency.CONSISTENT))
         .then(confirmed -> DriverFuture.done().thenRun(() -> repair(confirmed)));
@@ -641,7 +643,7 @@ public final class RegistrationEngine implements AutoCloseable {
     syncer.onDrift(drift);
   }
 
-  /** Schedules a full rewrite, using a higher incarnation to refute the failure. */
+  /** Schedules a new claim, a full rewrite and the reopening of the session. */
   private void loseNode() {
     stage = Stage.UNCLAIMED;
     nodeLost = false;
@@ -656,8 +658,8 @@ public final class RegistrationEngine implements AutoCloseable {
     return servers.random().nextLong(Math.min(needed, maxNanos) + 1);
   }
 
-  private long verifyInterval() {
-    return VERIFY_NANOS * 4 / 5 + servers.random().nextLong(VERIFY_NANOS * 2 / 5);
+  private long driftCheckInterval() {
+    return DRIFT_CHECK_NANOS * 4 / 5 + servers.random().nextLong(DRIFT_CHECK_NANOS * 2 / 5);
   }
 
   // Stopping.

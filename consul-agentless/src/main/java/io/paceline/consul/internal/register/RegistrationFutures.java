@@ -27,7 +27,8 @@ final class RegistrationFutures {
   private final RegistrationEngine engine;
   private final CompletableFuture<Void> nodeAlive = new CompletableFuture<>();
 
-  // Guarded by this, and keyed by instance ID.
+  // Guarded by this, and keyed by instance ID. Every change, including a removal, has a future in
+  // unwritten. Only a call of accepted() adds one to unaccepted, and a removal fails that future.
   private final Map<String, CompletableFuture<Void>> unwritten = new LinkedHashMap<>();
   private final Map<String, CompletableFuture<Void>> unaccepted = new LinkedHashMap<>();
   private boolean closed;
@@ -50,11 +51,12 @@ final class RegistrationFutures {
   }
 
   /**
-   * Completes when Consul has the desired version of an instance. Fails with {@link
-   * ConsulException} if the servers reject it, or with {@link IllegalStateException} if the
-   * instance is not, or no longer, part of the desired state.
+   * Completes at the end of a round in which Consul has the desired version of an instance, and the
+   * node is alive. Fails with {@link ConsulException} if the servers reject it, or with {@link
+   * IllegalStateException} if the instance is not, or no longer, part of the desired state.
    *
-   * @param update brings the engine's desired state up to date, on the driver thread
+   * @param update brings the engine's desired state up to date, on the driver thread. It must also
+   *     start a round
    */
   CompletableFuture<Void> accepted(String id, Runnable update) {
     return servers

@@ -132,9 +132,9 @@ final class RegistryReader {
   }
 
   /**
-   * Replaces the instance's check outputs with the ones last published through gossip. The registry
-   * delays output-only changes, and this applies the same delay to Consul, where every write wakes
-   * all of the service's watchers.
+   * Replaces the instance's check outputs with the ones last published in the local catalog. The
+   * registry delays output-only changes, and this applies the same delay to Consul, where every
+   * write wakes all of the service's watchers.
    */
   private static ServiceInstance withPublishedOutputs(
       ServiceInstance instance, CatalogSnapshot snapshot, String member) {

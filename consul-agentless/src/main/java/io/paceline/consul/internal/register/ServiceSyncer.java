@@ -55,7 +55,7 @@ final class ServiceSyncer {
 
   private record Failure(Object content, ConsulException reason, Backoff backoff, long retryAt) {}
 
-  private final NodeClaim node;
+  private final NodeClaim claim;
   private final LivenessCheck liveness;
   private final NodeClient client;
   private final ConsulDriver driver;
@@ -76,19 +76,20 @@ final class ServiceSyncer {
   private final Map<String, CheckJson> checks = new LinkedHashMap<>();
 
   /**
-   * The IDs of services that may exist on the node. Includes foreign services, as well as services
-   * whose write failed, since a failed write may still have been applied.
+   * The IDs of services that may exist on the node. Includes services that this process has not
+   * written, as well as services whose write failed, since a failed write may still have been
+   * applied.
    */
   private final Set<String> present = new LinkedHashSet<>();
 
   ServiceSyncer(
       DesiredState initial,
-      NodeClaim node,
+      NodeClaim claim,
       LivenessCheck liveness,
       NodeClient client,
       ConsulDriver driver) {
     this.desired = initial;
-    this.node = node;
+    this.claim = claim;
     this.liveness = liveness;
     this.client = client;
     this.driver = driver;
@@ -338,7 +339,7 @@ final class ServiceSyncer {
 
   private void onWritten(ServiceInstance service) {
     written.put(service.id(), service);
-    NodeJsonFactory.checks(node.name(), service)
+    NodeJsonFactory.checks(claim.name(), service)
         .forEach(check -> checks.put(check.checkId(), check));
   }
 
@@ -384,7 +385,7 @@ final class ServiceSyncer {
                     .map(
                         found ->
                             Drift.between(
-                                node, liveness, written.values(), checks.values(), stored, found)))
+                                claim, liveness, written.values(), checks.values(), stored, found)))
         .map(all -> all.withoutForeign(desired.services().keySet(), desired.checkIds()));
   }
 
@@ -418,7 +419,10 @@ final class ServiceSyncer {
     return written.containsKey(id) && Objects.equals(written.get(id), desired.services().get(id));
   }
 
-  /** Returns whether the catalog contains this exact service or node record. */
+  /**
+   * Returns whether the catalog contains this exact service or, for a {@link NodePlaceholder}, the
+   * node's checks.
+   */
   boolean has(ServiceInstance instance) {
     return desired.contains(instance)
         && (NodePlaceholder.isOfMember(instance)

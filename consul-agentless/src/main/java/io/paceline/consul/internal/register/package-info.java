@@ -13,7 +13,8 @@
  *       differ. {@code NodeClient} sends the requests, and {@code NodeJsonFactory} builds their
  *       bodies.
  *   <li>The engine opens the {@code Session}, which turns the liveness check passing.
- *   <li>{@code RegistrationFutures} completes the futures of the callers that wait for Consul.
+ *   <li>{@code RegistrationFutures} completes the futures of the callers that wait for Consul, at
+ *       the end of each round of the engine.
  *   <li>Later, {@code Drift} compares Consul with what we wrote, and the engine repairs it.
  * </ol>
  *

@@ -134,8 +134,8 @@ final class ConsulZone implements Zone {
   }
 
   /**
-   * Wraps a forwarded result. It is not cached, because the catalog cannot tell when the result
-   * changes.
+   * Wraps the result of a lookup that the catalog's source forwarded to Consul. It is not cached,
+   * because the catalog cannot tell when the result changes.
    */
   private static MatchingInstances forwarded(Lookup lookup, List<ServiceEntry> entries) {
     SelectionContext context = lookup.context().toBuilder().roundTrips(RoundTrips.UNKNOWN).build();

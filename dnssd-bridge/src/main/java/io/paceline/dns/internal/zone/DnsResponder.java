@@ -82,10 +82,14 @@ public final class DnsResponder {
     }
   }
 
+  /**
+   * Answers a question from the snapshot alone. Services and host names that are not available yet
+   * are recorded in the question, so that the caller can wait for them and ask again.
+   */
   public DnsResponse respond(DnsQuestion question, CatalogSnapshot catalog) {
     Located located = locate(question.name(), question, catalog);
     if (located == null) {
-      return unzoned(question, catalog);
+      return outsideZones(question, catalog);
     }
     if (located.isUnknown()) {
       return DnsResponse.unknown(located.freshness());
@@ -148,7 +152,7 @@ public final class DnsResponder {
    * Builds the response for a name outside our zones. A reverse lookup for an address in the
    * catalog is still answered, as if the name were its own zone.
    */
-  private DnsResponse unzoned(DnsQuestion question, CatalogSnapshot catalog) {
+  private DnsResponse outsideZones(DnsQuestion question, CatalogSnapshot catalog) {
     ReverseName reverse = ReverseName.parse(question.name());
     if (reverse == null || !reverse.isWhole()) {
       return DnsResponse.outsideZones(Freshness.CURRENT);
@@ -197,16 +201,16 @@ public final class DnsResponder {
           Rcode.NOERROR, question.name(), origin, catalog, additional, freshness, dependency);
     }
     // Like Consul and most other servers, include the NS record in an SOA response.
-    List<Record> beside = type == Type.SOA ? List.of(authority.ns(origin)) : List.of();
+    List<Record> authorities = type == Type.SOA ? List.of(authority.ns(origin)) : List.of();
     return new DnsResponse(
         Rcode.NOERROR,
         true,
         List.of(),
         records,
         set.weights(),
-        // Any() has already applied the limit per type.
+        // For ANY, the limit has already been applied to each type.
         type == Type.ANY ? Integer.MAX_VALUE : recordLimit,
-        beside,
+        authorities,
         additional,
         null,
         targets.freshness,
@@ -255,10 +259,12 @@ public final class DnsResponder {
         dependency);
   }
 
-  public boolean dependsOnSource() {
+  /** Returns whether answers vary by client, because each gets the instances nearest to it. */
+  public boolean dependsOnClient() {
     return settings.near();
   }
 
+  /** Identifies the client that sent a query. */
   public QuerySource source(DnsQuery query, CatalogSnapshot catalog) {
     return QuerySource.of(query, indexOf(catalog), node);
   }
@@ -399,14 +405,14 @@ public final class DnsResponder {
       @Nullable Name next = first;
       while (next != null && seen.add(next) && seen.size() <= HostRecords.MAX_ALIASES) {
         Located own = locate(next, question, catalog);
-        next = own == null ? resolved(next, type) : own(next, own, type);
+        next = own == null ? followUpstream(next, type) : followInZone(next, own, type);
       }
     }
 
     /**
      * Adds the records for a name in our zones. Returns the CNAME target if the name is an alias.
      */
-    private @Nullable Name own(Name name, Located own, int type) {
+    private @Nullable Name followInZone(Name name, Located own, int type) {
       NameRecords found = own.records();
       RecordSet set = found == null ? RecordSet.EMPTY : found.of(type);
       dependOn(found == null || set.hasSeveralAliases() ? null : found.dependency());
@@ -435,8 +441,8 @@ public final class DnsResponder {
      * Adds the upstream resolver's records for a name. If its CNAME chain leads back into our
      * zones, which the resolver may not know, returns the next name to follow.
      */
-    private @Nullable Name resolved(Name name, int type) {
-      // Another type than the question's is for the additional section.
+    private @Nullable Name followUpstream(Name name, int type) {
+      // If the type differs from the question's, the records are only for the additional section.
       HostRecords found =
           type == question.type()
               ? question.hosts().find(name, type)

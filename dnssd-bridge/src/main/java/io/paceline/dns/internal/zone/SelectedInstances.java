@@ -43,24 +43,27 @@ record SelectedInstances(
     List<ServiceEntry> weightless = all.stream().filter(e -> configuredWeight(e) == 0).toList();
     List<ServiceEntry> weighted =
         weightless.isEmpty() ? all : all.stream().filter(e -> configuredWeight(e) > 0).toList();
-    TrafficShares first = InstanceSelector.select(weighted, policy, context);
-    TrafficShares last = InstanceSelector.select(weightless, policy, context);
-    // A last resort of one group is still skipped if the other group has a better instance.
+    TrafficShares weightedShares = InstanceSelector.select(weighted, policy, context);
+    TrafficShares weightlessShares = InstanceSelector.select(weightless, policy, context);
+    // Each group was ranked separately. Rank them together too, so that a suspect or draining
+    // instance is skipped if the other group has a better one.
     Predicate<ServiceEntry> isKept =
         Availability.bestAmong(
-            Stream.concat(first.entries().stream(), last.entries().stream()).toList());
-    List<Integer> selectedWeights = weights(first);
+            Stream.concat(weightedShares.entries().stream(), weightlessShares.entries().stream())
+                .toList());
+    List<Integer> selectedWeights = weights(weightedShares);
     List<ServiceEntry> entries = new ArrayList<>();
     List<Integer> weights = new ArrayList<>();
-    for (int i : order(first.entries(), isKept)) {
-      entries.add(first.entries().get(i));
+    for (int i : order(weightedShares.entries(), isKept)) {
+      entries.add(weightedShares.entries().get(i));
       weights.add(selectedWeights.get(i));
     }
-    for (int i : order(last.entries(), isKept)) {
-      entries.add(last.entries().get(i));
+    for (int i : order(weightlessShares.entries(), isKept)) {
+      entries.add(weightlessShares.entries().get(i));
       weights.add(0);
     }
-    long until = Math.min(first.validUntilEpochMillis(), last.validUntilEpochMillis());
+    long until =
+        Math.min(weightedShares.validUntilEpochMillis(), weightlessShares.validUntilEpochMillis());
     return new SelectedInstances(entries, weights, until);
   }
 
@@ -92,22 +95,22 @@ record SelectedInstances(
   private static List<Integer> weights(TrafficShares selection) {
     // The highest traffic share per unit of weight, reached by instances whose weight is not
     // reduced.
-    double most = 0;
-    double greatest = 0;
-    double least = Double.MAX_VALUE;
+    double maxPerWeight = 0;
+    double maxShare = 0;
+    double minPerWeight = Double.MAX_VALUE;
     for (int i = 0; i < selection.size(); i++) {
       double perWeight = selection.share(i) / configuredWeight(selection.entries().get(i));
-      most = Math.max(most, perWeight);
-      least = Math.min(least, perWeight);
-      greatest = Math.max(greatest, selection.share(i));
+      maxPerWeight = Math.max(maxPerWeight, perWeight);
+      minPerWeight = Math.min(minPerWeight, perWeight);
+      maxShare = Math.max(maxShare, selection.share(i));
     }
     List<Integer> weights = new ArrayList<>(selection.size());
     for (int i = 0; i < selection.size(); i++) {
-      boolean asConfigured = least > most * EXACT;
+      boolean asConfigured = minPerWeight > maxPerWeight * EXACT;
       weights.add(
           asConfigured
               ? configuredWeight(selection.entries().get(i))
-              : Math.max(1, (int) Math.round(selection.share(i) / greatest * MAX_WEIGHT)));
+              : Math.max(1, (int) Math.round(selection.share(i) / maxShare * MAX_WEIGHT)));
     }
     return weights;
   }

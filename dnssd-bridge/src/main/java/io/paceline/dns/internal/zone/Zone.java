@@ -45,7 +45,10 @@ interface Zone {
       PendingLoads loads,
       DataRead read) {
 
-    /** Returns a service's view from the catalog and records its freshness. */
+    /**
+     * Returns a service's view from the snapshot, and records its freshness. Also starts loading
+     * the service, which defers the query if the snapshot does not have it yet.
+     */
     ServiceView service(String service) {
       ServiceView view = catalog.service(service);
       loads.start(service, view.freshness().isUnknown());

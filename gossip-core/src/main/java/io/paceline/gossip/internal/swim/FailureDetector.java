@@ -44,7 +44,7 @@ final class FailureDetector {
   private final BlockedProtocolDetector blockedProtocols;
   final UnreachableAddress unreachableAddress;
 
-  /** Limits the extra probes that {@link #onRequest} starts. */
+  /** Limits the extra probes that {@link #onProbeRequested} starts. */
   private final TokenBucket requests;
 
   private Tuning tuning = Tuning.NONE;
@@ -283,7 +283,7 @@ final class FailureDetector {
    * Probes a peer that the upper layer suspects has failed. Starts an extra round immediately or,
    * if a round is already running, makes the peer the next target.
    */
-  void onRequest(long nowNanos, String name) {
+  void onProbeRequested(long nowNanos, String name) {
     SwimMember target = context.table.get(name);
     Round running = current;
     if (target == null

@@ -458,6 +458,7 @@ final class Membership {
       applySuspect(nowNanos, known, suspect);
     } else {
       local.refute(nowNanos, suspect.incarnation(), suspect.from(), "suspect");
+      // Refuting has made the suspicion stale, so the sender also gets the refutation directly.
       replyToStaleSuspicion(nowNanos, sender, suspect.node(), suspect.incarnation());
     }
     if (context.isLocal(suspect.node())) {
@@ -569,9 +570,9 @@ final class Membership {
    */
 
   private void replyToStaleSuspicion(
-      long nowNanos, @Nullable PeerAddress sender, String node, long accused) {
+      long nowNanos, @Nullable PeerAddress sender, String node, long incarnation) {
     SwimMember known = context.table.get(node);
-    if (known != null && accused < known.incarnation()) {
+    if (known != null && incarnation < known.incarnation()) {
       replyWithEntry(nowNanos, sender, known);
     }
   }
@@ -702,8 +703,8 @@ final class Membership {
    * Returns whether a peer's suspect or dead message should be processed. Its incarnation must be
    * at least the known one, but low enough that the member can still refute it with a higher one.
    */
-  private static boolean isCurrent(long accused, SwimMember known) {
-    return accused >= known.incarnation() && accused <= SwimLimits.MAX_ACCUSED_INCARNATION;
+  private static boolean isCurrent(long incarnation, SwimMember known) {
+    return incarnation >= known.incarnation() && incarnation <= SwimLimits.MAX_ACCUSED_INCARNATION;
   }
 
   /**

@@ -16,7 +16,7 @@ final class NackConfirmations {
   private final SwimContext context;
   private final PendingPings pings;
   private final String suspectName;
-  private final SuspicionTimer timer;
+  private final SuspicionTimeout timeout;
   private final LongConsumer onConfirmed;
 
   private DeadlineQueue.@Nullable Timer next;
@@ -28,18 +28,18 @@ final class NackConfirmations {
       SwimContext context,
       PendingPings pings,
       String suspectName,
-      SuspicionTimer timer,
+      SuspicionTimeout timeout,
       LongConsumer onConfirmed) {
     this.context = context;
     this.pings = pings;
     this.suspectName = suspectName;
-    this.timer = timer;
+    this.timeout = timeout;
     this.onConfirmed = onConfirmed;
   }
 
   /** Schedules the next request for when the minimum suspicion timeout has passed. */
   void schedule(long nowNanos) {
-    next = context.timers.at(nowNanos + timer.minNanos(), this::onOverdue);
+    next = context.timers.at(nowNanos + timeout.minNanos(), this::onOverdue);
   }
 
   void cancel() {
@@ -58,8 +58,8 @@ final class NackConfirmations {
     schedule(nowNanos);
     SwimMember suspect = context.table.get(suspectName);
     if (suspect != null
-        && timer.confirmations() < timer.expectedConfirmations()
-        && count < timer.expectedConfirmations()
+        && timeout.confirmations() < timeout.expectedConfirmations()
+        && count < timeout.expectedConfirmations()
         && !context.delegate.isRestarting(nowNanos, suspect)) {
       pingIndirectly(nowNanos, suspect);
     }
@@ -85,7 +85,7 @@ final class NackConfirmations {
 
   private void onNoAck(long nowNanos, PendingPing ping) {
     ping.end();
-    int nacks = Math.min(ping.nacks(), timer.expectedConfirmations());
+    int nacks = Math.min(ping.nacks(), timeout.expectedConfirmations());
     if (!canceled && nacks > count) {
       count = nacks;
       onConfirmed.accept(nowNanos);

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * Runs at most one suspicion per member, and decides when it has expired. {@link Membership}
  * starts, confirms and cancels the suspicions, and declares the suspect dead when one expires.
  *
- * <p>In Lifeguard, a suspicion expires at the deadline of its {@link SuspicionTimer}. We add the
+ * <p>In Lifeguard, a suspicion expires at the deadline of its {@link SuspicionTimeout}. We add the
  * following:
  *
  * <ul>
@@ -55,7 +55,7 @@ final class SuspicionTimers {
   }
 
   private void start(long nowNanos, Suspect message, BooleanSupplier lagged) {
-    Suspicion suspicion = new Suspicion(message, newTimer(nowNanos, message), lagged);
+    Suspicion suspicion = new Suspicion(message, newTimeout(nowNanos, message), lagged);
     bySuspect.put(message.node(), suspicion);
     suspicion.start(nowNanos);
   }
@@ -67,7 +67,7 @@ final class SuspicionTimers {
     }
   }
 
-  private SuspicionTimer newTimer(long nowNanos, Suspect message) {
+  private SuspicionTimeout newTimeout(long nowNanos, Suspect message) {
     int n = context.clusterSize();
     SwimConfig.Suspicion config = context.config.suspicion();
     // Use the suspect's tuning, not ours. If each member applied its own, the first dead message
@@ -76,7 +76,7 @@ final class SuspicionTimers {
     long minNanos = tuning.minSuspicionNanos(context.config, n);
     long maxNanos = config.maxTimeoutMultiplier() * minNanos;
     int expected = SwimMath.confirmationsExpected(config.multiplier(), n);
-    return new SuspicionTimer(nowNanos, message.from(), expected, minNanos, maxNanos);
+    return new SuspicionTimeout(nowNanos, message.from(), expected, minNanos, maxNanos);
   }
 
   /** The running suspicion of one member. */
@@ -84,7 +84,7 @@ final class SuspicionTimers {
     /** The suspect message that started the suspicion. */
     private final Suspect message;
 
-    private final SuspicionTimer timer;
+    private final SuspicionTimeout timeout;
     private final SuspicionReminders reminders;
     private final NackConfirmations nacks;
 
@@ -95,16 +95,16 @@ final class SuspicionTimers {
     private boolean hasSecondAccuser;
     private boolean deadMessageReceived;
 
-    private Suspicion(Suspect message, SuspicionTimer timer, BooleanSupplier lagged) {
+    private Suspicion(Suspect message, SuspicionTimeout timeout, BooleanSupplier lagged) {
       this.message = message;
-      this.timer = timer;
+      this.timeout = timeout;
       this.lagged = lagged;
       this.reminders = new SuspicionReminders(context, message);
-      this.nacks = new NackConfirmations(context, pings, message.node(), timer, this::onNacks);
+      this.nacks = new NackConfirmations(context, pings, message.node(), timeout, this::onNacks);
     }
 
     private void start(long nowNanos) {
-      expireAt(nowNanos, timer.deadlineNanos(0));
+      expireAt(nowNanos, timeout.deadlineNanos(0));
       nacks.schedule(nowNanos);
     }
 
@@ -118,7 +118,7 @@ final class SuspicionTimers {
 
     /** Counts a confirmation. Returns false if no more are needed, or if it is a duplicate. */
     boolean confirm(long nowNanos, String accuser) {
-      boolean counts = !isFullyConfirmed() && timer.confirm(accuser);
+      boolean counts = !isFullyConfirmed() && timeout.confirm(accuser);
       if (counts) {
         shorten(nowNanos);
       }
@@ -149,7 +149,7 @@ final class SuspicionTimers {
      */
     private void shorten(long nowNanos) {
       if (!deadMessageReceived) {
-        long leftNanos = timer.deadlineNanos(confirmations()) - nowNanos;
+        long leftNanos = timeout.deadlineNanos(confirmations()) - nowNanos;
         expireAt(nowNanos, nowNanos + Math.max(refutationNanos(), leftNanos));
       }
     }
@@ -159,7 +159,7 @@ final class SuspicionTimers {
      * suspicion expires as soon as the suspect has had time to refute it (rule M6).
      */
     boolean deferDeadMessage(long nowNanos) {
-      long earliestNanos = timer.startNanos() + refutationNanos();
+      long earliestNanos = timeout.startNanos() + refutationNanos();
       boolean tooEarly = earliestNanos - nowNanos > 0;
       if (tooEarly && !deadMessageReceived) {
         deadMessageReceived = true;
@@ -174,16 +174,16 @@ final class SuspicionTimers {
 
     /** Accusers and nacks are not added up, because they may come from the same peers. */
     private int confirmations() {
-      return Math.max(timer.confirmations(), nacks.count());
+      return Math.max(timeout.confirmations(), nacks.count());
     }
 
     private boolean isFullyConfirmed() {
-      return confirmations() >= timer.expectedConfirmations();
+      return confirmations() >= timeout.expectedConfirmations();
     }
 
     /** Returns a human-readable count of received versus expected confirmations. */
     String progress() {
-      return "confirmation " + confirmations() + " of " + timer.expectedConfirmations();
+      return "confirmation " + confirmations() + " of " + timeout.expectedConfirmations();
     }
 
     // ---- at the deadline: postpone, restart or expire ----

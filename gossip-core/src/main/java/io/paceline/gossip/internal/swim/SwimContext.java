@@ -93,7 +93,10 @@ final class SwimContext {
     return clusterSize() <= SwimLimits.MAX_SMALL_CLUSTER_SIZE;
   }
 
-  /** See {@link SwimMath#shouldRetry}. */
+  /**
+   * Randomly decides whether we are one of the few members that send a message which every member
+   * has a reason to send; see {@link SwimMath#shouldRetry}. Always true with only a few members.
+   */
   boolean shouldRetry() {
     return SwimMath.shouldRetry(random, clusterSize());
   }

@@ -18,7 +18,7 @@
  *       the pings of peers.
  *   <li>{@code Membership} marks a peer as suspect if its probe fails, and applies the alive,
  *       suspect and dead messages of peers.
- *   <li>{@code SuspicionTimer} computes how long a suspect has to refute. {@code SuspicionTimers}
+ *   <li>{@code SuspicionTimeout} computes how long a suspect has to refute. {@code SuspicionTimers}
  *       waits that long, and then has {@code Membership} declare the suspect dead.
  *   <li>{@code LocalMember} refutes suspicions of the local member with a higher incarnation.
  *   <li>{@code LocalHealth} slows down our probes if we seem to be the one at fault.

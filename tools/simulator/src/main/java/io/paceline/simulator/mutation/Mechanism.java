@@ -85,7 +85,7 @@ public enum Mechanism {
       case LHA_SUSPICION ->
           List.of(
               in("Membership", "applySuspect", getsZeroFrom("get")),
-              in("SuspicionTimers", "newTimer", getsZeroFrom("confirmationsExpected")));
+              in("SuspicionTimers", "newTimeout", getsZeroFrom("confirmationsExpected")));
       case BUDDY_SYSTEM -> List.of(in("FailureDetector", "isAlive", returns(1)));
       case SUSPICION_REMINDERS ->
           List.of(

@@ -61,7 +61,7 @@ final class Mutations {
         new Mutation("no refutation", SWIM + "LocalMember", "refute", doesNothing()),
         new Mutation(
             "a suspicion runs a fifth of its time",
-            SWIM + "SuspicionTimer",
+            SWIM + "SuspicionTimeout",
             "deadlineNanos",
             dividesResultOf("timeoutNanos", 5)),
         new Mutation(

@@ -18,17 +18,17 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Tests how long a suspect has to refute (wire reference, section 6.5), with LAN timing. */
-class SuspicionTimerTest {
+class SuspicionTimeoutTest {
   private final TestEngine a = new TestEngine();
 
   @Test
   void confirmations_bring_the_timeout_from_the_longest_to_the_shortest() {
     long second = 1_000_000_000L;
-    SuspicionTimer timer = new SuspicionTimer(0, "c", 2, 4 * second, 24 * second);
+    SuspicionTimeout timer = new SuspicionTimeout(0, "c", 2, 4 * second, 24 * second);
     assertThat(timer.deadlineNanos(0)).isEqualTo(24 * second);
     assertThat(timer.deadlineNanos(1)).isEqualTo(11_381_000_000L);
     assertThat(timer.deadlineNanos(2)).isEqualTo(4 * second);
-    SuspicionTimer expectingNone = new SuspicionTimer(0, "c", 0, 4 * second, 24 * second);
+    SuspicionTimeout expectingNone = new SuspicionTimeout(0, "c", 0, 4 * second, 24 * second);
     assertThat(expectingNone.deadlineNanos(0)).isEqualTo(4 * second);
   }
 

@@ -12,7 +12,7 @@ import java.util.Set;
  * <p>This class has none of our additions. Unlike memberlist's, it only computes the deadline, and
  * {@link SuspicionTimers} schedules it.
  */
-final class SuspicionTimer {
+final class SuspicionTimeout {
   /** The number of confirmations that bring the timeout down to its minimum (the paper's K). */
   private final int expectedConfirmations;
 
@@ -24,10 +24,10 @@ final class SuspicionTimer {
   private final Set<String> accusers = new HashSet<>();
 
   /**
-   * Starts the timer. The accuser does not count as a confirmation, even if gossip brings its
+   * Starts the timeout. The accuser does not count as a confirmation, even if gossip brings its
    * suspect message here again.
    */
-  SuspicionTimer(
+  SuspicionTimeout(
       long nowNanos, String accuser, int expectedConfirmations, long minNanos, long maxNanos) {
     this.expectedConfirmations = expectedConfirmations;
     this.minNanos = minNanos;
