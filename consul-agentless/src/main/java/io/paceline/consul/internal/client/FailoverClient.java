@@ -546,7 +546,6 @@ public final class FailoverClient implements AutoCloseable {
     boolean wasInUse = breaker.allows(now);
     breaker.onFailure(now);
     if (wasInUse) {
-
       // Strip the server address from the exception message, so that it is not logged twice.
       String reason =
           String.valueOf(e.getMessage())

@@ -125,7 +125,6 @@ final class MdnsLink implements AutoCloseable {
       responder.onMessage(now, from, message);
       listener.onPacket(from, message, packet);
     } catch (WireParseException e) {
-
       if (malformedLogs.isNew(System.nanoTime())) {
         log.warn(
             "dropped a malformed mDNS packet from {}; if its services are missing, update its software",

@@ -205,7 +205,7 @@ class LargeServiceTest {
   }
 
   @Test
-  void response_by_udp_is_as_large_as_the_client_accepts_where_one_packet_carries_it() {
+  void response_by_udp_is_as_large_as_the_client_accepts_only_over_loopback() {
     byte[] query = WireExchange.query(WEB, Type.SRV, 8_192);
     Message near = resolve(query, "127.0.0.1", false);
     assertThat(near.getHeader().getFlag(Flags.TC)).isFalse();
