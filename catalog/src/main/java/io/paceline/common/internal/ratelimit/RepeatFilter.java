@@ -31,8 +31,9 @@ public final class RepeatFilter {
    * Records an occurrence of a problem, and returns whether to log it.
    *
    * @param problem a value that is equal for all occurrences, so it must not include a count or an
-   *     ephemeral port. Exceptions are the same problem if they have the same class and origin. An
-   *     {@link OutOfMemoryError} is always new, because the agent exits when one is logged
+   *     ephemeral port. Exceptions are the same problem if they have the same class and origin, as
+   *     do their direct causes. An {@link OutOfMemoryError} is always new, because the agent exits
+   *     when one is logged
    */
   public synchronized boolean isNew(Object problem, long nowNanos) {
     if (problem instanceof Throwable thrown
@@ -54,6 +55,12 @@ public final class RepeatFilter {
 
   /** Omits the message, which often quotes the input that caused the exception. */
   private static String origin(Throwable thrown) {
+    // A wrapper such as CompletionException has the same origin whatever went wrong.
+    Throwable cause = thrown.getCause();
+    return cause == null ? classAndFrame(thrown) : classAndFrame(thrown) + classAndFrame(cause);
+  }
+
+  private static String classAndFrame(Throwable thrown) {
     // Skip the JDK's frames, or every failed requireNonNull would be the same problem.
     return thrown.getClass().getName()
         + Stream.of(thrown.getStackTrace())

@@ -2,6 +2,7 @@ package io.paceline.common.internal.ratelimit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.concurrent.CompletionException;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -49,6 +50,13 @@ class RepeatFilterTest {
   }
 
   @Test
+  void a_wrapper_does_not_hide_the_difference_between_its_causes() {
+    assertThat(filter.isNew(wrapped(rejection("one")), 0)).isTrue();
+    assertThat(filter.isNew(wrapped(rejection("two")), 0)).isFalse();
+    assertThat(filter.isNew(wrapped(new IllegalStateException()), 0)).isTrue();
+  }
+
+  @Test
   void a_flood_of_different_problems_is_limited_until_they_end() {
     assertThat(IntStream.range(0, 1_000).filter(i -> filter.isNew(i, 0)))
         .hasSize(RepeatFilter.MAX_PROBLEMS);
@@ -61,6 +69,10 @@ class RepeatFilterTest {
 
     assertThat(filter.isNew(full, 0)).isTrue();
     assertThat(filter.isNew(full, 0)).isTrue();
+  }
+
+  private static Exception wrapped(Exception cause) {
+    return new CompletionException(cause);
   }
 
   private static Exception rejection(String input) {
