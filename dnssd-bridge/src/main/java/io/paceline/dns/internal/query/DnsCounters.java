@@ -47,8 +47,8 @@ public final class DnsCounters {
     return failureLogs.isNew(error, nowNanos);
   }
 
-  /** Returns whether to log that a connection limit is reached. */
-  public boolean mayLogConnectionLimit(long nowNanos) {
-    return connectionLimitLogs.isNew(nowNanos);
+  /** Returns whether to log that a connection limit is reached. Each named limit is logged once. */
+  public boolean mayLogConnectionLimit(String limit, long nowNanos) {
+    return connectionLimitLogs.isNew(limit, nowNanos);
   }
 }

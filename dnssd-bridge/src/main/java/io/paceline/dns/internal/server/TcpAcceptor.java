@@ -76,7 +76,7 @@ final class TcpAcceptor extends ChannelInboundHandlerAdapter {
     next = (next + 1) % loops.size();
     var connection = new TcpConnection(loop, channel, address, limits, counters, backlogs);
     if (!slots.take(address, connection)) {
-      if (counters.mayLogConnectionLimit(System.nanoTime())) {
+      if (counters.mayLogConnectionLimit("busy connections", System.nanoTime())) {
         log.warn(
             "too many DNS connections, and none is idle; rejected a connection from {}; look for a client that floods the server",
             DisplayText.of(address));

@@ -17,4 +17,13 @@ class DnsCountersTest {
         .isTrue();
     assertThat(counters.failures.sum()).isEqualTo(3);
   }
+
+  @Test
+  void one_connection_limit_does_not_hide_another() {
+    DnsCounters counters = new DnsCounters();
+
+    assertThat(counters.mayLogConnectionLimit("idle connections", 0)).isTrue();
+    assertThat(counters.mayLogConnectionLimit("idle connections", 1)).isFalse();
+    assertThat(counters.mayLogConnectionLimit("busy connections", 2)).isTrue();
+  }
 }
