@@ -88,12 +88,7 @@ final class NodeRegistrarTest {
   @ParameterizedTest
   @ValueSource(strings = {"\"bad\"", "catalog/register", "session/create"})
   void future_fails_with_the_reason_if_the_service_its_node_or_the_session_is_denied(String text) {
-    driver.run(
-        () ->
-            driver.process.refusal =
-                request ->
-                    Optional.of(VirtualDriver.error(403, "Permission denied"))
-                        .filter(denied -> (request.target() + request.body()).contains(text)));
+    deny(text);
     for (int call = 0; call < 2; call++) {
       assertThat(registration.register(web("bad")))
           .failsWithin(TIMEOUT)
@@ -101,6 +96,16 @@ final class NodeRegistrarTest {
           .withCauseInstanceOf(ConsulException.class)
           .withMessageContaining("Permission denied");
     }
+  }
+
+  /** Makes the servers deny each request that contains the text. */
+  private void deny(String text) {
+    driver.run(
+        () ->
+            driver.process.refusal =
+                request ->
+                    Optional.of(VirtualDriver.error(403, "Permission denied"))
+                        .filter(denied -> (request.target() + request.body()).contains(text)));
   }
 
   /** Makes the servers fail each request that contains the text, without rejecting it for good. */
@@ -201,6 +206,17 @@ final class NodeRegistrarTest {
       assertThat(registration.registrar().removeNode()).succeedsWithin(TIMEOUT).isEqualTo(false);
       assertThat(driver.get(() -> consul.services(NODE))).contains("b");
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"\"bad\"", "catalog/register"})
+  void drain_is_complete_if_consul_has_never_accepted_the_instance(String text) {
+    deny(text);
+    assertThat(registration.register(web("bad"))).failsWithin(TIMEOUT);
+
+    assertThat(registration.registry().drainAll())
+        .succeedsWithin(TIMEOUT)
+        .matches(Acknowledgements::isComplete);
   }
 
   @Test

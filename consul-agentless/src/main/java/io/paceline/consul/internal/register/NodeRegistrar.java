@@ -311,7 +311,7 @@ public final class NodeRegistrar implements AutoCloseable {
     return isRunning() ? stored().exceptionally(logged -> null) : Futures.DONE;
   }
 
-  /** Like {@link #written}, but fails if the servers reject a change. */
+  /** Like {@link #written}, but fails if the servers reject a change to an instance they list. */
   private CompletableFuture<Void> stored() {
     return caughtUp().thenCompose(updated -> futures.written());
   }

@@ -6,9 +6,11 @@ import io.paceline.consul.ConsulException;
 import io.paceline.consul.internal.client.DriverFuture;
 import io.paceline.consul.internal.client.FailoverClient;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -31,6 +33,10 @@ final class RegistrationFutures {
   // unwritten. Only a call of accepted() adds one to unaccepted, and a removal fails that future.
   private final Map<String, CompletableFuture<Void>> unwritten = new LinkedHashMap<>();
   private final Map<String, CompletableFuture<Void>> unaccepted = new LinkedHashMap<>();
+
+  /** The instances of which Consul has accepted any version, and which it may still list. */
+  private final Set<String> listed = new HashSet<>();
+
   private boolean closed;
 
   RegistrationFutures(FailoverClient servers, RegistrationEngine engine) {
@@ -75,7 +81,7 @@ final class RegistrationFutures {
 
   /**
    * Completes when the changes that are now unwritten have been written. Fails if the servers
-   * reject one of them.
+   * reject one of them, and therefore keep listing an older version of that instance.
    */
   synchronized CompletableFuture<Void> written() {
     return CompletableFuture.allOf(unwritten.values().toArray(CompletableFuture<?>[]::new));
@@ -111,11 +117,20 @@ final class RegistrationFutures {
 
   /** Completes the futures whose outcome the engine now knows. */
   synchronized void onRound() {
-    unwritten.entrySet().removeIf(entry -> trySettle(entry.getKey(), entry.getValue()));
+    unwritten.entrySet().removeIf(entry -> trySettleWrite(entry.getKey(), entry.getValue()));
     unaccepted.entrySet().removeIf(entry -> trySettleAcceptance(entry.getKey(), entry.getValue()));
     if (!closed && engine.hasNode() && !nodeAlive.isDone()) {
       SharedThreads.complete(nodeAlive, null);
     }
+  }
+
+  private boolean trySettleWrite(String id, CompletableFuture<Void> future) {
+    // No caller finds an instance that Consul has always rejected, so there is nothing to drain.
+    if (!listed.contains(id) && refusal(id).isPresent() && !isStored(id)) {
+      SharedThreads.complete(future, null);
+      return true;
+    }
+    return trySettle(id, future);
   }
 
   private boolean trySettleAcceptance(String id, CompletableFuture<Void> future) {
@@ -128,14 +143,27 @@ final class RegistrationFutures {
 
   /** Settles the future if Consul has stored or rejected the ID's latest change. */
   private boolean trySettle(String id, CompletableFuture<Void> future) {
-    ServiceInstance instance = engine.desired().instances().get(id);
-    if (instance == null ? engine.isAbsent(id) : engine.has(instance)) {
+    if (isStored(id)) {
+      if (isDesired(id)) {
+        listed.add(id);
+      } else {
+        listed.remove(id);
+      }
       SharedThreads.complete(future, null);
       return true;
     }
-    Optional<ConsulException> refusal = Optional.ofNullable(instance).flatMap(engine::refusal);
+    Optional<ConsulException> refusal = refusal(id);
     refusal.ifPresent(reason -> SharedThreads.fail(future, reason));
     return refusal.isPresent();
+  }
+
+  private boolean isStored(String id) {
+    ServiceInstance instance = engine.desired().instances().get(id);
+    return instance == null ? engine.isAbsent(id) : engine.has(instance);
+  }
+
+  private Optional<ConsulException> refusal(String id) {
+    return Optional.ofNullable(engine.desired().instances().get(id)).flatMap(engine::refusal);
   }
 
   private boolean isDesired(String id) {
