@@ -342,7 +342,8 @@ public final class RegistrationEngine implements AutoCloseable {
 
   /**
    * Hands the latest desired state to the syncer. We do this again in mid-round, after reading the
-   * node. Otherwise a service that was registered during the read would be removed as a leftover.
+   * node, which can take as long as an outage. Otherwise a service that was registered meanwhile
+   * would be removed as a leftover, and one that was deregistered would be written.
    */
   private void takeDesired() {
     syncer.setDesired(desired);
@@ -440,6 +441,7 @@ public final class RegistrationEngine implements AutoCloseable {
     return client
         .readNode(ReadConsistency.CONSISTENT)
         .then(stored -> claimNode(stored.node()).then(done -> dropLeftovers(stored)))
+        .thenRun(this::takeDesired)
         .then(done -> syncer.writeNode())
         .thenRun(() -> stage = Stage.WRITTEN);
   }
