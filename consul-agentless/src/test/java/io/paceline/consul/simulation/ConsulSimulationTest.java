@@ -42,7 +42,9 @@ final class ConsulSimulationTest {
         5_001_019,
         5_002_267,
         6_000_009,
-        6_001_155
+        6_001_155,
+        8_100_137,
+        8_101_882
       })
   @Extended
   void the_guarantees_hold_for_seeds_that_once_failed(long seed) {

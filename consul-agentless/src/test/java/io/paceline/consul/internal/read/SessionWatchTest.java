@@ -134,6 +134,24 @@ final class SessionWatchTest {
   }
 
   @Test
+  @Promise("A6")
+  void session_that_a_backup_restores_between_two_reads_of_the_list_is_noticed() {
+    putOfMember(consul, "a", "web");
+    openSession("a", 25);
+    var backup = consul.backup();
+    ReadingProcess reader = new ReadingProcess(consul);
+    reader.current("web");
+    boolean ended =
+        consul.time().runUntil(() -> !offers(reader.visible("web")), Duration.ofMinutes(1));
+    assertThat(ended).isTrue();
+
+    consul.restore(backup);
+    putOfMember(consul, "b", "db"); // so that no probe sees the catalog's index go back
+
+    reader.within(5, () -> offers(reader.visible("web")));
+  }
+
+  @Test
   void node_that_is_newer_than_the_list_of_sessions_is_never_shown_as_critical() {
     putOfMember(consul, "a", "web");
     openSession("a", 600);
@@ -190,7 +208,7 @@ final class SessionWatchTest {
 
     reader.pass(240);
 
-    assertThat(reader.requests("/session/list")).hasSize(2);
+    assertThat(reader.requests("/session/list")).hasSize(3);
   }
 
   @Test
@@ -254,6 +272,6 @@ final class SessionWatchTest {
     reader.current("web");
     reader.pass(240);
 
-    assertThat(reader.requests("/session/")).hasSize(2);
+    assertThat(reader.requests("/session/")).hasSize(3);
   }
 }
