@@ -1,7 +1,7 @@
 /** Consul's HTTP API, used by the agent and the Ecwid adapter. It has no public Java API. */
-// Warnings are suppressed because the modules named in the qualified exports are compiled after
-// this one. The module is open so that Gson can access its records.
-@SuppressWarnings("module")
+// These warnings are expected: the qualified exports name modules that are compiled later, and
+// RE2/J has no module descriptor. The module is open so that Gson can access its records.
+@SuppressWarnings({"module", "requires-automatic"})
 open module io.paceline.http {
   requires static java.compiler; // for @Generated
   requires transitive io.paceline.consul;
