@@ -49,8 +49,9 @@ import org.slf4j.LoggerFactory;
  * each change leads to {@link #update}, which hands a new {@link DesiredState} to the {@link
  * RegistrationEngine}. The package documentation has the rest of the path.
  *
- * <p>Thread-safe; only {@link #awaitAccepted} and the methods that leave block. The latter hold
- * this object's lock while they wait for the driver thread, so that thread must never take it.
+ * <p>Thread-safe. The only blocking methods are {@link #awaitAccepted}, {@link #leave} and {@link
+ * #leaveKeepingSessions}. The last two hold this object's lock while they wait for the driver
+ * thread, so that thread must never take it.
  */
 public final class NodeRegistrar implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(NodeRegistrar.class);
@@ -143,6 +144,7 @@ public final class NodeRegistrar implements AutoCloseable {
     started = true;
     // The registry publishes each change in the local catalog, so that is what we watch.
     registryWatch = cluster.catalog().watchAll(changed -> updates.wake(), servers.driver());
+    // This only installs a hook, through which register() waits until update() has seen its change.
     lookups.ifPresent(source -> source.awaitOverlay(this::caughtUp));
     cluster.registry().addAcknowledger(this::acknowledged);
   }

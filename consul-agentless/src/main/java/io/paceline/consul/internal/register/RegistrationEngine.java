@@ -203,6 +203,7 @@ public final class RegistrationEngine implements AutoCloseable {
     }
     recoveries = servers.onRecovery(() -> servers.driver().execute(this::onRecovery));
     graceStartedAt = servers.nanoTime();
+    // Spread out the first writes of processes that start together.
     write.dueIn(jitter(1, MAX_START_JITTER_NANOS));
     scheduleRound();
   }
@@ -562,8 +563,8 @@ public final class RegistrationEngine implements AutoCloseable {
         .readChecks(ReadConsistency.CONSISTENT)
         .map(
             found -> {
-              // Stop writing "session" checks: these servers ignore them, but readers would trust
-              // them.
+              // Older servers ignore "session" checks, but readers would still trust them, so we
+              // stop writing that type.
               if (liveness.isPassingWithoutSessionIn(found)) {
                 liveness.onSessionCheckIgnored();
               }
@@ -779,7 +780,7 @@ public final class RegistrationEngine implements AutoCloseable {
     return claim.hasConflict();
   }
 
-  /** Returns how many times the node has been claimed. */
+  /** Returns how many times the node has been claimed. This is unrelated to SWIM's incarnation. */
   public long incarnation() {
     return claim.incarnation();
   }

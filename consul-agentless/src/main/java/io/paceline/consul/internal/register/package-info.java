@@ -1,14 +1,16 @@
 /**
  * Keeps this process's node, session and services in Consul's catalog (Consul: anti-entropy).
  *
- * <p>An application registers a service in the local registry, and its call returns. The rest
- * happens on the driver thread, in this order:
+ * <p>An application registers a service in the local registry. The rest happens on the driver
+ * thread, in this order. The application's call waits for the first step at most, and never for the
+ * Consul servers.
  *
  * <ol>
  *   <li>{@code NodeRegistrar} watches the registry. After each change, {@code RegistryReader} reads
  *       it into a {@code DesiredState}: everything that Consul should have, as one immutable value.
  *   <li>{@code RegistrationEngine} takes that value, and decides when to write. It first claims the
- *       node's name ({@code NodeClaim}), and writes the node with a critical {@code LivenessCheck}.
+ *       node's name ({@code NodeClaim}), and writes the node. A new node's {@code LivenessCheck} is
+ *       critical.
  *   <li>{@code ServiceSyncer} remembers what Consul has, and writes the services and checks that
  *       differ. {@code NodeClient} sends the requests, and {@code NodeJsonFactory} builds their
  *       bodies.

@@ -28,6 +28,7 @@ import org.xbill.DNS.Type;
  * Immutable.
  */
 final class ConsulZone implements Zone {
+  /** As in Consul, this label matches all instances, whichever transport they use. */
   private static final String ANY_TRANSPORT = "_tcp";
 
   private final Name origin;

@@ -194,6 +194,8 @@ public final class DnsResponder {
       return targets.follow(alias, recordLimit, origin.length());
     }
     List<Record> additional = new ArrayList<>(set.additional());
+    // Look up the missing addresses of SRV targets: first for the answers, then for the additional
+    // section, which is where a DNS-SD PTR response has its SRV records.
     additional.addAll(targets.addresses(records, additional));
     additional.addAll(targets.addresses(additional, additional));
     if (records.isEmpty()) {

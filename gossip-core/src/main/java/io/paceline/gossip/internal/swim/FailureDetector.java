@@ -47,10 +47,15 @@ final class FailureDetector {
   /** Limits the extra probes that {@link #onProbeRequested} starts. */
   private final TokenBucket requests;
 
+  /** The local member's overrides of the timings in the configured profile (rule M23). */
   private Tuning tuning = Tuning.NONE;
+
   private long intervalNanos;
   private @Nullable Round current;
+
+  /** Whether a tick came during the current round, so that the next round is already due. */
   private boolean tickMissed;
+
   private int ticksSincePurge;
 
   FailureDetector(

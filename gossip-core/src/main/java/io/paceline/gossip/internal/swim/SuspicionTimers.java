@@ -88,7 +88,7 @@ final class SuspicionTimers {
     private final SuspicionReminders reminders;
     private final NackConfirmations nacks;
 
-    /** Whether the local member has lagged since the suspicion started. */
+    /** Whether we have lagged during this suspicion; see {@link LocalLag#watchForLag}. */
     private final BooleanSupplier lagged;
 
     private DeadlineQueue.@Nullable Timer expiry;
