@@ -117,6 +117,14 @@ public record ConsulRequest(
     return method == Method.PUT && !target().startsWith("/v1/session/renew/");
   }
 
+  /**
+   * Returns whether executing the request twice does no harm. Of this client's own requests, only
+   * creating a session does: the spare one is never renewed, and fails its check when it expires.
+   */
+  boolean isIdempotent() {
+    return !segments.equals(List.of("session", "create"));
+  }
+
   /** Returns the index that the query blocks on, or 0 for a non-blocking request. */
   long index() {
     return Long.parseLong(query.getOrDefault("index", "0"));

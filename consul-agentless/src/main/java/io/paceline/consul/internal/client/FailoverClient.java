@@ -216,7 +216,8 @@ public final class FailoverClient implements AutoCloseable {
 
   /**
    * Tries the servers in turn until one responds with status 200. If none does, the result is the
-   * last server's failure. Call it on the driver thread.
+   * last server's failure. A request that is not idempotent stops at the first server that may have
+   * executed it. Call it on the driver thread.
    */
   public DriverFuture<ConsulResponse> send(ConsulRequest request) {
     return failOver(current(), request, new HashSet<>());
@@ -242,7 +243,7 @@ public final class FailoverClient implements AutoCloseable {
               }
               List<ConsulAddress> remaining = candidates();
               remaining.removeAll(tried);
-              if (!mayWorkElsewhere(e) || remaining.isEmpty()) {
+              if (!mayRetryElsewhere(e, request.isIdempotent()) || remaining.isEmpty()) {
                 throw e;
               }
               log.debug("{} at {} failed: {}", request, server, e.getMessage());
@@ -486,6 +487,12 @@ public final class FailoverClient implements AutoCloseable {
   /** Returns whether retries will fail until the request or its token's permissions change. */
   public static boolean isRefusal(ConsulException e) {
     return e.kind() == Kind.DENIED || e.kind() == Kind.REJECTED;
+  }
+
+  /** Returns whether sending a failed request to another server is both useful and safe. */
+  public static boolean mayRetryElsewhere(ConsulException e, boolean idempotent) {
+    boolean notExecuted = e.kind() == Kind.RATE_LIMITED || HttpTransport.wasNotSent(e);
+    return mayWorkElsewhere(e) && (idempotent || notExecuted);
   }
 
   /** Returns whether a request that failed with this error might succeed on another server. */

@@ -22,7 +22,7 @@ import java.util.Map;
  * <ul>
  *   <li>The <b>generation</b> identifies a process. It is chosen once, when the process first needs
  *       the node, and is higher than the one that the node has then. The higher generation wins.
- *   <li>The <b>incarnation</b> counts the claims. It goes up each time a process writes the node.
+ *   <li>The <b>incarnation</b> counts the claims. It goes up each time a process wins a claim.
  * </ul>
  *
  * <p>A process without services has no generation, and writes 0. It claims a node only to remove a

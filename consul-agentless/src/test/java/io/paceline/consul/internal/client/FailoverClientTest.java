@@ -145,6 +145,18 @@ final class FailoverClientTest {
   }
 
   @Test
+  void session_is_not_created_again_elsewhere_if_the_first_server_may_have_created_it() {
+    statuses.put(servers.current().host(), 0);
+    ConsulRequest create = ConsulRequest.put(Duration.ofSeconds(1), "{}", "session", "create");
+    CompletableFuture<ConsulResponse> response = servers.submit(() -> servers.send(create));
+
+    consul.time().runUntil(response::isDone, Duration.ofMinutes(2));
+
+    assertThat(response).isCompletedExceptionally();
+    assertThat(asked).hasSize(1);
+  }
+
+  @Test
   void client_error_is_not_retried_on_another_server() {
     for (int status : new int[] {400, 403, 404, 409}) {
       List.of("a", "b", "c").forEach(host -> statuses.put(host, status));
