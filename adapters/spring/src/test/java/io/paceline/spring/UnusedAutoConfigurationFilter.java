@@ -13,7 +13,7 @@ final class UnusedAutoConfigurationFilter implements AutoConfigurationImportFilt
   private static final Pattern UNUSED =
       Pattern.compile(
           "org\\.springframework\\.boot\\.(.*\\.)?(admin|aop|audit|beans|cache|cloudfoundry"
-              + "|condition|env|exchanges|gson|info|logging|management|mappings|metrics|observation"
+              + "|condition|exchanges|gson|info|logging|management|mappings|metrics|observation"
               + "|sbom|scheduling|security|sql|startup|task|tracing|validation|websocket)\\..*");
 
   @Override
