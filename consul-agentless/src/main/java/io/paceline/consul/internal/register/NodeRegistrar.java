@@ -144,8 +144,8 @@ public final class NodeRegistrar implements AutoCloseable {
     started = true;
     // The registry publishes each change in the local catalog, so that is what we watch.
     registryWatch = cluster.catalog().watchAll(changed -> updates.wake(), servers.driver());
-    // This only installs a hook, through which register() waits until update() has seen its change.
-    lookups.ifPresent(source -> source.awaitOverlay(this::caughtUp));
+    // This makes register() wait until update() has seen its change.
+    lookups.ifPresent(source -> source.setOverlayBarrier(this::caughtUp));
     cluster.registry().addAcknowledger(this::acknowledged);
   }
 
