@@ -63,6 +63,9 @@ final class GossipOverlay {
 
   private CatalogSnapshot gossip;
 
+  /** The local member's name, while a process outside this cluster has its node (rule A10). */
+  private Optional<String> lostName = Optional.empty();
+
   /**
    * Creates an overlay for a member of a gossip cluster.
    *
@@ -88,6 +91,11 @@ final class GossipOverlay {
 
   boolean supplies() {
     return supplies;
+  }
+
+  /** Sets the member whose node in Consul is another process's, and so is not ours to correct. */
+  void setLostName(Optional<String> member) {
+    lostName = member;
   }
 
   /** Moves on to gossip's latest snapshot, and returns the services that differ in it. */
@@ -139,7 +147,9 @@ final class GossipOverlay {
 
   /** Returns the member that registered a node, if the node carries this cluster's name. */
   private Optional<String> memberName(NodeEntry node) {
-    return MemberNode.registrant(node).filter(name -> cluster.equals(node.meta().get("gossip")));
+    return MemberNode.registrant(node)
+        .filter(name -> cluster.equals(node.meta().get("gossip")))
+        .filter(name -> !lostName.equals(Optional.of(name)));
   }
 
   /** Returns whether gossip knows an instance of the service that is more than a last resort. */
@@ -186,7 +196,7 @@ final class GossipOverlay {
                   owner ->
                       !isAlive(owner)
                           || isWithdrawn(copy, announced.get(keyOf(owner, copy)), complete))
-              .orElseGet(() -> before.contains(copy.node()));
+              .orElseGet(() -> before.contains(copy.node()) && memberName(copy.node()).isPresent());
       if (withdrawn) {
         demoted.add(copy.node());
       }

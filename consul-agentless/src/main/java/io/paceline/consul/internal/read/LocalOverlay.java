@@ -29,6 +29,11 @@ public record LocalOverlay(DesiredState desired, String datacenter, boolean conf
     return desired.node().address();
   }
 
+  /** Returns this member's name if another process has its node. */
+  Optional<String> lostName() {
+    return conflict ? Optional.of(desired.node().member()) : Optional.empty();
+  }
+
   /** Returns the instances of one service. */
   List<ServiceEntry> of(String service) {
     return desired.services().values().stream()

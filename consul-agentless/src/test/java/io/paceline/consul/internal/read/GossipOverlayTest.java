@@ -18,6 +18,8 @@ import io.paceline.consul.internal.client.ConsulToken;
 import io.paceline.consul.internal.cluster.ClusterMember;
 import io.paceline.consul.internal.gossip.FakeCluster;
 import io.paceline.consul.internal.mapping.NodeIdentity;
+import io.paceline.consul.internal.register.DesiredState;
+import io.paceline.consul.internal.register.NodeConfig;
 import io.paceline.consul.model.ConsulModel;
 import io.paceline.consul.model.ModelServer;
 import io.paceline.consul.model.VirtualDriver.Link;
@@ -269,6 +271,23 @@ class GossipOverlayTest {
     gossip.freshness(Freshness.CURRENT);
     passAMoment();
     assertThat(available()).containsExactly(80);
+  }
+
+  @Test
+  @Promise("A10")
+  void loser_of_a_name_conflict_does_not_withdraw_the_instances_of_the_winner() {
+    gossip.remove(web(81));
+    watch(/* supply= */ true, /* wholeCatalog= */ false);
+    openSession("b");
+    DesiredState loser = DesiredState.of(NodeConfig.of("b", "10.0.0.3"), List.of());
+
+    reader.catalog.source().overlay(new LocalOverlay(loser, "dc1", /* conflict= */ true));
+    reader.pass(5);
+    assertThat(available()).containsExactly(80, 81);
+
+    reader.driver.setLink(Link.REFUSED);
+    reader.pass(60);
+    assertThat(available()).containsExactly(80, 81);
   }
 
   @ParameterizedTest
