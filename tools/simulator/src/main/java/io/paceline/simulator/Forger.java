@@ -1,12 +1,15 @@
 package io.paceline.simulator;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.internal.message.Message;
 import io.paceline.gossip.internal.message.Message.Ping;
 import io.paceline.gossip.internal.message.Message.PushPull;
 import io.paceline.gossip.internal.message.Message.Suspect;
 import io.paceline.gossip.internal.message.Message.UserMessage;
 import io.paceline.gossip.internal.message.PeerAddress;
+import io.paceline.gossip.internal.message.SerfMessage.QueryMessage;
 import io.paceline.gossip.internal.wire.PacketCodec;
+import io.paceline.gossip.internal.wire.SerfCodec;
 import io.paceline.gossip.internal.wire.StreamCodec;
 import io.paceline.gossip.internal.wire.WireFormatException;
 import io.paceline.gossip.internal.wire.WireOptions;
@@ -65,6 +68,26 @@ public final class Forger {
       send(
           watcher.address(), target, new Suspect(incarnation, member.name(), watcher.name(), true));
     }
+  }
+
+  /**
+   * Sends {@code target} a query as a Serf agent would, which asks for acks through relays. No
+   * Paceline member sends one, so the forger would otherwise never record a relay message.
+   */
+  public void sendSerfQuery(VirtualNode target) {
+    QueryMessage query =
+        new QueryMessage(
+            /* lTime= */ 1,
+            /* id= */ 1,
+            node.address(),
+            node.name(),
+            /* filters= */ List.of(),
+            QueryMessage.FLAG_ACK,
+            /* relayFactor= */ 1,
+            Duration.ofSeconds(5).toNanos(),
+            "load",
+            Bytes.EMPTY);
+    send(node.address(), target, new UserMessage(SerfCodec.encode(query)));
   }
 
   boolean is(VirtualNode other) {

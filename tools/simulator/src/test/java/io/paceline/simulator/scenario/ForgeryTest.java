@@ -55,7 +55,7 @@ final class ForgeryTest {
       }
       Forger forger = simulation.corrupt(simulation.node("n1"));
       simulation.nodes().forEach(this::start);
-      causeEveryKindOfMessage();
+      causeEveryKindOfMessage(forger);
       assertThat(forger.kinds())
           .contains("PING", "INDIRECT_PING", "ACK", "NACK", "ALIVE", "SUSPECT", "DEAD", "PUSH_PULL")
           .contains("serf 0", "serf 1", "serf 3", "serf 4", "serf 5", "serf 9")
@@ -76,12 +76,13 @@ final class ForgeryTest {
       checker.verify();
     }
 
-    private void causeEveryKindOfMessage() {
+    private void causeEveryKindOfMessage(Forger forger) {
       simulation.run(Duration.ofSeconds(3));
       simulation
           .nodes()
           .forEach(node -> node.command(new Command.FireEvent(0, "deploy", Bytes.EMPTY)));
       anyNode().command(new Command.OperateKeys(0, KeyOperation.LIST, Bytes.EMPTY));
+      forger.sendSerfQuery(simulation.node("n3"));
       simulation.node("n2").command(new Command.Leave());
       simulation.run(Duration.ofSeconds(10));
       start(simulation.node("n2"));
