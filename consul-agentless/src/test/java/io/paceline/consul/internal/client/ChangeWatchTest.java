@@ -2,54 +2,46 @@ package io.paceline.consul.internal.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.consul.ConsulException;
+import io.paceline.consul.internal.json.NodeServicesJson;
 import io.paceline.consul.model.ConsulModel;
 import io.paceline.consul.model.VirtualDriver;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 final class ChangeWatchTest {
-  private static final Duration MAX_WAIT = Duration.ofMinutes(5);
-
   private final ConsulModel consul = new ConsulModel(ConsulModel.newClock(), 1, 1);
   private final VirtualDriver driver = new VirtualDriver(consul, 1);
-  private int responses;
+  private String address = "";
 
-  @BeforeEach
-  void registerNode() {
-    moveNode("10.0.0.1");
+  private void moveNode(String to) {
+    consul.put("catalog/register", "{Node:a,Address:'%s'}".formatted(to));
   }
 
-  private void moveNode(String address) {
-    consul.put("catalog/register", "{Node:a,Address:'%s'}".formatted(address));
+  private void onResponse(ConsulResponse response) throws ConsulException {
+    address = response.as(NodeServicesJson.class).node().address();
   }
 
-  private ChangeWatch watch() {
-    return new ChangeWatch(
-        driver.servers(), List.of("catalog", "node", "a"), MAX_WAIT, response -> responses++);
-  }
-
-  private boolean respondsWithin(Duration time) {
-    int before = responses;
-    return consul.time().runUntil(() -> responses > before, time);
+  private boolean reports(String expected) {
+    return consul.time().runUntil(() -> address.equals(expected), Duration.ofSeconds(5));
   }
 
   @Test
-  void notices_changes_after_a_backup_was_restored_between_two_queries() {
+  void notices_a_backup_that_is_restored_between_two_queries() {
+    moveNode("10.0.0.1");
     var backup = consul.backup();
-    for (int host = 2; host < 20; host++) {
-      moveNode("10.0.0." + host);
-    }
-    try (ChangeWatch watch = watch()) {
-      assertThat(respondsWithin(Duration.ofSeconds(5))).isTrue();
+    List<String> path = List.of("catalog", "node", "a");
+    ChangeWatch watch =
+        new ChangeWatch(driver.servers(), path, Duration.ofMinutes(5), this::onResponse);
+    try (watch) {
+      consul.time().runFor(Duration.ofMinutes(10)); // the first queries have a short wait
+      moveNode("10.0.0.2");
+      assertThat(reports("10.0.0.2")).isTrue();
+
       consul.restore(backup);
-      consul.time().runFor(Duration.ofSeconds(10));
-      assertThat(watch.isWaiting()).isTrue();
 
-      moveNode("10.0.0.99");
-
-      assertThat(respondsWithin(Duration.ofSeconds(5))).isTrue();
+      assertThat(reports("10.0.0.1")).isTrue();
     }
   }
 }
