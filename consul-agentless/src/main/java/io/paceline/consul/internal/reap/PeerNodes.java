@@ -80,17 +80,17 @@ final class PeerNodes {
     this.config = config;
   }
 
-  /** Lists the members that have a node, with each node's version. Uses a stale read. */
-  DriverFuture<Map<String, Long>> list() {
+  /** Lists this cluster's nodes by member name. Uses a stale read. */
+  DriverFuture<Map<String, NodeJson>> list() {
     return servers
         .send(staleRead("catalog", "nodes").with("node-meta", "agentless:paceline"))
         .map(
             response -> {
-              Map<String, Long> versions = new TreeMap<>();
+              Map<String, NodeJson> nodes = new TreeMap<>();
               for (NodeJson node : response.asList(NodeJson.class)) {
-                memberOf(node).ifPresent(member -> versions.put(member, node.modifyIndex()));
+                memberOf(node).ifPresent(member -> nodes.put(member, node));
               }
-              return versions;
+              return nodes;
             });
   }
 
