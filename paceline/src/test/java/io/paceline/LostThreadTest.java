@@ -148,7 +148,7 @@ class LostThreadTest {
             .build();
     try (InMemoryCatalog catalog = InMemoryCatalog.create();
         DnsServer server = DnsServer.start(config, catalog)) {
-      EventLoopKiller.kill("paceline-dns");
+      EventLoopKiller.kill("paceline-dns-1"); // the loop that has the sockets
 
       assertFree(server.address());
       assertThat(catalog.lookup("web").isEmpty()).isTrue();
