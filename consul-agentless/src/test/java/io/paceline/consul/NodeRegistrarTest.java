@@ -128,7 +128,7 @@ final class NodeRegistrarTest {
     register("other");
     stall("\"slow\"");
     CompletableFuture<Void> accepted = registration.register(web("slow"));
-    CompletableFuture<Void> written = registration.registrar().written();
+    CompletableFuture<Void> written = registration.registrar().writesSettled();
     awaitRounds();
 
     registration.registry().registerAsync(web("slow").toBuilder().tags("v2").build()).join();

@@ -118,8 +118,9 @@ public record ConsulRequest(
   }
 
   /**
-   * Returns whether executing the request twice does no harm. Of this client's own requests, only
-   * creating a session does: the spare one is never renewed, and fails its check when it expires.
+   * Returns whether the request can safely be executed twice. All of this client's own requests
+   * can, except creating a session: nobody would renew the second session, and its expiry would
+   * fail the node's check.
    */
   boolean isIdempotent() {
     return !segments.equals(List.of("session", "create"));

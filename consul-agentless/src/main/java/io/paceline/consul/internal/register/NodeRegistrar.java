@@ -309,12 +309,14 @@ public final class NodeRegistrar implements AutoCloseable {
    * Returns a future that completes when the servers have stored or rejected the changes made so
    * far.
    */
-  public CompletableFuture<Void> written() {
-    return isRunning() ? stored().exceptionally(logged -> null) : Futures.DONE;
+  public CompletableFuture<Void> writesSettled() {
+    return isRunning() ? written().exceptionally(logged -> null) : Futures.DONE;
   }
 
-  /** Like {@link #written}, but fails if the servers reject a change to an instance they list. */
-  private CompletableFuture<Void> stored() {
+  /**
+   * Like {@link #writesSettled}, but fails if the servers reject a change to an instance they list.
+   */
+  private CompletableFuture<Void> written() {
     return caughtUp().thenCompose(updated -> futures.written());
   }
 
@@ -350,7 +352,7 @@ public final class NodeRegistrar implements AutoCloseable {
     }
     Acknowledgements missing = Acknowledgements.of(0, List.of("Consul's servers"));
     CompletableFuture<Acknowledgements> outcome =
-        stored()
+        written()
             .handleAsync(
                 (ok, failure) -> failure == null ? Acknowledgements.of(1, List.of()) : missing,
                 SharedThreads.EXECUTOR);
@@ -428,7 +430,7 @@ public final class NodeRegistrar implements AutoCloseable {
     }
     drain();
     new OriginRegistry(cluster.registry(), Origin.Kind.HTTP).deregisterAll().join();
-    awaitBriefly(Acknowledgements.TIMEOUT, this::written).join();
+    awaitBriefly(Acknowledgements.TIMEOUT, this::writesSettled).join();
   }
 
   private boolean mayHaveSessions() {

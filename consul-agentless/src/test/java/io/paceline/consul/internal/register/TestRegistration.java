@@ -49,7 +49,7 @@ public final class TestRegistration implements AutoCloseable {
   /** Returns whether the instance was registered, once Consul has removed it. */
   public CompletableFuture<Boolean> deregister(String id) {
     boolean existed = registry().deregister(id).join();
-    return registrar.written().thenApply(done -> existed);
+    return registrar.writesSettled().thenApply(done -> existed);
   }
 
   /** Returns whether the node was removed. */

@@ -11,7 +11,7 @@ import java.util.function.BooleanSupplier;
  * notice. The extra probes stop after that time, because Consul may never get the instance. This
  * class is confined to the driver thread.
  */
-final class EarlyProbes {
+final class OutageProbes {
   /** A healthy Consul delivers a change within this time, and is then not probed at all. */
   private static final long INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
 
@@ -20,7 +20,7 @@ final class EarlyProbes {
   private final ResettableTimer next;
   private long endsAtNanos;
 
-  EarlyProbes(FailoverClient servers, BooleanSupplier isMissing) {
+  OutageProbes(FailoverClient servers, BooleanSupplier isMissing) {
     this.servers = servers;
     this.isMissing = isMissing;
     this.next = new ResettableTimer(servers.driver(), this::probe);
