@@ -143,19 +143,17 @@ class SpringPropertiesReferenceTest {
     GeneratedPage.assertCurrent(
         inRepository("docs/reference/spring-properties.md"),
         "properties",
-        "| Property | Type | Default | Description |\n|---|---|---|---|\n" + rows);
+        "| Property | Default | Description |\n|---|---|---|\n" + rows);
   }
 
   private String row(Property property) {
-    String type = property.type().replaceAll("java\\.\\w+\\.", "").replaceFirst("<.*", "");
     String text =
         LITERAL
             .matcher(property.description())
             .replaceAll(found -> found.group(1) != null ? "`$1`" : "`$2`");
-    return "| `%s` | %s | %s | %s |"
+    return "| `%s` | %s | %s |"
         .formatted(
-            property.name() + (type.equals("Map") ? ".*" : ""),
-            type,
+            property.name() + (property.type().startsWith("java.util.Map") ? ".*" : ""),
             property.byDefault().isEmpty() ? "" : "`" + property.byDefault() + "`",
             GeneratedPage.cell(text));
   }
