@@ -44,11 +44,6 @@ def sample_count(series):
     return str(counts[0]) if min(counts) == max(counts) else f'{min(counts)} to {max(counts)}'
 
 
-def cell(metric, values):
-    spread = f' ({number(min(values))} to {number(max(values))})' if min(values) < max(values) else ''
-    return number(metric.average(values)) + spread
-
-
 def markdown(headings, rows):
     return '\n'.join('| ' + ' | '.join(row) + ' |' for row in [headings, ['---'] * len(headings), *rows])
 
@@ -56,19 +51,23 @@ def markdown(headings, rows):
 def table(part, samples):
     systems = [system for system in part.SYSTEMS if system in samples and system != BASELINE]
     has_ratios = getattr(part, 'RATIOS', True)
-    rows = [[f'{metric.title}, {metric.unit}', *(cell(metric, series[system]) if system in series else '' for system in systems),
+    rows = [[f'{metric.title}, {metric.unit}', *(number(metric.average(series[system])) if system in series else '' for system in systems),
              *([ratios(metric, series)] if has_ratios else []), sample_count(series)] for metric, series in measured(part, samples)]
     return markdown(['Measurement', *systems, *(['Ratio'] if has_ratios else []), 'Samples'], rows)
 
 
+def headline_value(metric, value, label):
+    return f'{number(value)}&nbsp;{metric.unit}' + (f' ({label})' if label else '')
+
+
 def headline_rows(part, samples):
-    """Compares Paceline's first variant, which the headline must describe, with the best alternative."""
+    """Compares every variant of Paceline with the best alternative."""
     for metric, series in measured(part, samples):
         ours, theirs = split_averages(metric, series)
         if metric.headline and ours and theirs:
             best = min(theirs, key=theirs.get)
-            own, other = (f'{number(value)}&nbsp;{metric.unit}' for value in (next(iter(ours.values())), theirs[best]))
-            yield [f'[{metric.headline}](docs/explanation/{part.SECTION})', own, f'{other} ({best})']
+            own = '<br>'.join(headline_value(metric, value, system.removeprefix('Paceline').strip()) for system, value in ours.items())
+            yield [f'[{metric.headline}](docs/explanation/{part.SECTION})', own, headline_value(metric, theirs[best], best)]
 
 
 def draw_panel(axes, metric, series):
@@ -122,8 +121,9 @@ def outdated_pages(parts):
 
     for name, part in parts.items():
         if samples := results.load(results.published_file(name)):
-            chart = f'![The individual samples behind the table above](../images/benchmark-{name}.svg)'
-            replace(Path('docs/explanation', part.SECTION.split('#')[0]), name, f'{table(part, samples)}\n\n{chart}')
+            chart = [f'![The individual samples](../images/benchmark-{name}.svg)'] if part.CHART else []
+            blocks = [table(part, samples), *chart, f'Reproduce: `tools/benchmarks/run {name}`']
+            replace(Path('docs/explanation', part.SECTION.split('#')[0]), name, '\n\n'.join(blocks))
             headlines += headline_rows(part, samples)
     if headlines:
         replace(Path('README.md'), 'results', markdown(['Measurement', 'Paceline', 'Best alternative measured'], headlines))
@@ -133,7 +133,7 @@ def outdated_pages(parts):
 def publish(parts, names):
     """Draws the charts of the named parts, and updates all tables."""
     for name in names:
-        if samples := results.load(results.published_file(name)):
+        if parts[name].CHART and (samples := results.load(results.published_file(name))):
             draw_chart(parts[name], samples, f'docs/images/benchmark-{name}.svg')
     for page, text in outdated_pages(parts).items():
         page.write_text(text, 'utf-8')

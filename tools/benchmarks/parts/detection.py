@@ -1,6 +1,14 @@
 """Time until a crash or a power loss shows in every member list.
 
 All clusters run at once, because they mostly wait for timers. No process starts while a detection is being timed.
+
+A crash is a SIGKILL. For a power loss, the member's packets are dropped first. Paceline and Serf use their default lan profile. The tuned
+alternatives have shorter timeouts than their defaults, which causes more false positives; this benchmark does not count those.
+
+- ScaleCube: a suspicion timeout of 3 s instead of 15 s.
+- Hazelcast: a heartbeat every second, with a timeout of 5 s instead of 60 s.
+- JGroups: tcp.xml with tcp_nodelay; a heartbeat every second, with a timeout of 5 s instead of 40 s; suspects are verified for 50 ms
+  instead of 1.5 s.
 """
 import time
 from pathlib import Path
@@ -14,7 +22,7 @@ SECTION = 'benchmarks.md#failure-detection'
 SYSTEMS = {'Paceline embedded': [], 'Paceline agent': [], 'Serf': [], 'ScaleCube tuned': ['scalecube'], 'Hazelcast tuned': ['hazelcast'],
            'JGroups tuned': ['jgroups'], 'JGroups defaults': ['jgroups']}
 METRICS = {
-    'crash': Metric('Crash', 'ms', 'A killed process leaves every member list, with six embedded members'),
+    'crash': Metric('Crash', 'ms', 'A killed process leaves every member list, with six members'),
     'power-loss': Metric('Power loss', 's', 'A host that lost power leaves every member list, in the same cluster'),
 }
 CHART = list(METRICS)

@@ -1,4 +1,9 @@
-"""CPU time and latency of a DNS query."""
+"""CPU time and latency of a DNS query.
+
+The server runs on one core, and dnsperf on the other. At full load, up to 128 queries are in flight, which may not saturate the faster
+servers. Knot and CoreDNS serve a static zone with the same records. Consul is a single in-memory server with use_cache, and sends larger
+responses. All servers are warmed up first.
+"""
 import re
 import socket
 

@@ -12,7 +12,7 @@ from harness.trial import await_true
 from .http import PATH, block_and_change, count_reads
 
 MINUTES = 3
-SECTION = 'benchmarks.md#reads-through-an-agent'
+SECTION = 'benchmarks.md#http-api'
 SYSTEMS = {'Paceline': ['launcher'], 'Consul agent': []}
 METRICS = {
     'forwarded': Metric('Agent CPU time per read', 'µs'),

@@ -15,11 +15,10 @@ SECTION = 'benchmarks.md#http-api'
 SYSTEMS = {'Paceline': ['launcher'], 'Consul': []}
 METRICS = {
     'read': Metric('CPU time per read', 'µs'),
-    'cached-read': Metric('CPU time per read with ?cached', 'µs'),
     'blocked-memory': Metric('Resident memory with 5,000 blocking queries', 'MiB'),
     'wakeup': Metric('Time to answer 5,000 blocking queries', 'ms'),
 }
-CHART = ['read', 'cached-read', 'wakeup']
+CHART = ['read', 'wakeup']
 
 PATH = '/v1/health/service/svc0?passing'
 READS = {'read': PATH, 'cached-read': PATH + '&cached'}

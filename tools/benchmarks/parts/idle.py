@@ -11,7 +11,7 @@ from harness.results import Metric
 from harness.trial import await_true
 
 MINUTES = 9
-SECTION = 'benchmarks.md#idle-cpu'
+SECTION = 'benchmarks.md#footprint'
 SYSTEMS = {'Paceline': ['launcher'], 'Serf': []}
 METRICS = {
     'cold': Metric('CPU time in the first five minutes', 'ms/s'),

@@ -8,9 +8,7 @@ SYSTEMS = {'Paceline agent': [], 'Consul server': []}
 SIZES = [10_000, 50_000, 100_000]
 METRICS = {
     'peak-10000': Metric('Peak RSS with 10,000 instances', 'MiB'),
-    'peak-50000': Metric('Peak RSS with 50,000 instances', 'MiB'),
     'peak-100000': Metric('Peak RSS with 100,000 instances', 'MiB'),
-    **{f'heap-{size}': Metric(f'Live heap with {size:,} instances', 'MiB') for size in SIZES},
     'utilization-100000': Metric('Catalog limit used by 100,000 instances', '%'),
     'ready-100000': Metric('Time until ready with 100,000 instances', 's'),
 }

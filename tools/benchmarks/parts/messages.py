@@ -2,6 +2,8 @@
 
 Each program takes the arguments BIND_IP ADVERTISED_IP PORT, and runs a recipient on that port and a sender on the next one. For each
 count on standard input, it sends that many messages of 32 bytes, and prints "took NANOSECONDS" for the arrival of the last one.
+
+"memberlist" calls SendReliable one message at a time. "memberlist unordered" makes 300 concurrent calls. ScaleCube uses its default codec.
 """
 import queue
 from pathlib import Path

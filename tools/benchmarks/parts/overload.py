@@ -1,6 +1,9 @@
 """False failures among 100 members that are starved of CPU or paused, and the time to recover.
 
 Each member is a process, and the members of a cluster share a CPU quota. Both clusters run at once, and need about 9 GB of memory.
+
+Each member reports a failure separately, so one wrong verdict can count 99 times. Both systems use their LAN defaults, without encryption.
+memberlist's compression is off: with it, memberlist did not recover within three minutes at 600 ms/s.
 """
 import signal
 import time
@@ -16,14 +19,14 @@ SYSTEMS = {'Paceline': [], 'memberlist': ['memberlist']}
 METRICS = {
     'idle': Metric('CPU time of the idle cluster', 'ms/s'),
     'false-failures': Metric('False failures', 'events'),
-    'accused': Metric('Wrongly declared failed', 'members'),
     'recovery': Metric('Time until all member lists are complete', 's', '100 member lists are complete after 30 s of CPU starvation (0 if no member was dropped)'),
     'services-recovery': Metric('Time until all catalogs are complete', 's'),
     'pause-false-failures': Metric('Ten members pause: false failures of the others', 'events'),
-    'pause-recovery': Metric('Ten members pause: time until all member lists are complete', 's'),
+    'pause-recovery': Metric('Ten members pause: time until all member lists are complete', 's',
+                             'Ten paused members are back in every member list, in the same cluster under a CPU quota'),
     'pause-services-recovery': Metric('Ten members pause: time until all catalogs are complete', 's'),
 }
-CHART = ['false-failures', 'recovery', 'pause-recovery', 'pause-services-recovery']
+CHART = ['false-failures', 'recovery', 'services-recovery', 'pause-recovery', 'pause-services-recovery']
 
 STARVED_CORES = 0.05
 # This is enough for an idle cluster, so it shows whether the work of recovering keeps a cluster overloaded.

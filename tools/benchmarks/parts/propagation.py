@@ -1,4 +1,8 @@
-"""Time until a change reaches all members, on loopback and with network delay."""
+"""Time until a change reaches all members, on loopback and with network delay.
+
+The change is a service registration in Paceline, a user event in Serf, and a metadata update in ScaleCube. All three use their LAN
+defaults, without encryption. Serf runs as 60 processes, whereas Paceline and ScaleCube each run in a single JVM.
+"""
 import socket
 import statistics
 import sys
@@ -12,9 +16,7 @@ MINUTES = 7
 SECTION = 'benchmarks.md#propagation'
 SYSTEMS = {'Paceline': [], 'Serf': [], 'ScaleCube': ['scalecube']}
 METRICS = {
-    'loopback-half': Metric('Half of the members, on loopback', 'ms'),
     'loopback-all': Metric('All members, on loopback', 'ms'),
-    'delay-half': Metric('Half of the members, with a 20 ms round trip', 'ms'),
     'delay-all': Metric('All members, with a 20 ms round trip', 'ms', 'A change reaches 60 members, with default settings and a 20 ms round trip'),
 }
 CHART = ['loopback-all', 'delay-all']

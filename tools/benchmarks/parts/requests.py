@@ -9,7 +9,7 @@ from harness.programs import ALTERNATIVES, CONSUL, ROOT
 from harness.results import Metric, variant
 
 MINUTES = 58
-SECTION = 'failed-calls.md#random-faults'
+SECTION = 'benchmarks.md#failed-requests'
 SYSTEMS = {'Paceline tuned': [], 'Eureka defaults': ['spring-eureka', 'eureka-server'], 'Eureka tuned': ['spring-eureka', 'eureka-server'],
            'Consul tuned': ['spring-consul'], 'HAProxy tuned': ['spring']}
 FAULTS = {

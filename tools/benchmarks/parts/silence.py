@@ -25,13 +25,13 @@ MINUTES = 9
 SECTION = 'benchmarks.md#silent-hosts'
 SYSTEMS = {'Paceline': [], 'Paceline tuned': []}
 OPTIONS = {'Paceline': [], 'Paceline tuned': ['--probe-interval=250ms', '--suspicion-timeout=4s']}
+RATIOS = False
 METRICS = {
     'skipped': Metric('DNS skips a host that lost power', 's'),
     'interruption-empty': Metric('Empty lookups after a 2 s interruption', 'total', average=sum),
     'pause-empty': Metric('Empty lookups after a 3 s pause', 'total', average=sum),
     'loss-empty': Metric('Empty lookups with 10 % loss for 15 s', 'total', average=sum),
     'idle-cpu': Metric('CPU time of an idle agent', 'ms/s'),
-    'idle-packets': Metric('Packets sent by an idle agent', 'per second'),
     'idle-bytes': Metric('Traffic sent by an idle agent', 'bytes/s'),
 }
 CHART = ['skipped']

@@ -1,4 +1,8 @@
-"""Startup time and memory of an agent."""
+"""Startup time and memory of an agent.
+
+Serf has no services, so its first response is an accepted RPC connection. The Consul agent is a client of one server. Private memory is the
+part of resident memory that can't be shared with other processes.
+"""
 import socket
 import time
 
@@ -14,7 +18,7 @@ SECTION = 'benchmarks.md#footprint'
 SYSTEMS = dict.fromkeys(['Paceline packaged', 'Paceline plain jar', WITH_ARCHIVE, 'Consul', 'Serf'], ['launcher'])
 METRICS = {
     'response': Metric('Time to the first response', 'ms'),
-    'lookup': Metric('Time to the first successful lookup', 'ms', 'The packaged agent starts and answers its first lookup'),
+    'lookup': Metric('Time to the first successful lookup', 'ms', 'An agent starts and answers its first lookup'),
     'resident': Metric('Resident memory', 'MiB'),
     'private': Metric('Private memory', 'MiB'),
 }
