@@ -4,9 +4,9 @@ import java.util.regex.Pattern;
 
 /** Recognizes the environment variables and properties whose values are Paceline's secrets. */
 public final class SecretNames {
-  /** Spring accepts any case and several separators, and Windows ignores the case too. */
+  /** Spring accepts any case, and several separators or none. Windows ignores the case too. */
   private static final Pattern SECRET =
-      Pattern.compile("(?i)paceline[._](key|(consul|agent)[._-]token)");
+      Pattern.compile("(?i)paceline[._](key|(consul|agent)[._-]?token)");
 
   private SecretNames() {}
 
