@@ -372,7 +372,12 @@ public final class RegistrationEngine implements AutoCloseable {
     hasWarned &= tasks.stream().anyMatch(other -> other.problem != null);
     if (stage != Stage.UNKNOWN && !hasWarned) {
       hasWarned = true;
-      log.warn("could not register node {}; retrying: {}", claim.name(), e.getMessage());
+      // A name conflict is a denial too, but its message has its own remedy.
+      String remedy =
+          e.kind() == ConsulException.Kind.DENIED && !claim.hasConflict()
+              ? "; check that this process's token is valid, and may write this node and its sessions"
+              : "";
+      log.warn("could not register node {}; retrying{}: {}", claim.name(), remedy, e.getMessage());
     }
     task.problem = e;
     task.dueIn(isRefusal(e) ? driftCheckInterval() : Math.max(1, task.backoff.nextNanos()));

@@ -251,7 +251,11 @@ final class ServiceSyncer {
   private void onFailure(Change change, ConsulException e) {
     Failure last = failures.get(change.action());
     if (last == null || last.reason().kind() != e.kind()) {
-      log.warn("could not {} in Consul; retrying: {}", change.action(), e.getMessage());
+      String remedy =
+          e.kind() == Kind.DENIED
+              ? "; check the token that it was registered with, or this process's token if it has none"
+              : "";
+      log.warn("could not {} in Consul; retrying{}: {}", change.action(), remedy, e.getMessage());
     }
     Backoff backoff =
         last == null
