@@ -6,26 +6,21 @@ import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceFilter;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.ServiceView;
-import io.paceline.catalog.Subscription;
 import io.paceline.catalog.balancer.CallOutcome;
 import io.paceline.catalog.balancer.ServiceChooser;
 import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.catalog.registry.ServiceRegistration;
 import io.paceline.gossip.GossipNode;
-import io.paceline.gossip.cluster.KeyringReport;
-import io.paceline.gossip.cluster.Member;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.Map;
 
-/** The code that the reference pages quote or link to. Compiling it keeps them up to date. */
+/** The code that the reference pages quote. Compiling it keeps them up to date. */
 final class ReferenceSnippets {
   private ReferenceSnippets() {}
 
@@ -57,26 +52,25 @@ final class ReferenceSnippets {
     System.out.println(db);
   }
 
-  static Subscription members(GossipNode node) {
-    for (Member member : node.members()) {
-      System.out.println(member.name() + " " + member.tags());
-    }
-
-    return node.onMembership(event -> System.out.println(event));
+  static void members(GossipNode node) {
+    // region members
+    node.members().forEach(member -> System.out.println(member.name() + " " + member.tags()));
+    node.onMembership(event -> System.out.println(event.kind() + " " + event.member().name()));
+    // endregion
   }
 
   static void events(GossipNode node) {
+    // region events
     node.onEvent(event -> System.out.println(event.name() + " " + event.payload().utf8()));
-    node.fireEvent("deploy", Bytes.utf8("v2")).join();
+    node.fireEvent("evict", Bytes.utf8("user-42")).join();
+    // endregion
   }
 
   static void messages(GossipNode node) {
-    node.onMessage((sender, payload) -> System.out.println(sender + ": " + payload.utf8()));
+    // region messages
+    node.onMessage((sender, payload) -> System.out.println(sender + " says " + payload.utf8()));
     node.send("orders-2", Bytes.utf8("hello")).join();
-  }
-
-  static void tags(GossipNode node) {
-    node.setTags(Map.of("role", "orders", "version", "2")).join(); // replaces all tags
+    // endregion
   }
 
   static void read(ServiceCatalog catalog) {
@@ -115,15 +109,5 @@ final class ReferenceSnippets {
 
     registration.report(CheckResult.passing("42 orders done"));
     // endregion
-  }
-
-  static void rotate(GossipNode node) {
-    byte[] newKey = new byte[32];
-    new SecureRandom().nextBytes(newKey);
-    KeyringReport report = node.installKey(newKey).join();
-    if (report.isComplete()) { // each member has the key: now all can encrypt with it
-      report = node.useKey(newKey).join();
-    }
-    System.out.println("key rotated: " + report.isComplete());
   }
 }

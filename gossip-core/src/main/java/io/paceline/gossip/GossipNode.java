@@ -150,23 +150,15 @@ public interface GossipNode extends AutoCloseable {
   CompletableFuture<Void> setTags(Map<String, String> tags);
 
   /**
-   * Sends a user event to all members, including this one. The future completes when the event has
-   * been sent. A whole cluster carries about 3 kB of events per second, which is about 50 small
-   * ones or 6 of the largest. Between 2 and 20 members, the rate ranges from 1.5 to 5 kB per
-   * second, and it falls slowly in larger clusters. Further events wait in a queue. The future
-   * fails with {@link IllegalStateException} if 4,096 events are already waiting, or if the node is
-   * closed first. Neither {@link #close} nor the shutdown hook waits for the queue, but both log
-   * how much is left in it.
+   * Sends a user event to all members, including this one. Events are paced, and wait in a queue
+   * while the node is loading. The future completes when the event has been sent. It fails with
+   * {@link IllegalStateException} if 4,096 events are already waiting, or if the node is closed
+   * first: neither {@link #close} nor the shutdown hook waits for the queue.
    *
-   * <p>Events also wait while the node is loading, that is, until it has a peer's catalog or has
-   * been alone for 28 seconds. If its seeds reject the node, they wait for as long as that lasts.
-   *
-   * <p>If the future succeeds and no packet is lost, each of the current {@link #members} receives
-   * the event exactly once. In a cluster of more than 128 members, that is very likely but not
-   * certain. Lost packets are repaired by gossip and by periodic state exchanges, which cover the
-   * cluster's last 512 events. A member that is unreachable for longer than that misses events.
-   * Events can also be lost in the seconds during which two clusters merge. Events may arrive out
-   * of order, and identical events that two members fire concurrently may count as one.
+   * <p>Each of the current {@link #members} normally receives the event once. Gossip makes up for
+   * lost packets, but delivery is not confirmed, and a member that is partitioned can miss events.
+   * Events may arrive out of order, and identical events that two members fire concurrently may
+   * count as one.
    *
    * @throws IllegalArgumentException if the encoded event exceeds 512 bytes, of which about 40 are
    *     overhead
