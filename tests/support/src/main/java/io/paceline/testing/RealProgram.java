@@ -45,8 +45,6 @@ public enum RealProgram {
   CURL("curl", "any", "CURL_BIN"),
   CHROMIUM("chromium", "any", "CHROMIUM_BIN"),
   CHROMEDRIVER("chromedriver", "any", "CHROMEDRIVER_BIN"),
-  /** Fontconfig, which the JDK uses to find the fonts that it needs to draw a chart. */
-  FONTCONFIG("fc-list", "any", "FC_LIST_BIN"),
   UNSHARE("unshare", "any", "UNSHARE_BIN"),
   IP("ip", "any", "IP_BIN"),
   SS("ss", "any", "SS_BIN"),

@@ -2,18 +2,11 @@ package io.paceline.simulator.balancing;
 
 import static io.paceline.simulator.report.MarkdownTable.number;
 
-import io.paceline.simulator.report.LineChart;
-import io.paceline.simulator.report.LineChart.Axis;
 import io.paceline.simulator.report.MarkdownTable;
-import io.paceline.simulator.report.Samples;
-import java.io.IOException;
 import java.io.PrintStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Predicate;
-import java.util.function.ToDoubleFunction;
 import java.util.stream.LongStream;
 
 /** Runs every balancer through random situations and compares the results with round robin. */
@@ -42,11 +35,8 @@ public final class BalancerReport {
             LongStream.rangeClosed(firstSeed, lastSeed).mapToObj(Situation::random).toList()));
   }
 
-  /**
-   * Prints the summary tables and the situations where Paceline does worse than round robin, and
-   * writes two charts.
-   */
-  public void write(PrintStream out, Path folder) throws IOException {
+  /** Prints the summary tables and the situations where Paceline does worse than round robin. */
+  public void write(PrintStream out) {
     out.println(summary());
     out.println(namedSituations());
     for (Standing.Match match : standings.get(Contender.PACELINE.ordinal()).matches()) {
@@ -59,10 +49,6 @@ public final class BalancerReport {
             match.situation());
       }
     }
-    Files.createDirectories(folder);
-    chart("Failed calls", Standing.Match::failureRatio)
-        .write(folder.resolve("balancer-failed.svg"));
-    chart("p99 latency", Standing.Match::p99Ratio).write(folder.resolve("balancer-p99.svg"));
   }
 
   private MarkdownTable summary() {
@@ -110,21 +96,5 @@ public final class BalancerReport {
       table.row(cells);
     }
     return table;
-  }
-
-  private LineChart chart(String measure, ToDoubleFunction<Standing.Match> ratio) {
-    LineChart chart =
-        new LineChart(
-            measure + " in " + standings.get(0).matches().size() + " random situations",
-            Axis.linear("situations, from each balancer's best to its worst (%)"),
-            Axis.logarithmic("% of round robin's (lower is better)"));
-    for (Contender contender : Contender.distinct()) {
-      Samples ratios =
-          Samples.of(standings.get(contender.ordinal()).matches().stream().mapToDouble(ratio));
-      for (int percent = 0; percent <= 100; percent += 2) {
-        chart.add(contender.title, percent, 100 * ratios.quantile(percent / 100.0));
-      }
-    }
-    return chart;
   }
 }

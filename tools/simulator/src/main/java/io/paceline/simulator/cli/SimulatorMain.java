@@ -9,11 +9,9 @@ import io.paceline.simulator.swarm.OrdinaryLife;
 import io.paceline.simulator.swarm.SeedRange;
 import io.paceline.simulator.swarm.Swarm;
 import io.paceline.simulator.swarm.SwarmReport;
-import java.io.IOException;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.nio.charset.Charset;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
@@ -21,7 +19,6 @@ import java.util.function.LongFunction;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ScopeType;
@@ -79,12 +76,10 @@ public final class SimulatorMain implements Callable<Integer> {
   boolean help;
 
   private final PrintStream out;
-  private final PrintStream err;
   private final CommandLine parser;
 
   SimulatorMain(PrintStream out, PrintStream err) {
     this.out = out;
-    this.err = err;
     this.parser =
         new CommandLine(this)
             .registerConverter(Seeds.class, Seeds::parse)
@@ -142,11 +137,9 @@ public final class SimulatorMain implements Callable<Integer> {
               defaultValue = "1",
               description = "one round for each seed; nine cover the paper's grid (default: 1)")
           Seeds rounds,
-      @Option(names = "--reduced", description = "use the smaller CI grid") boolean reduced,
-      @Mixin Charts charts) {
+      @Option(names = "--reduced", description = "use the smaller CI grid") boolean reduced) {
     return runExperiment(
-        () -> LifeguardReport.of(reduced, rounds.first(), rounds.last()).write(out, charts.folder),
-        charts);
+        () -> LifeguardReport.of(reduced, rounds.first(), rounds.last()).write(out));
   }
 
   @Command(
@@ -164,12 +157,11 @@ public final class SimulatorMain implements Callable<Integer> {
               paramLabel = "N",
               defaultValue = "1",
               description = "the seed (default: 1)")
-          long seed,
-      @Mixin Charts charts) {
+          long seed) {
     require(
         maxMembers >= ScaleReport.MIN_MEMBERS,
         "--nodes must be at least " + ScaleReport.MIN_MEMBERS + " for scale, got " + maxMembers);
-    return runExperiment(() -> ScaleReport.run(seed, maxMembers, charts.folder, out), charts);
+    return runExperiment(() -> ScaleReport.run(seed, maxMembers, out));
   }
 
   @Command(
@@ -190,7 +182,7 @@ public final class SimulatorMain implements Callable<Integer> {
     require(
         members >= ScaleReport.MIN_MEMBERS,
         "--nodes must be at least " + ScaleReport.MIN_MEMBERS + " for crash, got " + members);
-    return runExperiment(() -> CrashRun.run(seed, members, out), new Charts());
+    return runExperiment(() -> CrashRun.run(seed, members, out));
   }
 
   @Command(description = "Compares the load balancer with four others, in random situations.")
@@ -200,13 +192,10 @@ public final class SimulatorMain implements Callable<Integer> {
               paramLabel = "N|A..B",
               defaultValue = "1..100",
               description = "one situation for each seed (default: 1..100)")
-          Seeds situations,
-      @Mixin Charts charts) {
+          Seeds situations) {
     // Silence the balancers, which would otherwise log thousands of ejections.
     System.setProperty("org.slf4j.simpleLogger.log.io.paceline.catalog.balancer", "error");
-    return runExperiment(
-        () -> BalancerReport.of(situations.first(), situations.last()).write(out, charts.folder),
-        charts);
+    return runExperiment(() -> BalancerReport.of(situations.first(), situations.last()).write(out));
   }
 
   private boolean runSeed() {
@@ -233,15 +222,10 @@ public final class SimulatorMain implements Callable<Integer> {
     }
   }
 
-  private int runExperiment(ExperimentRun experiment, Charts charts) {
+  private int runExperiment(Runnable experiment) {
     requireOptionsAfterCommand();
-    try {
-      experiment.run();
-      return ExitCode.OK;
-    } catch (IOException e) {
-      err.println("could not write charts to " + charts.folder + ": " + e);
-      return FAILED;
-    }
+    experiment.run();
+    return ExitCode.OK;
   }
 
   private void requireOptionsAfterCommand() {
@@ -291,18 +275,5 @@ public final class SimulatorMain implements Callable<Integer> {
       }
       return new Seeds(first, last);
     }
-  }
-
-  /** The command-line option shared by the experiments that draw charts. */
-  static final class Charts {
-    @Option(
-        names = "--charts",
-        paramLabel = "DIR",
-        description = "where the charts are written (default: target/charts)")
-    private Path folder = Path.of("target", "charts");
-  }
-
-  private interface ExperimentRun {
-    void run() throws IOException;
   }
 }

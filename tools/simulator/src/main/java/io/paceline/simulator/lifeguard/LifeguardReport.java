@@ -1,26 +1,17 @@
 package io.paceline.simulator.lifeguard;
 
 import static io.paceline.simulator.report.MarkdownTable.number;
-import static java.util.stream.Collectors.averagingDouble;
-import static java.util.stream.Collectors.groupingBy;
 
 import io.paceline.simulator.Anomaly;
 import io.paceline.simulator.lifeguard.Trial.Counts;
 import io.paceline.simulator.lifeguard.Trial.Detection;
-import io.paceline.simulator.report.LineChart;
-import io.paceline.simulator.report.LineChart.Axis;
 import io.paceline.simulator.report.MarkdownTable;
 import io.paceline.simulator.report.Samples;
-import java.io.IOException;
 import java.io.PrintStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.ToDoubleFunction;
 
-/** The {@code lifeguard} command, which runs all experiments, prints tables and writes charts. */
+/** The {@code lifeguard} command, which runs all experiments and prints their tables. */
 public final class LifeguardReport {
   /**
    * The results from the paper's tables IV to VI. Medians are in seconds, and all other values are
@@ -42,8 +33,6 @@ public final class LifeguardReport {
           Arm.WITH_BUDDY, new Published(94.08, 44.57, 12.45, 12.92, 100.07, 99.01),
           Arm.LIFEGUARD, new Published(1.53, 1.89, 12.45, 12.91, 110.59, 97.97));
 
-  private static final List<Integer> PERCENTILES = List.of(0, 10, 25, 50, 75, 90, 95, 99);
-
   private final Experiment experiment;
   private final Experiment reduced;
 
@@ -63,20 +52,13 @@ public final class LifeguardReport {
         onlyReduced ? reduced : new Experiment(Grid.PAPER, firstSeed, lastSeed), reduced);
   }
 
-  /**
-   * Runs the experiments, which takes minutes, and prints each table as it completes.
-   *
-   * @throws IOException if the folder for the charts cannot be created or written
-   */
-  public void write(PrintStream out, Path folder) throws IOException {
-    Files.createDirectories(folder);
+  /** Runs the experiments, which takes minutes, and prints each table as it completes. */
+  public void write(PrintStream out) {
     out.printf("Lifeguard reproduced: %s%n%n", experiment);
     out.println(falsePositives());
     out.println(latencyAndLoad());
-    writeCharts(folder);
     out.printf("Beyond Lifeguard: %s%n%n", reduced);
     out.println(additions());
-    out.println("The charts are in " + folder);
   }
 
   // Tables that compare our results with the paper's
@@ -164,40 +146,5 @@ public final class LifeguardReport {
   private static String paper(Arm arm, ToDoubleFunction<Published> metric) {
     Published published = PAPER.get(arm);
     return published == null ? "" : " (" + number(metric.applyAsDouble(published), 2) + ")";
-  }
-
-  // Charts, with one line for each arm
-
-  private void writeCharts(Path folder) throws IOException {
-    Axis rate = Axis.linear("per member and second");
-    byInterval("False positives", Axis.logarithmic("per run"), Counts::falsePositives)
-        .write(folder.resolve("lifeguard-false-positives.svg"));
-    byInterval("Messages sent", rate, Counts::messages)
-        .write(folder.resolve("lifeguard-messages.svg"));
-    byInterval("Bytes sent", rate, Counts::bytes).write(folder.resolve("lifeguard-bytes.svg"));
-    percentiles("First detection", Detection::first)
-        .write(folder.resolve("lifeguard-first-detection.svg"));
-    percentiles("Full dissemination", Detection::full)
-        .write(folder.resolve("lifeguard-full-dissemination.svg"));
-  }
-
-  private LineChart byInterval(String title, Axis y, ToDoubleFunction<Counts> metric) {
-    LineChart chart = new LineChart(title, Axis.logarithmic("time between anomalies, ms"), y);
-    for (Arm arm : Arm.REPRODUCTION) {
-      experiment.counts(arm, Anomaly.BLOCKED).stream()
-          .collect(
-              groupingBy(counts -> counts.cell().interval(), TreeMap::new, averagingDouble(metric)))
-          .forEach((interval, mean) -> chart.add(arm.name(), (double) interval.toMillis(), mean));
-    }
-    return chart;
-  }
-
-  private LineChart percentiles(String title, ToDoubleFunction<Detection> metric) {
-    LineChart chart = new LineChart(title, Axis.linear("percentile"), Axis.linear("seconds"));
-    for (Arm arm : Arm.REPRODUCTION) {
-      Samples seconds = experiment.seconds(arm, metric);
-      PERCENTILES.forEach(p -> chart.add(arm.name(), p, seconds.quantile(p / 100.0)));
-    }
-    return chart;
   }
 }

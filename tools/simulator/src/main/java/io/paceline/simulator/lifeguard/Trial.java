@@ -30,7 +30,7 @@ final class Trial implements Checker {
    * @param messages the messages sent per member per second
    * @param bytes the bytes sent per member per second
    */
-  record Counts(Grid.Cell cell, int falsePositives, int atHealthy, double messages, double bytes) {}
+  record Counts(int falsePositives, int atHealthy, double messages, double bytes) {}
 
   /**
    * The detection times for one slow member in the Threshold experiment, in seconds. They are
@@ -81,7 +81,7 @@ final class Trial implements Checker {
     double memberSeconds = cell.members() * seconds(simulation.now().minus(QUIET));
     long messages = traffic.packets() + traffic.streamMessages();
     return new Counts(
-        cell, falsePositives, atHealthy, messages / memberSeconds, traffic.bytes() / memberSeconds);
+        falsePositives, atHealthy, messages / memberSeconds, traffic.bytes() / memberSeconds);
   }
 
   /** Runs the Threshold experiment, which consists of a single anomaly. */

@@ -1,4 +1,4 @@
-/** Tables, charts and statistics for the simulator's experiments. Internal: not part of the API. */
+/** Tables and statistics for the simulator's experiments. Internal: not part of the API. */
 @NullMarked
 package io.paceline.simulator.report;
 

@@ -3,13 +3,9 @@ package io.paceline.simulator.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.testing.Interop;
-import io.paceline.testing.RealProgram;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
-import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -65,18 +61,9 @@ class SimulatorMainTest {
   }
 
   @Test
-  void lifeguard_fails_before_it_runs_if_it_cannot_write_charts() {
-    assertThat(run("lifeguard", "--seeds", "4..9", "--reduced", "--charts", "pom.xml")).isOne();
-    assertThat(err.toString(UTF_8)).startsWith("could not write charts to pom.xml");
-  }
-
-  @Test
-  @Interop
-  void scale_prints_tables_and_draws_charts(@TempDir Path charts) {
-    RealProgram.FONTCONFIG.path();
-    assertThat(run("scale", "--nodes", "12", "--charts", charts.toString())).isZero();
+  void scale_prints_a_row_for_each_size() {
+    assertThat(run("scale", "--nodes", "12")).isZero();
     assertThat(out.toString(UTF_8)).contains("| 10 | without |", "| 12 | with |", "| 12 | 0 |");
-    assertThat(charts.resolve("scale-traffic.svg")).content().contains("with churn");
   }
 
   @ParameterizedTest

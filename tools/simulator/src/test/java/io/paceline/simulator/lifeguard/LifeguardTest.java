@@ -9,16 +9,12 @@ import io.paceline.simulator.lifeguard.Trial.Detection;
 import io.paceline.simulator.mutation.Mechanism;
 import io.paceline.simulator.report.Samples;
 import io.paceline.testing.Extended;
-import io.paceline.testing.RealProgram;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.io.PrintStream;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.DoubleStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Regression tests for the production failure detector, using the reduced parameter grid. */
 @Extended
@@ -75,16 +71,12 @@ class LifeguardTest {
   }
 
   @Test
-  void the_report_has_all_arms_and_five_charts(@TempDir Path folder) throws IOException {
-    RealProgram.FONTCONFIG.path();
+  void the_report_has_all_arms() {
     Experiment tiny = new Experiment(TINY, 1, 1);
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    new LifeguardReport(tiny, tiny).write(new PrintStream(out, true, UTF_8), folder);
+    new LifeguardReport(tiny, tiny).write(new PrintStream(out, true, UTF_8));
     List<String> names = Arm.REPRODUCTION.stream().map(Arm::name).toList();
     assertThat(out.toString(UTF_8)).contains(names).contains("(1.53)", "| without reminders");
-    assertThat(folder.toFile().listFiles())
-        .hasSize(5)
-        .allSatisfy(chart -> assertThat(chart).content(UTF_8).contains(names));
   }
 
   private double falsePositives(Arm arm) {

@@ -3,28 +3,10 @@ package io.paceline.simulator.report;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import io.paceline.simulator.report.LineChart.Axis;
-import io.paceline.testing.Interop;
-import io.paceline.testing.RealProgram;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.util.stream.DoubleStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 class ReportTest {
-  @Test
-  @Interop
-  void a_chart_has_its_texts_and_can_show_zero_on_a_logarithmic_axis(@TempDir Path folder)
-      throws IOException {
-    RealProgram.FONTCONFIG.path();
-    LineChart chart = new LineChart("a < b", Axis.linear("across"), Axis.logarithmic("up"));
-    chart.add("c & d", 0, 0);
-    chart.add("c & d", 10, 100);
-    chart.write(folder.resolve("chart.svg"));
-    assertThat(folder.resolve("chart.svg")).content().contains("a &lt; b", "c &amp; d", ">across<");
-  }
-
   @Test
   void a_table_has_a_cell_for_each_heading() {
     MarkdownTable table = new MarkdownTable("a", "b");
