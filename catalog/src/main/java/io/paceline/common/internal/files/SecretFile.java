@@ -1,6 +1,7 @@
 package io.paceline.common.internal.files;
 
 import io.paceline.common.KeyFileException;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,6 +10,7 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,6 +26,25 @@ public final class SecretFile {
   private static final int MAX_HASH_BYTES = 1 << 20;
   private static final Set<PosixFilePermission> OWNER_ONLY =
       PosixFilePermissions.fromString("rwx------");
+
+  /** Matches the secrets that a user may give by mistake where a file's name is expected. */
+  private static final Pattern SECRET =
+      Pattern.compile(
+          String.join(
+              "|",
+              // A gossip key of 16 or 32 bytes.
+              "[A-Za-z0-9+/]{16,}={1,2}",
+              // One of 24 bytes, which has no padding. A Path drops doubled and trailing slashes.
+              "(?=.*[A-Z])(?=.*[a-z])[A-Za-z0-9+/]{28,32}",
+              // A keyring in JSON.
+              "\\[\\s*\".*",
+              // A Consul token.
+              "\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}",
+              // A token from 'paceline tokengen'.
+              "paceline_[\\w-]{43}",
+              // A TLS key in PEM format.
+              ".*PRIVATE KEY-----.*"),
+          Pattern.DOTALL);
 
   /** The files that have caused a warning. A file may be read several times during startup. */
   private static final Set<Path> warned = ConcurrentHashMap.newKeySet();
@@ -77,10 +98,23 @@ public final class SecretFile {
 
   /**
    * Returns the exception for a file that cannot be used. The reason must not quote the file's
-   * content.
+   * content. The message names the file, unless that name seems to be the secret itself.
    */
   public static KeyFileException unusable(String what, Path file, String reason) {
+    if (isSecretItself(file)) {
+      // Omit the reason too, because it may repeat the name.
+      return new KeyFileException(
+          "could not use "
+              + what
+              + ": it was not found, and its name looks like a key or token; put the secret into a file, and give that file's path");
+    }
     return new KeyFileException("could not use " + what + " " + file + ": " + reason);
+  }
+
+  /** Returns whether a secret seems to have been given instead of the path of its file. */
+  public static boolean isSecretItself(Path file) {
+    String name = file.toString().replace(File.separatorChar, '/').strip();
+    return SECRET.matcher(name).matches() && !Files.exists(file);
   }
 
   private static void requireProtected(String what, Path file, Set<PosixFilePermission> permissions)

@@ -3,6 +3,7 @@ package io.paceline.common.internal.tls;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.paceline.common.internal.files.FileProblem;
+import io.paceline.common.internal.files.SecretFile;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -53,7 +54,10 @@ record PemFile(Path path, String text) {
   }
 
   private static IOException unreadable(Path path, IOException e) {
-    return new IOException("could not read " + path + ": " + FileProblem.describe(path, e), e);
+    String reason = FileProblem.describe(path, e);
+    return SecretFile.isSecretItself(path)
+        ? SecretFile.unusable("PEM file", path, reason)
+        : new IOException("could not read " + path + ": " + reason, e);
   }
 
   /** Returns the certificates in file order, or throws if there are none. Ignores other blocks. */

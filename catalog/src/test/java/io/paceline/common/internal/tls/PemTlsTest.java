@@ -81,6 +81,16 @@ final class PemTlsTest {
   }
 
   @Test
+  void key_in_place_of_its_file_name_is_not_shown() throws IOException {
+    Path key = Path.of(String.join(" ", Files.readAllLines(first.key())));
+
+    assertThatThrownBy(() -> PemTls.server(first.certificate(), key))
+        .hasNoCause()
+        .hasMessageContaining("looks like a key")
+        .hasMessageNotContaining("PRIVATE KEY");
+  }
+
+  @Test
   void files_are_reloaded_after_a_second_even_with_the_same_modification_time() throws IOException {
     PemTls server = server(first);
     overwrite(first.certificate(), second.certificate());

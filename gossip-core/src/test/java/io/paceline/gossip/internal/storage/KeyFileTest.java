@@ -132,7 +132,13 @@ class KeyFileTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {KEY_32, "cg8StVXbQJ0gPvMd9o7yrg==", "/g8St//bQJ0gPvMd9o7yrg=="})
+  @ValueSource(
+      strings = {
+        KEY_32,
+        "cg8StVXbQJ0gPvMd9o7yrg==",
+        "/g8St//bQJ0gPvMd9o7yrg==",
+        "cg8StVXbQJ0gPvMd9o7yrgT3xk2LmW9a"
+      })
   void key_in_place_of_the_file_name_is_reported_without_showing_it(String key) {
     assertThatThrownBy(() -> KeyFile.read(Path.of(key)))
         .isInstanceOf(KeyFileException.class)
