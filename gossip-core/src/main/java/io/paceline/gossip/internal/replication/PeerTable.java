@@ -99,9 +99,9 @@ final class PeerTable {
     return peer != null && peer.isCapable() ? peer : null;
   }
 
-  /** See {@link SwimMath#shouldRetry}. */
-  boolean shouldRetry() {
-    return SwimMath.shouldRetry(random, capableCount() + 1);
+  /** See {@link SwimMath#isChosenToSend}. */
+  boolean isChosenToSend() {
+    return SwimMath.isChosenToSend(random, capableCount() + 1);
   }
 
   /** Returns a catalog-capable member, chosen at random. */

@@ -190,7 +190,7 @@ final class ReturnedOwners {
     }
     peers.randomOne().ifPresent(peer -> antiEntropy.compareWith(peer, true));
     for (Unconfirmed pending : byOwner.values().stream().limit(OWNERS_PER_ROUND).toList()) {
-      if (peers.shouldRetry()) {
+      if (peers.isChosenToSend()) {
         askOwner(pending.log);
       }
       byOwner.remove(pending.log.owner());

@@ -150,7 +150,7 @@ final class Dissemination {
     // gossip after a mass failure.
     long recentNanos = INTERVALS_TO_THE_DEAD * intervalNanos;
     SwimMember dead = context.table.randomDead(nowNanos - recentNanos);
-    if (dead != null && context.shouldRetry()) {
+    if (dead != null && context.isChosenToSend()) {
       gossip(nowNanos, dead);
     }
   }

@@ -280,7 +280,7 @@ final class Membership {
     if (former != null
         && former.state() == SwimState.LEFT
         && former.incarnation() >= returned.incarnation()
-        && context.shouldRetry()) {
+        && context.isChosenToSend()) {
       context.out.packet(
           returned.address(), List.of(former.suspectOrDeadMessage(context.localName)), false);
     }

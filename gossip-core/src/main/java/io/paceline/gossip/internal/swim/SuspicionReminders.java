@@ -56,7 +56,7 @@ final class SuspicionReminders {
     }
     // If every member reminded the suspect, they would flood it, so only a few do (rule M14). The
     // accuser always does, because it may be the only member that knows about the suspicion.
-    if (context.isLocal(suspicion.from()) || context.shouldRetry()) {
+    if (context.isLocal(suspicion.from()) || context.isChosenToSend()) {
       context.out.packet(
           suspect.address(), List.of(suspect.suspectOrDeadMessage(context.localName)), false);
     }

@@ -95,10 +95,10 @@ final class SwimContext {
 
   /**
    * Randomly decides whether we are one of the few members that send a message which every member
-   * has a reason to send; see {@link SwimMath#shouldRetry}. Always true with only a few members.
+   * has a reason to send; see {@link SwimMath#isChosenToSend}. Always true with only a few members.
    */
-  boolean shouldRetry() {
-    return SwimMath.shouldRetry(random, clusterSize());
+  boolean isChosenToSend() {
+    return SwimMath.isChosenToSend(random, clusterSize());
   }
 
   /** Returns up to {@code count} random alive peers. It may miss some if few members are alive. */

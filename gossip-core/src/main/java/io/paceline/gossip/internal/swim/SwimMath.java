@@ -9,17 +9,17 @@ import java.util.random.RandomGenerator;
 public final class SwimMath {
   private static final int PUSH_PULL_SCALE_FROM = 32;
 
-  private static final int RETRYING_MEMBERS = 8;
+  private static final int SENDING_MEMBERS = 8;
 
   private SwimMath() {}
 
   /**
-   * Randomly decides whether to resend a message to a peer that all {@code n} members are waiting
-   * for. Only about {@value #RETRYING_MEMBERS} of them do so each time. If all did, they would
-   * flood a peer that is already slow (rule M14).
+   * Randomly decides whether to send a message to a peer that all {@code n} members are waiting
+   * for. Only about {@value #SENDING_MEMBERS} of them do so each time. If all did, they would flood
+   * a peer that is already slow (rule M14).
    */
-  public static boolean shouldRetry(RandomGenerator random, int n) {
-    return n <= RETRYING_MEMBERS || random.nextInt(n) < RETRYING_MEMBERS;
+  public static boolean isChosenToSend(RandomGenerator random, int n) {
+    return n <= SENDING_MEMBERS || random.nextInt(n) < SENDING_MEMBERS;
   }
 
   /**

@@ -156,7 +156,7 @@ final class UnverifiedMembers {
   private void onDirectTimeout(long nowNanos, Candidate candidate) {
     // The candidate may just be slow, and all members are verifying it at once. If they all added
     // indirect and TCP pings they would flood it, so most wait until their last attempt (rule M14).
-    if ((candidate.attempts == MAX_ATTEMPTS || context.shouldRetry())
+    if ((candidate.attempts == MAX_ATTEMPTS || context.isChosenToSend())
         && fallbacks.tryTake(nowNanos)) {
       fallback(candidate);
     }
