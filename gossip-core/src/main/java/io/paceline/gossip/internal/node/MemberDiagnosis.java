@@ -31,7 +31,9 @@ public final class MemberDiagnosis {
                       + " network for a while"
                   : "has rejoined after leaving";
           case REFUTED ->
-              "was suspected, but is alive: it responded late, because of load or packet loss";
+              episode.stream().anyMatch(MemberDiagnosis::isOwnEarlierLeave)
+                  ? "has rejoined after leaving"
+                  : "was suspected, but is alive: it responded late, because of load or packet loss";
           case SUSPECTED, CONFIRMED -> "is suspected, and is declared dead unless it responds soon";
           case PROBE_FAILED -> "missed a probe, but is not suspected";
         };
@@ -64,6 +66,14 @@ public final class MemberDiagnosis {
         ? "this member has no record of the reason; ask another one"
         : witnesses.get(0)
             + " could not reach it, so its process or host has stopped, or the network between the two is down";
+  }
+
+  /**
+   * Returns whether the local member received the leave message of its previous process. It has to
+   * refute that message after an ordinary restart (rule M9).
+   */
+  private static boolean isOwnEarlierLeave(SuspicionEvent event) {
+    return event.kind() == Kind.SUSPECTED && event.detail().orElse("").equals("left");
   }
 
   /**

@@ -28,6 +28,7 @@ class MemberDiagnosisTest {
           SUSPECTED/a/, REFUTED/c/, SUSPECTED/b/                        | c is suspected
           DECLARED_DEAD/a/, LEFT/c/                                     | c left
           LEFT/c/, REJOINED/c/                                              | c has rejoined after leaving
+          SUSPECTED/c/left, REFUTED/c/                                  | c has rejoined after leaving
           """)
   void the_last_episode_of_a_history_decides_the_conclusion(String events, String conclusion) {
     List<SuspicionEvent> history =
