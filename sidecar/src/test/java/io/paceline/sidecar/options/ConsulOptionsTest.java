@@ -77,10 +77,11 @@ class ConsulOptionsTest {
     ConsulRole settings =
         settings(
             "--consul c --catalog-source gossip --consul-consistency consistent"
-                + " --consul-max-stale 5m --consul-register true");
+                + " --consul-max-stale 5m --consul-register false");
     assertThat(settings.source()).isEqualTo(CatalogSource.GOSSIP);
     assertThat(settings.servers().settings().consistency()).isEqualTo(ReadConsistency.CONSISTENT);
     assertThat(settings.servers().settings().maxStale()).isEqualTo(Duration.ofMinutes(5));
+    assertThat(settings.register()).isFalse();
   }
 
   @Test
