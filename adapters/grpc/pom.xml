@@ -49,7 +49,7 @@
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>paceline-testkit</artifactId>
+      <artifactId>paceline</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -12,10 +12,8 @@ import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.paceline.Paceline;
-import io.paceline.testkit.TestCluster;
-import io.paceline.testkit.TestClusterExtension;
-import io.paceline.testkit.TestNode;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -24,31 +22,27 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Tests failover between real gRPC servers, each of which has its own gossip node. */
 @Timeout(180)
-@ExtendWith(TestClusterExtension.class)
 class GrpcFailoverTest {
   private static final int CALLS = 20;
 
   private final List<Runnable> closers = new ArrayList<>();
-  private TestCluster cluster;
   private Paceline client;
   private ManagedChannel channel;
 
-  private record Peer(TestNode node, Server server) {
+  private record Peer(Paceline node, Server server) {
     /** Simulates kill -9 by stopping the node and the server without a graceful shutdown. */
     void kill() {
-      node.crash();
+      node.abort();
       server.shutdownNow();
     }
   }
 
   @BeforeEach
-  void start(TestCluster cluster) {
-    this.cluster = cluster;
-    client = cluster.start("client").paceline();
+  void start() throws IOException {
+    client = member("client");
     var resolver = new PacelineNameResolverProvider(client::service);
     channel =
         WhoService.channelTo("paceline:///orders", InsecureChannelCredentials.create(), resolver)
@@ -61,6 +55,22 @@ class GrpcFailoverTest {
     closers.forEach(Runnable::run);
   }
 
+  private Paceline member(String name, String... seeds) throws IOException {
+    Paceline member =
+        Paceline.builder()
+            .node(name)
+            .bind("127.0.0.1:0")
+            .join(seeds)
+            .gossip(
+                gossip ->
+                    gossip
+                        .probeInterval(Duration.ofMillis(200))
+                        .suspicionTimeout(Duration.ofSeconds(2)))
+            .start();
+    closers.add(member::abort);
+    return member;
+  }
+
   private Peer peer(String name) throws IOException {
     Server server =
         Grpc.newServerBuilderForPort(0, InsecureServerCredentials.create())
@@ -68,8 +78,8 @@ class GrpcFailoverTest {
             .build()
             .start();
     closers.add(server::shutdownNow);
-    TestNode node = cluster.start(name);
-    node.paceline().register("orders", server.getPort());
+    Paceline node = member(name, "127.0.0.1:" + client.gossip().orElseThrow().address().getPort());
+    node.register("orders", server.getPort());
     return new Peer(node, server);
   }
 
@@ -95,8 +105,7 @@ class GrpcFailoverTest {
 
     a.kill();
     awaitAnswers("b");
-    cluster.awaitConverged();
-    assertThat(client.catalog().lookupRegistered("orders").entries()).hasSize(1);
+    await().until(() -> client.catalog().lookupRegistered("orders").entries().size() == 1);
     assertThat(answers()).containsExactly("b");
 
     peer("c");
