@@ -1,5 +1,6 @@
-package io.paceline;
+package io.paceline.system.library;
 
+import io.paceline.Paceline;
 import io.paceline.catalog.internal.lookup.DefaultServiceCatalog;
 import io.paceline.common.internal.memory.HeapBudget;
 import io.paceline.gossip.internal.transport.Faults;

@@ -1,4 +1,4 @@
-package io.paceline;
+package io.paceline.system.library;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
+import io.paceline.Paceline;
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.Freshness;
