@@ -16,11 +16,14 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The main classes of all modules. Importing them takes seconds, so the tests share one import. */
+/**
+ * The main classes of the shipped modules. Importing them takes seconds, so the tests share one
+ * import.
+ */
 final class CompiledProject {
   static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
   static final List<Path> MODULES =
-      find("<module>(.*)</module>", "pom.xml")
+      find("<module>(?!tests/|tools/|examples)(.*)</module>", "pom.xml")
           .map(module -> ROOT.resolve(module.group(1)))
           .toList();
   static final JavaClasses CLASSES = importClasses();
@@ -31,8 +34,6 @@ final class CompiledProject {
     List<Path> outputs =
         MODULES.stream()
             .filter(module -> Files.exists(module.resolve("src/main/java")))
-            // Benchmarks aren't built.
-            .filter(module -> !module.getFileName().toString().contains("benchmark"))
             .map(module -> module.resolve("target/classes"))
             .toList();
     assertThat(outputs).as("build the whole project first").allMatch(Files::exists);
