@@ -37,6 +37,19 @@ jobs:
             **/target/fuzz/crash-*
             tests/faults/target/runs
 
+  # The part "applications" runs these tests with our own build of Consul. They have never been tried with the official image.
+  consul-docker:
+    runs-on: ubuntu-latest
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - run: mvn -B verify -Pconsul-docker -pl consul-agentless/ecwid -am
+
   # Not a part of .ci/extended, because its result depends on an online database.
   vulnerabilities:
     runs-on: ubuntu-latest
