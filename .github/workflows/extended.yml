@@ -63,6 +63,6 @@ jobs:
           cache: maven
       - uses: mamba-org/setup-micromamba@v2
       - run: micromamba create -qy -p "$RUNNER_TEMP/osv" --override-channels -c conda-forge osv-scanner=2.2.2
-      - run: mvn -B install -Dmaven.test.skip -pl sidecar -am
-      - run: mvn -B cyclonedx:makeBom -Prelease -pl sidecar
-      - run: '"$RUNNER_TEMP/osv/bin/osv-scanner" scan source --lockfile sidecar/target/bom.json'
+      # The agent and each published module get a bill of materials. The root's would add the examples and the test tools.
+      - run: mvn -B -T1 verify -Prelease -Dmaven.test.skip -Dmaven.javadoc.skip -Dgpg.skip
+      - run: find . -path './*/target/bom.json' -printf '--lockfile=%p\n' | xargs "$RUNNER_TEMP/osv/bin/osv-scanner" scan source
