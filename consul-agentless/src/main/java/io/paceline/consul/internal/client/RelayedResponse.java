@@ -19,6 +19,18 @@ public record RelayedResponse(
   public static final long MAX_BUFFER_BYTES =
       Math.min(Runtime.getRuntime().maxMemory() / 16, 64 << 20);
 
+  /**
+   * Returns the {@code X-Consul-Index} header, or empty if it is missing or malformed. The value is
+   * unsigned, because the index of the event list is a 64-bit hash.
+   */
+  public Optional<Long> index() {
+    try {
+      return Optional.ofNullable(headers.get("X-Consul-Index")).map(Long::parseUnsignedLong);
+    } catch (NumberFormatException e) {
+      return Optional.empty();
+    }
+  }
+
   /** Returns a copy in which the given headers are added or replaced. */
   public RelayedResponse withHeaders(Map<String, String> more) {
     Map<String, String> all = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
