@@ -73,7 +73,8 @@ public final class MemberDiagnosis {
    * refute that message after an ordinary restart (rule M9).
    */
   private static boolean isOwnEarlierLeave(SuspicionEvent event) {
-    return event.kind() == Kind.SUSPECTED && event.detail().orElse("").equals("left");
+    return event.kind() == Kind.SUSPECTED
+        && event.detail().orElse("").equals(SuspicionEvent.LEFT_DETAIL);
   }
 
   /**

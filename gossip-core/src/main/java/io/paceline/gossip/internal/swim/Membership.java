@@ -631,7 +631,8 @@ final class Membership {
     } else if (!context.isLocal(dead.node())) {
       applyDead(nowNanos, known, dead);
     } else {
-      local.refute(nowNanos, dead.incarnation(), dead.from(), dead.left() ? "left" : "dead");
+      String claim = dead.left() ? SuspicionEvent.LEFT_DETAIL : "dead";
+      local.refute(nowNanos, dead.incarnation(), dead.from(), claim);
       replyToStaleSuspicion(nowNanos, sender, dead.node(), dead.incarnation());
     }
   }

@@ -17,6 +17,12 @@ import java.util.Optional;
 public record SuspicionEvent(
     Instant at, Kind kind, long incarnation, Optional<String> by, Optional<String> detail) {
 
+  /**
+   * The detail of a {@link Kind#SUSPECTED} event that records a leave message about the local
+   * member, which then refutes it.
+   */
+  public static final String LEFT_DETAIL = "left";
+
   /** Creates an event. Pass an empty string for an absent {@code by} or {@code detail}. */
   public static SuspicionEvent of(
       Instant at, Kind kind, long incarnation, String by, String detail) {
