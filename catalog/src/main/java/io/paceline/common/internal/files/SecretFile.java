@@ -34,8 +34,6 @@ public final class SecretFile {
               "|",
               // A gossip key of 16 or 32 bytes.
               "[A-Za-z0-9+/]{16,}={1,2}",
-              // One of 24 bytes, which has no padding. A Path drops doubled and trailing slashes.
-              "(?=.*[A-Z])(?=.*[a-z])[A-Za-z0-9+/]{28,32}",
               // A keyring in JSON.
               "\\[\\s*\".*",
               // A Consul token.
@@ -45,6 +43,13 @@ public final class SecretFile {
               // A TLS key in PEM format.
               ".*PRIVATE KEY-----.*"),
           Pattern.DOTALL);
+
+  /**
+   * Matches a gossip key of 24 bytes, but also some ordinary paths, because such a key has no
+   * padding. The length varies because a Path drops doubled and trailing slashes.
+   */
+  private static final Pattern UNPADDED_KEY =
+      Pattern.compile("(?=.*[A-Z])(?=.*[a-z])[A-Za-z0-9+/]{28,32}");
 
   /** The files that have caused a warning. A file may be read several times during startup. */
   private static final Set<Path> warned = ConcurrentHashMap.newKeySet();
@@ -114,7 +119,23 @@ public final class SecretFile {
   /** Returns whether a secret seems to have been given instead of the path of its file. */
   public static boolean isSecretItself(Path file) {
     String name = file.toString().replace(File.separatorChar, '/').strip();
-    return SECRET.matcher(name).matches() && !Files.exists(file);
+    boolean looksSecret =
+        SECRET.matcher(name).matches()
+            || (UNPADDED_KEY.matcher(name).matches() && !isInExistingDirectory(file));
+    return looksSecret && !Files.exists(file);
+  }
+
+  /**
+   * Returns whether the path is absolute and its directory exists. The root does not count, because
+   * one key in 64 begins with a slash. Relative paths do not count either, because one key in 4,096
+   * begins with the name of a given one-letter directory and a slash.
+   */
+  private static boolean isInExistingDirectory(Path file) {
+    Path directory = file.getParent();
+    return file.isAbsolute()
+        && directory != null
+        && directory.getNameCount() > 0
+        && Files.isDirectory(directory);
   }
 
   private static void requireProtected(String what, Path file, Set<PosixFilePermission> permissions)

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.paceline.common.KeyFileException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,6 +17,8 @@ class SecretFileTest {
         "cg8StVXbQJ0gPvMd9o7yrg==",
         "cg8StVXbQJ0gPvMd9o7yrgT3xk2LmW9a",
         "/g8St//bQJ0gPvMd9o7yrgT3xk2LmW9/",
+        "/g8StVXbQJ0gPvMd9o7yrgT3xk2LmW9a",
+        "/etc/cg8StVXbQJ0gPvMd9o7yrg==",
         "8f14e45f-ceea-467f-a0e6-1b2c3d4e5f60",
         "paceline_cg8StVXbQJ0gPvMd9o7yrgT3xk2LmW9a-_Zq81hYt0c"
       })
@@ -47,5 +50,11 @@ class SecretFileTest {
 
     assertThatThrownBy(() -> SecretFile.read("key file", file))
         .hasMessage("could not use key file " + file + ": it does not exist");
+  }
+
+  @Test
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "there is no /etc")
+  void missing_file_in_an_existing_directory_is_named_even_if_its_path_could_be_a_key() {
+    missing_file_is_named("/etc/MissingPacelineGossipKey");
   }
 }
