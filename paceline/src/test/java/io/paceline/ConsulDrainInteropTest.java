@@ -119,6 +119,23 @@ class ConsulDrainInteropTest {
     awaitRequests(old);
   }
 
+  /** The caller polls, so its copy of Consul's catalog lacks the replacement at first. */
+  @Test
+  @Promise("S3")
+  void drain_waits_for_a_replacement_that_gossip_does_not_know() throws Exception {
+    Paceline caller =
+        start(Paceline.builder().node("caller").bind("127.0.0.1:0").consul(c -> c.maxWatches(0)));
+    Paceline old = startInstance("web-0", caller).member();
+    Paceline replacement = start(Paceline.builder().node("web-1"));
+    ServiceChooser web = caller.service("web");
+    web.await(TIMEOUT);
+
+    replacement.awaitConsul(replacement.register("web", 80), TIMEOUT);
+    old.registry().drain("web", TIMEOUT).join();
+
+    assertThat(web.choose().orElseThrow().node().name()).isEqualTo("paceline-web-1");
+  }
+
   @Test
   @Promise("S3")
   void member_applies_and_acknowledges_a_drain_while_consul_hangs() throws Exception {

@@ -37,6 +37,11 @@ public enum Availability {
     return isSuspect ? SUSPECT : NORMAL;
   }
 
+  /** Returns the best rank of the given instances, or {@link #CRITICAL} if there are none. */
+  public static Availability best(List<ServiceEntry> entries) {
+    return entries.stream().map(Availability::of).min(naturalOrder()).orElse(CRITICAL);
+  }
+
   /**
    * Returns a predicate that matches the candidates to use.
    *
@@ -44,8 +49,7 @@ public enum Availability {
    *     first, or they may remove the instances that a worse one was skipped for
    */
   public static Predicate<ServiceEntry> bestAmong(List<ServiceEntry> candidates) {
-    Availability best =
-        candidates.stream().map(Availability::of).min(naturalOrder()).orElse(NORMAL);
+    Availability best = best(candidates);
     return entry -> best != CRITICAL && of(entry) == best;
   }
 }
