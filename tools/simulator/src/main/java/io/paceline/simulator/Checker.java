@@ -25,7 +25,7 @@ public interface Checker {
   default void onSent(VirtualNode node, List<Message> parts) {}
 
   /** Called before a node receives a packet or a stream message. */
-  default void onReceiving(VirtualNode node) {}
+  default void onReceiving(VirtualNode node, List<Message> parts) {}
 
   /** Called when the node's engine has accepted a command, before the resulting events. */
   default void onCommand(VirtualNode node, Command command) {}

@@ -132,9 +132,9 @@ public final class Simulation {
   }
 
   /**
-   * Returns whether pings between two nodes will be acked on time, meaning that both processes are
-   * responsive and no traffic is dropped, delayed or forged. Under degraded network conditions, TCP
-   * must also work, because a few UDP pings aren't a reliable test.
+   * Returns whether pings between two nodes will be acked, meaning that both processes are
+   * responsive and no traffic is dropped, held back or forged. Under degraded network conditions,
+   * TCP must also work, because a few UDP pings aren't a reliable test.
    */
   public boolean isReachable(VirtualNode from, VirtualNode to) {
     NetworkOptions net = network.options();
@@ -393,8 +393,10 @@ public final class Simulation {
     checkers.forEach(checker -> checker.onStarted(node));
   }
 
-  void receiving(VirtualNode node) {
-    checkers.forEach(checker -> checker.onReceiving(node));
+  void receiving(VirtualNode node, List<Message> parts) {
+    if (checksEvents()) {
+      checkers.forEach(checker -> checker.onReceiving(node, parts));
+    }
   }
 
   void stopping(VirtualNode node) {

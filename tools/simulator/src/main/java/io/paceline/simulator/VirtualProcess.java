@@ -64,14 +64,14 @@ final class VirtualProcess implements Outbox {
   }
 
   void onPacket(PeerAddress from, List<Message> parts) {
-    simulation.receiving(node);
+    simulation.receiving(node, parts);
     simulation.cpu().chargePacket(parts);
     engine.onPacket(begin(), from, parts);
     settle();
   }
 
   void onStream(StreamId id, Message message) {
-    simulation.receiving(node);
+    simulation.receiving(node, List.of(message));
     simulation.cpu().chargeStream(message);
     engine.onStream(begin(), id, message);
     settle();

@@ -6,28 +6,40 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceView;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.internal.message.Message;
+import io.paceline.gossip.internal.message.Message.Ack;
 import io.paceline.gossip.internal.message.Message.Ping;
 import io.paceline.gossip.internal.message.PeerAddress;
 import io.paceline.gossip.internal.serf.SerfMemberEvent;
 import io.paceline.simulator.Checker;
 import io.paceline.simulator.Simulation;
 import io.paceline.simulator.VirtualNode;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
 /**
  * Checks that no node hides a reachable member's instances (rule S1). A member may be hidden only
- * if it is {@linkplain Simulation#isReachable unreachable} now or was unreachable when the node
- * pinged it. In that case all of its instances must be hidden and, to avoid false negatives, the
- * affected services must no longer be reported as current.
+ * if it is {@linkplain Simulation#isReachable unreachable} now, if it was unreachable when the node
+ * pinged it, or if jitter has delayed its acks for the whole wait that rule S2 requires. In that
+ * case all of its instances must be hidden and, to avoid false negatives, the affected services
+ * must no longer be reported as current.
  */
 public final class ReachableIsNotHidden implements Checker {
+  /** A ping that the member will ack. Its retransmissions have the same sequence number. */
+  private record SentPing(String member, Duration firstSentAt, boolean acked) {}
+
   private final Simulation simulation;
 
   /** For each node, the members that have missed one of its pings since their last refutation. */
   private final PerNode<Set<String>> missed = new PerNode<>(HashSet::new);
+
+  /** For each node, its pings to reachable members, by sequence number. */
+  private final PerNode<Map<Long, SentPing>> sent = new PerNode<>(HashMap::new);
 
   private boolean hiding;
 
@@ -38,14 +50,29 @@ public final class ReachableIsNotHidden implements Checker {
   @Override
   public void onStarted(VirtualNode node) {
     missed.forget(node);
+    sent.forget(node);
   }
 
   @Override
   public void onSent(VirtualNode node, List<Message> parts) {
-    if (parts.get(0) instanceof Ping ping
-        && ping.target() != null
-        && !reaches(node, ping.node(), ping.target())) {
-      missed.of(node).add(ping.node());
+    if (parts.get(0) instanceof Ping ping && ping.target() != null) {
+      if (reaches(node, ping.node(), ping.target())) {
+        sent.of(node).putIfAbsent(ping.seqNo(), new SentPing(ping.node(), simulation.now(), false));
+      } else {
+        missed.of(node).add(ping.node());
+      }
+    }
+  }
+
+  @Override
+  public void onReceiving(VirtualNode node, List<Message> parts) {
+    for (Message part : parts) {
+      if (part instanceof Ack ack) {
+        sent.of(node)
+            .computeIfPresent(
+                ack.seqNo(),
+                (seqNo, ping) -> new SentPing(ping.member(), ping.firstSentAt(), true));
+      }
     }
   }
 
@@ -57,11 +84,33 @@ public final class ReachableIsNotHidden implements Checker {
     } else if (member.crashed()) {
       hiding = true;
       if (!missed.of(node).contains(member.name())
-          && reaches(node, member.name(), PeerAddress.of(member.address()))) {
+          && reaches(node, member.name(), PeerAddress.of(member.address()))
+          && !isAckOverdue(node, member.name())) {
         throw simulation.broken(
             node, "hides the instances of " + member.name() + ", which it can reach");
       }
     }
+  }
+
+  /**
+   * Returns whether the node has waited for an ack for as long as rule S2 requires, which is a
+   * tenth of the probe timeout and at least three round trips. The network's jitter has no upper
+   * bound, so no wait is long enough for every ack.
+   */
+  private boolean isAckOverdue(VirtualNode node, String member) {
+    Duration shortestRoundTrip = simulation.networkOptions().minDelay().multipliedBy(2);
+    Duration required =
+        Collections.max(
+            List.of(
+                simulation.options().swim().probe().timeout().dividedBy(10),
+                shortestRoundTrip.multipliedBy(3)));
+    // The node's own clock may run fast.
+    Duration drift =
+        required.multipliedBy(simulation.options().clockDriftPpm()).dividedBy(1_000_000);
+    Duration sentBy = simulation.now().minus(required).plus(drift);
+    return sent.of(node).values().stream()
+        .filter(ping -> ping.member().equals(member) && !ping.acked())
+        .anyMatch(ping -> ping.firstSentAt().compareTo(sentBy) <= 0);
   }
 
   @Override

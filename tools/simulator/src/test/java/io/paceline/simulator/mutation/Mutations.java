@@ -120,6 +120,11 @@ final class Mutations {
             "onAck",
             doesNothing()),
         new Mutation(
+            "a crash check does not wait for a distant member",
+            SWIM + "CrashDetector$Check",
+            "step",
+            getsZeroFrom("timeoutNanos")),
+        new Mutation(
             "hiding causes a false negative",
             CATALOG + "IncompleteServices",
             "onCrash",

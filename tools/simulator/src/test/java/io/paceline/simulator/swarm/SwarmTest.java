@@ -34,6 +34,12 @@ class SwarmTest {
     assertThat(report.agreedAfter()).isLessThan(Duration.ofSeconds(90));
   }
 
+  /** Two watchers are cut off, and a third member's acks take more than three round trips. */
+  @Test
+  void a_member_that_is_hidden_because_of_jitter_returns() {
+    pass(10, 366_009_417_073L);
+  }
+
   private static void pass(int nodes, long seed) {
     SwarmReport report = new Swarm(seed, nodes, DURATION, null).run();
 
