@@ -70,12 +70,12 @@ class ShortageTest {
 
     public static void main(String[] args) throws Exception {
       Awaitility.setDefaultTimeout(Duration.ofMinutes(1));
-      Paceline member =
-          Paceline.builder().node("a").bind("127.0.0.1:0").dataDir(Path.of(args[1])).start();
+      Paceline.Builder member = Paceline.builder().node("a").bind("127.0.0.1:0");
       if (args[0].equals("threads")) {
-        lackThreads(member);
+        lackThreads(member.dataDir(Path.of(args[1])).start());
       } else {
-        lackDescriptors(member);
+        // It has no data directory, because a write during the shortage would rightly log an error.
+        lackDescriptors(member.start());
       }
       System.out.println("recovered");
     }
