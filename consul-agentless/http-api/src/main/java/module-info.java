@@ -9,13 +9,7 @@ open module io.paceline.http {
   requires com.github.benmanes.caffeine;
   requires com.google.gson;
   requires com.google.re2j;
-  requires io.netty.buffer;
-  requires io.netty.codec;
-  requires io.netty.codec.http;
   requires io.netty.common;
-  requires io.netty.handler;
-  requires io.netty.transport;
-  requires io.netty.transport.classes.epoll;
   requires org.slf4j;
 
   exports io.paceline.http.internal to

@@ -5,7 +5,7 @@ import io.paceline.http.internal.access.Permission;
 import io.paceline.http.internal.routing.HttpProblem;
 import io.paceline.http.internal.routing.HttpReply;
 import io.paceline.http.internal.routing.Router;
-import io.paceline.http.internal.server.HttpServer;
+import io.paceline.sidecar.http.HttpServer;
 import io.paceline.sidecar.secrets.OwnerToken;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;

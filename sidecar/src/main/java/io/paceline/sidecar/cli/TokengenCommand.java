@@ -3,7 +3,7 @@ package io.paceline.sidecar.cli;
 import io.paceline.common.internal.files.FileProblem;
 import io.paceline.common.internal.files.SecretFile;
 import io.paceline.http.internal.access.Permissions;
-import io.paceline.http.internal.server.HttpTokens;
+import io.paceline.sidecar.http.HttpTokens;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

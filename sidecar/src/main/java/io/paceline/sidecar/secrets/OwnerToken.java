@@ -5,7 +5,7 @@ import com.google.gson.JsonParseException;
 import io.paceline.common.internal.files.AtomicFile;
 import io.paceline.common.internal.files.SecretFile;
 import io.paceline.http.internal.access.Identity;
-import io.paceline.http.internal.server.HttpTokens;
+import io.paceline.sidecar.http.HttpTokens;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.Inet6Address;

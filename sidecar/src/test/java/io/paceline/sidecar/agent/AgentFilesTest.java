@@ -9,8 +9,8 @@ import static org.awaitility.Awaitility.await;
 
 import ch.qos.logback.classic.Level;
 import io.paceline.http.internal.access.Permissions;
-import io.paceline.http.internal.server.HttpTokens;
 import io.paceline.sidecar.cli.Agents;
+import io.paceline.sidecar.http.HttpTokens;
 import io.paceline.sidecar.log.AgentLog;
 import io.paceline.sidecar.log.CapturedLog;
 import io.paceline.sidecar.log.LogFormat;

@@ -6,7 +6,7 @@ import io.paceline.catalog.Bytes;
 import io.paceline.gossip.internal.storage.KeyFile;
 import io.paceline.http.internal.access.Identity;
 import io.paceline.http.internal.access.Permissions;
-import io.paceline.http.internal.server.HttpTokens;
+import io.paceline.sidecar.http.HttpTokens;
 import io.paceline.testing.Promise;
 import io.paceline.testing.Secrets;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package io.paceline.sidecar.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.http.internal.access.Permissions;
-import io.paceline.http.internal.server.HttpTokens;
+import io.paceline.sidecar.http.HttpTokens;
 import io.paceline.testing.Interop;
 import io.paceline.testing.RealProgram;
 import io.paceline.testing.Secrets;

@@ -1,5 +1,5 @@
 /** A small HTTP/1.1 server with resource limits, independent of any endpoint. */
 @NullMarked
-package io.paceline.http.internal.server;
+package io.paceline.sidecar.http;
 
 import org.jspecify.annotations.NullMarked;

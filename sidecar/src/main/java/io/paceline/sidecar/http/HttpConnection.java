@@ -1,4 +1,4 @@
-package io.paceline.http.internal.server;
+package io.paceline.sidecar.http;
 
 import static io.netty.handler.codec.http.HttpVersion.HTTP_1_1;
 
@@ -20,7 +20,7 @@ import io.paceline.http.internal.routing.HttpCaller;
 import io.paceline.http.internal.routing.HttpHandler;
 import io.paceline.http.internal.routing.HttpReply;
 import io.paceline.http.internal.routing.HttpStream;
-import io.paceline.http.internal.server.RequestReader.Received;
+import io.paceline.sidecar.http.RequestReader.Received;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;

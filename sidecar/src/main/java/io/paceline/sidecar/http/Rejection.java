@@ -1,4 +1,4 @@
-package io.paceline.http.internal.server;
+package io.paceline.sidecar.http;
 
 import io.paceline.http.internal.routing.HttpReply;
 

@@ -1,4 +1,4 @@
-package io.paceline.http.internal.server;
+package io.paceline.sidecar.http;
 
 import io.paceline.common.internal.hash.Sha256;
 import io.paceline.http.internal.access.Identity;

@@ -1,4 +1,4 @@
-package io.paceline.http.internal.server;
+package io.paceline.sidecar.http;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http.HttpContent;

@@ -1,4 +1,4 @@
-package io.paceline.http.internal.server;
+package io.paceline.sidecar.http;
 
 import static io.netty.handler.codec.http.HttpVersion.HTTP_1_1;
 

@@ -1,4 +1,4 @@
-package io.paceline.http.internal.server;
+package io.paceline.sidecar.http;
 
 import io.netty.util.NetUtil;
 import io.paceline.catalog.HostAndPort;

@@ -1,4 +1,4 @@
-package io.paceline.http.internal.server;
+package io.paceline.sidecar.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -16,7 +16,7 @@ import io.paceline.common.internal.memory.HeapBudget;
 import io.paceline.common.internal.memory.HeapShare;
 import io.paceline.http.internal.access.AuditLog;
 import io.paceline.http.internal.routing.HttpCall;
-import io.paceline.http.internal.server.RequestReader.Received;
+import io.paceline.sidecar.http.RequestReader.Received;
 import io.paceline.testing.Promise;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

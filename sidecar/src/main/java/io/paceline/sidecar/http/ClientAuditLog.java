@@ -1,4 +1,4 @@
-package io.paceline.http.internal.server;
+package io.paceline.sidecar.http;
 
 import io.paceline.common.internal.validation.DisplayText;
 import io.paceline.gossip.internal.message.PeerAddress;
