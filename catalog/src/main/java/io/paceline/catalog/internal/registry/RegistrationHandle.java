@@ -147,7 +147,7 @@ final class RegistrationHandle implements ServiceRegistration {
 
   @Override
   public Acknowledgements drain() {
-    Instant until = Instant.now().plus(LocalRegistry.STOP_TIME);
+    Instant until = Instant.now().plus(Drains.STOP_TIME);
     UnaryOperator<ServiceInstance> draining =
         old -> InstanceBuilder.from(old).drainingUntil(until).build();
     try {
