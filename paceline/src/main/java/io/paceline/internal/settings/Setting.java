@@ -19,12 +19,25 @@ public final class Setting<T> {
     void apply(ComponentBuilders to, T value) throws IOException;
   }
 
+  /** The nested builder that has a setting's Java method, as in {@code dns(d -> d.domain(...))}. */
+  enum Group {
+    GOSSIP,
+    DNS,
+    MDNS,
+    CONSUL,
+    AGENT;
+
+    private String method() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
   private final String section;
   private final String name;
   private final ValueType<T> type;
   private final List<String> help = new ArrayList<>();
   private String defaultText = "";
-  private boolean inGossipGroup;
+  private @Nullable Group group;
   private @Nullable Setting<?> prerequisite;
   private @Nullable Effect<T> effect;
 
@@ -61,9 +74,12 @@ public final class Setting<T> {
     return this;
   }
 
-  /** Declares that Java sets this on the gossip node's builder, not on Paceline's. */
-  Setting<T> inGossipGroup() {
-    inGossipGroup = true;
+  /**
+   * Declares that Java sets this on a nested builder, not on Paceline's. Except for gossip, the
+   * setting's name must begin with the group's, as {@code dns-domain} does.
+   */
+  Setting<T> in(Group group) {
+    this.group = group;
     return this;
   }
 
@@ -119,7 +135,7 @@ public final class Setting<T> {
    * paceline.dns.domain}.
    */
   public String property() {
-    return "paceline." + name.replaceFirst("^(dns|mdns|consul|agent)-", "$1.");
+    return "paceline." + prefix().replace('-', '.') + nameInGroup();
   }
 
   /**
@@ -127,14 +143,18 @@ public final class Setting<T> {
    * it belongs to a group.
    */
   public String method() {
-    String[] parts =
-        inGossipGroup
-            ? new String[] {"gossip", name}
-            : name.split("(?<=^(dns|mdns|consul|agent))-", -1);
-    String method = OptionNames.JAVA.of(parts[parts.length - 1]);
-    return parts.length == 1
+    String method = OptionNames.JAVA.of(nameInGroup());
+    return group == null
         ? method
-        : "%1$s(%2$c -> %2$c.%3$s(...))".formatted(parts[0], parts[0].charAt(0), method);
+        : "%1$s(%2$c -> %2$c.%3$s(...))".formatted(group.method(), group.method().charAt(0), method);
+  }
+
+  private String prefix() {
+    return group == null || group == Group.GOSSIP ? "" : group.method() + "-";
+  }
+
+  private String nameInGroup() {
+    return name.substring(prefix().length());
   }
 
   @Override
