@@ -146,7 +146,8 @@ public final class Setting<T> {
     String method = OptionNames.JAVA.of(nameInGroup());
     return group == null
         ? method
-        : "%1$s(%2$c -> %2$c.%3$s(...))".formatted(group.method(), group.method().charAt(0), method);
+        : "%1$s(%2$c -> %2$c.%3$s(...))"
+            .formatted(group.method(), group.method().charAt(0), method);
   }
 
   private String prefix() {
