@@ -2,15 +2,12 @@ package io.paceline.dns.internal.records;
 
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.internal.snapshot.Origin;
+import io.paceline.common.internal.hash.Sha256;
 import io.paceline.common.internal.validation.Names;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.text.Normalizer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -98,7 +95,7 @@ public final class InstanceName {
 
   /** Appends a digest, to disambiguate instances that differ only in case or punctuation. */
   private static String uniqueName(ServiceEntry entry) {
-    return defaultName(entry) + "-" + digest(identity(entry).getBytes(StandardCharsets.UTF_8));
+    return defaultName(entry) + "-" + digest(identity(entry));
   }
 
   private static String identity(ServiceEntry entry) {
@@ -115,15 +112,10 @@ public final class InstanceName {
     while ((utf8[end] & 0xc0) == 0x80) {
       end--;
     }
-    return new String(utf8, 0, end, StandardCharsets.UTF_8) + "-" + digest(utf8);
+    return new String(utf8, 0, end, StandardCharsets.UTF_8) + "-" + digest(name);
   }
 
-  private static String digest(byte[] utf8) {
-    try {
-      byte[] whole = MessageDigest.getInstance("SHA-256").digest(utf8);
-      return HexFormat.of().formatHex(Arrays.copyOf(whole, DIGEST_BYTES));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java platform has SHA-256", e);
-    }
+  private static String digest(String text) {
+    return Sha256.hex(text).substring(0, 2 * DIGEST_BYTES);
   }
 }

@@ -1,11 +1,8 @@
 package io.paceline.gossip.internal.wire;
 
 import io.paceline.catalog.Bytes;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
+import io.paceline.common.internal.hash.Sha256;
 import java.util.Base64;
-import java.util.HexFormat;
 
 /** Computes fingerprints that identify gossip keys in logs and tables without revealing them. */
 public final class KeyFingerprint {
@@ -22,21 +19,11 @@ public final class KeyFingerprint {
    * Returns the fingerprint of a base64-encoded key reported by a peer. The text is not validated.
    */
   public static String ofBase64(String key) {
-    return sha256(key).substring(0, DIGITS);
+    return Sha256.hex(key).substring(0, DIGITS);
   }
 
   /** Returns the fingerprint of a keyring, which depends on both its keys and their order. */
   public static String of(Keyring ring) {
-    return sha256(KeyringFile.format(ring));
-  }
-
-  private static String sha256(String text) {
-    try {
-      byte[] hash =
-          MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.US_ASCII));
-      return HexFormat.of().formatHex(hash);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JVM has SHA-256", e);
-    }
+    return Sha256.hex(KeyringFile.format(ring));
   }
 }
