@@ -12,7 +12,8 @@ import java.util.regex.Pattern;
  *
  * <p>Callers build URLs from the addresses in the catalog. An address that could contain a
  * character such as {@code /}, {@code @} or {@code ?} would let whoever registers an instance
- * choose the path of their requests.
+ * choose the path of their requests. Netty's {@code NetUtil} cannot replace this class, because it
+ * accepts any text as the zone of an IPv6 address, as in {@code fe80::1%a/b@c}.
  */
 public final class Hosts {
   private static final String OCTET = "(25[0-5]|2[0-4]\\d|1?\\d?\\d)";

@@ -74,7 +74,10 @@ public record Cidr(InetAddress network, int prefix) {
         "\"" + text + "\" must be a block of addresses like 10.0.0.0/8 or fd00::/8");
   }
 
-  /** Returns whether this block contains the given address. */
+  /**
+   * Returns whether this block contains the given address. Netty's {@code IpSubnetFilterRule} is no
+   * substitute: in 4.1.92, it finds {@code ff02::1} in {@code fd00::/8}.
+   */
   public boolean contains(InetAddress address) {
     return Arrays.equals(network.getAddress(), masked(address, prefix));
   }

@@ -25,6 +25,7 @@ final class CidrTest {
     "::/0, 10.0.0.1, false",
     "fd00::/8, fdff::1, true",
     "fd00::/8, fe80::1, false",
+    "fd00::/8, ff02::1, false",
     "2001:db8::/33, 2001:db8:7fff::1, true",
     "2001:db8::/33, 2001:db8:8000::1, false",
     "10.0.0.1, 10.0.0.1, true",
