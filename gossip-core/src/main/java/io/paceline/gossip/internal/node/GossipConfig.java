@@ -7,20 +7,15 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.common.internal.collect.OrderedMap;
 import io.paceline.common.internal.validation.Arguments;
 import io.paceline.common.internal.validation.DisplayText;
-import io.paceline.common.internal.validation.Names;
 import io.paceline.gossip.GossipNode;
-import io.paceline.gossip.UnsafeBindException;
 import io.paceline.gossip.cluster.Encryption;
 import io.paceline.gossip.cluster.GossipProfile;
 import io.paceline.gossip.cluster.SeedProvider;
-import io.paceline.gossip.internal.engine.DefaultGossipEngine;
 import io.paceline.gossip.internal.engine.EngineConfig;
-import io.paceline.gossip.internal.engine.RestartingPeers;
 import io.paceline.gossip.internal.host.Cidr;
 import io.paceline.gossip.internal.host.LocalAddress;
 import io.paceline.gossip.internal.host.OptionNames;
 import io.paceline.gossip.internal.message.PeerAddress;
-import io.paceline.gossip.internal.replication.CatalogProtocol;
 import io.paceline.gossip.internal.serf.SerfConfig;
 import io.paceline.gossip.internal.swim.SwimConfig;
 import io.paceline.gossip.internal.swim.Tuning;
@@ -29,14 +24,9 @@ import io.paceline.gossip.internal.transport.SeedProviders;
 import io.paceline.gossip.internal.transport.SourceFilter;
 import io.paceline.gossip.internal.wire.Keyring;
 import io.paceline.gossip.internal.wire.KeyringFile;
-import io.paceline.gossip.internal.wire.WireLimits;
 import io.paceline.gossip.internal.wire.WireOptions;
-import java.io.IOException;
-import java.lang.module.ModuleDescriptor;
-import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.NetworkInterface;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -224,7 +214,7 @@ public abstract class GossipConfig {
   }
 
   final EngineConfig.Builder engine(PeerAddress address, boolean hasKeys) {
-    return EngineConfig.builder(node(), address, announced(tags()), swim())
+    return EngineConfig.builder(node(), address, AnnouncedTags.withFixedTags(this, tags()), swim())
         .serf(serf())
         .allowList(allowList())
         .authenticated(hasKeys && encryption() == Encryption.REQUIRE);
@@ -244,40 +234,6 @@ public abstract class GossipConfig {
         node(), bind(), wire, swim().pushPull().streamTimeout(), sources, providers());
   }
 
-  /**
-   * Returns the full set of tags to announce, including those that the node adds to its own.
-   *
-   * @throws IllegalArgumentException if the tags are too large
-   */
-  final Map<String, String> announced(Map<String, String> userTags) {
-    Map<String, String> all = new LinkedHashMap<>(tuning().addedTo(userTags));
-    all.remove(CatalogProtocol.AGENT_TAG);
-    if (agent()) {
-      all.put(CatalogProtocol.AGENT_TAG, "1");
-    }
-    all.put(CatalogProtocol.RELEASE_TAG, release());
-    // Check that the restart tag would also fit, so that other tags cannot prevent a graceful
-    // restart.
-    if (agent()) {
-      Map<String, String> restarting = new LinkedHashMap<>(all);
-      restarting.put(
-          CatalogProtocol.RESTART_TAG, Long.toString(RestartingPeers.MAX_GRACE_PERIOD.toSeconds()));
-      requireTags(restarting);
-    }
-    return requireTags(all);
-  }
-
-  /**
-   * Returns the Paceline version. The module descriptor is checked first, because the JDK ignores
-   * the manifest version on the module path.
-   */
-  private static String release() {
-    return Optional.ofNullable(GossipConfig.class.getModule().getDescriptor())
-        .flatMap(ModuleDescriptor::rawVersion)
-        .or(() -> Optional.ofNullable(GossipConfig.class.getPackage().getImplementationVersion()))
-        .orElse("dev");
-  }
-
   /** Adds the default port to seeds that have none. */
   final List<String> withPort(List<String> written) {
     return written.stream()
@@ -293,155 +249,6 @@ public abstract class GossipConfig {
   /** Returns whether the node has a seed or a seed provider. */
   public final boolean hasSeeds() {
     return !join().isEmpty() || !seedProviders().isEmpty();
-  }
-
-  // ---- validation ----
-
-  private void check() {
-    Names.requireMember("node name", node());
-    Arguments.resolved("bind address", bind());
-    join().forEach(seed -> HostAndPort.parse(seed, DEFAULT_PORT));
-    requireTags(tags());
-
-    cluster().ifPresent(GossipConfig::requireLabel);
-    Arguments.notNegative("leave timeout", leaveTimeout());
-    reconnectTimeout().ifPresent(time -> Arguments.positive("reconnect timeout", time));
-    advertise().ifPresent(this::requireAdvertisable);
-    requireNoZone(advertise().orElse(bind()).getAddress());
-    requirePeersIfExpected();
-    security().requireEncryption(bind(), optionNames());
-    seedProviders().forEach(this::requireSeparable);
-    // Validate the user's tags together with the ones that the node adds.
-    announced(tags());
-  }
-
-  /** Rejects a node that must have no peers, although its seeds or its key show that it should. */
-  private void requirePeersIfExpected() {
-    Optional<String> reason = whyNoPeers();
-    if (reason.isPresent() && (hasSeeds() || !keys().isEmpty())) {
-      throw new UnsafeBindException("will not join a cluster: " + reason.get());
-    }
-  }
-
-  /**
-   * Requires a key or a label if the provider may list members of other clusters. Otherwise, all
-   * unprotected clusters on a network would merge.
-   */
-  private void requireSeparable(SeedProvider provider) {
-    boolean encrypted = !keys().isEmpty() && encryption() == Encryption.REQUIRE;
-    boolean separate =
-        encrypted || cluster().isPresent() || bind().getAddress().isLoopbackAddress();
-    if (provider.listsOtherClusters() && !separate) {
-      throw new IllegalArgumentException(
-          "seed %s also finds other clusters, so it needs a key that is enforced (%s) or a label (%s)"
-              .formatted(
-                  provider.name(), optionNames().of("key-file"), optionNames().of("cluster")));
-    }
-  }
-
-  private static void requireLabel(String label) {
-    int labelBytes = Bytes.utf8(label).size();
-    if (labelBytes > WireLimits.LABEL_BYTES) {
-      throw new IllegalArgumentException(
-          "label must have at most " + WireLimits.LABEL_BYTES + " bytes, has " + labelBytes);
-    }
-  }
-
-  private void requireAdvertisable(InetSocketAddress address) {
-    Arguments.resolved("advertised address", address);
-    requireNoZone(address.getAddress());
-    if (address.getAddress().isAnyLocalAddress()) {
-      throw new IllegalArgumentException(
-          "advertised address ("
-              + DisplayText.of(address.getAddress())
-              + ") must be one that peers can reach, not a wildcard");
-    }
-    requireAllowed("advertised address", address.getAddress());
-  }
-
-  /**
-   * Rejects link-local IPv6 addresses. They need a zone ID, which gossip messages cannot carry and
-   * which is only meaningful on one host (RFC 4007).
-   */
-  private static void requireNoZone(InetAddress advertised) {
-    if (advertised instanceof Inet6Address && advertised.isLinkLocalAddress()) {
-      throw new IllegalArgumentException(
-          "link-local address "
-              + DisplayText.of(advertised)
-              + " cannot be used by peers: bind to or advertise another address");
-    }
-  }
-
-  /**
-   * Rejects an address outside the allow-list, because peers with the same list would reject it.
-   */
-  final void requireAllowed(String what, InetAddress address) {
-    if (!allowList().test(address)) {
-      throw new IllegalArgumentException(
-          what
-              + " ("
-              + DisplayText.of(address)
-              + ") must be in the node's own allow-list "
-              + allow());
-    }
-  }
-
-  private static Map<String, String> requireTags(Map<String, String> tags) {
-    int bytes = DefaultGossipEngine.meta(tags).size();
-    if (bytes > WireLimits.META_BYTES) {
-      throw new IllegalArgumentException(
-          "tags must have at most "
-              + WireLimits.META_BYTES
-              + " bytes encoded, have "
-              + bytes
-              + " including those added by the catalog");
-    }
-    return OrderedMap.copyOf(tags);
-  }
-
-  /**
-   * Rejects remote seeds if the node is bound to loopback, since it could not reach them. Seed
-   * names are resolved only in that case. Unresolvable names are accepted because they may resolve
-   * later.
-   */
-  final void requireReachableSeeds() {
-    InetAddress bound = bind().getAddress();
-    if (!bound.isLoopbackAddress() || advertise().isPresent()) {
-      return;
-    }
-    for (String seed : join()) {
-      if (isOnAnotherHost(HostAndPort.parse(seed, DEFAULT_PORT).host())) {
-        throw new IllegalArgumentException(
-            "seed "
-                + seed
-                + " is on another host, but the node is bound to "
-                + DisplayText.of(bound)
-                + ", which other hosts cannot reach; "
-                + loopbackRemedy());
-      }
-    }
-  }
-
-  private String loopbackRemedy() {
-    String rebind = "set " + optionNames().of("bind") + " to an address that they can reach";
-    if (!keys().isEmpty() || allowUnencrypted()) {
-      return rebind;
-    }
-    // With a key, the default address is no longer loopback.
-    return GossipSecurity.keyRemedy(optionNames()) + (anyPort() ? "" : ", and " + rebind);
-  }
-
-  private static boolean isOnAnotherHost(String host) {
-    try {
-      for (InetAddress address : InetAddress.getAllByName(host)) {
-        if (address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null) {
-          return false;
-        }
-      }
-      return true;
-    } catch (IOException e) {
-      return false; // not resolvable yet
-    }
   }
 
   /**
@@ -642,7 +449,7 @@ public abstract class GossipConfig {
       keys(List.copyOf(keys()));
       allow(allow().stream().map(block -> Cidr.parse(block).toString()).toList());
       GossipConfig config = autoBuild();
-      config.check();
+      new GossipConfigRules(config).check();
       return config;
     }
 

@@ -15,8 +15,7 @@ class AnnouncedTagsTest {
   private Map<String, String> announced = Map.of();
   private final AnnouncedTags tags =
       new AnnouncedTags(
-          Map.of("own", "1"),
-          own -> config.announced(own),
+          config.toBuilder().tag("own", "1").build(),
           all -> {
             announced = all;
             return Futures.DONE;
@@ -35,8 +34,7 @@ class AnnouncedTagsTest {
   void replacing_the_users_tags_keeps_reserved_tags_from_the_configuration() {
     AnnouncedTags configured =
         new AnnouncedTags(
-            Map.of("own", "1", "pl_c", "dc1"),
-            own -> own,
+            config.toBuilder().tags(Map.of("own", "1", "pl_c", "dc1")).build(),
             all -> {
               announced = all;
               return Futures.DONE;
@@ -44,14 +42,14 @@ class AnnouncedTagsTest {
 
     configured.setOwn(Map.of("other", "2")).join();
 
-    assertThat(announced).isEqualTo(Map.of("other", "2", "pl_c", "dc1"));
+    assertThat(announced)
+        .isEqualTo(Map.of("other", "2", "pl_c", "dc1", CatalogProtocol.RELEASE_TAG, "dev"));
   }
 
   @Test
   void an_agent_with_the_largest_accepted_tags_can_still_announce_a_restart() {
     GossipConfig agent = config.toBuilder().agent(true).build();
-    AnnouncedTags full =
-        new AnnouncedTags(Map.of(), own -> agent.announced(own), all -> Futures.DONE);
+    AnnouncedTags full = new AnnouncedTags(agent, all -> Futures.DONE);
     assertThatIllegalArgumentException()
         .isThrownBy(
             () ->
