@@ -3,6 +3,7 @@ package io.paceline.dns.internal.records;
 import io.paceline.catalog.Freshness;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.xbill.DNS.Name;
 import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Record;
 
@@ -37,6 +38,77 @@ public record DnsResponse(
     Freshness freshness,
     int originBytes,
     @Nullable CacheDependency dependency) {
+
+  /**
+   * Describes the zone data that a response is built from.
+   *
+   * @param origin the zone apex
+   * @param dependency null if the response must not be cached
+   */
+  public record Source(Name origin, Freshness freshness, @Nullable CacheDependency dependency) {}
+
+  /** Returns a response with records of the queried name and type. */
+  public static DnsResponse positive(
+      List<Record> answers,
+      List<Integer> weights,
+      int limit,
+      List<Record> authority,
+      List<Record> additional,
+      Source source) {
+    return authoritative(
+        Rcode.NOERROR, List.of(), answers, weights, limit, authority, additional, source);
+  }
+
+  /** Returns NXDOMAIN, or NODATA if the code is NOERROR (RFC 2308). */
+  public static DnsResponse negative(
+      int rcode, Record soa, List<Record> additional, Source source) {
+    return authoritative(
+        rcode,
+        List.of(),
+        List.of(),
+        List.of(),
+        Integer.MAX_VALUE,
+        List.of(soa),
+        additional,
+        source);
+  }
+
+  /** Returns the response for a name that is an alias. */
+  public static DnsResponse aliased(AliasChain chain, int limit, Source source) {
+    return authoritative(
+        chain.rcode(),
+        chain.aliases(),
+        chain.records(),
+        chain.weights(),
+        limit,
+        chain.authority(),
+        List.of(),
+        source);
+  }
+
+  private static DnsResponse authoritative(
+      int rcode,
+      List<Record> aliases,
+      List<Record> answers,
+      List<Integer> weights,
+      int limit,
+      List<Record> authority,
+      List<Record> additional,
+      Source source) {
+    return new DnsResponse(
+        rcode,
+        true,
+        aliases,
+        answers,
+        weights,
+        limit,
+        authority,
+        additional,
+        null,
+        source.freshness(),
+        source.origin().length(),
+        source.dependency());
+  }
 
   public static DnsResponse error(int rcode, @Nullable ExtendedError extendedError) {
     return error(rcode, extendedError, Freshness.CURRENT);

@@ -7,8 +7,10 @@ import io.paceline.catalog.internal.lookup.LocalCaller;
 import io.paceline.catalog.internal.source.RoundTrips;
 import io.paceline.common.internal.validation.Names;
 import io.paceline.dns.DnsConfig;
+import io.paceline.dns.internal.records.AliasChain;
 import io.paceline.dns.internal.records.CacheDependency;
 import io.paceline.dns.internal.records.DnsResponse;
+import io.paceline.dns.internal.records.DnsResponse.Source;
 import io.paceline.dns.internal.records.Labels;
 import io.paceline.dns.internal.resolve.HostRecords;
 import io.paceline.dns.internal.wire.DnsQuery;
@@ -96,9 +98,12 @@ public final class DnsResponder {
     }
     Name origin = located.origin();
     NameRecords found = located.records();
-    return found == null
-        ? negative(Rcode.NXDOMAIN, origin, origin, catalog, List.of(), Freshness.CURRENT, null)
-        : positive(question, found, located.freshness(), origin, catalog);
+    if (found == null) {
+      Record soa = authority.soa(origin, origin, catalog);
+      return DnsResponse.negative(
+          Rcode.NXDOMAIN, soa, List.of(), new Source(origin, Freshness.CURRENT, null));
+    }
+    return positive(question, found, located.freshness(), origin, catalog);
   }
 
   /** Looks up a query name or target name. Returns null if it is outside our zones. */
@@ -191,7 +196,10 @@ public final class DnsResponder {
     var targets = new Targets(question, catalog, dependency, freshness);
     CNAMERecord alias = set.alias();
     if (alias != null && type != Type.CNAME && type != Type.ANY) {
-      return targets.follow(alias, recordLimit, origin.length());
+      AliasChain chain = targets.follow(alias.getTarget(), type, question.name());
+      return chain.rcode() == Rcode.SERVFAIL
+          ? DnsResponse.unknown(targets.freshness)
+          : DnsResponse.aliased(chain.after(List.of(alias)), recordLimit, targets.source(origin));
     }
     List<Record> additional = new ArrayList<>(set.additional());
     // Look up the missing addresses of SRV targets: first for the answers, then for the additional
@@ -199,25 +207,16 @@ public final class DnsResponder {
     additional.addAll(targets.addresses(records, additional));
     additional.addAll(targets.addresses(additional, additional));
     if (records.isEmpty()) {
-      return negative(
-          Rcode.NOERROR, question.name(), origin, catalog, additional, freshness, dependency);
+      Record soa = authority.soa(question.name(), origin, catalog);
+      return DnsResponse.negative(
+          Rcode.NOERROR, soa, additional, new Source(origin, freshness, dependency));
     }
     // Like Consul and most other servers, include the NS record in an SOA response.
     List<Record> authorities = type == Type.SOA ? List.of(authority.ns(origin)) : List.of();
-    return new DnsResponse(
-        Rcode.NOERROR,
-        true,
-        List.of(),
-        records,
-        set.weights(),
-        // For ANY, the limit has already been applied to each type.
-        type == Type.ANY ? Integer.MAX_VALUE : recordLimit,
-        authorities,
-        additional,
-        null,
-        targets.freshness,
-        origin.length(),
-        targets.dependency);
+    // For ANY, the limit has already been applied to each type.
+    int limit = type == Type.ANY ? Integer.MAX_VALUE : recordLimit;
+    return DnsResponse.positive(
+        records, set.weights(), limit, authorities, additional, targets.source(origin));
   }
 
   /**
@@ -235,30 +234,6 @@ public final class DnsResponder {
       }
     }
     return records;
-  }
-
-  private DnsResponse negative(
-      int rcode,
-      Name owner,
-      Name origin,
-      CatalogSnapshot catalog,
-      List<Record> additional,
-      Freshness freshness,
-      @Nullable CacheDependency dependency) {
-    List<Record> soa = List.of(authority.soa(owner, origin, catalog));
-    return new DnsResponse(
-        rcode,
-        true,
-        List.of(),
-        List.of(),
-        List.of(),
-        Integer.MAX_VALUE,
-        soa,
-        additional,
-        null,
-        freshness,
-        origin.length(),
-        dependency);
   }
 
   /** Returns whether answers vary by client, because each gets the instances nearest to it. */
@@ -317,13 +292,6 @@ public final class DnsResponder {
     private @Nullable CacheDependency dependency; // null if the response must not be cached
     private Freshness freshness;
 
-    // The result of following the most recent alias.
-    private final List<Record> aliases = new ArrayList<>();
-    private int rcode;
-    private List<Record> records = List.of();
-    private List<Integer> weights = List.of();
-    private List<Record> authorities = List.of();
-
     /**
      * Prepares to resolve a response's targets.
      *
@@ -341,26 +309,9 @@ public final class DnsResponder {
       this.freshness = freshness;
     }
 
-    /** Follows a CNAME record for the query name and returns the complete response. */
-    DnsResponse follow(CNAMERecord alias, int limit, int originBytes) {
-      follow(alias.getTarget(), question.type(), question.name());
-      if (rcode == Rcode.SERVFAIL) {
-        return DnsResponse.unknown(freshness);
-      }
-      aliases.add(0, alias);
-      return new DnsResponse(
-          rcode,
-          true,
-          List.copyOf(aliases),
-          records,
-          weights,
-          limit,
-          authorities,
-          List.of(),
-          null,
-          freshness,
-          originBytes,
-          dependency);
+    /** Describes all data that has been read so far. */
+    Source source(Name origin) {
+      return new Source(origin, freshness, dependency);
     }
 
     /**
@@ -383,8 +334,7 @@ public final class DnsResponder {
           resolved++;
           // Use the target as the owner even if it is an alias, since clients only match that name.
           for (int type : new int[] {Type.A, Type.AAAA}) {
-            follow(server.getTarget(), type, Name.root);
-            records.stream()
+            follow(server.getTarget(), type, Name.root).records().stream()
                 .limit(HostRecords.MAX_RECORDS)
                 .forEach(address -> found.add(address.withName(server.getTarget())));
           }
@@ -397,53 +347,44 @@ public final class DnsResponder {
       return each.getType() == Type.A || each.getType() == Type.AAAA;
     }
 
-    private void follow(Name first, int type, Name from) {
-      aliases.clear();
-      rcode = Rcode.NOERROR;
-      records = List.of();
-      weights = List.of();
-      authorities = List.of();
-      Set<Name> seen = new HashSet<>(List.of(from));
-      @Nullable Name next = first;
-      while (next != null && seen.add(next) && seen.size() <= HostRecords.MAX_ALIASES) {
-        Located own = locate(next, question, catalog);
-        next = own == null ? followUpstream(next, type) : followInZone(next, own, type);
-      }
+    /** Follows the aliases from a name, which {@code from} has pointed to. */
+    AliasChain follow(Name name, int type, Name from) {
+      return follow(name, type, new HashSet<>(List.of(from)));
     }
 
-    /**
-     * Adds the records for a name in our zones. Returns the CNAME target if the name is an alias.
-     */
-    private @Nullable Name followInZone(Name name, Located own, int type) {
+    private AliasChain follow(Name name, int type, Set<Name> seen) {
+      if (!seen.add(name) || seen.size() > HostRecords.MAX_ALIASES) {
+        return AliasChain.UNRESOLVED;
+      }
+      Located own = locate(name, question, catalog);
+      return own == null ? followUpstream(name, type, seen) : followInZone(name, own, type, seen);
+    }
+
+    private AliasChain followInZone(Name name, Located own, int type, Set<Name> seen) {
       NameRecords found = own.records();
       RecordSet set = found == null ? RecordSet.EMPTY : found.of(type);
       dependOn(found == null || set.hasSeveralAliases() ? null : found.dependency());
       freshness = freshness.and(own.freshness());
       if (own.isUnknown()) {
-        rcode = Rcode.SERVFAIL;
-        return null;
+        return AliasChain.withoutRecords(Rcode.SERVFAIL, List.of());
       }
       CNAMERecord alias = set.withOneAlias(question.seed()).alias();
       if (alias != null) {
-        aliases.add(alias);
-        return alias.getTarget();
+        return follow(alias.getTarget(), type, seen).after(List.of(alias));
       }
       if (set.records().isEmpty()) {
-        rcode = found == null ? Rcode.NXDOMAIN : Rcode.NOERROR;
-        authorities =
-            List.of(authority.soa(found == null ? own.origin() : name, own.origin(), catalog));
-      } else {
-        records = set.records();
-        weights = set.weights();
+        Record soa = authority.soa(found == null ? own.origin() : name, own.origin(), catalog);
+        return AliasChain.withoutRecords(
+            found == null ? Rcode.NXDOMAIN : Rcode.NOERROR, List.of(soa));
       }
-      return null;
+      return new AliasChain(List.of(), Rcode.NOERROR, set.records(), set.weights(), List.of());
     }
 
     /**
-     * Adds the upstream resolver's records for a name. If its CNAME chain leads back into our
-     * zones, which the resolver may not know, returns the next name to follow.
+     * Takes a name's records from the upstream resolver. If its CNAME chain leads back into our
+     * zones, which the resolver may not know, the chain continues there.
      */
-    private @Nullable Name followUpstream(Name name, int type) {
+    private AliasChain followUpstream(Name name, int type, Set<Name> seen) {
       // If the type differs from the question's, the records are only for the additional section.
       HostRecords found =
           type == question.type()
@@ -451,23 +392,25 @@ public final class DnsResponder {
               : question.hosts().findOptional(name, type);
       if (found == null || found.isFailure()) {
         dependency = null;
-        return null;
+        return AliasChain.UNRESOLVED;
       }
       long now = question.nowEpochMillis();
       dependOn(
           CacheDependency.until(Math.min(found.validUntilEpochMillis(), now + RESOLVED_MILLIS)));
-      aliases.addAll(found.withTtl(found.aliases(), now));
+      List<Record> aliases = found.withTtl(found.aliases(), now);
       if (found.records().isEmpty() && !found.aliases().isEmpty()) {
         Record last = found.aliases().get(found.aliases().size() - 1);
         Name target = ((CNAMERecord) last).getTarget();
         if (zoneOf(target) != null) {
-          return target;
+          return follow(target, type, seen).after(aliases);
         }
       }
-      rcode = found.rcode();
-      records = found.withTtl(found.records(), now);
-      authorities = found.withTtl(found.authority(), now);
-      return null;
+      return new AliasChain(
+          aliases,
+          found.rcode(),
+          found.withTtl(found.records(), now),
+          List.of(),
+          found.withTtl(found.authority(), now));
     }
 
     private void dependOn(@Nullable CacheDependency more) {
