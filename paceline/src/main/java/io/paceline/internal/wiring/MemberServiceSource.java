@@ -19,7 +19,7 @@ import io.paceline.catalog.internal.source.SourceListener;
 import io.paceline.common.internal.validation.Names;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.internal.node.DefaultGossipNode;
-import io.paceline.gossip.internal.replication.CatalogProtocol;
+import io.paceline.gossip.internal.replication.CatalogTags;
 import io.paceline.gossip.internal.serf.Members;
 import java.util.Collection;
 import java.util.HashSet;
@@ -220,7 +220,7 @@ final class MemberServiceSource implements SnapshotSource {
     boolean shown =
         member.status().isUp()
             && !member.crashed()
-            && member.tags().containsKey(CatalogProtocol.TAG);
+            && member.tags().containsKey(CatalogTags.PROTOCOL);
     return catalog
         .node(member.name())
         .filter(node -> shown && node.name().equals(member.name()))

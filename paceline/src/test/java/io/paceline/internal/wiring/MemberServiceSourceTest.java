@@ -11,7 +11,7 @@ import io.paceline.common.internal.collect.SortedTree;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.internal.node.DefaultGossipNode;
 import io.paceline.gossip.internal.node.GossipConfig;
-import io.paceline.gossip.internal.replication.CatalogProtocol;
+import io.paceline.gossip.internal.replication.CatalogTags;
 import io.paceline.gossip.internal.serf.Members;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -52,7 +52,7 @@ class MemberServiceSourceTest {
       members =
           members.with(
               "n" + i,
-              Member.builder("n" + i, address).tags(Map.of(CatalogProtocol.TAG, "1")).build());
+              Member.builder("n" + i, address).tags(Map.of(CatalogTags.PROTOCOL, "1")).build());
     }
     AtomicInteger reads = new AtomicInteger();
     Function<Member, Member> counted =

@@ -15,7 +15,7 @@ import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.cluster.Metric;
 import io.paceline.gossip.internal.metrics.MetricFamily;
 import io.paceline.gossip.internal.node.DefaultGossipNode;
-import io.paceline.gossip.internal.replication.CatalogProtocol;
+import io.paceline.gossip.internal.replication.CatalogTags;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -66,7 +66,7 @@ public final class ServiceMetrics {
     List<String> agents =
         node.serfMembers().stream()
             .filter(member -> member.status() == MemberStatus.ALIVE)
-            .filter(member -> member.tags().containsKey(CatalogProtocol.AGENT_TAG))
+            .filter(member -> member.tags().containsKey(CatalogTags.AGENT))
             .map(Member::name)
             .toList();
     return of(node.name(), agents, history, catalog);

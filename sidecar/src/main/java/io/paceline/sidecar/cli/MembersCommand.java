@@ -2,7 +2,7 @@ package io.paceline.sidecar.cli;
 
 import com.google.gson.JsonObject;
 import io.paceline.catalog.HostAndPort;
-import io.paceline.gossip.internal.replication.CatalogProtocol;
+import io.paceline.gossip.internal.replication.CatalogTags;
 import io.paceline.gossip.internal.serf.Members;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,7 +50,7 @@ final class MembersCommand implements Runnable {
           member.get("Name").getAsString(),
           address(member),
           status(member),
-          AgentJson.text(member.getAsJsonObject("Tags"), CatalogProtocol.RELEASE_TAG),
+          AgentJson.text(member.getAsJsonObject("Tags"), CatalogTags.RELEASE),
           String.join(",", tags(member)));
     }
     return table.toString();

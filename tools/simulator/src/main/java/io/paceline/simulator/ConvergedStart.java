@@ -7,7 +7,8 @@ import io.paceline.gossip.internal.engine.GossipEngine;
 import io.paceline.gossip.internal.engine.Outbox;
 import io.paceline.gossip.internal.message.SwimState;
 import io.paceline.gossip.internal.message.Versions;
-import io.paceline.gossip.internal.replication.CatalogProtocol;
+import io.paceline.gossip.internal.replication.CatalogFormat;
+import io.paceline.gossip.internal.replication.CatalogTags;
 import io.paceline.gossip.internal.swim.SwimMember;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ConvergedStart implements Engines {
   private static final Map<String, String> TAGS =
-      Map.of(CatalogProtocol.TAG, Integer.toString(CatalogProtocol.VERSION));
+      Map.of(CatalogTags.PROTOCOL, Integer.toString(CatalogFormat.VERSION));
   private static final Bytes META = DefaultGossipEngine.meta(TAGS);
 
   /** The initial members. Cleared after startup, so that later nodes have to join normally. */

@@ -1,6 +1,6 @@
 package io.paceline.gossip.internal.engine;
 
-import io.paceline.gossip.internal.replication.CatalogProtocol;
+import io.paceline.gossip.internal.replication.CatalogTags;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -23,7 +23,7 @@ public final class RestartingPeers {
    * does not extend the grace period.
    */
   void onUp(long nowNanos, String peer, Map<String, String> tags) {
-    String seconds = tags.get(CatalogProtocol.RESTART_TAG);
+    String seconds = tags.get(CatalogTags.RESTART);
     if (seconds != null && seconds.matches("[0-9]{1,9}")) {
       long graceNanos = Duration.ofSeconds(Long.parseLong(seconds)).toNanos();
       deadlinesNanos.putIfAbsent(peer, nowNanos + Math.min(graceNanos, MAX_GRACE_PERIOD.toNanos()));

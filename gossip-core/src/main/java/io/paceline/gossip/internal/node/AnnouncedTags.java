@@ -4,7 +4,7 @@ import io.paceline.common.internal.collect.OrderedMap;
 import io.paceline.common.internal.validation.Arguments;
 import io.paceline.gossip.internal.engine.DefaultGossipEngine;
 import io.paceline.gossip.internal.engine.RestartingPeers;
-import io.paceline.gossip.internal.replication.CatalogProtocol;
+import io.paceline.gossip.internal.replication.CatalogTags;
 import io.paceline.gossip.internal.serf.Members;
 import io.paceline.gossip.internal.wire.WireLimits;
 import java.lang.module.ModuleDescriptor;
@@ -50,7 +50,7 @@ final class AnnouncedTags {
 
   synchronized CompletableFuture<Void> setRestarting(Duration grace) {
     Map<String, String> changed = new TreeMap<>(reserved);
-    changed.put(CatalogProtocol.RESTART_TAG, Long.toString(grace.toSeconds()));
+    changed.put(CatalogTags.RESTART, Long.toString(grace.toSeconds()));
     return announce(userTags, changed);
   }
 
@@ -70,17 +70,17 @@ final class AnnouncedTags {
    */
   static Map<String, String> withFixedTags(GossipConfig config, Map<String, String> userTags) {
     Map<String, String> all = new LinkedHashMap<>(config.tuning().addedTo(userTags));
-    all.remove(CatalogProtocol.AGENT_TAG);
+    all.remove(CatalogTags.AGENT);
     if (config.agent()) {
-      all.put(CatalogProtocol.AGENT_TAG, "1");
+      all.put(CatalogTags.AGENT, "1");
     }
-    all.put(CatalogProtocol.RELEASE_TAG, release());
+    all.put(CatalogTags.RELEASE, release());
     // Check that the restart tag would also fit, so that other tags cannot prevent a graceful
     // restart.
     if (config.agent()) {
       Map<String, String> restarting = new LinkedHashMap<>(all);
       restarting.put(
-          CatalogProtocol.RESTART_TAG, Long.toString(RestartingPeers.MAX_GRACE_PERIOD.toSeconds()));
+          CatalogTags.RESTART, Long.toString(RestartingPeers.MAX_GRACE_PERIOD.toSeconds()));
       requireFit(restarting);
     }
     return requireFit(all);

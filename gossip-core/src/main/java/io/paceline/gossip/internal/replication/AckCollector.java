@@ -155,7 +155,7 @@ final class AckCollector {
   private boolean isMissing(CatalogPeer peer, Wait wait) {
     return peer.suspicion() == SuspicionLevel.NONE
         && !hasAcked(peer, wait)
-        && !peer.node().meta().containsKey(CatalogProtocol.RESTART_TAG);
+        && !peer.node().meta().containsKey(CatalogTags.RESTART);
   }
 
   private boolean hasAcked(CatalogPeer peer, Wait wait) {

@@ -54,7 +54,7 @@ final class CatalogCodec {
 
   static Bytes encode(CatalogMessage message) {
     MsgpackWriter out = new MsgpackWriter(512);
-    out.rawByte(CatalogProtocol.FIRST_BYTE).rawByte(CatalogProtocol.VERSION);
+    out.rawByte(CatalogFormat.FIRST_BYTE).rawByte(CatalogFormat.VERSION);
     if (message instanceof Digest digest) {
       writeDigest(out.rawByte(DIGEST), digest);
     } else if (message instanceof Summary summary) {
@@ -191,9 +191,7 @@ final class CatalogCodec {
     }
     int kind = body.at(2);
     boolean known = kind >= DIGEST && kind <= FETCH;
-    if (body.at(0) != CatalogProtocol.FIRST_BYTE
-        || body.at(1) != CatalogProtocol.VERSION
-        || !known) {
+    if (body.at(0) != CatalogFormat.FIRST_BYTE || body.at(1) != CatalogFormat.VERSION || !known) {
       return null;
     }
     byte[] bytes = body.toByteArray();

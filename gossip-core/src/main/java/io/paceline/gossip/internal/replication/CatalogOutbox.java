@@ -7,7 +7,7 @@ import java.util.function.ObjLongConsumer;
 /**
  * Receives the catalog's outgoing messages and notifications. Methods are called in order on the
  * engine thread and must not call back into the catalog. Each body is the payload of a memberlist
- * user message and starts with {@link CatalogProtocol#FIRST_BYTE}.
+ * user message and starts with {@link CatalogFormat#FIRST_BYTE}.
  */
 public interface CatalogOutbox {
   /**

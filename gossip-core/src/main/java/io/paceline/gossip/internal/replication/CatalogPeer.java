@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param name the member's name
  * @param address the member's address for packets and streams
  * @param node the member's node entry in the catalog
- * @param protocol the member's catalog protocol version, from the {@value CatalogProtocol#TAG} tag;
- *     0 if the tag is missing, in which case no catalog messages are sent to the member
+ * @param protocol the member's catalog protocol version, from the {@value CatalogTags#PROTOCOL}
+ *     tag; 0 if the tag is missing, in which case no catalog messages are sent to the member
  * @param suspicion whether the member is suspect
  * @param crashedNanos when the member became suspect, if there is evidence of a crash; otherwise
  *     null
@@ -55,7 +55,7 @@ public record CatalogPeer(
   }
 
   private static int protocol(Map<String, String> tags) {
-    String announced = tags.getOrDefault(CatalogProtocol.TAG, "");
+    String announced = tags.getOrDefault(CatalogTags.PROTOCOL, "");
     return PROTOCOL.matcher(announced).matches() ? Integer.parseInt(announced) : 0;
   }
 

@@ -4,7 +4,6 @@ import io.paceline.catalog.Bytes;
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.internal.snapshot.MemberNode;
 import io.paceline.catalog.registry.Acknowledgements;
 import io.paceline.common.internal.memory.HeapBudget;
 import io.paceline.gossip.internal.message.PeerAddress;
@@ -62,27 +61,6 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 public final class CatalogProtocol {
-  /** The tag that advertises catalog support. Its value is {@link #VERSION}. */
-  public static final String TAG = MemberNode.PROTOCOL_TAG;
-
-  /** The tag that holds a member's Paceline release. Used only for display. */
-  public static final String RELEASE_TAG = "pl_v";
-
-  /**
-   * The tag indicating that a member's services outlive its process. Peers do not open a crash
-   * watch on such members.
-   */
-  public static final String AGENT_TAG = "pl_agent";
-
-  /** The tag indicating that a member is restarting. Its value is the grace period in seconds. */
-  public static final String RESTART_TAG = "pl_restart";
-
-  /** The protocol version, which is sent in the tag and in every message. */
-  public static final int VERSION = 1;
-
-  /** The first byte of every catalog message. No Serf message starts with it. */
-  public static final int FIRST_BYTE = 0xC0;
-
   private final String localName;
   private final CatalogOutbox outbox;
 
@@ -253,8 +231,8 @@ public final class CatalogProtocol {
   }
 
   /**
-   * Handles a user message body that starts with {@link #FIRST_BYTE}. Messages that violate the
-   * protocol are counted and dropped.
+   * Handles a user message body that starts with {@link CatalogFormat#FIRST_BYTE}. Messages that
+   * violate the protocol are counted and dropped.
    *
    * @param from the packet's source address, or null if the message arrived on a stream
    * @return the response to send on that stream; empty if there is none
@@ -348,13 +326,13 @@ public final class CatalogProtocol {
   }
 
   /**
-   * Sets whether the known alive and suspect members are assumed to make up the whole cluster.
-   * While false, this node does not report its catalog's completeness to peers, and can finish
-   * catching up only from a peer with a complete catalog. Call this method after each input, but
-   * never in the middle of merging a member list.
+   * Tells whether the known alive and suspect members are assumed to make up the whole cluster,
+   * which may end the catch-up. While false, this node does not report its catalog's completeness
+   * to peers, and can finish catching up only from a peer with a complete catalog. Call this method
+   * after each input, but never in the middle of merging a member list.
    */
-  public void knowsMembers(boolean value) {
-    catchUp.knowsMembers(value);
+  public void onMembersKnown(boolean value) {
+    catchUp.onMembersKnown(value);
   }
 
   /** Sets the freshness that readers see. */

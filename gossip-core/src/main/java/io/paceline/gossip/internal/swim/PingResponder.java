@@ -113,8 +113,8 @@ final class PingResponder {
   }
 
   /**
-   * Returns whether the ping names the given member as its sender. Pings from older versions don't
-   * include the sender's name.
+   * Returns whether the ping names the given member as its sender. Pings from older memberlist
+   * versions don't include the sender's name.
    */
   private static boolean isSentBy(SwimMember member, Ping ping) {
     return ping.sourceNode().isEmpty()

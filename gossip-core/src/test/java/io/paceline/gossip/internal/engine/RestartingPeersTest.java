@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.internal.snapshot.InstanceBuilder;
 import io.paceline.catalog.registry.Acknowledgements;
-import io.paceline.gossip.internal.replication.CatalogProtocol;
+import io.paceline.gossip.internal.replication.CatalogTags;
 import io.paceline.testing.Promise;
 import java.util.List;
 import java.util.Map;
@@ -74,7 +74,7 @@ class RestartingPeersTest {
   }
 
   private void stopWith(String grace) {
-    c.command(new Command.SetTags(Map.of(CatalogProtocol.RESTART_TAG, grace)));
+    c.command(new Command.SetTags(Map.of(CatalogTags.RESTART, grace)));
     net.run(1);
     net.crash(c);
   }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.paceline.common.internal.concurrent.Futures;
-import io.paceline.gossip.internal.replication.CatalogProtocol;
+import io.paceline.gossip.internal.replication.CatalogTags;
 import java.time.Duration;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -24,10 +24,10 @@ class AnnouncedTagsTest {
   @Test
   void the_restart_tag_and_the_users_tags_do_not_overwrite_each_other() {
     tags.setRestarting(Duration.ofSeconds(30)).join();
-    assertThat(announced).containsKeys("own", CatalogProtocol.RESTART_TAG);
+    assertThat(announced).containsKeys("own", CatalogTags.RESTART);
 
     tags.setOwn(Map.of("other", "2")).join();
-    assertThat(announced).containsKeys("other", CatalogProtocol.RESTART_TAG);
+    assertThat(announced).containsKeys("other", CatalogTags.RESTART);
   }
 
   @Test
@@ -43,7 +43,7 @@ class AnnouncedTagsTest {
     configured.setOwn(Map.of("other", "2")).join();
 
     assertThat(announced)
-        .isEqualTo(Map.of("other", "2", "pl_c", "dc1", CatalogProtocol.RELEASE_TAG, "dev"));
+        .isEqualTo(Map.of("other", "2", "pl_c", "dc1", CatalogTags.RELEASE, "dev"));
   }
 
   @Test

@@ -422,7 +422,7 @@ class CatalogBoundsTest {
     cluster.runFor(Duration.ofMinutes(1));
     assertThat(catalog.isCatchingUp()).isTrue();
     catalog.onMemberDown(cluster.now(), "n2");
-    catalog.knowsMembers(true);
+    catalog.onMembersKnown(true);
     assertThat(catalog.isCatchingUp()).isFalse();
   }
 

@@ -22,7 +22,7 @@ import java.util.TreeSet;
  * and records, and new message kinds for peers that support them.
  */
 class MixedVersionsTest {
-  private static final int LATER = CatalogProtocol.VERSION + 1;
+  private static final int LATER = CatalogFormat.VERSION + 1;
   private static final int MEMBERS = 5;
   private static final int SERVICES = 20;
   private static final Duration BOUND = Duration.ofSeconds(20);
@@ -45,7 +45,7 @@ class MixedVersionsTest {
     cluster.startMany(MEMBERS);
     cluster.running().forEach(MixedVersionsTest::registerAll);
     awaitAll(cluster);
-    for (int version : List.of(LATER, CatalogProtocol.VERSION)) {
+    for (int version : List.of(LATER, CatalogFormat.VERSION)) {
       for (int i = 1; i <= MEMBERS; i++) {
         roll(cluster, "n" + i, version, i % 2 == 0);
       }
@@ -59,7 +59,7 @@ class MixedVersionsTest {
     cluster.loss = 0.2;
     for (int i = 1; i <= MEMBERS; i++) {
       Node node = cluster.start("n" + i, 0);
-      useVersion(cluster, node, i % 2 == 0 ? LATER : CatalogProtocol.VERSION);
+      useVersion(cluster, node, i % 2 == 0 ? LATER : CatalogFormat.VERSION);
     }
     cluster.running().forEach(cluster::announce);
     for (int step = 0; step < 100; step++) {

@@ -180,7 +180,7 @@ class ReturnedOwnersTest {
   void a_peer_that_is_behind_itself_confirms_nothing() {
     cluster.kill(owner);
     reader.catalog.onMemberDown(cluster.now(), "n1");
-    cluster.node("n3").catalog.knowsMembers(false);
+    cluster.node("n3").catalog.onMembersKnown(false);
     cluster.notifyUp(reader, owner, false);
     cluster.runFor(SETTLED);
     assertThat(reader.visible()).isEmpty();

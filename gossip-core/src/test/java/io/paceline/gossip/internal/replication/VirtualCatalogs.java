@@ -52,7 +52,7 @@ final class VirtualCatalogs {
     boolean running = true;
 
     /** The protocol version that the node advertises and uses for outgoing messages. */
-    int protocol = CatalogProtocol.VERSION;
+    int protocol = CatalogFormat.VERSION;
 
     UnaryOperator<Bytes> dialect = UnaryOperator.identity();
 

@@ -6,6 +6,7 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.SuspicionLevel;
 import io.paceline.common.internal.memory.HeapBudget;
 import io.paceline.gossip.internal.message.PeerAddress;
+import io.paceline.gossip.internal.replication.CatalogFormat;
 import io.paceline.gossip.internal.replication.CatalogOutbox;
 import io.paceline.gossip.internal.replication.CatalogPeer;
 import io.paceline.gossip.internal.replication.CatalogProtocol;
@@ -85,7 +86,7 @@ final class StandInCatalog {
 
   private static CatalogPeer peer(String name, PeerAddress address) {
     NodeEntry node = NodeEntry.builder(name, address.host(), "dc1").build();
-    return new CatalogPeer(name, address, node, CatalogProtocol.VERSION, SuspicionLevel.NONE, null);
+    return new CatalogPeer(name, address, node, CatalogFormat.VERSION, SuspicionLevel.NONE, null);
   }
 
   private interface Sender extends CatalogOutbox {

@@ -16,7 +16,8 @@ import io.paceline.gossip.internal.message.SerfMessage.SerfState;
 import io.paceline.gossip.internal.message.SwimState;
 import io.paceline.gossip.internal.message.Vector;
 import io.paceline.gossip.internal.message.Versions;
-import io.paceline.gossip.internal.replication.CatalogProtocol;
+import io.paceline.gossip.internal.replication.CatalogFormat;
+import io.paceline.gossip.internal.replication.CatalogTags;
 import io.paceline.gossip.internal.swim.SwimConfig;
 import io.paceline.gossip.internal.swim.SwimMath;
 import io.paceline.gossip.internal.wire.PacketCodec;
@@ -53,7 +54,7 @@ import org.jspecify.annotations.Nullable;
 final class StandIns implements AutoCloseable {
   private static final int TIMEOUT_MILLIS = 30_000;
   private static final Bytes META =
-      DefaultGossipEngine.meta(Map.of("dc", "dc1", CatalogProtocol.AGENT_TAG, "1"));
+      DefaultGossipEngine.meta(Map.of("dc", "dc1", CatalogTags.AGENT, "1"));
   private static final Bytes COORDINATE =
       SerfCodec.encodeCoordinate(new Coordinate(Vector.of(new double[8]), 1, 0, 1e-4));
 
@@ -131,7 +132,7 @@ final class StandIns implements AutoCloseable {
   }
 
   private Bytes onUserMessage(Bytes body) {
-    return body.at(0) == CatalogProtocol.FIRST_BYTE ? catalog.apply(body) : Bytes.EMPTY;
+    return body.at(0) == CatalogFormat.FIRST_BYTE ? catalog.apply(body) : Bytes.EMPTY;
   }
 
   long packetsReceived() {

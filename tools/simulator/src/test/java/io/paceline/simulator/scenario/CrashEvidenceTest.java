@@ -13,7 +13,7 @@ import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.internal.snapshot.InstanceBuilder;
 import io.paceline.catalog.internal.snapshot.Origin;
 import io.paceline.gossip.internal.engine.Command;
-import io.paceline.gossip.internal.replication.CatalogProtocol;
+import io.paceline.gossip.internal.replication.CatalogTags;
 import io.paceline.gossip.internal.serf.SerfMemberEvent;
 import io.paceline.simulator.Checker;
 import io.paceline.simulator.ConvergedStart;
@@ -112,7 +112,7 @@ final class CrashEvidenceTest {
   @Promise("S1")
   void the_restart_of_an_agent_leaves_no_gap() {
     Scenario scenario = cluster(4);
-    node(scenario, "b").command(new Command.SetTags(Map.of(CatalogProtocol.AGENT_TAG, "1")));
+    node(scenario, "b").command(new Command.SetTags(Map.of(CatalogTags.AGENT, "1")));
     scenario.hold(ofSeconds(2)).crash("b").hold(ofMillis(900));
     scenario.expect("a").sees("b").as(ALIVE);
     expectAtAll(scenario.hold(ofSeconds(3)), "a", "b");
