@@ -1,20 +1,24 @@
 /**
  * Keeps this process's node, session and services in Consul's catalog (Consul: anti-entropy).
  *
+ * <h2>Reading order</h2>
+ *
  * <p>An application registers a service in the local registry. The rest happens on the driver
  * thread, in this order. The application's call waits for the first step at most, and never for the
  * Consul servers.
  *
  * <ol>
- *   <li>{@code NodeRegistrar} watches the registry. After each change, {@code RegistryReader} reads
- *       it into a {@code DesiredState}: everything that Consul should have, as one immutable value.
- *   <li>{@code RegistrationEngine} takes that value, and decides when to write. It first claims the
- *       node's name ({@code NodeClaim}), and writes the node. A new node's {@code LivenessCheck} is
- *       critical.
+ *   <li>{@code NodeRegistrar}, in the {@code node} package, watches the registry. After each
+ *       change, {@code RegistryReader} reads it into a {@code DesiredState}: everything that Consul
+ *       should have, as one immutable value.
+ *   <li>{@code RegistrationEngine} takes that value, and decides when to write. It works in rounds,
+ *       and each step of a round is a {@code RetriedTask}.
+ *   <li>{@code NodeClaimer} claims the node's name, by the rules in {@code NodeClaim}. The engine
+ *       then writes the node. A new node's {@code LivenessCheck} is critical.
  *   <li>{@code ServiceSyncer} remembers what Consul has, and writes the services and checks that
  *       differ. {@code NodeClient} sends the requests, and {@code NodeJsonFactory} builds their
  *       bodies.
- *   <li>The engine opens the {@code Session}, which turns the liveness check passing.
+ *   <li>{@code NodeLiveness} opens the {@code Session}, which turns the liveness check passing.
  *   <li>{@code RegistrationFutures} completes the futures of the callers that wait for Consul, at
  *       the end of each round of the engine.
  *   <li>Later, {@code Drift} compares Consul with what we wrote, and the engine repairs it.
