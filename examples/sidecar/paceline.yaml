@@ -14,6 +14,9 @@ join: [localhost]
 # join: [10.0.0.1, 10.0.0.2]
 # key-file: /etc/paceline/keyring.json
 
+# On several hosts or with Consul, the agent needs a directory to accept registrations over HTTP.
+# data-dir: /var/lib/paceline
+
 # To register in Consul and answer from its catalog, list the Consul servers.
 # consul: [10.0.0.11:8500, 10.0.0.12:8500, 10.0.0.13:8500]
 

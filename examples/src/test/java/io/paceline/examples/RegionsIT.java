@@ -164,6 +164,7 @@ class RegionsIT {
       for (Region region : regions) {
         line = line.replace(region.name + ".example.com", region.address());
       }
+      line = line.replace("/var/lib/paceline", "none");
       List<String> words =
           List.of(line.strip().replace("/etc/paceline/key", keyFile.toString()).split(" ", -1));
       List<String> command = new ArrayList<>(PacelineJar.program());

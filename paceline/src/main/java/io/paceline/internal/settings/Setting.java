@@ -37,6 +37,7 @@ public final class Setting<T> {
   private final ValueType<T> type;
   private final List<String> help = new ArrayList<>();
   private String defaultText = "";
+  private boolean acceptsNone;
   private @Nullable Group group;
   private @Nullable Setting<?> prerequisite;
   private @Nullable Effect<T> effect;
@@ -83,6 +84,12 @@ public final class Setting<T> {
     return this;
   }
 
+  /** Declares that the text {@code none} clears this setting. */
+  Setting<T> orNone() {
+    acceptsNone = true;
+    return this;
+  }
+
   /** Declares how a configured value is applied. */
   Setting<T> sets(Effect<T> change) {
     effect = change;
@@ -105,6 +112,10 @@ public final class Setting<T> {
   /** Returns the default as shown in the help, or an empty string if the help shows none. */
   public String defaultText() {
     return defaultText;
+  }
+
+  boolean isClearedBy(List<String> texts) {
+    return acceptsNone && texts.get(0).equalsIgnoreCase("none");
   }
 
   Optional<Setting<?>> prerequisite() {

@@ -43,12 +43,16 @@ public final class SettingValues {
     sources.remove(setting);
     boolean isOff = setting.type().shape() == ValueType.Shape.SWITCH && value.equals(false);
     if (isOff || (value instanceof List<?> list && list.isEmpty())) {
-      values.remove(setting);
-      cleared.add(setting);
+      clear(setting);
     } else {
       cleared.remove(setting);
       values.put(setting, value);
     }
+  }
+
+  private void clear(Setting<?> setting) {
+    values.remove(setting);
+    cleared.add(setting);
   }
 
   /**
@@ -59,7 +63,11 @@ public final class SettingValues {
    */
   public <T> void parse(Setting<T> setting, List<String> texts, String source) {
     try {
-      set(setting, setting.type().parse(texts));
+      if (setting.isClearedBy(texts)) {
+        clear(setting);
+      } else {
+        set(setting, setting.type().parse(texts));
+      }
       sources.put(setting, source);
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(source + " " + e.getMessage(), e);
@@ -78,6 +86,11 @@ public final class SettingValues {
 
   public boolean has(Setting<?> setting) {
     return values.containsKey(setting);
+  }
+
+  /** Returns whether the user has turned a setting off, rather than left it out. */
+  public boolean isCleared(Setting<?> setting) {
+    return cleared.contains(setting);
   }
 
   /** Returns whether code has set the value, rather than a flag, a variable or a property. */

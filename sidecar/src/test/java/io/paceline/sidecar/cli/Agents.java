@@ -89,6 +89,7 @@ public final class Agents {
             "--node " + name + " " + line,
             Map.of(
                 "PACELINE_PROFILE", "local",
+                "PACELINE_DATA_DIR", "none",
                 "PACELINE_BIND", free,
                 "PACELINE_DNS", free,
                 "PACELINE_HTTP", free)));

@@ -415,6 +415,9 @@ public abstract class GossipConfig {
      */
     public abstract Builder dataDir(Path value);
 
+    /** Sets or removes the data directory. */
+    public abstract Builder dataDir(Optional<Path> value);
+
     /**
      * Restricts the addresses that health checks may connect to. Intended for nodes that accept
      * check definitions from clients. Host names are resolved each time a check runs. If any

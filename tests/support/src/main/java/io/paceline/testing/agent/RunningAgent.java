@@ -51,6 +51,9 @@ public final class RunningAgent implements AutoCloseable {
     if (!words.contains("--profile")) {
       words.addAll(List.of("--profile", "local"));
     }
+    if (!words.contains("--data-dir")) {
+      words.addAll(List.of("--data-dir", "none"));
+    }
     Path out = directory.resolve(name + ".out");
     Path log = directory.resolve(name + ".log");
     try {

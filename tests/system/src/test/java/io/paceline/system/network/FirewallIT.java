@@ -44,7 +44,8 @@ class FirewallIT {
     for (Host host : hosts) {
       List<String> command = new ArrayList<>(PacelineJar.program());
       command.addAll(List.of("agent", "--allow-unencrypted", "--node=" + host.link()));
-      command.addAll(List.of("--bind=" + host.address(), "--join=" + first.address()));
+      command.addAll(
+          List.of("--bind=" + host.address(), "--join=" + first.address(), "--data-dir=none"));
       Path log = logs.resolve(host.link() + ".log");
       agents.add(host.namespace().start(command, log).awaitOutput(" is up"));
     }

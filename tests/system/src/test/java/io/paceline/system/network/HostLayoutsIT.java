@@ -129,7 +129,8 @@ class HostLayoutsIT {
 
   private void startAgent(IsolatedHost host, String name, String... options) throws IOException {
     List<String> command = new ArrayList<>(PacelineJar.program());
-    command.addAll(List.of("agent", "--node=" + name, "--key-file=" + key, "--dns=0"));
+    command.addAll(
+        List.of("agent", "--node=" + name, "--key-file=" + key, "--dns=0", "--data-dir=none"));
     command.addAll(List.of(options));
     host.start(command, directory.resolve(name + ".log")).awaitOutput(name + " is up");
   }

@@ -132,7 +132,7 @@ class LaptopIT {
   private ChildProcess startAgent(IsolatedHost host, String name, String... options)
       throws IOException {
     List<String> command = new ArrayList<>(PacelineJar.program());
-    command.addAll(List.of("agent", "--node=" + name));
+    command.addAll(List.of("agent", "--node=" + name, "--data-dir=none"));
     command.addAll(List.of(options));
     return host.start(command, directory.resolve(name + ".log")).awaitOutput(name + " is up");
   }

@@ -174,10 +174,12 @@ public final class Router implements HttpHandler {
 
     private Builder() {}
 
-    /** Applies a wrapper to every route that {@code adder} adds. Calls must not be nested. */
+    /** Applies a wrapper to every route that {@code adder} adds, inside any enclosing wrapper. */
     public Builder wrapped(Wrapper around, Consumer<Builder> adder) {
       Wrapper before = wrapper;
-      wrapper = around;
+      wrapper =
+          (path, permission, handler) ->
+              before.wrap(path, permission, around.wrap(path, permission, handler));
       adder.accept(this);
       wrapper = before;
       return this;
