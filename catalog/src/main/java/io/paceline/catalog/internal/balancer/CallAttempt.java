@@ -13,7 +13,10 @@ import io.paceline.common.internal.concurrent.SharedThreads;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.util.Collections;
 import java.util.Optional;
+import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
@@ -27,8 +30,12 @@ public final class CallAttempt implements Attempt {
    */
   private static final int MAX_UNPROVEN_RETRIES = 3;
 
-  /** Begins the suppressed exception that names the instance of a call's final connect failure. */
-  private static final String LAST_ATTEMPT = "the last attempt went to ";
+  /**
+   * The suppressed exceptions that name the instance of a call's final connect failure. They have
+   * no type of their own to be recognized by, because a stack trace should show only public types.
+   */
+  private static final Set<Throwable> LAST_ATTEMPT_NOTES =
+      Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 
   private final ChosenEntry chosen;
   private final InstanceLoad.Call call;
@@ -92,7 +99,9 @@ public final class CallAttempt implements Attempt {
             || (delivery == Delivery.IDEMPOTENT && retries < MAX_UNPROVEN_RETRIES);
     Optional<Attempt> next = isSafe ? retry().map(Attempt.class::cast) : Optional.empty();
     if (next.isEmpty() && result == CallOutcome.CONNECT_FAILURE && !namesLastAttempt(failure)) {
-      failure.addSuppressed(new IOException(LAST_ATTEMPT + this));
+      IOException note = new IOException("the last attempt went to " + this);
+      LAST_ATTEMPT_NOTES.add(note);
+      failure.addSuppressed(note);
     }
     return next;
   }
@@ -135,8 +144,7 @@ public final class CallAttempt implements Attempt {
 
   /** Returns whether a call has already ended with this connect failure. */
   private static boolean namesLastAttempt(Throwable failure) {
-    return Stream.of(failure.getSuppressed())
-        .anyMatch(note -> String.valueOf(note.getMessage()).startsWith(LAST_ATTEMPT));
+    return Stream.of(failure.getSuppressed()).anyMatch(LAST_ATTEMPT_NOTES::contains);
   }
 
   @Override
