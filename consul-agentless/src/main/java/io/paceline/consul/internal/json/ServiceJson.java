@@ -39,6 +39,7 @@ public record ServiceJson(
     @Nullable Map<String, ServiceAddressJson> taggedAddresses,
     @JsonAdapter(NullIfEmpty.class) Map<String, String> meta,
     @Nullable Integer port,
+    @Nullable List<NamedPort> ports,
     @Nullable WeightsJson weights,
     @Nullable Boolean enableTagOverride,
     @Nullable Proxy proxy,
@@ -53,6 +54,9 @@ public record ServiceJson(
     ServiceDefinitionJson.@Nullable Place locality,
     @Nullable Long createIndex,
     @Nullable Long modifyIndex) {
+
+  /** One of a service's ports, in responses since Consul 1.22. */
+  public record NamedPort(int port, @SerializedName("Default") boolean isDefault) {}
 
   /** Proxy settings. Consul includes them for every service, even one that is not a proxy. */
   public record Proxy(String mode, @Nullable RawJson meshGateway, @Nullable RawJson expose) {
@@ -138,12 +142,21 @@ public record ServiceJson(
     return InstanceBuilder.of(service)
         .id(id)
         .address(address)
-        .port(requireNonNullElse(port, 0))
+        .port(defaultPort())
+        .zone(locality == null ? "" : locality.zone())
         .tags(tags)
         .meta(meta)
         .taggedAddresses(ServiceAddressJson.usable(requireNonNullElse(taggedAddresses, Map.of())))
         .enableTagOverride(Boolean.TRUE.equals(enableTagOverride))
         .weights(weights == null ? Weights.DEFAULT : weights.clamped());
+  }
+
+  /** The servers fill in the port of a service with named ports only on some endpoints. */
+  private int defaultPort() {
+    int given = requireNonNullElse(port, 0);
+    return given != 0 || ports == null
+        ? given
+        : ports.stream().filter(NamedPort::isDefault).findFirst().map(NamedPort::port).orElse(0);
   }
 
   /**
@@ -201,6 +214,8 @@ public record ServiceJson(
     Builder meta(Map<String, String> value);
 
     Builder port(@Nullable Integer value);
+
+    Builder ports(@Nullable List<NamedPort> value);
 
     Builder weights(@Nullable WeightsJson value);
 

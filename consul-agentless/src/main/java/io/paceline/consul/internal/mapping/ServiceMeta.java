@@ -130,7 +130,8 @@ public final class ServiceMeta {
             plain.put(unescape(key), value);
           }
         });
-    into.replacing().meta(plain).zone(meta.getOrDefault(ZONE, ""));
+    into.replacing().meta(plain);
+    Optional.ofNullable(meta.get(ZONE)).ifPresent(into::zone);
     if ("udp".equals(meta.get(TRANSPORT))) {
       into.transport(Transport.UDP);
     }

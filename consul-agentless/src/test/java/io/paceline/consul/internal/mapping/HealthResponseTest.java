@@ -57,6 +57,33 @@ final class HealthResponseTest {
     assertThat(parse(entry.formatted("{}")).get(0).instance().meta()).isEmpty();
   }
 
+  private static ServiceEntry entryWith(String fields) throws ConsulException {
+    String entry =
+        """
+        [{"Node":{"Node":"n","Address":"a"},"Service":{"ID":"i","Service":"s",%s}}]\
+        """;
+    return parse(entry.formatted(fields.replace('\'', '"'))).get(0);
+  }
+
+  @Test
+  void service_with_named_ports_has_its_default_port() throws ConsulException {
+    String ports =
+        "'Ports':[{'Name':'admin','Port':9090},{'Name':'db','Port':5432,'Default':true}]";
+
+    assertThat(entryWith(ports).port()).isEqualTo(5432);
+    assertThat(entryWith("'Port':0," + ports).port()).isEqualTo(5432);
+    assertThat(entryWith("'Port':80,'Ports':null").port()).isEqualTo(80);
+  }
+
+  @Test
+  void zone_comes_from_the_locality_unless_a_member_has_set_one() throws ConsulException {
+    String locality = "'Locality':{'Region':'eu','Zone':'eu-1a'}";
+
+    assertThat(entryWith(locality).instance().zone()).contains("eu-1a");
+    assertThat(entryWith(locality + ",'Meta':{'paceline-zone':'b'}").instance().zone())
+        .contains("b");
+  }
+
   @Test
   void nulls_and_missing_parts_are_empty() throws ConsulException {
     ServiceEntry entry =
