@@ -17,6 +17,8 @@ import org.slf4j.LoggerFactory;
 final class ClientAuditLog implements AuditLog {
   private static final Logger log = LoggerFactory.getLogger(AuditLog.class);
 
+  private static final String ENTRY = "{} at {}: {}";
+
   /**
    * The fault kind for denied anonymous requests. They are counted separately, so that a flood of
    * them cannot hide denied requests that carry a token.
@@ -35,7 +37,12 @@ final class ClientAuditLog implements AuditLog {
 
   @Override
   public void allowed(Identity client, String request) {
-    log.info("{} at {}: {}", client.name(), PeerAddress.of(address), DisplayText.excerpt(request));
+    log.info(ENTRY, client.name(), PeerAddress.of(address), DisplayText.excerpt(request));
+  }
+
+  @Override
+  public void forwarded(Identity client, String request) {
+    log.debug(ENTRY, client.name(), PeerAddress.of(address), DisplayText.excerpt(request));
   }
 
   @Override

@@ -154,6 +154,12 @@ public abstract class HttpCall {
     caller().audit().allowed(client(), detail.isEmpty() ? toString() : this + " (" + detail + ")");
   }
 
+  /** Audits a write as one that the Consul servers handle, instead of as a change. Thread-safe. */
+  public void auditForwarded() {
+    caller().changesNothing();
+    caller().audit().forwarded(client(), toString());
+  }
+
   private Identity client() {
     return aclToken().map(caller().identity()::withConsulToken).orElse(caller().identity());
   }

@@ -34,6 +34,11 @@ public final class TestClient implements AuditLog {
   }
 
   @Override
+  public void forwarded(Identity client, String request) {
+    audited.add("forwarded " + request);
+  }
+
+  @Override
   public void refused(Identity client, String request, String reason) {
     audited.add(reason + ": " + request);
   }
