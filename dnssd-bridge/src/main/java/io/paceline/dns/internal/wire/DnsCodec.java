@@ -2,11 +2,13 @@ package io.paceline.dns.internal.wire;
 
 import java.io.IOException;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.DNSInput;
 import org.xbill.DNS.Flags;
 import org.xbill.DNS.Header;
 import org.xbill.DNS.Message;
 import org.xbill.DNS.Name;
+import org.xbill.DNS.OPTRecord;
 import org.xbill.DNS.Opcode;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
@@ -68,6 +70,35 @@ public final class DnsCodec {
       throw new WireParseException("not a response to a query");
     }
     return message;
+  }
+
+  /**
+   * Returns the first OPT record of a message that {@link #decode} may reject, without its options.
+   * Returns null if the message has none, or is malformed before it.
+   */
+  static @Nullable OPTRecord bareOpt(byte[] wire) {
+    try {
+      limitCompression(wire);
+      var in = new DNSInput(wire);
+      int questions = new Header(in.readByteArray(Header.LENGTH)).getCount(Section.QUESTION);
+      for (int i = 0; in.remaining() > 0; i++) {
+        var unusedOwner = new Name(in);
+        int type = in.readU16();
+        int payloadSize = in.readU16(); // the class of other records
+        if (i >= questions) {
+          in.readU16(); // extended response code and version
+          int flags = in.readU16();
+          int length = in.readU16();
+          if (type == Type.OPT) {
+            return new OPTRecord(payloadSize, 0, 0, flags);
+          }
+          in.readByteArray(length);
+        }
+      }
+      return null;
+    } catch (IOException malformed) {
+      return null;
+    }
   }
 
   /**

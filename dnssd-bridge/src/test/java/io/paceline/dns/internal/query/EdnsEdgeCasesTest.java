@@ -38,6 +38,8 @@ class EdnsEdgeCasesTest {
     assertThat(response.getRcode()).isEqualTo(Rcode.FORMERR);
     assertThat(response.getHeader().getID()).isEqualTo(0x1234);
     assertThat(response.getSection(Section.ANSWER)).isEmpty();
+    assertThat(response.getSection(Section.ADDITIONAL)).hasSize(1);
+    assertThat(opt(response).getOptions()).isEmpty();
   }
 
   @ParameterizedTest
@@ -71,7 +73,6 @@ class EdnsEdgeCasesTest {
   @Test
   void two_opt_records_are_a_format_error() {
     assertFormatError(RawQuery.of(WEB, Type.A).opt(1232).opt(1232));
-    assertThat(udp(RawQuery.of(WEB, Type.A).opt(1232).opt(1232)).getOPT()).isNull();
   }
 
   @Test
