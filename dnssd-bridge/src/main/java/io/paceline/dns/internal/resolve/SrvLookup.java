@@ -60,7 +60,7 @@ public final class SrvLookup {
    * This method blocks.
    *
    * @return IP addresses, or host names that the system resolver can look up
-   * @throws IOException if no name server responds
+   * @throws IOException if there are no targets, and one of the lookups has failed
    */
   public List<HostAndPort> targets() throws IOException, InterruptedException {
     List<InetSocketAddress> servers = new ArrayList<>();
@@ -79,11 +79,25 @@ public final class SrvLookup {
         names.add(at, Name.concatenate(name, domain));
       }
     }
+    return search(servers, names);
+  }
+
+  /** Returns the targets of the first name that has any. As in glibc, a failure ends no search. */
+  List<HostAndPort> search(List<InetSocketAddress> servers, List<Name> names)
+      throws IOException, InterruptedException {
+    IOException failure = null;
     for (Name candidate : names) {
-      List<HostAndPort> targets = targets(servers, query(servers, candidate, Type.SRV));
-      if (!targets.isEmpty()) {
-        return targets;
+      try {
+        List<HostAndPort> targets = targets(servers, query(servers, candidate, Type.SRV));
+        if (!targets.isEmpty()) {
+          return targets;
+        }
+      } catch (IOException e) {
+        failure = e;
       }
+    }
+    if (failure != null) {
+      throw failure;
     }
     return List.of();
   }
