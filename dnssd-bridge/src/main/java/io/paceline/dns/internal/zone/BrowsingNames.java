@@ -6,7 +6,6 @@ import io.paceline.catalog.internal.eligibility.SelectionPolicy;
 import io.paceline.common.internal.validation.Names;
 import io.paceline.dns.DnsConfig;
 import io.paceline.dns.internal.records.CacheDependency;
-import io.paceline.dns.internal.records.InstanceName;
 import io.paceline.dns.internal.records.InstanceTxt;
 import io.paceline.dns.internal.records.Labels;
 import io.paceline.dns.internal.records.ServiceType;
@@ -53,6 +52,8 @@ final class BrowsingNames {
     Name name();
 
     MatchingInstances instances(String service);
+
+    NamedInstances names(String service);
 
     Stream<ServiceEntry> allInstances();
 
@@ -171,13 +172,17 @@ final class BrowsingNames {
       boolean above = all.stream().anyMatch(e -> isListed(e, type.transport()));
       return lookup.withoutRecords(above);
     }
-    Map<ServiceEntry, InstanceRecords> named = instances(type, domain, lookup);
+    NamedInstances names = domain.names(type.service());
+    Name parent = type.in(domain.name());
     List<InstanceRecords> instances = new ArrayList<>();
     List<Record> pointers = new ArrayList<>();
     List<Integer> weights = new ArrayList<>();
     for (int i = 0; i < selected.entries().size(); i++) {
-      InstanceRecords instance = named.get(selected.entries().get(i));
-      if (instance != null) {
+      ServiceEntry entry = selected.entries().get(i);
+      String label = names.labelOf(entry);
+      Name name = label == null ? null : Labels.prepend(label, parent);
+      if (name != null && isListed(entry, type.transport())) {
+        InstanceRecords instance = records(name, entry, names, lookup);
         instances.add(instance);
         pointers.add(pointer(lookup.name(), instance.ttl(), instance.owner()));
         weights.add(selected.weights().get(i));
@@ -189,28 +194,11 @@ final class BrowsingNames {
         : new PointerRecords(new RecordSet(pointers, weights, additional(instances)), dependency);
   }
 
-  /** Returns the records of each sufficiently healthy instance, in catalog order. */
-  private Map<ServiceEntry, InstanceRecords> instances(
-      ServiceType type, Domain domain, Lookup lookup) {
-    Name parent = type.in(domain.name());
-    MatchingInstances candidates = domain.instances(type.service());
-    List<ServiceEntry> all = candidates.entries();
-    // Generate names from all instances, healthy or not, so that a health change never renames an
-    // instance.
-    List<String> names = InstanceName.of(all);
-    long ttl = config.serviceTtl(type.service()).toSeconds();
-    Map<ServiceEntry, InstanceRecords> instances = new LinkedHashMap<>();
-    for (int i = 0; i < all.size(); i++) {
-      ServiceEntry entry = all.get(i);
-      Name name = Labels.prepend(names.get(i), parent);
-      if (name != null && isListed(entry, type.transport())) {
-        instances.put(
-            entry,
-            new InstanceRecords(
-                name, lookup, entry, ttl, config.txtKeys(), hosts, candidates.dependency()));
-      }
-    }
-    return instances;
+  private InstanceRecords records(
+      Name owner, ServiceEntry entry, NamedInstances names, Lookup lookup) {
+    long ttl = config.serviceTtl(entry.instance().service()).toSeconds();
+    return new InstanceRecords(
+        owner, lookup, entry, ttl, config.txtKeys(), hosts, names.dependency());
   }
 
   /** Returns each instance's SRV and TXT records, then the target addresses (section 12.1). */
@@ -224,15 +212,15 @@ final class BrowsingNames {
 
   private @Nullable NameRecords instance(
       String label, ServiceType type, Domain domain, Lookup lookup) {
-    Map<ServiceEntry, InstanceRecords> instances = instances(type, domain, lookup);
-    for (InstanceRecords instance : instances.values()) {
-      if (instance.owner().equals(lookup.name())) {
-        return instance.ownedBy(lookup.name());
-      }
+    NamedInstances names = domain.names(type.service());
+    ServiceEntry entry = names.find(label, type.transport());
+    if (entry != null && isListed(entry, type.transport())) {
+      return records(lookup.name(), entry, names, lookup);
     }
     boolean aboveSubtypes =
         Names.equal(label, SUBTYPE)
-            && instances.keySet().stream().anyMatch(e -> !e.instance().tags().isEmpty());
+            && domain.instances(type.service()).entries().stream()
+                .anyMatch(e -> isListed(e, type.transport()) && !e.instance().tags().isEmpty());
     return aboveSubtypes ? NameRecords.NONE : null;
   }
 
@@ -283,11 +271,6 @@ final class BrowsingNames {
       return List.of(Type.SRV, Type.TXT);
     }
 
-    /** Returns a copy whose owner name preserves the case used in the query. */
-    InstanceRecords ownedBy(Name queryName) {
-      return new InstanceRecords(queryName, lookup, entry, ttl, txtKeys, hosts, dependency);
-    }
-
     /** Returns the SRV record, or an empty list if the instance has no valid target name. */
     List<Record> srv() {
       Name target = hosts.target(entry, lookup);
@@ -300,7 +283,7 @@ final class BrowsingNames {
 
     List<Record> addresses() {
       Name target = hosts.target(entry, lookup);
-      return target == null ? List.of() : hosts.addresses(target, entry);
+      return target == null ? List.of() : hosts.addresses(target, entry, lookup);
     }
   }
 }

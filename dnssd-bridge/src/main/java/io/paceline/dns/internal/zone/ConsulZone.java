@@ -25,7 +25,7 @@ import org.xbill.DNS.Type;
  * The zone for Consul-style names: services, tags, nodes and addresses. Any domain that serves SRV
  * records for service types also supports DNS-SD browsing (RFC 6763). The {@code ConsulDifference}
  * test class lists every deviation from Consul, along with the standard that requires it.
- * Immutable.
+ * Thread-safe.
  */
 final class ConsulZone implements Zone {
   /** As in Consul, this label matches all instances, whichever transport they use. */
@@ -36,6 +36,7 @@ final class ConsulZone implements Zone {
   private final DnsConfig settings;
   private final SelectionPolicy policy;
   private final BrowsingNames browsing;
+  private final NamedInstances.PerView names = new NamedInstances.PerView();
 
   ConsulZone(Name origin, DnsConfig config, HostNames hosts) {
     this.origin = origin;
@@ -245,6 +246,13 @@ final class ConsulZone implements Zone {
     @Override
     public MatchingInstances instances(String service) {
       return candidates(queried, lookup, service, entry -> true);
+    }
+
+    @Override
+    public NamedInstances names(String service) {
+      return hosts.isForeign(queried, lookup)
+          ? new NamedInstances(instances(service))
+          : names.get(lookup.service(service), queried.datacenter(), () -> instances(service));
     }
 
     @Override

@@ -15,6 +15,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.Name;
 import org.xbill.DNS.Record;
+import org.xbill.DNS.Type;
 
 /**
  * Generates and resolves host names of the form {@code NODE.node.DC} and {@code HEX.addr.DC}, which
@@ -109,9 +110,16 @@ final class HostNames {
   }
 
   /** Returns the address records for a name returned by {@link #target}. */
-  List<Record> addresses(Name target, ServiceEntry entry) {
+  List<Record> addresses(Name target, ServiceEntry entry, Zone.Lookup lookup) {
     IpAddress ip = IpAddress.parse(entry.address());
-    return ip == null ? List.of() : List.of(ip.record(target, ttl));
+    if (ip == null) {
+      return List.of();
+    }
+    // A node's name has both of its addresses, whereas an addr name encodes one.
+    IpAddress other = DualStack.address(entry.node(), ip.type() == Type.A ? Type.AAAA : Type.A);
+    return other != null && target.equals(nodeName(entry.node(), lookup.origin()))
+        ? List.of(ip.record(target, ttl), other.record(target, ttl))
+        : List.of(ip.record(target, ttl));
   }
 
   /** Returns the records for a {@code node} lookup, or null if there is no such node. */

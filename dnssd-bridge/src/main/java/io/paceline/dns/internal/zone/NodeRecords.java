@@ -29,14 +29,16 @@ record NodeRecords(
   }
 
   private List<Record> addressOrAlias(int type) {
-    return AddressRecords.of(owner, node.address(), ttl).stream()
-        .filter(r -> r.getType() == type || r.getType() == Type.CNAME)
-        .toList();
+    if (IpAddress.parse(node.address()) == null) {
+      return AddressRecords.of(owner, node.address(), ttl);
+    }
+    IpAddress ip = type == Type.CNAME ? null : DualStack.address(node, type);
+    return ip == null ? List.of() : List.of(ip.record(owner, ttl));
   }
 
   @Override
   public List<Integer> types() {
-    IpAddress ip = IpAddress.parse(node.address());
-    return List.of(ip == null ? Type.CNAME : ip.type(), Type.TXT);
+    boolean alias = IpAddress.parse(node.address()) == null;
+    return alias ? List.of(Type.CNAME, Type.TXT) : List.of(Type.A, Type.AAAA, Type.TXT);
   }
 }

@@ -65,6 +65,17 @@ class ServiceDiscoveryTest {
   }
 
   @Test
+  void an_instance_resolves_under_the_name_that_the_current_view_gives_it() {
+    catalog.instance(web("a").meta("dnssd-name", "Shop"));
+    assertThat(resolve("shop._web._tcp.service.consul", Type.SRV).getRcode()).isEqualTo(Rcode.NOERROR);
+    assertThat(resolve("shop._web._udp.service.consul", Type.SRV).getRcode()).isEqualTo(Rcode.NXDOMAIN);
+
+    catalog.instance(web("a").meta("dnssd-name", "Cart"));
+    assertThat(resolve("shop._web._tcp.service.consul", Type.SRV).getRcode()).isEqualTo(Rcode.NXDOMAIN);
+    assertThat(resolve("cart._web._tcp.service.consul", Type.SRV).getRcode()).isEqualTo(Rcode.NOERROR);
+  }
+
+  @Test
   void service_types_are_listed_once_each_by_transport() {
     catalog.instance(web("a")).instance(web("b"));
     catalog.instance(InstanceBuilder.of("dns").port(0).node("n1").transport(Transport.UDP));
