@@ -9,6 +9,7 @@ import io.paceline.catalog.internal.snapshot.Origin;
 import io.paceline.common.internal.hash.RendezvousRank;
 import io.paceline.common.internal.validation.Names;
 import io.paceline.dns.internal.records.InstanceName;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -106,19 +107,25 @@ final class ImportCandidates {
 
   /** The instances already in the catalog for a given service. */
   private final class Registered {
-    /** Non-imported instances, keyed by the mDNS label that a member would publish for them. */
-    private final Map<String, ServiceEntry> originals = new HashMap<>();
+    /** Non-imported instances, grouped by the mDNS label that their members would ask for. */
+    private final Map<String, List<ServiceEntry>> originals = new HashMap<>();
 
     private final Set<String> importedByPeer = new HashSet<>();
 
     Registered(CatalogSnapshot catalog, String service) {
-      List<ServiceEntry> entries = catalog.service(service).entries();
+      catalog.service(service).entries().stream()
+          .collect(Collectors.groupingBy(entry -> entry.node().name()))
+          .values()
+          .forEach(this::addNode);
+    }
+
+    private void addNode(List<ServiceEntry> entries) {
       List<String> labels = InstanceName.of(entries);
       for (int i = 0; i < entries.size(); i++) {
         ServiceEntry entry = entries.get(i);
         String id = entry.instance().id();
         if (!Origin.Kind.MDNS.marks(entry.instance())) {
-          originals.put(labels.get(i), entry);
+          originals.computeIfAbsent(labels.get(i), first -> new ArrayList<>()).add(entry);
         } else if (RendezvousRank.of(node, id, List.of(entry.node().name())) > 0) {
           importedByPeer.add(id);
         }
@@ -130,15 +137,16 @@ final class ImportCandidates {
      * if its publisher uses a custom host name or a different network.
      */
     boolean isOriginalOf(DiscoveredInstance instance) {
-      ServiceEntry entry = originals.get(instance.label());
-      return entry != null
-          && hasSamePort(entry, instance)
-          && (entry.instance().address().isEmpty() || hasSameAddress(entry, instance));
+      return originals.getOrDefault(instance.label(), List.of()).stream()
+          .filter(entry -> hasSamePort(entry, instance))
+          .anyMatch(
+              entry -> entry.instance().address().isEmpty() || hasSameAddress(entry, instance));
     }
 
     boolean hasPrecedenceOver(DiscoveredInstance instance) {
       return importedByPeer.contains(instance.id())
           || originals.values().stream()
+              .flatMap(List::stream)
               .anyMatch(entry -> hasSamePort(entry, instance) && hasSameAddress(entry, instance));
     }
   }

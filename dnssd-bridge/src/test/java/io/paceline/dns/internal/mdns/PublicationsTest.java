@@ -87,6 +87,13 @@ class PublicationsTest {
   }
 
   @Test
+  void another_node_that_asks_for_the_same_name_does_not_rename_an_instance() {
+    add(OWN, web("Acme Box").id("page"));
+    add(FAR, web("Acme Box").id("page"));
+    assertThat(targets()).containsExactly("Acme Box h.local.");
+  }
+
+  @Test
   void an_import_does_not_take_the_name_of_a_registered_instance() {
     add(OWN, web("a"));
     add(OWN, web("a").id("copy").meta(Map.of(Origin.META, "mdns")));
