@@ -15,13 +15,18 @@ final class DnsArchitectureTest {
   private static final JavaClasses CLASSES = CompiledProject.classesOf("dnssd-bridge");
 
   @Test
-  void only_browsing_uses_jmdns() {
+  void only_its_bridge_uses_jmdns_and_only_the_public_api() {
     noClasses()
         .that()
-        .haveNameNotMatching(".*\\.(Browser|BrowserCache|QueryWriter)(\\$.*)?")
+        .haveNameNotMatching(".*\\.Jmdns\\w+(\\$.*)?")
         .should()
         .dependOnClassesThat()
         .resideInAPackage("javax.jmdns..")
+        .check(CLASSES);
+    noClasses()
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage("javax.jmdns.impl..")
         .check(CLASSES);
   }
 
@@ -35,7 +40,9 @@ final class DnsArchitectureTest {
                 "MdnsQueries",
                 "MulticastSender",
                 "LinkZone",
-                "RateWindow")
+                "RateWindow",
+                "Browser",
+                "BrowserCache")
             .map(name -> "io.paceline.dns.internal.mdns." + name)
             .toList();
     assertThat(responder).as("classes that exist").allMatch(CLASSES::contain);

@@ -59,7 +59,7 @@ public final class LinkMembers implements AutoCloseable {
     this.self = self;
     publications = publications(self);
     selector = Selector.open();
-    link = new MdnsLink(self.getAddress(), selector, this::now, (from, message, packet) -> {});
+    link = new MdnsLink(self.getAddress(), selector, this::now, (from, message) -> {});
     thread.newThread(this::run).start();
   }
 

@@ -1,8 +1,12 @@
 package io.paceline.dns.internal.mdns;
 
 import io.paceline.catalog.Bytes;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.DClass;
@@ -70,6 +74,20 @@ record LinkRecord(Name name, int type, Bytes data, @Nullable Name target) {
 
   boolean isAddress() {
     return type == Type.A || type == Type.AAAA;
+  }
+
+  /** Returns the address of an A or AAAA record, or empty if the data is malformed. */
+  Optional<InetAddress> address() {
+    try {
+      return Optional.of(InetAddress.getByAddress(data.toByteArray()));
+    } catch (UnknownHostException wrongLength) {
+      return Optional.empty();
+    }
+  }
+
+  /** Returns the port of an SRV record. */
+  int port() {
+    return ByteBuffer.wrap(data.toByteArray()).getChar(SRV_FIXED_BYTES - 2);
   }
 
   /** Returns the TTL recommended by section 10. */

@@ -89,9 +89,7 @@ public final class MdnsDriver implements AutoCloseable {
    */
   public static MdnsDriver start(
       MdnsConfig config, String node, DefaultServiceCatalog catalog, ManagedRegistry registry) {
-    RequiredLibraries.of("multicast DNS")
-        .requireDnsjava()
-        .require("org.jmdns", "jmdns", "javax.jmdns.JmDNS");
+    RequiredLibraries.of("multicast DNS").requireDnsjava();
     if (config.browse().isEmpty()) {
       deregisterImports(registry);
     }
@@ -115,11 +113,10 @@ public final class MdnsDriver implements AutoCloseable {
       throw new UncheckedIOException("could not start the mDNS responder", e);
     }
     for (InetAddress address : config.links()) {
-      MdnsLink.PacketListener browsing =
-          links.isEmpty() ? this::onPacket : (from, message, packet) -> {};
+      MdnsLink.PacketListener browsing = links.isEmpty() ? this::onPacket : (from, message) -> {};
       links.add(new MdnsLink(address, selector, this::now, browsing));
     }
-    browser = new Browser(config.browse(), links.get(0).outbox(), System::currentTimeMillis);
+    browser = new Browser(config.browse(), links.get(0).outbox());
     importer = new Importer(node, catalog, registry);
     nextScan = config.browse().isEmpty() ? MdnsResponder.NEVER : 0;
     watch = config.publish().stream().map(this::watch).reduce(() -> {}, Subscription::and);
@@ -164,8 +161,8 @@ public final class MdnsDriver implements AutoCloseable {
     return overflows;
   }
 
-  private void onPacket(PacketSource from, MdnsMessage message, byte[] packet) {
-    if (browser.onMessage(now(), from, message, packet)) {
+  private void onPacket(PacketSource from, MdnsMessage message) {
+    if (browser.onMessage(now(), from, message)) {
       nextScan = Math.min(nextScan, now() + SCAN_DELAY_MILLIS);
     }
   }

@@ -29,7 +29,7 @@ final class MdnsLink implements AutoCloseable {
 
   /** Receives every well-formed packet that is passed to the responder. */
   interface PacketListener {
-    void onPacket(PacketSource from, MdnsMessage message, byte[] packet);
+    void onPacket(PacketSource from, MdnsMessage message);
   }
 
   private final InetAddress configured;
@@ -123,7 +123,7 @@ final class MdnsLink implements AutoCloseable {
     try {
       MdnsMessage message = MdnsMessage.parse(packet);
       responder.onMessage(now, from, message);
-      listener.onPacket(from, message, packet);
+      listener.onPacket(from, message);
     } catch (WireParseException e) {
       if (malformedLogs.isNew(System.nanoTime())) {
         log.warn(

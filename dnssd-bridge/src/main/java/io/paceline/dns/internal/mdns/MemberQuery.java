@@ -10,7 +10,6 @@ import java.net.InetSocketAddress;
 import java.net.MulticastSocket;
 import java.net.NetworkInterface;
 import java.net.SocketTimeoutException;
-import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -98,12 +97,10 @@ final class MemberQuery {
     }
     for (LinkRecord srv : records) {
       if (srv.type() == Type.SRV && srv.name().subdomain(LinkMembers.TYPE)) {
-        int port =
-            ByteBuffer.wrap(srv.data().toByteArray()).getChar(LinkRecord.SRV_FIXED_BYTES - 2);
         for (LinkRecord address : records) {
           byte[] ip = address.data().toByteArray();
           if (address.isAddress() && address.name().equals(srv.target()) && isOnLink(ip)) {
-            found.add(HostAndPort.of(InetAddress.getByAddress(ip).getHostAddress(), port));
+            found.add(HostAndPort.of(InetAddress.getByAddress(ip).getHostAddress(), srv.port()));
             return;
           }
         }

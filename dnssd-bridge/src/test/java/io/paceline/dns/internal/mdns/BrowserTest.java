@@ -7,13 +7,14 @@ import static io.paceline.dns.internal.mdns.VirtualLink.source;
 import static io.paceline.dns.internal.mdns.VirtualLink.with;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.common.internal.validation.Names;
+import io.paceline.dns.internal.records.Labels;
 import io.paceline.testing.Promise;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,15 +43,7 @@ class BrowserTest implements MdnsOutbox {
   private List<LinkAddress> link = List.of(new LinkAddress(ip("10.9.0.1"), 24));
   private long now;
 
-  /**
-   * The virtual time of the last response. JmDNS timestamps records with the real clock, so the
-   * test measures record age from this point.
-   */
-  private long responseAt;
-
-  private long responseWallMillis;
-  private final Browser browser =
-      new Browser(List.of("_ipp._tcp"), this, () -> responseWallMillis + now - responseAt);
+  private final Browser browser = new Browser(List.of("_ipp._tcp"), this);
 
   @BeforeEach
   void start() {
@@ -78,10 +71,7 @@ class BrowserTest implements MdnsOutbox {
   }
 
   private void receive(PacketSource from, Message message) throws IOException {
-    byte[] packet = message.toWire();
-    browser.onMessage(now, from, MdnsMessage.parse(packet), packet);
-    responseAt = now;
-    responseWallMillis = System.currentTimeMillis();
+    browser.onMessage(now, from, MdnsMessage.parse(message.toWire()));
   }
 
   private void announce(String... records) throws IOException {
@@ -197,7 +187,7 @@ class BrowserTest implements MdnsOutbox {
   void the_cache_flush_bit_replaces_older_records_but_not_those_of_its_response()
       throws IOException {
     announce(POINTER, SERVICE, TEXT, ADDRESS);
-    Awaitility.await().until(() -> System.currentTimeMillis() > responseWallMillis + 1_000);
+    now = 1_001;
     Message moved = response();
     for (String address : List.of("10.9.0.8", "10.9.0.9")) {
       int flush = DClass.IN | MdnsMessage.CLASS_TOP_BIT;
@@ -205,7 +195,7 @@ class BrowserTest implements MdnsOutbox {
           new ARecord(Name.fromString("h.local."), flush, 120, ip(address)), Section.ANSWER);
     }
     receive(DEVICE, moved);
-    assertThat(instancesAt(2_000)).containsExactly("a 10.9.0.8:631");
+    assertThat(instancesAt(2_001)).containsExactly("a 10.9.0.8:631");
   }
 
   @Test
@@ -239,6 +229,29 @@ class BrowserTest implements MdnsOutbox {
     announce(BROWSE + " 4500 " + name, name + " SRV 120 0 0 631 h.local.", ADDRESS);
     assertThat(instancesAt(100)).containsExactly(label + " 10.9.0.7:631");
     assertThat(questions()).containsExactly(name + " TXT");
+  }
+
+  @Test
+  void names_are_the_same_only_if_they_differ_in_the_case_of_ascii_letters() throws IOException {
+    List<String> labels = List.of("Room 😀", "Room 😐", "𠮷田", "Büro", "BÜRO", "büro");
+    for (String label : labels) {
+      Name name = Labels.prepend(label, Name.fromString("_ipp._tcp.local."));
+      announce(BROWSE + " 4500 " + name, name + " SRV 120 0 0 631 h.local.", ADDRESS);
+    }
+
+    assertThat(scanAt(100).instances())
+        .map(DiscoveredInstance::label)
+        .map(Names::lowerCase)
+        .containsExactly("room 😀", "room 😐", "𠮷田", "büro", "bÜro");
+    assertThat(questions()).hasSize(5);
+  }
+
+  @Test
+  void a_known_answer_has_its_remaining_ttl() throws IOException {
+    announce(POINTER, SERVICE, TEXT, ADDRESS);
+    scanAt(60_000);
+
+    assertThat(sent.get(0).getSection(Section.ANSWER)).map(Record::getTTL).containsExactly(4_440L);
   }
 
   @Test

@@ -67,12 +67,16 @@ class ServiceDiscoveryTest {
   @Test
   void an_instance_resolves_under_the_name_that_the_current_view_gives_it() {
     catalog.instance(web("a").meta("dnssd-name", "Shop"));
-    assertThat(resolve("shop._web._tcp.service.consul", Type.SRV).getRcode()).isEqualTo(Rcode.NOERROR);
-    assertThat(resolve("shop._web._udp.service.consul", Type.SRV).getRcode()).isEqualTo(Rcode.NXDOMAIN);
+    assertThat(resolve("shop._web._tcp.service.consul", Type.SRV).getRcode())
+        .isEqualTo(Rcode.NOERROR);
+    assertThat(resolve("shop._web._udp.service.consul", Type.SRV).getRcode())
+        .isEqualTo(Rcode.NXDOMAIN);
 
     catalog.instance(web("a").meta("dnssd-name", "Cart"));
-    assertThat(resolve("shop._web._tcp.service.consul", Type.SRV).getRcode()).isEqualTo(Rcode.NXDOMAIN);
-    assertThat(resolve("cart._web._tcp.service.consul", Type.SRV).getRcode()).isEqualTo(Rcode.NOERROR);
+    assertThat(resolve("shop._web._tcp.service.consul", Type.SRV).getRcode())
+        .isEqualTo(Rcode.NXDOMAIN);
+    assertThat(resolve("cart._web._tcp.service.consul", Type.SRV).getRcode())
+        .isEqualTo(Rcode.NOERROR);
   }
 
   @Test
