@@ -11,8 +11,19 @@ import static org.awaitility.Awaitility.await;
 import io.paceline.catalog.Bytes;
 import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.cluster.UserEvent;
+import io.paceline.gossip.internal.message.Message;
+import io.paceline.gossip.internal.message.Message.UserMessage;
+import io.paceline.gossip.internal.message.PeerAddress;
+import io.paceline.gossip.internal.node.DefaultGossipNode;
+import io.paceline.gossip.internal.transport.PeerRouting;
+import io.paceline.gossip.internal.wire.StreamCodec;
+import io.paceline.gossip.internal.wire.StreamDecoder;
+import io.paceline.gossip.internal.wire.WireOptions;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -72,6 +83,57 @@ final class NodeMessagesTest {
       assertThat(atB.take()).isEqualTo("a: " + i);
     }
     assertThat(atA.take()).isEqualTo("a: hello");
+  }
+
+  /** A proxy or a kernel still has the second message after its sender has given up. */
+  @Test
+  void a_message_that_a_partition_delayed_does_not_arrive_after_a_later_one() throws Exception {
+    DefaultGossipNode a = nodes.start(config("a"));
+    GossipNode b = peerOf(a);
+    BlockingQueue<String> atB = messagesAt(b);
+    a.send("b", Bytes.utf8("1")).join();
+
+    byte[] delayed = sendIntoPartition(a, "2");
+    a.send("b", Bytes.utf8("3")).join();
+    try (Socket late = new Socket(b.address().getAddress(), b.address().getPort())) {
+      late.getOutputStream().write(delayed);
+      assertThat(late.getInputStream().read()).as("the response").isNotNegative();
+    }
+    a.send("b", Bytes.utf8("4")).join();
+
+    assertThat(List.of(atB.take(), atB.take(), atB.take())).containsExactly("a: 1", "a: 3", "a: 4");
+  }
+
+  /** Sends a message to b that fails, and returns the bytes that did not arrive. */
+  private static byte[] sendIntoPartition(DefaultGossipNode sender, String text) throws Exception {
+    StreamCodec codec = new StreamCodec(WireOptions.plain());
+    try (ServerSocket partition = new ServerSocket(0, 0, InetAddress.getLoopbackAddress())) {
+      sender
+          .driver()
+          .route(
+              new PeerRouting() {
+                @Override
+                public PeerAddress streamAddress(PeerAddress peer) {
+                  return PeerAddress.of((InetSocketAddress) partition.getLocalSocketAddress());
+                }
+              });
+      CompletableFuture<Void> sent = sender.send("b", Bytes.utf8(text));
+      Message message = null;
+      // Skip the streams of the membership protocol and the catalog.
+      while (!(message instanceof UserMessage user && user.reusable())) {
+        try (Socket stream = partition.accept()) {
+          StreamDecoder decoder = codec.decoder(true);
+          int next;
+          do {
+            next = stream.getInputStream().read();
+            message = next < 0 ? null : decoder.feed(new byte[] {(byte) next});
+          } while (message == null && next >= 0);
+        }
+      }
+      assertFails(sent, "could not send a message to b");
+      sender.driver().route(PeerRouting.DIRECT);
+      return codec.encode(message, true);
+    }
   }
 
   @Test

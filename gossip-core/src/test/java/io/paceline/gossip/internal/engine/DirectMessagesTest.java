@@ -24,6 +24,7 @@ final class DirectMessagesTest {
 
   @Test
   void a_message_with_a_truncated_header_is_dropped() {
+    net.until(() -> a.sees("b") == MemberStatus.ALIVE, 5);
     byte[] fromBToA = HexFormat.of().parseHex("c101620161");
 
     for (int length = 0; length <= fromBToA.length; length++) {
@@ -111,6 +112,7 @@ final class DirectMessagesTest {
 
   @Test
   void a_malformed_batch_is_dropped_as_a_whole() {
+    net.until(() -> a.sees("b") == MemberStatus.ALIVE, 5);
     String tooMany = "00000000".repeat(DirectMessages.MAX_BATCH_MESSAGES);
     for (String rest : List.of("00", "00000002ff", "ffffffff", tooMany, "")) {
       byte[] batch = HexFormat.of().parseHex("c2016201610000000178" + rest);

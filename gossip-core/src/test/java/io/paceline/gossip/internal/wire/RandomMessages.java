@@ -63,7 +63,12 @@ final class RandomMessages {
     return switch (random.nextInt(5)) {
       case 0 -> ping();
       case 1 -> ack();
-      case 2 -> new UserMessage(bytes(100_000));
+      case 2 ->
+          new UserMessage(
+              bytes(100_000),
+              random.nextBoolean(),
+              random.nextBoolean() ? random.nextLong() : 0,
+              random.nextBoolean());
       case 3 -> new ErrorMessage(text(300));
       default -> new PushPull(random.nextBoolean(), list(40, this::node), bytes(70_000));
     };
