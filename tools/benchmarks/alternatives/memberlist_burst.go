@@ -8,6 +8,7 @@ import (
 	"log"
 	"strconv"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/memberlist"
@@ -20,8 +21,17 @@ func main() {
 	flag.Parse()
 	port, err := strconv.Atoi(flag.Arg(2))
 	check(err)
-	recipient := start("recipient", port).LocalNode()
-	sender := start("sender", port+1)
+	var replying atomic.Bool
+	var server, sender *memberlist.Memberlist
+	server = start("recipient", port, func(payload []byte) {
+		if replying.Load() {
+			check(server.SendReliable(sender.LocalNode(), payload))
+		} else {
+			outstanding.Done()
+		}
+	})
+	sender = start("sender", port+1, func([]byte) { outstanding.Done() })
+	recipient := server.LocalNode()
 	_, err = sender.Join([]string{recipient.Address()})
 	check(err)
 
@@ -34,23 +44,28 @@ func main() {
 		}()
 	}
 	for {
+		var verb string
 		var count int
-		if _, err := fmt.Scan(&count); err != nil {
+		if _, err := fmt.Scan(&verb, &count); err != nil {
 			return
 		}
+		replying.Store(verb == "request")
 		began := time.Now()
-		outstanding.Add(count)
 		for i := 0; i < count; i++ {
+			outstanding.Add(1)
 			payloads <- make([]byte, 32)
+			if replying.Load() {
+				outstanding.Wait()
+			}
 		}
 		outstanding.Wait()
 		fmt.Println("took", time.Since(began).Nanoseconds())
 	}
 }
 
-func start(name string, port int) *memberlist.Memberlist {
+func start(name string, port int, onMessage listener) *memberlist.Memberlist {
 	config := memberlist.DefaultLANConfig()
-	config.Name, config.Delegate = name, counter{}
+	config.Name, config.Delegate = name, onMessage
 	config.BindAddr, config.BindPort = flag.Arg(0), port
 	config.AdvertiseAddr, config.AdvertisePort = flag.Arg(1), port
 	// Compressing and logging each small message would only slow memberlist down.
@@ -66,11 +81,11 @@ func check(err error) {
 	}
 }
 
-// counter is a memberlist.Delegate that only counts messages.
-type counter struct{}
+// listener is a memberlist.Delegate that only receives messages.
+type listener func([]byte)
 
-func (counter) NotifyMsg([]byte)                { outstanding.Done() }
-func (counter) NodeMeta(int) []byte             { return nil }
-func (counter) GetBroadcasts(int, int) [][]byte { return nil }
-func (counter) LocalState(bool) []byte          { return nil }
-func (counter) MergeRemoteState([]byte, bool)   {}
+func (l listener) NotifyMsg(payload []byte)      { l(payload) }
+func (listener) NodeMeta(int) []byte             { return nil }
+func (listener) GetBroadcasts(int, int) [][]byte { return nil }
+func (listener) LocalState(bool) []byte          { return nil }
+func (listener) MergeRemoteState([]byte, bool)   {}

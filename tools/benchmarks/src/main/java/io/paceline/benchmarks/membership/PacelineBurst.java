@@ -5,12 +5,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.paceline.catalog.Bytes;
 import io.paceline.gossip.GossipNode;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.Scanner;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
-import java.util.stream.Stream;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Sends bursts of messages. {@code parts/messages.py} describes the arguments, input and output.
@@ -25,15 +26,30 @@ public final class PacelineBurst {
     try (GossipNode recipient = start("recipient", args[0], args[1], port);
         GossipNode sender = start("sender", args[0], args[1], port + 1)) {
       Semaphore arrived = new Semaphore(0);
-      recipient.onMessage((from, payload) -> arrived.release());
+      AtomicBoolean replying = new AtomicBoolean();
+      recipient.onMessage(
+          (from, payload) -> {
+            if (replying.get()) {
+              recipient.send(from, payload);
+            } else {
+              arrived.release();
+            }
+          });
+      sender.onMessage((from, payload) -> arrived.release());
       sender.join(List.of(args[1] + ":" + port)).join();
       sender.catalog().ready().toCompletableFuture().join();
       for (Scanner input = new Scanner(System.in, UTF_8); input.hasNext(); ) {
+        replying.set(input.next().equals("request"));
         int count = input.nextInt();
+        List<CompletableFuture<Void>> confirmations = new ArrayList<>(count);
         long began = System.nanoTime();
-        List<CompletableFuture<Void>> confirmations =
-            Stream.generate(() -> sender.send("recipient", payload())).limit(count).toList();
-        arrived.acquire(count);
+        int burst = replying.get() ? 1 : count;
+        for (int sent = 1; sent <= count; sent++) {
+          confirmations.add(sender.send("recipient", payload()));
+          if (sent % burst == 0) {
+            arrived.acquire(burst);
+          }
+        }
         long nanos = System.nanoTime() - began;
         confirmations.forEach(CompletableFuture::join);
         System.out.println("took " + nanos);
