@@ -4,6 +4,7 @@ import io.paceline.Paceline;
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.internal.lookup.DefaultServiceCatalog;
+import io.paceline.catalog.internal.snapshot.UnreachableServices;
 import io.paceline.common.internal.concurrent.SharedThreads;
 import io.paceline.internal.wiring.ConsulIntegration;
 import io.paceline.internal.wiring.PacelineInternals;
@@ -73,7 +74,11 @@ final class ServiceNames {
 
   private synchronized List<String> loaded() {
     CatalogSnapshot snapshot = catalog.snapshot();
-    List<String> visible = snapshot.services().stream().map(ServiceView::service).toList();
+    // The list cannot fail, and a gateway would drop its routes to the services that it omits.
+    List<String> visible =
+        Stream.concat(snapshot.services().stream(), UnreachableServices.in(snapshot))
+            .map(ServiceView::service)
+            .toList();
     if (snapshot.freshness().isCurrent()) {
       last = visible;
     }

@@ -55,6 +55,21 @@ class CatalogReaderTest {
   }
 
   @Test
+  void an_isolated_member_lists_the_services_that_it_has_just_lost() {
+    SnapshotBuilder builder = new SnapshotBuilder();
+    MemorySource catalog = new MemorySource();
+    CatalogReader reader = readerOf(DefaultServiceCatalog.open(catalog));
+    builder.freshness("web", FreshnessCause.UNAVAILABLE.partial(0, "n has stopped responding"));
+    builder.freshness("db", FreshnessCause.PEER.partial(0, "m has stopped responding"));
+    catalog.publish(builder.snapshot());
+    assertThat(reader.services().join()).containsExactly("web");
+
+    builder.resetFreshness("web");
+    catalog.publish(builder.snapshot());
+    assertThat(reader.services().join()).isEmpty();
+  }
+
+  @Test
   void unknown_service_keeps_its_instances_or_else_is_empty() {
     SnapshotBuilder builder = new SnapshotBuilder();
     MemorySource catalog = new MemorySource();

@@ -7,6 +7,7 @@ import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.internal.lookup.DefaultServiceCatalog;
 import io.paceline.catalog.internal.snapshot.FreshnessCause;
 import io.paceline.catalog.internal.snapshot.InstanceBuilder;
@@ -119,6 +120,40 @@ class UnknownReadsTest {
     assertThat(get("health/service/web").status()).isEqualTo(200);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"catalog/services", "catalog/nodes", "health/state/any"})
+  @Promise("F4")
+  void isolated_member_that_has_lost_a_service_lists_its_catalog_only_for_stale_reads(String path) {
+    Freshness cutOff = FreshnessCause.UNAVAILABLE.partial(0, "n2 has stopped responding");
+
+    assertFails(get(path, Freshness.CURRENT, cutOff), cutOff);
+    HttpReply stale = get(path + "?stale", Freshness.CURRENT, cutOff);
+    assertThat(stale.status()).isEqualTo(200);
+    assertThat(stale.headers()).containsEntry("X-Paceline-Stale", "true");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"catalog/services", "catalog/nodes", "health/state/any", "paceline/services"})
+  @Promise("F4")
+  void failed_peer_does_not_affect_a_listing(String path) {
+    Freshness failed = FreshnessCause.PEER.partial(0, "n2 has stopped responding");
+
+    assertThat(get(path, Freshness.CURRENT, failed).headers())
+        .containsEntry("X-Consul-Knownleader", "true");
+  }
+
+  @Test
+  void pacelines_own_listing_is_stale_while_an_isolated_member_has_lost_a_service() {
+    Freshness cutOff = FreshnessCause.UNAVAILABLE.partial(0, "n2 has stopped responding");
+
+    assertThat(get("paceline/services", Freshness.CURRENT, cutOff).headers())
+        .containsEntry("X-Paceline-Stale", "true");
+    assertThat(get("paceline/health", Freshness.CURRENT, cutOff).headers())
+        .as("this listing marks the service itself")
+        .doesNotContainKey("X-Paceline-Stale");
+  }
+
   @Test
   void health_listing_includes_a_service_whose_state_is_unknown() {
     assertThat(get("paceline/health", Freshness.CURRENT, UNKNOWN).body().utf8())
@@ -166,6 +201,13 @@ class UnknownReadsTest {
   /** Reads from an agent whose catalog and whose empty {@code db} service have this freshness. */
   private static HttpReply get(String path, Freshness ofCatalog, Freshness ofDb) {
     SnapshotBuilder builder = new SnapshotBuilder();
+    CheckReport check = CheckReport.builder("http", HealthStatus.PASSING).build();
+    NodeEntry n1 = NodeEntry.builder("n1", "10.0.0.1", "dc1").build();
+    builder.putNode(n1);
+    builder.put(
+        ServiceEntry.of(
+            InstanceBuilder.of("web").node("n1").port(80).checkReports(List.of(check)).build(),
+            n1));
     builder.freshness(ofCatalog);
     builder.freshness("db", ofDb);
     MemorySource source = new MemorySource();
