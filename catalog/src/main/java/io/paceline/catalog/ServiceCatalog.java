@@ -83,9 +83,9 @@ public interface ServiceCatalog {
 
   /**
    * Watches the service's instances that can take traffic. The listener receives what {@link
-   * #lookup(String)} returns: at once, and then after each change to the service or its freshness.
-   * If a view is {@linkplain ServiceView#isInconclusive inconclusive}, keep using the instances of
-   * the previous one.
+   * #lookup(String)} returns: as soon as the catalog knows an instance or knows that there is none,
+   * and then after each change to the service or its freshness. If a later view is {@linkplain
+   * ServiceView#isInconclusive inconclusive}, keep using the instances of the previous one.
    *
    * <p>Views are delivered one at a time on the executor, and a slow listener may miss intermediate
    * ones. A change to a critical or draining instance also counts, so two successive views may be
@@ -111,7 +111,9 @@ public interface ServiceCatalog {
   /**
    * Watches the whole catalog. The listener receives the current snapshot, then the latest one
    * after each change. Snapshots are delivered one at a time on the executor, and a slow listener
-   * may miss intermediate ones. Listener exceptions are logged and do not stop the watch.
+   * may miss intermediate ones. Listener exceptions are logged and do not stop the watch. A
+   * snapshot may lack services unless its {@linkplain CatalogSnapshot#freshness freshness} is
+   * current.
    *
    * <p>The watch requests every service. This is expensive with Consul, because the servers resend
    * their entire catalog after each change.

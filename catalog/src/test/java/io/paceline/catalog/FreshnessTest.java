@@ -78,14 +78,30 @@ class FreshnessTest {
   }
 
   @Test
-  void a_watch_gets_the_full_state_again_when_unknown_becomes_absent() {
+  void a_watch_is_silent_until_the_service_is_known_to_be_absent() {
     source.freshness(STARTING);
     List<ServiceView> views = new ArrayList<>();
     catalog.watch("web", views::add, Runnable::run);
+    source.freshness(ISOLATED);
+    assertThat(views).isEmpty();
+
     source.freshness(Freshness.CURRENT);
+    assertThat(views).singleElement().matches(ServiceView::isAbsent);
+  }
+
+  @Test
+  void a_watch_begins_with_the_first_instance_and_then_reports_every_state() {
+    source.freshness(STARTING);
+    List<ServiceView> views = new ArrayList<>();
+    catalog.watch("web", views::add, Runnable::run);
+    source.put("w1", 80);
+    source.remove("w1");
+    source.freshness(Freshness.CURRENT);
+
+    assertThat(views).extracting(view -> view.entries().size()).containsExactly(1, 0, 0);
     assertThat(views)
-        .extracting(view -> view.freshness())
-        .containsExactly(STARTING, Freshness.CURRENT);
+        .extracting(ServiceView::freshness)
+        .containsExactly(STARTING, STARTING, Freshness.CURRENT);
   }
 
   @Test

@@ -163,7 +163,7 @@ final class DefaultServiceCatalogTest {
     joining.publish(new SnapshotBuilder().snapshot());
 
     assertThat(lookedUp).extracting(ServiceView::isInconclusive).containsExactly(true, false);
-    assertThat(first).extracting(view -> view.isInconclusive()).containsExactly(true, false);
+    assertThat(first).as("only the second watch knows enough").containsExactly(lookedUp.get(1));
   }
 
   @Test
