@@ -154,7 +154,8 @@ public interface GossipNode extends AutoCloseable {
    * Sends a user event to all members, including this one. Events are paced, and wait in a queue
    * while the node is loading. The future completes when the event has been sent. It fails with
    * {@link IllegalStateException} if 4,096 events are already waiting, or if the node is closed
-   * first: neither {@link #close} nor the shutdown hook waits for the queue.
+   * first. {@link #close} and the shutdown hook send the queue before they leave, for up to 5
+   * seconds.
    *
    * <p>Each of the current {@link #members} normally receives the event once. Gossip makes up for
    * lost packets, but delivery is not confirmed, and a member that is partitioned can miss events.
@@ -245,10 +246,13 @@ public interface GossipNode extends AutoCloseable {
   CompletableFuture<Void> forceLeave(String name, boolean prune);
 
   /**
-   * Estimates the round-trip time between two members from their Vivaldi network coordinates. The
-   * result is empty unless both coordinates are known. This node always knows its own coordinate,
-   * and learns a peer's when the peer acks a ping. Members that do not run Serf have no
-   * coordinates.
+   * Returns the round-trip time between two members. If one of them is this node, it is measured:
+   * the shortest of the last three round trips, or empty if the peer has not acked a ping or is
+   * gone.
+   *
+   * <p>Between two peers, it is an estimate from their Vivaldi network coordinates, which take
+   * minutes to converge. It is empty until both have acked a ping from this node. Members that do
+   * not run Serf have no coordinates.
    */
   CompletableFuture<Optional<Duration>> rtt(String a, String b);
 
@@ -260,16 +264,17 @@ public interface GossipNode extends AutoCloseable {
 
   /**
    * Leaves the cluster gracefully. The node {@linkplain ServiceRegistry#drainAll drains} the local
-   * services, and peers then show this member as left, not failed. The future completes when the
-   * leave has been broadcast (best effort). The node keeps responding and must still be closed. It
-   * cannot join again.
+   * services, waits up to 5 seconds for its queued events and messages, and peers then show this
+   * member as left, not failed. The future completes when the leave has been broadcast (best
+   * effort). The node keeps responding and must still be closed. It cannot join again.
    */
   CompletableFuture<Void> leave();
 
   /**
    * Drains and leaves like {@link #leave}, then calls {@link #abort}. If the node has peers, this
-   * blocks for up to 5 seconds while draining and up to 5 more while leaving. Interrupting the
-   * thread cuts the wait short. This method is idempotent and safe to call from a listener.
+   * blocks for up to 5 seconds while draining and sending, and up to 5 more while leaving.
+   * Interrupting the thread cuts the wait short. This method is idempotent and safe to call from a
+   * listener.
    *
    * <p>A node that is restarted after leaving rejoins only if seeds are configured. If it finds no
    * peers through the seeds, it falls back to its stored peers.

@@ -218,6 +218,48 @@ final class NodeMessagesTest {
   }
 
   @Test
+  void closing_sends_a_burst_of_events_first() throws Exception {
+    GossipNode a = nodes.start(config("a").leaveTimeout(TIMEOUT));
+    BlockingQueue<UserEvent> atB = new LinkedBlockingQueue<>();
+    peerOf(a).onEvent(atB::add);
+
+    IntStream.range(0, 300).forEach(i -> a.fireEvent("event-" + i, HELLO));
+    a.close();
+
+    await().atMost(TIMEOUT).until(() -> atB.size() == 300);
+  }
+
+  @Test
+  void leaving_sends_an_event_that_waits_for_the_join() throws Exception {
+    GossipNode b = nodes.start(config("b"));
+    BlockingQueue<UserEvent> atB = new LinkedBlockingQueue<>();
+    b.onEvent(atB::add);
+    GossipNode a = nodes.start(config("a").leaveTimeout(TIMEOUT).join(LoopbackNodes.seedOf(b)));
+
+    a.fireEvent("deployed", HELLO);
+    a.leave().join();
+    a.abort();
+
+    await().atMost(TIMEOUT).until(() -> atB.size() == 1);
+  }
+
+  @Test
+  void closing_gives_up_on_events_after_the_leave_timeout() throws Exception {
+    GossipNode a = nodes.start(config("a").leaveTimeout(Duration.ofMillis(100)));
+    peerOf(a);
+    Bytes large = Bytes.wrap(new byte[400]);
+    List<CompletableFuture<Void>> fired =
+        IntStream.range(0, 4_000).mapToObj(i -> a.fireEvent("deployed", large)).toList();
+
+    a.close();
+
+    assertThat(fired.get(3_999))
+        .failsWithin(TIMEOUT)
+        .withThrowableThat()
+        .withMessageContaining("the node is closed");
+  }
+
+  @Test
   void events_fail_if_the_queue_is_full_or_the_node_closes_first() throws Exception {
     GossipNode a = nodes.start(config("a"));
     peerOf(a);
