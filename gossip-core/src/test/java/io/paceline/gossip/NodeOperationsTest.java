@@ -201,6 +201,7 @@ final class NodeOperationsTest {
     assertThat(a.rtt("b", "c").join().orElseThrow())
         .isBetween(Duration.ZERO, Duration.ofSeconds(1));
     assertThat(a.rtt("a", "b").join()).isPresent();
+    assertThat(a.rtt("a", "a").join()).contains(Duration.ZERO);
     assertThat(a.rtt("a", "absent-member").join()).isEmpty();
     assertThat(b.name() + c.name()).isEqualTo("bc"); // both nodes were running the whole time
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.withinPercentage;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.gossip.internal.node.DefaultGossipNode;
+import io.paceline.gossip.internal.serf.Vivaldi;
 import io.paceline.testing.DelayingUdpProxy;
 import io.paceline.testing.Extended;
 import io.paceline.testing.RealProgram;
@@ -65,7 +66,9 @@ final class CoordinateInteropTest {
       throws IOException {
     for (SerfAgent agent : agents) {
       double ours =
-          node.rtt("node", agent.name()).join().map(rtt -> rtt.toNanos() / 1e6).orElse(Double.NaN);
+          Vivaldi.rtt(node.coordinates().join(), "node", agent.name())
+              .map(rtt -> rtt.toNanos() / 1e6)
+              .orElse(Double.NaN);
       assertThat(ours)
           .as("the node's estimate for %s", agent.name())
           .isCloseTo(ROUND_TRIP_MILLIS, withinPercentage(20));

@@ -5,7 +5,9 @@ import io.paceline.common.internal.concurrent.Futures;
 import io.paceline.gossip.internal.engine.GossipEngine;
 import io.paceline.gossip.internal.message.Coordinate;
 import io.paceline.gossip.internal.serf.Vivaldi;
+import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
@@ -13,7 +15,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Estimates round-trip times between members. Those from the local member are measured. Only those
+ * Estimates round-trip times between members. Those of the local member are measured. Only those
  * between two other members come from network coordinates, which take minutes to converge and can
  * place another region closer than a neighbor until then.
  *
@@ -32,6 +34,18 @@ final class EstimatedRoundTrips {
 
     static Distances of(GossipEngine engine) {
       return new Distances(engine.measuredRoundTripNanos(), engine.coordinates());
+    }
+
+    /** Returns the round-trip time between two members, or empty if it is unknown. */
+    Optional<Duration> between(String a, String b, String localName) {
+      if (a.equals(b)) {
+        return coordinates.containsKey(a) ? Optional.of(Duration.ZERO) : Optional.empty();
+      }
+      if (a.equals(localName) || b.equals(localName)) {
+        String peer = a.equals(localName) ? b : a;
+        return Optional.ofNullable(measuredNanos.get(peer)).map(Duration::ofNanos);
+      }
+      return Vivaldi.rtt(coordinates, a, b);
     }
   }
 
@@ -60,17 +74,7 @@ final class EstimatedRoundTrips {
 
   private double seconds(String a, String b) {
     refresh();
-    Distances known = distances();
-    if (a.equals(localName) && !b.equals(localName)) {
-      Long nanos = known.measuredNanos.get(b);
-      return nanos == null ? Double.NaN : nanos / 1e9;
-    }
-    Coordinate from = known.coordinates.get(a);
-    Coordinate to = known.coordinates.get(b);
-    if (from == null || to == null) {
-      return Double.NaN;
-    }
-    return a.equals(b) ? 0 : Vivaldi.distanceSeconds(from, to);
+    return distances().between(a, b, localName).map(rtt -> rtt.toNanos() / 1e9).orElse(Double.NaN);
   }
 
   private Distances distances() {

@@ -84,6 +84,7 @@ final class EstimatedRoundTripsTest {
     assertThat(fromHere.seconds("a")).isEqualTo(0.08);
     assertThat(fromHere.seconds("b")).isNaN();
     assertThat(fromHere.seconds("local")).isZero();
+    assertThat(ofAll.from("a").seconds("local")).isEqualTo(0.08);
   }
 
   @Test
