@@ -336,7 +336,8 @@ public interface GossipNode extends AutoCloseable {
 
     /**
      * Adds seed members to join, each as {@code HOST} or {@code HOST:PORT}. By default there are
-     * none, and the node starts a new cluster.
+     * none, and the node starts a new cluster. Seeds such as {@code mdns} and {@code srv:NAME} need
+     * {@code Paceline.builder()}, from the {@code paceline} artifact.
      *
      * <p>The node may join before you can add a listener. If it must not miss an event or a
      * message, add the listeners first and then call {@link GossipNode#join} instead.

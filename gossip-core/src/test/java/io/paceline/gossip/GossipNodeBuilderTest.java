@@ -139,6 +139,20 @@ final class GossipNodeBuilderTest {
   }
 
   @Test
+  void a_seed_that_is_not_a_host_names_the_artifact_that_supports_it() throws IOException {
+    GossipNode running = start(node("running"));
+    for (String seed : List.of("mdns", "srv:_gossip._tcp.example.test", "exec:list --token=abc")) {
+      assertThatIllegalArgumentException()
+          .isThrownBy(() -> start(GossipNode.builder("a").join(seed)))
+          .withMessageContaining("io.paceline:paceline")
+          .withMessageNotContaining("abc");
+      assertThatIllegalArgumentException()
+          .isThrownBy(() -> running.join(List.of(seed)))
+          .withMessageContaining("io.paceline:paceline");
+    }
+  }
+
+  @Test
   void the_remedy_for_a_remote_seed_names_only_the_methods_that_help() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> start(GossipNode.builder("a").join("192.0.2.1")))

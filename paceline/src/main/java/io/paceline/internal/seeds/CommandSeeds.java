@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.paceline.common.internal.concurrent.Subprocess;
 import io.paceline.gossip.cluster.SeedProvider;
+import io.paceline.gossip.internal.node.SeedForm;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -16,7 +17,7 @@ import java.util.regex.Pattern;
  * secrets, so they never appear in messages. Immutable.
  */
 final class CommandSeeds implements SeedProvider {
-  static final String PREFIX = "exec:";
+  private static final String PREFIX = SeedForm.EXEC.prefix();
 
   /** The output size limit, which is enough for 10,000 IPv4 addresses with their ports. */
   static final int MAX_OUTPUT_BYTES = 256 * 1024;

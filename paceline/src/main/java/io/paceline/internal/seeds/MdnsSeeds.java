@@ -4,6 +4,7 @@ import io.paceline.catalog.HostAndPort;
 import io.paceline.common.internal.validation.RequiredLibraries;
 import io.paceline.dns.internal.mdns.LinkMembers;
 import io.paceline.gossip.cluster.SeedProvider;
+import io.paceline.gossip.internal.node.SeedForm;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * cluster. A provider must not be shared between nodes.
  */
 final class MdnsSeeds implements SeedProvider {
-  static final String NAME = "mdns";
+  private static final String NAME = SeedForm.MDNS.prefix();
 
   private @Nullable LinkMembers link; // guarded by this
 

@@ -2,7 +2,7 @@ package io.paceline.internal.seeds;
 
 import io.paceline.catalog.HostAndPort;
 import io.paceline.gossip.GossipNode;
-import io.paceline.gossip.internal.node.GossipConfig;
+import io.paceline.gossip.internal.node.SeedForm;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -14,8 +14,8 @@ import java.util.List;
  * HOST[:PORT]    srv:NAME[@SERVER[:PORT]]    mdns    exec:PROGRAM [ARGUMENT…]
  * </pre>
  *
- * <p>A host that is called {@code srv}, {@code mdns} or {@code exec} must be written with its port.
- * {@code GossipNode.join} accepts only hosts, so that HTTP clients cannot use it to run commands.
+ * <p>{@code GossipNode.join} accepts only hosts, so that HTTP clients cannot use it to run
+ * commands.
  */
 public final class SeedSyntax {
   /** Matches the commas between seeds. Commas after {@code exec:} are part of the command. */
@@ -33,15 +33,16 @@ public final class SeedSyntax {
   public static void configure(GossipNode.Builder gossip, List<String> seeds) {
     List<String> hosts = new ArrayList<>();
     for (String seed : split(seeds)) {
-      if (seed.equals(MdnsSeeds.NAME)) {
-        gossip.seedProvider(new MdnsSeeds());
-      } else if (hasPrefix(seed, SrvSeeds.PREFIX)) {
-        gossip.seedProvider(new SrvSeeds(seed.substring(SrvSeeds.PREFIX.length())));
-      } else if (hasPrefix(seed, CommandSeeds.PREFIX)) {
-        gossip.seedProvider(new CommandSeeds(seed.substring(CommandSeeds.PREFIX.length())));
-      } else {
-        HostAndPort unused = HostAndPort.parse(seed, GossipConfig.DEFAULT_PORT);
-        hosts.add(seed);
+      SeedForm form = SeedForm.of(seed);
+      String rest = seed.substring(form.prefix().length());
+      switch (form) {
+        case MDNS -> gossip.seedProvider(new MdnsSeeds());
+        case SRV -> gossip.seedProvider(new SrvSeeds(rest));
+        case EXEC -> gossip.seedProvider(new CommandSeeds(rest));
+        case HOST -> {
+          HostAndPort unused = SeedForm.parseHost(seed);
+          hosts.add(seed);
+        }
       }
     }
     gossip.join(hosts.toArray(String[]::new));
@@ -53,9 +54,5 @@ public final class SeedSyntax {
         .map(String::strip)
         .distinct()
         .toList();
-  }
-
-  private static boolean hasPrefix(String seed, String prefix) {
-    return seed.startsWith(prefix) && !seed.substring(prefix.length()).matches("\\d+");
   }
 }

@@ -4,6 +4,7 @@ import io.paceline.catalog.HostAndPort;
 import io.paceline.common.internal.validation.RequiredLibraries;
 import io.paceline.dns.internal.resolve.SrvLookup;
 import io.paceline.gossip.cluster.SeedProvider;
+import io.paceline.gossip.internal.node.SeedForm;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -11,7 +12,7 @@ import java.util.Optional;
 
 /** Gets seeds from the targets and ports of SRV records. Immutable. */
 final class SrvSeeds implements SeedProvider {
-  static final String PREFIX = "srv:";
+  private static final String PREFIX = SeedForm.SRV.prefix();
 
   private static final int DNS_PORT = 53;
 

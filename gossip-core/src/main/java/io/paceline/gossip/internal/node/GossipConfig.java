@@ -2,7 +2,6 @@ package io.paceline.gossip.internal.node;
 
 import com.google.auto.value.AutoValue;
 import io.paceline.catalog.Bytes;
-import io.paceline.catalog.HostAndPort;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.common.internal.collect.OrderedMap;
 import io.paceline.common.internal.validation.Arguments;
@@ -236,10 +235,7 @@ public abstract class GossipConfig {
 
   /** Adds the default port to seeds that have none. */
   final List<String> withPort(List<String> written) {
-    return written.stream()
-        .map(seed -> HostAndPort.parse(seed, DEFAULT_PORT).toString())
-        .distinct()
-        .toList();
+    return written.stream().map(seed -> SeedForm.parseHost(seed).toString()).distinct().toList();
   }
 
   final SeedProviders providers() {

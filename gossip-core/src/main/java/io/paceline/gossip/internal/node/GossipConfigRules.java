@@ -1,9 +1,6 @@
 package io.paceline.gossip.internal.node;
 
-import static io.paceline.gossip.internal.node.GossipConfig.DEFAULT_PORT;
-
 import io.paceline.catalog.Bytes;
-import io.paceline.catalog.HostAndPort;
 import io.paceline.common.internal.validation.Arguments;
 import io.paceline.common.internal.validation.DisplayText;
 import io.paceline.common.internal.validation.Names;
@@ -30,7 +27,7 @@ final class GossipConfigRules {
   void check() {
     Names.requireMember("node name", config.node());
     Arguments.resolved("bind address", config.bind());
-    config.join().forEach(seed -> HostAndPort.parse(seed, DEFAULT_PORT));
+    config.join().forEach(SeedForm::parseHost);
     AnnouncedTags.requireFit(config.tags());
 
     config.cluster().ifPresent(GossipConfigRules::requireLabel);
@@ -129,7 +126,7 @@ final class GossipConfigRules {
       return;
     }
     for (String seed : config.join()) {
-      if (isOnAnotherHost(HostAndPort.parse(seed, DEFAULT_PORT).host())) {
+      if (isOnAnotherHost(SeedForm.parseHost(seed).host())) {
         throw new IllegalArgumentException(
             "seed "
                 + seed
