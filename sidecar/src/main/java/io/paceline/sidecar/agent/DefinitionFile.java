@@ -1,16 +1,13 @@
 package io.paceline.sidecar.agent;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
-import com.google.gson.JsonPrimitive;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.internal.registry.RegisteredCheck;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.consul.internal.json.AddressFamily;
 import io.paceline.consul.internal.json.CheckTypeJson;
 import io.paceline.consul.internal.json.ConsulJson;
+import io.paceline.consul.internal.json.RequestField;
 import io.paceline.consul.internal.json.ServiceDefinitionJson;
 import io.paceline.consul.internal.json.UnsupportedFieldException;
 import io.paceline.http.internal.checks.CheckTargets;
@@ -20,7 +17,6 @@ import io.paceline.http.internal.routing.HttpProblem;
 import io.paceline.sidecar.options.ConfigFile;
 import io.paceline.sidecar.options.SimilarName;
 import io.paceline.sidecar.options.SourceFile;
-import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,26 +27,21 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.NodeTuple;
-import org.yaml.snakeyaml.nodes.ScalarNode;
-import org.yaml.snakeyaml.nodes.SequenceNode;
-import org.yaml.snakeyaml.nodes.Tag;
 
 /**
  * Reads the service and check definitions from a file in Consul's format. The fields are the same
- * as in an HTTP registration, except that, as in Consul, a service may have a token, a check may
- * have a script, and a single-element list may be used in place of its element.
+ * as in an HTTP registration, except that, as in Consul, a service may have a token and a check may
+ * have a script.
  */
 final class DefinitionFile {
-
-  /** Matches the fields whose values are lists, including the entries of {@code header}. */
-  private static final Pattern LISTS = Pattern.compile("(?i)tags|ports|header\\..*");
+  /** The fields of a service that are also settings of a Consul agent. */
+  private static final Set<String> AGENT_SETTINGS = Set.of("tagged_addresses", "locality");
 
   /**
    * The definitions in one file.
@@ -73,12 +64,14 @@ final class DefinitionFile {
   }
 
   private final SourceFile file;
+  private final FieldReader fields;
   private final CheckTargets targets;
   private final boolean runsScripts;
   private final Consumer<String> warnings;
 
   DefinitionFile(Path file, CheckTargets targets, boolean runsScripts, Consumer<String> warnings) {
     this.file = new SourceFile(file);
+    this.fields = new FieldReader(this.file);
     this.targets = targets;
     this.runsScripts = runsScripts;
     this.warnings = warnings;
@@ -92,6 +85,9 @@ final class DefinitionFile {
    */
   Content read() {
     Node root = file.read("definition file");
+    if (root == null || SourceFile.isNull(root)) {
+      return Content.EMPTY;
+    }
     if (!(root instanceof MappingNode mapping)) {
       throw file.invalid(root, "the file must have the key \"service\" or \"services\"");
     }
@@ -110,6 +106,14 @@ final class DefinitionFile {
         throw file.invalid(
             entry.getKeyNode(), SimilarName.unknownKey(key, ConfigFile.DEFINITION_KEYS));
       }
+      if (SourceFile.isAnchored(entry)) {
+        continue;
+      }
+      if (isField(key)) {
+        throw file.invalid(
+            entry.getKeyNode(),
+            "\"" + key + "\" is outside of a definition; put it under \"service\" or \"check\"");
+      }
       ignoredKeys.add(key);
     }
     return new Content(
@@ -122,13 +126,23 @@ final class DefinitionFile {
         ignoredKeys);
   }
 
+  private static boolean isField(String key) {
+    return !AGENT_SETTINGS.contains(key)
+        && Stream.of(ServiceDefinitionJson.class, CheckTypeJson.class)
+            .anyMatch(type -> RequestField.of(type, key).isPresent());
+  }
+
   /**
    * Returns the blocks under both forms of a key, such as "services" and "service". As in Consul,
    * the plural key's blocks come first.
    */
   private List<MappingNode> blocks(MappingNode parent, String singular) {
     List<MappingNode> blocks = new ArrayList<>();
-    for (Node node : values(parent, singular + "s", singular)) {
+    List<Node> nodes =
+        entries(parent, singular + "s", singular)
+            .flatMap(entry -> SourceFile.elements(entry.getValueNode()).stream())
+            .toList();
+    for (Node node : nodes) {
       if (!(node instanceof MappingNode block)) {
         throw file.invalid(node, "a " + singular + " must be a mapping");
       }
@@ -139,24 +153,20 @@ final class DefinitionFile {
     return blocks;
   }
 
-  private List<Node> values(MappingNode parent, String... keys) {
+  private Stream<NodeTuple> entries(MappingNode parent, String... keys) {
     return Stream.of(keys)
         .flatMap(
             key ->
-                parent.getValue().stream().filter(entry -> file.key(entry).equalsIgnoreCase(key)))
-        .flatMap(entry -> SourceFile.elements(entry.getValueNode()).stream())
-        .toList();
+                parent.getValue().stream().filter(entry -> file.key(entry).equalsIgnoreCase(key)));
   }
 
-  private List<String> strings(MappingNode parent, String... keys) {
-    List<String> strings = new ArrayList<>();
-    for (Node node : values(parent, keys)) {
-      if (!(node instanceof ScalarNode scalar)) {
-        throw file.invalid(node, keys[0] + " must be a string");
-      }
-      strings.add(scalar.getValue());
+  /** Returns the strings of a field that has one of these names. */
+  private List<String> strings(MappingNode parent, String... names) {
+    List<NodeTuple> entries = entries(parent, names).toList();
+    if (entries.size() > 1) {
+      throw fields.duplicate(entries.get(1));
     }
-    return strings;
+    return entries.isEmpty() ? List.of() : fields.strings(names[0], entries.get(0).getValueNode());
   }
 
   private Registration service(MappingNode node) {
@@ -189,7 +199,8 @@ final class DefinitionFile {
     if (!command.isEmpty() && !runsScripts) {
       throw file.invalid(node, "script checks are disabled; give --enable-local-script-checks");
     }
-    if (!String.join("", strings(node, "token", "output_max_size")).isEmpty()) {
+    if (!String.join("", strings(node, "token")).isEmpty()
+        || !strings(node, "output_max_size").isEmpty()) {
       warnings.accept(
           file.location(node.getStartMark())
               + ": ignoring the check's token and output_max_size; a check has the token of its service or node, and 512 bytes of output");
@@ -203,16 +214,15 @@ final class DefinitionFile {
               + ": the status is not passing, warning or critical; the check starts as critical");
       omitted += "|status";
     }
-    ScriptCheck script = command.isEmpty() ? null : new ScriptCheck(command);
+    ScriptCheck script = command.isEmpty() ? null : located(node, () -> new ScriptCheck(command));
     return decode(node, omitted, CheckTypeJson.class, json -> factory.apply(json, script));
   }
 
   /** Binds a block to a record, skipping the fields that match a regular expression. */
   private <J extends Record, T> T decode(
       MappingNode node, String omitted, Class<J> type, Function<J, T> convert) {
-    JsonObject fields = object("", node);
-    fields.keySet().removeIf(name -> name.matches("(?i)" + omitted));
-    return located(node, () -> convert.apply(ConsulJson.readRequest(fields, type)));
+    JsonObject json = fields.record(node, type, key -> key.matches("(?i)" + omitted));
+    return located(node, () -> convert.apply(ConsulJson.readRequest(json, type)));
   }
 
   /** Runs a step, and adds the file location to any error. */
@@ -226,7 +236,7 @@ final class DefinitionFile {
               ? "; remove the field, or keep Consul on this host"
               : "";
       throw file.invalid(
-          offendingNode(node, what),
+          offendingNode(node, what.replaceFirst("^Invalid check: ", "")),
           what.replaceFirst("^Request decode failed: (json: )?", "") + remedy);
     }
   }
@@ -245,52 +255,6 @@ final class DefinitionFile {
       }
     }
     return service;
-  }
-
-  private JsonObject object(String prefix, MappingNode mapping) {
-    JsonObject object = new JsonObject();
-    for (NodeTuple entry : mapping.getValue()) {
-      String key = file.key(entry);
-      if (object.has(key)) {
-        throw file.invalid(entry.getKeyNode(), "duplicate key \"" + key + "\"");
-      }
-      object.add(key, value(prefix + key, entry.getValueNode()));
-    }
-    return object;
-  }
-
-  private JsonElement value(String path, Node node) {
-    if (node instanceof MappingNode mapping) {
-      return object(path + ".", mapping);
-    }
-    if (node instanceof SequenceNode list) {
-      JsonArray array = new JsonArray();
-      list.getValue().forEach(element -> array.add(value(path, element)));
-      return array.size() == 1 && !LISTS.matcher(path).matches() ? array.get(0) : array;
-    }
-    return node instanceof ScalarNode scalar ? scalar(scalar) : JsonNull.INSTANCE;
-  }
-
-  private JsonElement scalar(ScalarNode scalar) {
-    String text = scalar.getValue();
-    if (scalar.getTag().equals(Tag.NULL)) {
-      return JsonNull.INSTANCE;
-    } else if (scalar.getTag().equals(Tag.BOOL)) {
-      // Reject yes, no, on and off, which YAML 1.1 also treats as booleans.
-      if (!text.matches("(?i)true|false")) {
-        throw file.invalid(
-            scalar, "\"" + text + "\" is ambiguous: write true or false, or quote it");
-      }
-      return new JsonPrimitive(Boolean.parseBoolean(text));
-    } else if (scalar.getTag().equals(Tag.INT) || scalar.getTag().equals(Tag.FLOAT)) {
-      try {
-        return new JsonPrimitive(new BigDecimal(text));
-      } catch (NumberFormatException e) {
-        throw file.invalid(
-            scalar, "\"" + text + "\" is not a decimal number: quote it to make it a string");
-      }
-    }
-    return new JsonPrimitive(text);
   }
 
   /**

@@ -7,6 +7,8 @@ import static java.util.stream.Collectors.toList;
 import io.paceline.catalog.internal.registry.RegisteredCheck;
 import io.paceline.catalog.internal.registry.RegisteredService;
 import io.paceline.catalog.registry.HealthCheck;
+import io.paceline.common.internal.validation.DisplayText;
+import io.paceline.gossip.internal.replication.ReplicationConfig;
 import io.paceline.http.internal.checks.CheckTargets;
 import io.paceline.http.internal.registration.Registration;
 import io.paceline.sidecar.agent.DefinitionFile.Content;
@@ -37,7 +39,8 @@ import org.slf4j.LoggerFactory;
  */
 final class DefinitionFiles {
   private static final Logger log = LoggerFactory.getLogger(DefinitionFiles.class);
-  private static final Pattern FILE_NAMES = Pattern.compile("[^.].*\\.(json|hcl|ya?ml)");
+  private static final Pattern FILE_NAMES = Pattern.compile("(?i)[^.].*\\.(json|hcl|ya?ml)");
+  private static final int MAX_SERVICES = ReplicationConfig.DEFAULT.maxOwnerRecords();
 
   /**
    * The node checks and the services. The services are keyed by ID, and each includes all of its
@@ -96,11 +99,18 @@ final class DefinitionFiles {
     warnings = new HashSet<>();
     Map<Path, Content> now = new LinkedHashMap<>();
     Map<String, Registration> services = new LinkedHashMap<>();
+    boolean isFull = false;
     for (Path file : files()) {
       Content content = byFile.getOrDefault(file, Content.EMPTY);
       try {
-        Content next = readFile(file, content, services.keySet());
-        if (acceptsScripts || acceptedScripts.containsAll(next.scripts())) {
+        // Any number of files may follow, so don't spend time and memory on them.
+        Content next = isFull ? content : readFile(file, content, services.keySet());
+        if (!isFull && services.size() + next.services().size() > MAX_SERVICES) {
+          isFull = true;
+          mistakes.add(
+              "%s: a member may own at most %s services, so this file and the later ones are not applied"
+                  .formatted(file, MAX_SERVICES));
+        } else if (acceptsScripts || acceptedScripts.containsAll(next.scripts())) {
           content = next;
         } else {
           mistakes.add(file + " has a new or changed script check, which needs a reload");
@@ -144,7 +154,7 @@ final class DefinitionFiles {
     if (!content.ignoredKeys().isEmpty()) {
       warn(
           "%s: ignoring %s, because a service file defines only services and checks"
-              .formatted(file, content.ignoredKeys()));
+              .formatted(file, DisplayText.excerpt(content.ignoredKeys().toString())));
     }
     return content;
   }

@@ -21,6 +21,10 @@ import java.util.concurrent.Callable;
 record ScriptCheck(List<String> command) implements Callable<CheckResult>, CheckSource.Script {
   private static final int MAX_OUTPUT_BYTES = 4096;
 
+  ScriptCheck {
+    Subprocess.requireEncodable(command);
+  }
+
   @Override
   public CheckResult call() throws IOException, InterruptedException {
     ByteArrayOutputStream output = new ByteArrayOutputStream();

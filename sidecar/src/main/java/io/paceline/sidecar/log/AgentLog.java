@@ -19,7 +19,7 @@ import ch.qos.logback.core.status.NopStatusListener;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.PrintStream;
-import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -63,6 +63,7 @@ public final class AgentLog extends ContextAwareBase implements Configurator {
     context.getLogger(OURS).setLevel(stderrLevel);
 
     LayoutWrappingEncoder<ILoggingEvent> encoder = new LayoutWrappingEncoder<>();
+    encoder.setCharset(StandardCharsets.UTF_8);
     encoder.setLayout(new StderrLayout());
     ConsoleAppender<ILoggingEvent> stderr = new ConsoleAppender<>();
     stderr.setContext(context);
@@ -104,7 +105,7 @@ public final class AgentLog extends ContextAwareBase implements Configurator {
                     .warn(
                         "dropped {} log lines, because the reader of the log was stalled", lines));
     background = output;
-    System.setErr(new PrintStream(output, false, Charset.defaultCharset()));
+    System.setErr(new PrintStream(output, false, StandardCharsets.UTF_8));
   }
 
   /** Waits up to two seconds for all buffered lines to be written. Does not allocate memory. */

@@ -41,7 +41,14 @@ public final class ConfigFile {
 
   private static final Map<String, Setting<?>> KEYS = keys();
 
-  private final Map<Setting<?>, List<String>> options = new HashMap<>();
+  /** The texts of an option, with the place that an error in them should name. */
+  record Value(List<String> texts, SourceFile file, Node place) {
+    IllegalArgumentException invalid(String problem) {
+      return file.invalid(place, problem);
+    }
+  }
+
+  private final Map<Setting<?>, Value> options = new HashMap<>();
   private final Map<Setting<?>, String> spellings = new HashMap<>();
   private final List<NodeTuple> definitions = new ArrayList<>();
   private final SourceFile file;
@@ -58,9 +65,9 @@ public final class ConfigFile {
    * @throws IllegalArgumentException if the file is invalid; the message gives the file, line and
    *     column
    */
-  static Map<Setting<?>, List<String>> read(Path file) {
+  static Map<Setting<?>, Value> read(Path file) {
     ConfigFile config = new ConfigFile(file, key -> true);
-    Map<Setting<?>, List<String>> options = config.options();
+    Map<Setting<?>, Value> options = config.options();
     if (!config.definitions.isEmpty() && !Files.isRegularFile(file)) {
       throw config.file.invalid(
           config.definitions.get(0).getKeyNode(),
@@ -70,7 +77,7 @@ public final class ConfigFile {
   }
 
   /** Reads only the given settings. All other keys are ignored, even if they are invalid. */
-  static Map<Setting<?>, List<String>> read(Path file, List<Setting<?>> only) {
+  static Map<Setting<?>, Value> read(Path file, List<Setting<?>> only) {
     return new ConfigFile(file, key -> KEYS.containsKey(key) && only.contains(KEYS.get(key)))
         .options();
   }
@@ -83,7 +90,7 @@ public final class ConfigFile {
    */
   public static MappingNode definitions(Path file) {
     ConfigFile config = new ConfigFile(file, key -> true);
-    Map<Setting<?>, List<String>> unused = config.options();
+    Map<Setting<?>, Value> unused = config.options();
     return new MappingNode(Tag.MAP, config.definitions, FlowStyle.AUTO);
   }
 
@@ -94,16 +101,16 @@ public final class ConfigFile {
     return Map.copyOf(keys);
   }
 
-  private Map<Setting<?>, List<String>> options() {
+  private Map<Setting<?>, Value> options() {
     Node root = file.read("configuration file");
-    if (root == null) {
+    if (root == null || SourceFile.isNull(root)) {
       return Map.of();
     }
     if (!(root instanceof MappingNode mapping)) {
       throw file.invalid(root, "the file must be a mapping of options");
     }
     addAll("", mapping);
-    options.values().removeIf(List::isEmpty);
+    options.values().removeIf(value -> value.texts().isEmpty());
     return options;
   }
 
@@ -115,12 +122,14 @@ public final class ConfigFile {
       } else if (DEFINITION_KEYS.contains(key)) {
         definitions.add(entry);
       } else if (isRead.test(key)) {
-        add(key, entry.getKeyNode(), entry.getValueNode());
+        add(key, entry);
       }
     }
   }
 
-  private void add(String key, Node place, Node value) {
+  private void add(String key, NodeTuple entry) {
+    Node place = entry.getKeyNode();
+    Node value = entry.getValueNode();
     Setting<?> setting = KEYS.get(key);
     if (setting != null) {
       String earlier = spellings.put(setting, key);
@@ -128,10 +137,12 @@ public final class ConfigFile {
         String alias = earlier.equals(key) ? "" : ": it is the same option as \"" + earlier + '"';
         throw file.invalid(place, "duplicate key \"" + key + '"' + alias);
       }
-      options.put(setting, values(key, setting, value));
+      options.put(setting, new Value(values(key, setting, value), file, value));
     } else if (!key.equals(DNS_SECTION)) {
       List<String> known = Stream.concat(KEYS.keySet().stream(), DEFINITION_KEYS.stream()).toList();
-      throw file.invalid(place, SimilarName.unknownKey(key, known));
+      if (!SourceFile.isAnchored(entry) || SimilarName.find(key, known).isPresent()) {
+        throw file.invalid(place, SimilarName.unknownKey(key, known));
+      }
     } else if (!value.getTag().equals(Tag.NULL)) {
       throw file.invalid(value, "\"" + key + "\" takes a mapping");
     }

@@ -1,8 +1,7 @@
 package io.paceline.sidecar.options;
 
-import java.math.BigDecimal;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -23,6 +22,9 @@ import org.yaml.snakeyaml.nodes.Tag;
  * file would produce. Error messages never quote the input, because it may contain secrets.
  */
 final class HclParser {
+  /** Marks a number that is not decimal. Like any other number, it keeps its spelling. */
+  static final Tag HEX_OR_OCTAL_TAG = new Tag("!hex-or-octal");
+
   private static final Pattern SPACE =
       Pattern.compile("[\\s\\uFEFF]+|(#|//)[^\n]*|(?s)/\\*.*?\\*/");
   private static final Pattern NAME = Pattern.compile("[\\p{L}_][\\p{L}\\p{Nd}_.-]*");
@@ -47,7 +49,7 @@ final class HclParser {
 
   HclParser(SourceFile file, String text) {
     this.file = file;
-    this.text = text.replace("\r\n", "\n");
+    this.text = text.replaceAll("\r\n?", "\n");
     token = SPACE.matcher(this.text);
   }
 
@@ -62,42 +64,46 @@ final class HclParser {
   }
 
   private Node members(Mark start, int depth) {
-    Map<String, NodeTuple> members = new LinkedHashMap<>();
+    List<NodeTuple> members = new ArrayList<>();
+    Map<String, Integer> collections = new HashMap<>();
     while (peek() >= 0 && peek() != '}') {
       ScalarNode key = key();
       Node value = accept(isJson ? ':' : '=') ? value(depth + 1) : block(depth + 1);
-      members.merge(key.getValue(), new NodeTuple(key, value), this::repeated);
+      // In HCL, repeated blocks and lists add up. Any other duplicate is left to the reader.
+      Integer earlier =
+          isJson || value instanceof ScalarNode
+              ? null
+              : collections.putIfAbsent(key.getValue(), members.size());
+      if (earlier == null) {
+        members.add(new NodeTuple(key, value));
+      } else {
+        members.set(earlier, concatenated(members.get(earlier), value));
+      }
       if (!accept(',') && isJson) {
         break;
       }
     }
-    return mapping(start, List.copyOf(members.values()));
+    return mapping(start, members);
   }
 
-  /**
-   * Merges the values of a duplicate key. In HCL, blocks and lists are concatenated. For scalars,
-   * and for all JSON values, the last one wins.
-   */
-  private NodeTuple repeated(NodeTuple first, NodeTuple second) {
-    if (isJson || second.getValueNode() instanceof ScalarNode) {
-      return second;
-    }
+  private static NodeTuple concatenated(NodeTuple first, Node more) {
     // Append in place, because copying the list for each repetition would take quadratic time.
     Node earlier = first.getValueNode();
     SequenceNode all =
         earlier instanceof SequenceNode list
             ? list
             : sequence(earlier.getStartMark(), new ArrayList<>(SourceFile.elements(earlier)));
-    all.getValue().addAll(SourceFile.elements(second.getValueNode()));
+    all.getValue().addAll(more instanceof SequenceNode list ? list.getValue() : List.of(more));
     return new NodeTuple(first.getKeyNode(), all);
   }
 
   /** Parses the labels and the body of a block. Each label adds a level of nesting. */
   private Node block(int depth) {
+    file.requireDepth(depth, here());
     if (isJson) {
       throw expected("':'");
     }
-    if (peek() == '{' || depth > SourceFile.MAX_NESTING) {
+    if (peek() == '{') {
       return value(depth);
     }
     if (peek() != '"' && !Character.isLetter(peek())) {
@@ -118,9 +124,8 @@ final class HclParser {
 
   private Node value(int depth) {
     Mark start = startNode();
-    if (depth > SourceFile.MAX_NESTING) {
-      throw expected("at most " + SourceFile.MAX_NESTING + " levels of nesting");
-    } else if (accept('{')) {
+    file.requireDepth(depth, start);
+    if (accept('{')) {
       return closed(members(start, depth), '}');
     } else if (accept('[')) {
       List<Node> elements = new ArrayList<>();
@@ -138,10 +143,9 @@ final class HclParser {
     } else if (accept(KEYWORD)) {
       return scalar(start, token.group().equals("null") ? Tag.NULL : Tag.BOOL, token.group());
     } else if (accept(HEX_OR_OCTAL)) {
-      return scalar(start, Tag.INT, Long.decode(token.group()).toString());
+      return scalar(start, HEX_OR_OCTAL_TAG, token.group());
     } else if (accept(DECIMAL)) {
-      return scalar(
-          start, Tag.FLOAT, new BigDecimal(token.group()).stripTrailingZeros().toPlainString());
+      return scalar(start, Tag.FLOAT, token.group());
     }
     throw expected("a value; a string needs double quotes");
   }

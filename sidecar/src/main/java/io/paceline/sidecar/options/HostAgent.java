@@ -33,7 +33,7 @@ public record HostAgent(InetSocketAddress address, Optional<Path> certificate) {
       return Optional.empty();
     }
     try {
-      Map<Setting<?>, List<String>> file =
+      Map<Setting<?>, ConfigFile.Value> file =
           ConfigFile.read(config, List.of(AgentSettings.HTTP, AgentSettings.HTTP_CERT_FILE));
       String bind = first(file, AgentSettings.HTTP).orElse(AgentSettings.HTTP_ADDRESS);
       InetSocketAddress address =
@@ -55,7 +55,8 @@ public record HostAgent(InetSocketAddress address, Optional<Path> certificate) {
         .map(address -> Variables.withConsulScheme(address, environment::get));
   }
 
-  private static Optional<String> first(Map<Setting<?>, List<String>> file, Setting<?> setting) {
-    return Optional.ofNullable(file.get(setting)).map(texts -> texts.get(0));
+  private static Optional<String> first(
+      Map<Setting<?>, ConfigFile.Value> file, Setting<?> setting) {
+    return Optional.ofNullable(file.get(setting)).map(value -> value.texts().get(0));
   }
 }

@@ -112,10 +112,10 @@ class DefinitionFilesTest {
       delimiter = '|',
       value = {
         "{service: {name: web, zork: 1}}             | :1:23: unknown field \"zork\"",
-        "{service: {name: web, port: x}}             | :1:23: port must be a number",
+        "{service: {name: web, port: x}}             | :1:29: port must be a whole number, not \"x\"",
         "{service: {name: w, tags: [yes]}}           | :1:28: \"yes\" is ambiguous",
-        "{service: {name: w, enable_tag_override: on}} | \"on\" is ambiguous",
-        "{service: &a {name: w, meta: *a}}           | :1:30: aliases are not supported",
+        "{service: {name: w, enable_tag_override: on}} | must be true or false, not \"on\"",
+        "{service: &a {name: w, meta: *a}}           | :1:30: this alias has no earlier anchor",
         "{service: {port: 1}}                        | :1:11: Missing service name",
         "{service: {name: web, port: 99999}}         | port (99999)",
         "{service: {name: web}                       | :1:",
@@ -138,8 +138,9 @@ class DefinitionFilesTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "a.yaml | {a: &a [x], b: [ | *a,      | aliases are not supported",
-        "a.yaml | {a: &a x, b: [   | *a,      | aliases are not supported",
+        "a.yaml | {a: &a [x], b: [ | *a,      | more than 100000 keys and values",
+        "a.yaml | {a: &a twenty-characters, b: [ | *a, | more than 1048576 characters",
+        "a.yaml | a:               | ' ['     | more than 16 levels of nesting",
         "a.yaml | a: [             | 1,       | more than 100000 keys and values",
         "a.hcl  | a = [            | 1,       | more than 100000 keys and values",
         "a.hcl  | a{}              | a{}      | more than 100000 keys and values",

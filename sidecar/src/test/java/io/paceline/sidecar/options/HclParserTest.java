@@ -21,15 +21,15 @@ class HclParserTest {
       textBlock =
           """
       a = 1, b = -1 c = true                   => {a=1 b=-1 c=true}
-      a = 0x10 b = 010 c = 8e3                 => {a=16 b=8 c=8000}
+      a = 0x10 b = 010 c = 8e3                 => {a=0x10 b=010 c=8e3}
       a = "${HOME}/${f("x")}"                  => {a=${HOME}/${f("x")}}
       a = "\\"\\\\\\x41\\101//"                => {a="\\AA//}
       "a"¶{ b.c-d = 1 }                        => {a={b.c-d=1}}
       a "b" c {}                               => {a={b={c={}}}}
       a = {b = 1} a {b = 2} c = [1] c = [2,]   => {a=[{b=1} {b=2}] c=[1 2]}
-      a = 1 # x¶/* y¶ */ a = 2 // z            => {a=2}
+      a = 1 # x¶/* y¶ */ a = 2 // z            => {a=1 a=2}
       a = <<-E¶  x¶  E¶b = <<E¶ y¶E¶           => {a=x¶ b= y¶}
-      {"a": "\\/\\u0041${", "b": [1], "b": []} => {a=/A${ b=[]}
+      {"a": "\\/\\u0041${", "b": [1], "b": []} => {a=/A${ b=[1] b=[]}
       """)
   void values_are_read_as_consul_reads_them(String text, String tree) {
     assertThat(show(parse(text))).isEqualTo(tree);

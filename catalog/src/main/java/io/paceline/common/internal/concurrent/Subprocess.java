@@ -3,6 +3,7 @@ package io.paceline.common.internal.concurrent;
 import io.paceline.common.internal.validation.SecretNames;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.Charset;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -18,6 +19,22 @@ public final class Subprocess {
   private Subprocess() {}
 
   /**
+   * Rejects a command in which the JVM would replace characters with question marks, as it does in
+   * a process without a locale.
+   */
+  public static void requireEncodable(List<String> command) {
+    Charset charset =
+        Runtime.version().feature() < 18
+            ? Charset.defaultCharset()
+            : Charset.forName(System.getProperty("sun.jnu.encoding"));
+    boolean passesUtf16 = System.getProperty("os.name").startsWith("Windows");
+    if (!passesUtf16 && !command.stream().allMatch(charset.newEncoder()::canEncode)) {
+      throw new IllegalArgumentException(
+          "an argument has characters that the locale cannot encode; set LC_ALL=C.UTF-8");
+    }
+  }
+
+  /**
    * Runs a program with empty standard input and returns its exit code. The program and its
    * descendants are killed if the caller is interrupted or {@code output} throws.
    *
@@ -26,6 +43,7 @@ public final class Subprocess {
    */
   public static int run(ProcessBuilder program, Output output)
       throws IOException, InterruptedException {
+    requireEncodable(program.command());
     program
         .environment()
         .entrySet()

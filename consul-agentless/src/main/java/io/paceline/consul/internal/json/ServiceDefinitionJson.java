@@ -6,6 +6,7 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Transport;
 import io.paceline.catalog.Weights;
 import io.paceline.catalog.internal.snapshot.InstanceBuilder;
+import io.paceline.common.internal.validation.DisplayText;
 import io.paceline.consul.internal.json.Unsupported.Feature;
 import java.time.Duration;
 import java.time.Instant;
@@ -110,7 +111,8 @@ public record ServiceDefinitionJson(
         return known;
       }
     }
-    throw new IllegalArgumentException("Transport must be tcp or udp, not \"" + label + "\"");
+    throw new IllegalArgumentException(
+        "Transport must be tcp or udp, not \"" + DisplayText.excerpt(label) + "\"");
   }
 
   private static Duration parseTime(String field, @Nullable String text) {
@@ -120,6 +122,9 @@ public record ServiceDefinitionJson(
             .orElseThrow(
                 () ->
                     new IllegalArgumentException(
-                        field + " must be a time such as 30s, not \"" + text + "\""));
+                        field
+                            + " must be a time such as 30s, not \""
+                            + DisplayText.excerpt(text)
+                            + "\""));
   }
 }

@@ -12,6 +12,7 @@ import io.paceline.consul.internal.json.CheckTypeJson;
 import io.paceline.consul.internal.json.ConsulJson;
 import io.paceline.gossip.internal.host.Cidr;
 import io.paceline.http.internal.checks.CheckTargets;
+import io.paceline.http.internal.routing.HttpProblem;
 import io.paceline.http.internal.routing.HttpReply;
 import io.paceline.testing.Promise;
 import java.net.Inet4Address;
@@ -127,8 +128,8 @@ class CheckDefinitionsTest {
   @Test
   void invalid_url_is_rejected() {
     assertThatThrownBy(() -> read("{'Name':'a','HTTP':'file:///etc/passwd','Interval':'1s'}"))
-        .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("not an absolute http or https URL");
+        .isInstanceOf(HttpProblem.class)
+        .hasMessageContaining("HTTP must begin with http:// or https://");
   }
 
   /** Spring Cloud applications register their externally visible address. */
