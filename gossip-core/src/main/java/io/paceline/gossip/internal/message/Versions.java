@@ -1,7 +1,5 @@
 package io.paceline.gossip.internal.message;
 
-import org.jspecify.annotations.Nullable;
-
 /**
  * The protocol versions that a member announces: the minimum, maximum and current version of both
  * memberlist and its delegate (Serf).
@@ -30,23 +28,4 @@ public record Versions(
 
   /** The minimum {@code protocolMax} that indicates support for packet checksums. */
   public static final int CRC = 5;
-
-  /**
-   * Compares all fields. This method is hand-written for speed; see {@link PushPullNode#equals}.
-   */
-  @Override
-  public boolean equals(@Nullable Object other) {
-    return other instanceof Versions that
-        && protocolMin == that.protocolMin
-        && protocolMax == that.protocolMax
-        && protocolCurrent == that.protocolCurrent
-        && delegateMin == that.delegateMin
-        && delegateMax == that.delegateMax
-        && delegateCurrent == that.delegateCurrent;
-  }
-
-  @Override
-  public int hashCode() {
-    return protocolCurrent;
-  }
 }
