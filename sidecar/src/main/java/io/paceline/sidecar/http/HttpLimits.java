@@ -42,7 +42,8 @@ final class HttpLimits {
    */
   static final int MAX_HEADERS = 100;
 
-  static final int MAX_REQUEST_LINE_BYTES = 8 << 10;
+  /** Fits a filter that lists 300 instances by their UUIDs. */
+  static final int MAX_REQUEST_LINE_BYTES = 32 << 10;
 
   static final int MAX_QUERY_PARAMETERS = 64;
 

@@ -376,8 +376,12 @@ class HttpServerTest {
 
   @Test
   @Promise("L7")
-  void request_line_beyond_8_kib_is_414() throws IOException {
-    assertThat(exchange(GET.replace("/x", "/" + "x".repeat(9 << 10)))).startsWith("HTTP/1.1 414 ");
+  void request_line_beyond_32_kib_is_414() throws IOException {
+    assertThat(exchange(GET.replace("/x", "/x?filter=" + "x".repeat(31 << 10))))
+        .startsWith("HTTP/1.1 200 ");
+    assertThat(exchange(GET.replace("/x", "/" + "x".repeat(33 << 10))))
+        .startsWith("HTTP/1.1 414 ")
+        .contains("32768 bytes");
   }
 
   @Test

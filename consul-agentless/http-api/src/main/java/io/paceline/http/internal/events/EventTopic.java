@@ -1,6 +1,7 @@
 package io.paceline.http.internal.events;
 
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.common.internal.validation.DisplayText;
 import io.paceline.http.internal.local.LocalAgent;
 import io.paceline.http.internal.regex.BoundedPattern;
 import io.paceline.http.internal.routing.HttpCall;
@@ -40,8 +41,13 @@ record EventTopic(String name, String node, String service, String tag) {
 
   private static String filter(HttpCall call, String name) {
     String expression = call.parameter(name).orElse("");
-    if (BoundedPattern.compile(expression).isEmpty()) {
-      throw new HttpProblem(400, "Invalid " + name + " filter: " + expression);
+    try {
+      Predicate<String> unused = new BoundedPattern().compile(expression);
+    } catch (IllegalArgumentException e) {
+      throw new HttpProblem(
+          400,
+          "Invalid %s filter: %s: %s"
+              .formatted(name, DisplayText.excerpt(expression), e.getMessage()));
     }
     return expression;
   }
@@ -74,6 +80,10 @@ record EventTopic(String name, String node, String service, String tag) {
   }
 
   private static Predicate<String> matcher(String expression) {
-    return BoundedPattern.compile(expression).orElse(text -> false);
+    try {
+      return new BoundedPattern().compile(expression);
+    } catch (IllegalArgumentException e) {
+      return text -> false; // a peer has sent it
+    }
   }
 }

@@ -1,6 +1,6 @@
 package io.paceline.http.internal.filter;
 
-import io.paceline.http.internal.regex.BoundedPattern;
+import io.paceline.common.internal.validation.DisplayText;
 import io.paceline.http.internal.routing.HttpCall;
 import java.util.Collection;
 import java.util.List;
@@ -94,16 +94,19 @@ interface FilterField<T> {
           case EQUAL -> wanted::equals;
           case HAS -> text -> text.contains(wanted);
           case EMPTY -> String::isEmpty;
-          case MATCHES -> pattern(wanted);
+          case MATCHES -> pattern(match);
         };
     return signed(match, test);
   }
 
-  private static Predicate<String> pattern(String expression) throws FilterException {
-    return BoundedPattern.compile(expression)
-        .orElseThrow(
-            () ->
-                new FilterException("Failed to compile regular expression \"" + expression + '"'));
+  private static Predicate<String> pattern(Match match) throws FilterException {
+    try {
+      return match.patterns().compile(match.value());
+    } catch (IllegalArgumentException e) {
+      throw new FilterException(
+          "Failed to compile regular expression \"%s\": %s"
+              .formatted(DisplayText.excerpt(match.value()), e.getMessage()));
+    }
   }
 
   private static <T> Predicate<T> ofCollection(

@@ -1,6 +1,8 @@
 package io.paceline.http.internal.filter;
 
 import io.paceline.http.internal.filter.Token.Kind;
+import io.paceline.http.internal.regex.BoundedPattern;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -21,6 +23,7 @@ final class FilterParser<T> {
 
   private final List<Token> tokens;
   private final FilterSchema<T> schema;
+  private final BoundedPattern patterns = new BoundedPattern();
   private int next;
   private int nesting;
 
@@ -38,20 +41,31 @@ final class FilterParser<T> {
     return whole;
   }
 
+  // Operands are kept in lists, because a chain of a thousand would be as many nested calls.
+
   private Predicate<T> or() throws FilterException {
-    Predicate<T> any = and();
-    while (skipWord("or")) {
-      any = any.or(and());
-    }
-    return any;
+    List<Predicate<T>> operands = new ArrayList<>();
+    do {
+      operands.add(and());
+    } while (skipWord("or"));
+    return record -> anyGives(true, operands, record);
   }
 
   private Predicate<T> and() throws FilterException {
-    Predicate<T> all = not();
-    while (skipWord("and")) {
-      all = all.and(not());
+    List<Predicate<T>> operands = new ArrayList<>();
+    do {
+      operands.add(not());
+    } while (skipWord("and"));
+    return record -> !anyGives(false, operands, record);
+  }
+
+  private static <T> boolean anyGives(boolean result, List<Predicate<T>> operands, T record) {
+    for (Predicate<T> operand : operands) {
+      if (operand.test(record) == result) {
+        return true;
+      }
     }
-    return all;
+    return false;
   }
 
   private Predicate<T> not() throws FilterException {
@@ -88,7 +102,7 @@ final class FilterParser<T> {
     if (skipWord("is")) {
       boolean negative = skipWord("not");
       requireWord("empty");
-      return new Match(selector(first), Operator.EMPTY, negative, "");
+      return new Match(selector(first), Operator.EMPTY, negative, "", patterns);
     }
     boolean negative = skipWord("not");
     if (skipWord("contains")) {
@@ -103,9 +117,9 @@ final class FilterParser<T> {
     throw expected("\"==\", \"!=\", \"in\", \"contains\", \"matches\" or \"is\"");
   }
 
-  private static Match match(Token field, Operator operator, boolean negative, Token value)
+  private Match match(Token field, Operator operator, boolean negative, Token value)
       throws FilterException {
-    return new Match(selector(field), operator, negative, value.text());
+    return new Match(selector(field), operator, negative, value.text(), patterns);
   }
 
   private static List<String> selector(Token token) throws FilterException {

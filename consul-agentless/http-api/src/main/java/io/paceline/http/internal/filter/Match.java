@@ -1,5 +1,6 @@
 package io.paceline.http.internal.filter;
 
+import io.paceline.http.internal.regex.BoundedPattern;
 import java.util.List;
 
 /**
@@ -7,8 +8,14 @@ import java.util.List;
  *
  * @param selector the field name, split into its parts
  * @param value the value that the field is compared with; empty for {@link Operator#EMPTY}
+ * @param patterns compiles the regular expressions of the whole filter
  */
-record Match(List<String> selector, Operator operator, boolean negated, String value) {
+record Match(
+    List<String> selector,
+    Operator operator,
+    boolean negated,
+    String value,
+    BoundedPattern patterns) {
   Match {
     selector = List.copyOf(selector);
   }
@@ -20,7 +27,7 @@ record Match(List<String> selector, Operator operator, boolean negated, String v
 
   /** Returns this comparison with the given number of leading selector parts removed. */
   Match below(int parts) {
-    return new Match(selector.subList(parts, selector.size()), operator, negated, value);
+    return new Match(selector.subList(parts, selector.size()), operator, negated, value, patterns);
   }
 
   FilterException unsuitable() {

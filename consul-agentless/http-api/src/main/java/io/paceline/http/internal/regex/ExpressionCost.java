@@ -15,7 +15,15 @@ final class ExpressionCost {
   /** Matches a repetition count. Four digits are enough, because RE2 rejects counts above 1,000. */
   private static final Pattern COUNT = Pattern.compile("\\{(?:[0-9]{1,4},)?([0-9]{1,4}),?}");
 
+  /** Matches literal characters in a row, except for the letter of an escape sequence. */
+  private static final Pattern WORD = Pattern.compile("(?<!\\\\)[A-Za-z][\\w-]*");
+
   private ExpressionCost() {}
+
+  /** Like {@link #of}, but counts a word as one character, because it causes no recursion. */
+  static int terms(String expression) {
+    return of(WORD.matcher(expression).replaceAll("w"));
+  }
 
   /**
    * Returns an upper bound for the expression's expanded length, capped at {@link

@@ -145,7 +145,7 @@ class FilterSchemaTest {
 
   @Test
   void many_alternatives_do_not_count_as_nesting() throws FilterException {
-    String many = "Service.Port == 1 or ".repeat(300) + "Service.Port == 8080";
+    String many = "Service.Port == 1 or ".repeat(20_000) + "Service.Port == 8080";
     assertThat(ENTRY.compile(many).test(WEB)).isTrue();
   }
 

@@ -1,14 +1,19 @@
 package io.paceline.http.internal.regex;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class BoundedPatternTest {
+  private final BoundedPattern patterns = new BoundedPattern();
+
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -19,8 +24,8 @@ final class BoundedPatternTest {
         "[)]*(w{999}){999}"
       })
   void an_expression_that_needs_too_much_memory_is_rejected(String expression) {
-    assertThat(ExpressionCost.of(expression)).isGreaterThan(BoundedPattern.MAX_COST);
-    assertThat(BoundedPattern.compile(expression)).isEmpty();
+    assertThat(ExpressionCost.of(expression)).isGreaterThan(BoundedPattern.MAX_TERMS);
+    assertThatThrownBy(() -> patterns.compile(expression)).hasMessageStartingWith("more than ");
   }
 
   @ParameterizedTest
@@ -32,16 +37,38 @@ final class BoundedPatternTest {
 
   @Test
   void an_expression_that_would_overflow_the_stack_is_rejected() {
-    assertThat(BoundedPattern.compile("(){1000}(){1000}")).isEmpty();
-    assertThat(BoundedPattern.compile("(".repeat(30_000) + ")".repeat(30_000))).isEmpty();
+    for (String expression :
+        List.of(
+            "(){1000}(){1000}",
+            "(".repeat(3_000) + ")".repeat(3_000),
+            "ab?".repeat(2_000),
+            "\\b".repeat(2_000))) {
+      assertThatThrownBy(() -> new BoundedPattern().compile(expression))
+          .hasMessageContaining("1500 words and signs");
+    }
+  }
+
+  @Test
+  void a_list_of_200_long_service_names_is_accepted() {
+    String name = "payments-" + "x".repeat(50) + "-";
+    String names = IntStream.range(0, 200).mapToObj(i -> name + i).collect(Collectors.joining("|"));
+    assertThat(patterns.compile("^(" + names + ")$")).accepts(name + 199).rejects(name + 200);
+  }
+
+  @Test
+  void the_expressions_of_one_filter_share_the_limit_on_length() {
+    for (int i = 0; i < 16; i++) {
+      assertThat(patterns.compile("a{1000}")).rejects("a");
+    }
+    assertThatThrownBy(() -> patterns.compile("a")).hasMessageContaining("16000 characters");
   }
 
   @Test
   void the_deepest_expressions_within_the_limit_match() {
-    int pairs = BoundedPattern.MAX_COST / 2;
+    int pairs = BoundedPattern.MAX_TERMS / 2;
     for (String expression :
         List.of("(){" + pairs + "}", "(".repeat(pairs) + ")".repeat(pairs), "^{0,1000}^{0,500}")) {
-      assertThat(BoundedPattern.compile(expression).orElseThrow()).accepts("a");
+      assertThat(patterns.compile(expression)).accepts("a");
     }
   }
 
