@@ -11,6 +11,7 @@ import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.internal.registry.ManagedRegistry;
 import io.paceline.catalog.internal.registry.RegisteredCheck;
+import io.paceline.catalog.internal.registry.RegisteredService;
 import io.paceline.catalog.registry.Acknowledgements;
 import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.HealthCheck;
@@ -24,7 +25,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
@@ -83,6 +83,26 @@ class DefinedServicesTest {
   }
 
   @Test
+  void a_reload_touches_only_what_differs_from_the_registrations() throws IOException {
+    String db =
+        "{service: {name: db, port: %s, tags: [a], meta: {k: v}, check: {id: ok, ttl: 1h}}}";
+    Files.writeString(files.resolve("db.yaml"), db.formatted(1));
+    reload();
+    registry.report("web", "up", CheckResult.PASSING).join();
+    registry.beginMaintenance("web", "repairs").join();
+    RegisteredService web = registry.service("web").orElseThrow();
+
+    Files.writeString(files.resolve("db.yaml"), db.formatted(2));
+    reload();
+
+    assertThat(registry.service("web")).containsSame(web);
+    RegisteredService changed = registry.service("db").orElseThrow();
+    assertThat(changed.instance().port()).isEqualTo(2);
+    reload();
+    assertThat(registry.service("db")).containsSame(changed);
+  }
+
+  @Test
   void an_instance_whose_id_changes_drains_until_its_replacement_is_acknowledged()
       throws IOException {
     registry.report("web", "up", CheckResult.PASSING).join();
@@ -107,7 +127,7 @@ class DefinedServicesTest {
     acknowledged.complete(Acknowledgements.NONE);
     assertThat(problems.join()).isEmpty();
     assertThat(registry.registrations()).extracting(ServiceInstance::id).containsExactly("web-2");
-    assertThat(registry.checks()).containsOnlyKeys("up");
+    assertThat(registry.checks()).map(RegisteredCheck::id).containsExactlyInAnyOrder("up");
   }
 
   @ParameterizedTest
@@ -152,7 +172,7 @@ class DefinedServicesTest {
     registry.deregister("web").join();
     reload();
     assertThat(registry.registrations()).extracting(ServiceInstance::id).containsExactly("web");
-    assertThat(registry.checks()).containsOnlyKeys("up");
+    assertThat(registry.checks()).map(RegisteredCheck::id).containsExactlyInAnyOrder("up");
   }
 
   @Test
@@ -168,26 +188,26 @@ class DefinedServicesTest {
         .join();
     reload();
     assertThat(registry.registrations()).extracting(ServiceInstance::port).containsExactly(80);
-    assertThat(registry.checks()).containsOnlyKeys("up", "other");
+    assertThat(registry.checks()).map(RegisteredCheck::id).containsExactlyInAnyOrder("up", "other");
   }
 
   @Test
   void a_node_check_keeps_running_at_a_reload_and_ends_with_its_file() throws IOException {
     Path file = Files.writeString(files.resolve("node.yaml"), "check: {id: disk, ttl: 1h}");
     reload();
-    HealthCheck running = Objects.requireNonNull(registry.checks().get("disk")).check();
+    HealthCheck running = registry.check("disk").orElseThrow().check();
     reload();
-    assertThat(Objects.requireNonNull(registry.checks().get("disk")).check()).isSameAs(running);
+    assertThat(registry.check("disk").orElseThrow().check()).isSameAs(running);
     Files.delete(file);
     reload();
-    assertThat(registry.checks()).containsOnlyKeys("up");
+    assertThat(registry.checks()).map(RegisteredCheck::id).containsExactlyInAnyOrder("up");
   }
 
   @Test
   void a_reload_leaves_an_unchanged_check_running() {
-    HealthCheck running = registry.checks().values().iterator().next().check();
+    HealthCheck running = registry.checks().iterator().next().check();
     reload();
-    assertThat(registry.checks().values())
+    assertThat(registry.checks())
         .extracting(RegisteredCheck::check)
         .singleElement()
         .isSameAs(running);
@@ -220,7 +240,7 @@ class DefinedServicesTest {
     Files.writeString(files.resolve("web.yaml"), "{service: [");
     restart(data);
     assertThat(defined.reload().join()).hasSize(1);
-    assertThat(registry.checks()).containsOnlyKeys("up");
+    assertThat(registry.checks()).map(RegisteredCheck::id).containsExactlyInAnyOrder("up");
 
     Files.writeString(files.resolve("web.yaml"), "{service: {name: web, port: 80}}");
     reload();
@@ -242,7 +262,7 @@ class DefinedServicesTest {
             node.catalog(),
             Optional.empty());
     await().until(defined::hasStarted);
-    RegisteredCheck first = Objects.requireNonNull(registry.checks().get("run"));
+    RegisteredCheck first = registry.check("run").orElseThrow();
 
     Files.writeString(file, script.formatted("changed"));
     Files.writeString(
@@ -254,10 +274,14 @@ class DefinedServicesTest {
                 assertThat(defined.problems())
                     .hasSize(2)
                     .allMatch(problem -> problem.endsWith("needs a reload")));
-    assertThat(registry.checks()).containsOnlyKeys("up", "run").containsEntry("run", first);
+    assertThat(registry.checks()).map(RegisteredCheck::id).containsExactlyInAnyOrder("up", "run");
+    assertThat(registry.check("run")).contains(first);
 
     reload();
-    assertThat(registry.checks()).containsOnlyKeys("up", "run", "new").doesNotContainValue(first);
+    assertThat(registry.checks())
+        .map(RegisteredCheck::id)
+        .containsExactlyInAnyOrder("up", "run", "new");
+    assertThat(registry.checks()).doesNotContain(first);
 
     // Unchanged scripts do not hold up other changes.
     Files.writeString(files.resolve("db.yaml"), "service: {name: db}");
@@ -284,7 +308,7 @@ class DefinedServicesTest {
 
     reload();
 
-    assertThat(registry.checks()).containsOnlyKeys("up");
+    assertThat(registry.checks()).map(RegisteredCheck::id).containsExactlyInAnyOrder("up");
   }
 
   @Test

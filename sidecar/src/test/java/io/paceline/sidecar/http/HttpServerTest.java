@@ -377,7 +377,7 @@ class HttpServerTest {
   @Test
   @Promise("L7")
   void request_line_beyond_32_kib_is_414() throws IOException {
-    assertThat(exchange(GET.replace("/x", "/x?filter=" + "x".repeat(31 << 10))))
+    assertThat(exchange(GET_AND_CLOSE.replace("/x", "/x?filter=" + "x".repeat(31 << 10))))
         .startsWith("HTTP/1.1 200 ");
     assertThat(exchange(GET.replace("/x", "/" + "x".repeat(33 << 10))))
         .startsWith("HTTP/1.1 414 ")

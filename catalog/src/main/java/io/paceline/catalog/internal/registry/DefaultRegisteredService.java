@@ -83,6 +83,19 @@ record DefaultRegisteredService(
     return isContinuedBy(next.origin, next.instance);
   }
 
+  /** Returns whether registering this description again would leave the instance as it is. */
+  boolean isRegisteredAs(Origin from, ServiceInstance described) {
+    InstanceBuilder again = InstanceBuilder.from(from.kind().mark(described));
+    instance.node().ifPresent(again::node);
+    if (described.startedAt().isEmpty() && !described.warmUp().isZero()) {
+      instance.startedAt().ifPresent(again::startedAt);
+    }
+    instance.checks().stream()
+        .filter(report -> report.isMaintenance() || check(report.id()).isPresent())
+        .forEach(again::putCheckReport);
+    return !restored && origin.equals(from) && again.build().equals(instance);
+  }
+
   DefaultRegisteredService withToken(ServiceToken value) {
     return new DefaultRegisteredService(
         key, origin, instance, checks, Optional.of(value), restored, restarting, handle);
@@ -180,7 +193,7 @@ record DefaultRegisteredService(
    * with the same ID.
    */
   CheckReport result(HealthCheck check) {
-    boolean runs = checks.stream().anyMatch(known -> known.id().equals(check.id()));
+    boolean runs = check(check.id()).isPresent();
     return CheckState.first(check, runs ? instance.check(check.id()) : Optional.empty());
   }
 
@@ -188,7 +201,7 @@ record DefaultRegisteredService(
   DefaultRegisteredService withResultsOf(DefaultRegisteredService latest) {
     ServiceInstance current = instance;
     for (HealthCheck check : checks) {
-      if (latest.checks.stream().anyMatch(known -> known.id().equals(check.id()))) {
+      if (latest.check(check.id()).isPresent()) {
         current = InstanceBuilder.from(current).putCheckReport(latest.result(check)).build();
       }
     }

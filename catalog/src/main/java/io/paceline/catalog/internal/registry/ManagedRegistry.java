@@ -15,7 +15,6 @@ import io.paceline.common.internal.validation.Names;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -32,11 +31,25 @@ public interface ManagedRegistry extends ServiceRegistry {
   /** Returns the service with the given ID, if it is registered. */
   Optional<RegisteredService> service(String id);
 
+  /** Returns the instance with the given ID, as {@link #registrations} lists it. */
+  Optional<ServiceInstance> registration(String id);
+
   /**
-   * Returns the local checks, keyed by ID. The same map instance is returned until a check is added
-   * or removed. If several checks share an ID, the first one wins.
+   * Returns the services that have the given value, ignoring case, in the order of their IDs. The
+   * same list is returned until one of them changes.
    */
-  Map<String, RegisteredCheck> checks();
+  List<RegisteredService> find(ServiceAttribute attribute, String value);
+
+  /** Returns the local check with the given ID. If several share it, {@link #find}'s first wins. */
+  default Optional<RegisteredCheck> check(String id) {
+    return find(ServiceAttribute.CHECK_ID, id).stream()
+        .flatMap(
+            owner -> owner.check(id).map(check -> new RegisteredCheck(owner.key(), check)).stream())
+        .findFirst();
+  }
+
+  /** Lists all local checks, which takes linear time. */
+  List<RegisteredCheck> checks();
 
   /** Returns the last results of the node checks, including the node's maintenance check. */
   List<CheckReport> nodeChecks();

@@ -48,6 +48,16 @@ public record OriginRegistry(ManagedRegistry registry, Origin.Kind kind) {
     return registry.service(id);
   }
 
+  /**
+   * Returns the service that an unnamed origin has registered since startup with exactly this
+   * description, if there is one. Its checks are not compared.
+   */
+  public Optional<RegisteredService> registeredAs(ServiceInstance described) {
+    Origin origin = new Origin(kind, "");
+    return service(described.id())
+        .filter(service -> ((DefaultRegisteredService) service).isRegisteredAs(origin, described));
+  }
+
   private boolean owns(Optional<RegisteredService> service) {
     return service
         .filter(registered -> ((DefaultRegisteredService) registered).origin().kind() == kind)

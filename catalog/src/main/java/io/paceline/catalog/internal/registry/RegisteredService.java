@@ -31,6 +31,11 @@ public interface RegisteredService {
   /** Returns the checks that run locally. */
   List<HealthCheck> checks();
 
+  /** Returns the check with the given ID, if it runs locally. */
+  default Optional<HealthCheck> check(String id) {
+    return checks().stream().filter(check -> check.id().equals(id)).findFirst();
+  }
+
   /**
    * Returns the service-specific Consul token, if any. See {@link RegistryTransaction#setToken}.
    */

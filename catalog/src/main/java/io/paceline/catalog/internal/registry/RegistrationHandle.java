@@ -10,12 +10,9 @@ import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.catalog.registry.ServiceRegistration;
 import io.paceline.common.internal.concurrent.Futures;
 import io.paceline.common.internal.validation.Arguments;
-import io.paceline.common.internal.validation.Names;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -91,8 +88,7 @@ final class RegistrationHandle implements ServiceRegistration {
    * ports overwrites its stale entries in Consul.
    */
   private static ServiceInstance withId(ServiceInstance instance, RegistryTransaction transaction) {
-    Set<String> taken = new TreeSet<>(Names.ORDER); // ignores case, as Consul does
-    for (RegisteredService service : transaction.services()) {
+    for (RegisteredService service : transaction.find(ServiceAttribute.NAME, instance.service())) {
       Optional<ServiceInstance> same =
           handleOf(service)
               .map(RegistrationHandle::instance)
@@ -101,10 +97,10 @@ final class RegistrationHandle implements ServiceRegistration {
       if (same.isPresent()) {
         return same.get();
       }
-      taken.add(service.key());
     }
     String id = instance.service();
-    for (int number = 2; taken.contains(id); number++) {
+    // Like Consul, this search ignores case.
+    for (int number = 2; !transaction.find(ServiceAttribute.ID, id).isEmpty(); number++) {
       id = instance.service() + "-" + number;
     }
     return InstanceBuilder.from(instance).id(id).build();

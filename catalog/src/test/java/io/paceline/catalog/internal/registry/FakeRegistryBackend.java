@@ -20,6 +20,7 @@ final class FakeRegistryBackend implements RegistryBackend {
   final Map<String, ServiceInstance> visible = new LinkedHashMap<>();
   final List<ServiceInstance> history = new ArrayList<>();
   Map<String, StoredService> disk = Map.of();
+  int room = ROOM;
   boolean full;
   boolean reserved;
   int writes;
@@ -39,7 +40,7 @@ final class FakeRegistryBackend implements RegistryBackend {
     Map<String, ServiceInstance> next = new LinkedHashMap<>(visible);
     next.keySet().removeAll(deregistered);
     registered.forEach(instance -> next.put(instance.id(), instance));
-    if (next.size() > ROOM) {
+    if (next.size() > room) {
       return CompletableFuture.failedFuture(new IllegalArgumentException("no room"));
     }
     reserved = true;

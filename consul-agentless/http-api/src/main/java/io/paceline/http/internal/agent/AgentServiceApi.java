@@ -8,6 +8,7 @@ import com.google.gson.annotations.SerializedName;
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.internal.registry.ServiceAttribute;
 import io.paceline.catalog.internal.snapshot.DrainCheck;
 import io.paceline.consul.internal.json.AgentServiceJson;
 import io.paceline.consul.internal.json.CheckJson;
@@ -107,7 +108,10 @@ public final class AgentServiceApi {
   private CompletionStage<HttpReply> byName(HttpCall call) {
     String name = call.requireRest("service Name");
     List<ServiceInstance> found =
-        agent.registrations().stream().filter(s -> s.service().equals(name)).toList();
+        agent.registry().find(ServiceAttribute.NAME, name).stream()
+            .flatMap(service -> registered(service.key()).stream())
+            .filter(service -> service.service().equals(name))
+            .toList();
     List<Health> health = found.stream().map(this::health).toList();
     return authorize(call, Stream.of(name))
         .thenApply(allowed -> reply(call, found, "ServiceName " + name + " Not Found", health));
@@ -204,7 +208,7 @@ public final class AgentServiceApi {
   }
 
   private Optional<ServiceInstance> registered(String id) {
-    return agent.registrations().stream().filter(service -> service.id().equals(id)).findFirst();
+    return agent.registry().registration(id).filter(service -> service.externalNode().isEmpty());
   }
 
   private HttpReply service(HttpCall call) {

@@ -122,10 +122,7 @@ final class ChecksApi {
 
   private CompletionStage<HttpReply> report(HttpCall call, CheckResult result) {
     String checkId = call.rest();
-    RegisteredCheck check = registry.checks().get(checkId);
-    if (check == null) {
-      throw unknownCheck(checkId);
-    }
+    RegisteredCheck check = registry.check(checkId).orElseThrow(() -> unknownCheck(checkId));
     return new ScopedRegistry(registry, call)
         .report(check, result)
         .thenApply(ok -> HttpReply.empty());

@@ -176,7 +176,8 @@ public final class LeaseApi {
   }
 
   private Optional<RegisteredCheck> lease(String id) {
-    return Optional.ofNullable(registry.checks().get(CHECK_PREFIX + id))
+    return registry
+        .check(CHECK_PREFIX + id)
         .filter(lease -> lease.serviceId().equals(id) && lease.check().isTtl());
   }
 

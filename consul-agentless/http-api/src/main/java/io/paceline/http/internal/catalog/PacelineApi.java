@@ -36,11 +36,18 @@ public final class PacelineApi {
             "/v1/paceline/services",
             Permission.READ,
             loading.ofNamed(
-                call -> blocking.answer(call, this::services, CatalogSnapshot::version)))
+                call -> blocking.answer(call, this::services, now -> inputs(call, now))))
         .get(
             "/v1/paceline/choose/",
             Permission.READ,
             loading.ofService(call -> CompletableFuture.completedStage(choose(call))));
+  }
+
+  private static Object inputs(HttpCall call, CatalogSnapshot catalog) {
+    List<String> names = call.parameters("service");
+    return names.isEmpty()
+        ? catalog.version()
+        : names.stream().map(name -> CatalogRead.inputs(catalog, name)).toList();
   }
 
   /** Returns several services in one response. Consul needs one request per service. */

@@ -8,8 +8,9 @@ import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.internal.registry.ManagedRegistry;
-import io.paceline.catalog.internal.registry.RegisteredCheck;
 import io.paceline.catalog.internal.snapshot.DrainCheck;
+import io.paceline.catalog.internal.snapshot.MemberNode;
+import io.paceline.common.internal.validation.Names;
 import io.paceline.consul.internal.json.CheckJson;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.internal.serf.Members;
@@ -19,6 +20,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -35,21 +37,18 @@ public final class CheckLists {
 
   private final ManagedRegistry registry;
   private final String self;
-  private final LocalOutputs outputs;
   private final List<Member> members;
 
   /** Creates a registry-only view, which is sufficient for {@link #ofAgent}. */
   public CheckLists(ManagedRegistry registry, String self) {
     this.registry = registry;
     this.self = self;
-    this.outputs = new LocalOutputs(self, List.of());
     this.members = List.of();
   }
 
-  CheckLists(LocalAgent agent, LocalOutputs outputs) {
+  CheckLists(LocalAgent agent) {
     this.registry = agent.registry();
     this.self = agent.name();
-    this.outputs = outputs;
     this.members = agent.members();
   }
 
@@ -57,11 +56,11 @@ public final class CheckLists {
   List<CheckJson> of(ServiceEntry entry) {
     List<CheckJson> checks = new ArrayList<>();
     for (CheckReport check : DrainCheck.addedTo(entry.instance()).checks()) {
-      checks.add(timed(CheckJson.of(entry.instance(), outputs.newest(entry, check))));
+      checks.add(timed(CheckJson.of(entry.instance(), withLatestOutput(entry, check))));
     }
     boolean known = checks.stream().anyMatch(check -> check.checkId().equals(SERF_HEALTH.id()));
     // Add serfHealth for gossip members. Instances from Consul already include their node checks.
-    if (!known && isMember(entry.node())) {
+    if (!known && MemberNode.isMember(entry.node())) {
       checks.add(CheckJson.ofNode(entry.node().name(), SERF_HEALTH));
     }
     checks.sort(ORDER);
@@ -69,16 +68,30 @@ public final class CheckLists {
   }
 
   /**
-   * Returns all checks on these nodes and their services, grouped by node and without duplicates.
+   * Returns the checks on these nodes and their services that have a wanted status, grouped by node
+   * and without duplicates.
    */
-  List<CheckJson> ofNodes(List<NodeEntry> nodes, CatalogSnapshot catalog) {
+  List<CheckJson> ofNodes(
+      List<NodeEntry> nodes, CatalogSnapshot catalog, Predicate<String> status) {
+    // Usually few checks are wanted, so skip the other instances before converting anything.
     Map<String, List<ServiceEntry>> byNode =
         catalog.services().stream()
-            .flatMap(view -> view.entries().stream())
+            .flatMap(view -> view.select(entry -> hasCheck(entry, status)).stream())
             .collect(Collectors.groupingBy(entry -> entry.node().name()));
     return nodes.stream()
         .flatMap(node -> ofNode(node, byNode.getOrDefault(node.name(), List.of())).stream())
+        .filter(check -> status.test(check.status()))
         .toList();
+  }
+
+  private static boolean hasCheck(ServiceEntry entry, Predicate<String> status) {
+    for (CheckReport check : DrainCheck.addedTo(entry.instance()).checks()) {
+      // A node check replaces the node's entry with the same ID, whatever its status.
+      if (check.isNodeCheck() || status.test(check.status().text())) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Returns all checks on a node and its instances. */
@@ -126,6 +139,32 @@ public final class CheckLists {
   }
 
   /**
+   * Gives a check of this agent its latest output, if the status is the same. The catalogs can't
+   * supply it, because output takes up to 5 minutes to reach the gossip catalog and is never
+   * written to Consul.
+   */
+  private CheckReport withLatestOutput(ServiceEntry entry, CheckReport check) {
+    if (!MemberNode.isOf(self, entry.node())) {
+      return check;
+    }
+    ServiceInstance listed = entry.instance();
+    List<CheckReport> latest =
+        registry
+            .registration(listed.id())
+            .filter(own -> Names.equal(own.service(), listed.service()))
+            .map(ServiceInstance::checks)
+            .orElse(List.of());
+    for (CheckReport local : latest) {
+      String idInConsul = listed.id() + ":" + local.id();
+      if (local.status() == check.status()
+          && (check.id().equals(local.id()) || check.id().equals(idInConsul))) {
+        return check.toBuilder().output(local.output()).build();
+      }
+    }
+    return check;
+  }
+
+  /**
    * Adds timing settings to a local check. These settings are not gossiped, so remote checks have
    * none.
    */
@@ -133,7 +172,10 @@ public final class CheckLists {
     if (!check.node().equals(self)) {
       return check;
     }
-    RegisteredCheck known = registry.checks().get(check.checkId());
-    return known == null ? check : check.withTimesOf(known.check());
+    return registry
+        .service(check.serviceId())
+        .flatMap(owner -> owner.check(check.checkId()))
+        .map(check::withTimesOf)
+        .orElse(check);
   }
 }

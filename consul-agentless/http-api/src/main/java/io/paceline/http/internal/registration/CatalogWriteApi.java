@@ -8,6 +8,7 @@ import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.internal.registry.RegisteredService;
 import io.paceline.catalog.internal.registry.RegistryTransaction;
+import io.paceline.catalog.internal.registry.ServiceAttribute;
 import io.paceline.catalog.internal.snapshot.InstanceBuilder;
 import io.paceline.catalog.internal.snapshot.NodeChecks;
 import io.paceline.catalog.internal.snapshot.NodePlaceholder;
@@ -190,8 +191,8 @@ public final class CatalogWriteApi {
 
   /** Returns the canonical name of an external node registered through this agent. */
   private Optional<String> ownExternal(String node) {
-    return agent.registry().registrations().stream()
-        .flatMap(service -> service.externalNode().stream())
+    return agent.registry().find(ServiceAttribute.EXTERNAL_NODE, node).stream()
+        .flatMap(service -> service.instance().externalNode().stream())
         .map(NodeEntry::name)
         .filter(name -> Names.equal(name, node))
         .findFirst();
@@ -206,7 +207,7 @@ public final class CatalogWriteApi {
    * records.
    */
   private static List<ServiceInstance> on(String node, RegistryTransaction transaction) {
-    return transaction.services().stream()
+    return transaction.find(ServiceAttribute.EXTERNAL_NODE, node).stream()
         .map(RegisteredService::instance)
         .filter(service -> isOn(node, service))
         .toList();
@@ -266,9 +267,11 @@ public final class CatalogWriteApi {
    */
   private static void removeFormerName(RegistryTransaction transaction, NodeEntry node) {
     Predicate<NodeEntry> renamed =
-        old ->
-            old.id().isPresent() && old.id().equals(node.id()) && !old.name().equals(node.name());
-    for (RegisteredService service : List.copyOf(transaction.services())) {
+        old -> old.id().equals(node.id()) && !old.name().equals(node.name());
+    for (RegisteredService service :
+        node.id()
+            .map(id -> transaction.find(ServiceAttribute.EXTERNAL_NODE_ID, id))
+            .orElse(List.of())) {
       if (service.instance().externalNode().filter(renamed).isPresent()) {
         transaction.deregister(service.instance().id());
       }

@@ -39,7 +39,7 @@ final class BoundedPatternTest {
   void an_expression_that_would_overflow_the_stack_is_rejected() {
     for (String expression :
         List.of(
-            "(){1000}(){1000}",
+            "(){100}(){10}",
             "(".repeat(3_000) + ")".repeat(3_000),
             "ab?".repeat(2_000),
             "\\b".repeat(2_000))) {
