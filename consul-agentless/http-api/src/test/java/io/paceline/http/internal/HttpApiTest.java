@@ -3,17 +3,25 @@ package io.paceline.http.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.inmemory.InMemoryCatalog;
 import io.paceline.catalog.internal.registry.ManagedRegistry;
 import io.paceline.catalog.internal.snapshot.InstanceBuilder;
+import io.paceline.http.internal.access.AuditLog;
+import io.paceline.http.internal.access.Identity;
 import io.paceline.http.internal.access.Permission;
+import io.paceline.http.internal.routing.HttpCall;
+import io.paceline.http.internal.routing.HttpCaller;
 import io.paceline.http.internal.routing.HttpReply;
 import io.paceline.testing.fakes.FakeSource;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the API on a catalog and a registry without a gossip node. */
 @Timeout(60)
@@ -54,6 +62,28 @@ class HttpApiTest {
 
     assertThat(registry.registrations()).extracting(ServiceInstance::id).containsExactly("db");
     assertThat(get("agent/health/service/id/db?format=text")).isEqualTo("passing");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"ns=staging", "partition=team", "ns=default&ns=staging"})
+  void another_namespace_or_partition_is_refused_and_changes_nothing(String parameter) {
+    send("PUT", "agent/service/register?ns=default&partition=", "{'Name':'db'}").join();
+
+    assertThat(send("PUT", "agent/service/deregister/db?" + parameter, "").join().status())
+        .isEqualTo(501);
+    assertThat(get("health/service/web?" + parameter)).contains("is not supported");
+    assertThat(registry.registrations()).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"X-Consul-Namespace", "X-Consul-Partition"})
+  void another_namespace_or_partition_is_refused_in_a_header(String header) {
+    HttpCaller caller =
+        new HttpCaller(
+            Map.of(header, "staging")::get, token -> false, Identity.IN_PROCESS, AuditLog.NONE);
+    HttpCall call = HttpCall.of("GET", "/v1/agent/services", "", Map.of(), Bytes.EMPTY, caller);
+
+    assertThat(api.handle(call).toCompletableFuture().join().status()).isEqualTo(501);
   }
 
   @Test
