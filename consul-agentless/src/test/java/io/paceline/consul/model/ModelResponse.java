@@ -29,6 +29,12 @@ public record ModelResponse(int status, Map<String, String> headers, String body
     return new ModelResponse(status, more, body);
   }
 
+  ModelResponse without(String header) {
+    ModelResponse copy = new ModelResponse(status, headers, body);
+    copy.headers.remove(header);
+    return copy;
+  }
+
   /** Returns the value of {@code X-Consul-Index}, or 0 if the header is missing. */
   public long index() {
     return Long.parseLong(headers.getOrDefault("X-Consul-Index", "0"));
