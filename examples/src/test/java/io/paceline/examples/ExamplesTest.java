@@ -3,6 +3,7 @@ package io.paceline.examples;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.testing.Extended;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import org.junit.jupiter.api.AfterEach;
@@ -34,11 +35,13 @@ class ExamplesTest {
   }
 
   @Test
-  void the_hash_ring_moves_only_the_keys_of_a_killed_member() throws Exception {
-    HashRingExample.main(new String[0]);
+  @Extended // a rolling deployment in real time
+  void the_sharded_service_survives_a_crash_and_a_rolling_deployment() throws Exception {
+    ShardingExample.main(new String[0]); // throws if a request fails
     assertThat(out.toString(UTF_8))
         .containsSubsequence(
-            "Three members: [apple=c, cherry=a, fig=a, lemon=b, mango=c, pear=c]",
-            "After c is killed: [apple=a, cherry=a, fig=a, lemon=b, mango=a, pear=b]");
+            "Three replicas: [apple=c, cherry=a, fig=b, lemon=c, mango=a, pear=c]",
+            "After c has crashed: [apple=a, cherry=a, fig=b, lemon=a, mango=a, pear=b]",
+            "After a rolling deployment: [apple=e, cherry=e, fig=e, lemon=d, mango=e, pear=d]");
   }
 }
