@@ -8,8 +8,8 @@ import io.paceline.catalog.internal.source.ForwardedLookups;
 import io.paceline.catalog.internal.source.MemorySource;
 import io.paceline.catalog.internal.source.SnapshotSource;
 import io.paceline.catalog.internal.source.SourceListener;
-import io.paceline.common.internal.concurrent.LoggingScheduler;
 import io.paceline.common.internal.concurrent.OwnedThreads;
+import io.paceline.common.internal.concurrent.TaskLoop;
 import io.paceline.common.internal.validation.Names;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,8 +19,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -55,8 +53,7 @@ final class UnionSource implements SnapshotSource {
   private final String datacenter;
   private final Duration interval;
 
-  private final LoggingScheduler poller =
-      new LoggingScheduler(new OwnedThreads("paceline-registries"));
+  private final TaskLoop poller = TaskLoop.start(new OwnedThreads("paceline-registries"));
   private final Map<String, Poll> polls = new ConcurrentHashMap<>();
   private final MemorySource listeners = new MemorySource();
   private final AtomicReference<UnionSnapshot> latest;
@@ -68,7 +65,6 @@ final class UnionSource implements SnapshotSource {
     this.datacenter = datacenter;
     this.interval = interval;
     this.latest = new AtomicReference<>(new UnionSnapshot(primary.snapshot(), Map.of(), 0));
-    poller.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
   }
 
   @Override
@@ -183,7 +179,7 @@ final class UnionSource implements SnapshotSource {
       } finally {
         isFirstRead = false;
         listeners.notifyListeners();
-        poller.schedule(this, interval.toNanos(), TimeUnit.NANOSECONDS);
+        poller.schedule(interval.toNanos(), this);
       }
     }
 

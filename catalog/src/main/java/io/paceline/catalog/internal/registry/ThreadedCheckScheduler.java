@@ -1,11 +1,9 @@
 package io.paceline.catalog.internal.registry;
 
-import io.paceline.common.internal.concurrent.LoggingScheduler;
 import io.paceline.common.internal.concurrent.OwnedThreads;
 import io.paceline.common.internal.concurrent.SharedThreads;
+import io.paceline.common.internal.concurrent.TaskLoop;
 import java.time.Duration;
-import java.util.concurrent.Future;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -21,15 +19,12 @@ final class ThreadedCheckScheduler implements CheckScheduler {
   private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(2);
 
   private final OwnedThreads threads;
-  private final LoggingScheduler timer;
+  private final TaskLoop timer;
   private final ThreadPoolExecutor workers;
 
   ThreadedCheckScheduler(String threadName) {
     threads = new OwnedThreads(threadName);
-    timer = new LoggingScheduler(threads);
-    timer.setRemoveOnCancelPolicy(true);
-    timer.prestartCoreThread();
-    timer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+    timer = TaskLoop.start(threads);
     // Use an unbounded pool with no queue, so that healthy callbacks never time out waiting behind
     // hung ones.
     workers =
@@ -50,23 +45,12 @@ final class ThreadedCheckScheduler implements CheckScheduler {
 
   @Override
   public boolean execute(Runnable task) {
-    try {
-      timer.execute(task);
-      return true;
-    } catch (RejectedExecutionException e) {
-      return false;
-    }
+    return timer.execute(task);
   }
 
   @Override
   public Pending schedule(long delayNanos, Runnable task) {
-    try {
-      Future<?> future = timer.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
-      return () -> future.cancel(false);
-    } catch (RejectedExecutionException e) {
-      // The timer was closed concurrently, so there is nothing to cancel.
-      return () -> {};
-    }
+    return timer.schedule(delayNanos, task)::close;
   }
 
   @Override

@@ -26,6 +26,7 @@ final class EngineTimer {
 
   private static final int MAX_ROUNDS = 256;
   private static final long NEVER = Long.MAX_VALUE;
+  private static final long UNUSED_PERIOD_NANOS = TimeUnit.DAYS.toNanos(1);
 
   private final EventLoop loop;
   private final LongSupplier nextDeadline;
@@ -52,13 +53,21 @@ final class EngineTimer {
     if (draining || deadline == NEVER || (armed != null && armedAtNanos == deadline)) {
       return;
     }
-    if (armed != null) {
-      armed.cancel(false);
-      armed = null; // if scheduling runs out of memory, the next batch must try again
-    }
+    disarm(); // if scheduling runs out of memory, the next batch must try again
     armedAtNanos = deadline;
     long delayNanos = Math.max(0, deadline - System.nanoTime());
-    armed = loop.schedule(LoggedTask.of(this::onFired), delayNanos, TimeUnit.NANOSECONDS);
+    // The task runs only once, but tracing agents hand the current trace on to a one-shot task.
+    // Each run arms the next, so the engine and its listeners would stay in that trace.
+    armed =
+        loop.scheduleWithFixedDelay(
+            LoggedTask.of(this::onFired), delayNanos, UNUSED_PERIOD_NANOS, TimeUnit.NANOSECONDS);
+  }
+
+  private void disarm() {
+    if (armed != null) {
+      armed.cancel(false);
+      armed = null;
+    }
   }
 
   /** Records that data was read from a socket during the current event loop iteration. */
@@ -67,7 +76,7 @@ final class EngineTimer {
   }
 
   private void onFired() {
-    armed = null;
+    disarm();
     if (System.nanoTime() - armedAtNanos > LATE_NANOS) {
       drain(MAX_ROUNDS);
     } else {
@@ -92,8 +101,6 @@ final class EngineTimer {
 
   void stop() {
     draining = true; // prevents rearming
-    if (armed != null) {
-      armed.cancel(false);
-    }
+    disarm();
   }
 }

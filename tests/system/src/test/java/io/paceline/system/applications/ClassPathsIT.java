@@ -126,6 +126,22 @@ class ClassPathsIT {
   }
 
   @Test
+  void watches_and_checks_do_not_stay_in_the_trace_that_started_them() throws IOException {
+    SampleApp app = new SampleApp("traced", "opentelemetry", "app.Traced");
+    List<String> arguments = new ArrayList<>(app.javaArguments());
+    arguments.add(0, "-javaagent:" + jar(app, "opentelemetry-javaagent"));
+    for (String signal : List.of("traces", "metrics", "logs")) {
+      arguments.add(0, "-Dotel." + signal + ".exporter=none");
+    }
+    assertThat(run(java(arguments), 0))
+        .contains(
+            "an ordinary task is traced",
+            "a Consul watch is not traced",
+            "a gossip watch is not traced",
+            "a health check is not traced");
+  }
+
+  @Test
   void the_adapters_work_with_the_dependencies_of_ecwid_and_retrofit() throws IOException {
     assertAdaptersWork(OLDEST.libraries());
   }
