@@ -181,8 +181,9 @@ public interface GossipNode extends AutoCloseable {
    * SendReliable}). Messages to the same member arrive in order and at most once. The future
    * completes when the member has queued the message for {@linkplain #onMessage a listener}.
    *
-   * <p>A confirmation takes two round trips. Messages that are queued in the meantime are sent
-   * together, so send a whole burst before you wait for its futures.
+   * <p>A confirmation takes one round trip, and one more to connect after 30 idle seconds. Messages
+   * that are queued before the confirmation are sent together, so send a whole burst before you
+   * wait for its futures.
    *
    * <p>The future fails with an {@link IOException} if the recipient is not among the {@link
    * #members}, has no listener with room for the message, or does not confirm it. In the last case,
@@ -197,7 +198,11 @@ public interface GossipNode extends AutoCloseable {
    */
   CompletableFuture<Void> send(String member, Bytes payload);
 
-  /** Adds a listener for messages to this member. It receives the sender's name and the payload. */
+  /**
+   * Adds a listener for messages to this member. It receives the sender's name and the payload. A
+   * message from a member that is just joining waits up to 2 s for that member to be listed, so
+   * that the listener can reply.
+   */
   Subscription onMessage(BiConsumer<? super String, ? super Bytes> listener);
 
   /**
