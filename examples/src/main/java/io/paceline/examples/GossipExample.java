@@ -19,7 +19,7 @@ public final class GossipExample {
       b.join(List.of("127.0.0.1:" + a.address().getPort())).get();
       b.members().forEach(member -> System.out.println(member.name() + " " + member.tags()));
 
-      b.fireEvent("evict", Bytes.utf8("user-42")).get(); // to all members
+      b.fireEvent("deployed", Bytes.utf8("orders 1.4.2")).get(); // to all members
       b.send("a", Bytes.utf8("hello")).get(); // to one member
     }
     // endregion

@@ -62,7 +62,7 @@ final class ReferenceSnippets {
   static void events(GossipNode node) {
     // region events
     node.onEvent(event -> System.out.println(event.name() + " " + event.payload().utf8()));
-    node.fireEvent("evict", Bytes.utf8("user-42")).join();
+    node.fireEvent("deployed", Bytes.utf8("orders 1.4.2")).join();
     // endregion
   }
 

@@ -39,7 +39,8 @@ class StandaloneModulesIT {
   @Test
   void gossip_core_runs_alone() throws IOException {
     assertThat(runAlone("gossip-core", Map.of()))
-        .contains("a {role=db}", "b {role=web}", "JOINED b", "evict user-42", "b says hello");
+        .contains(
+            "a {role=db}", "b {role=web}", "JOINED b", "deployed orders 1.4.2", "b says hello");
   }
 
   @Test
