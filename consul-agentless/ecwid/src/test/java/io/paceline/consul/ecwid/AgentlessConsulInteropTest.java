@@ -337,7 +337,7 @@ final class AgentlessConsulInteropTest {
   }
 
   @Test
-  void token_of_a_call_is_sent_in_a_header_and_only_discovery_is_stale() {
+  void token_of_a_call_is_sent_in_a_header_and_a_read_keeps_its_mode() {
     assertThatThrownBy(() -> client.getKVValue("denied", "wrong"))
         .isInstanceOf(OperationException.class)
         .hasMessageContaining("ACL not found");
@@ -347,7 +347,7 @@ final class AgentlessConsulInteropTest {
         .untilAsserted(
             () ->
                 assertThat(server.log())
-                    .contains("/v1/kv/denied ", "relaxed?stale", "strict?consistent")
+                    .contains("/v1/kv/denied ", "node/relaxed ", "strict?consistent")
                     .doesNotContain("denied?"));
   }
 

@@ -5,7 +5,6 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonPrimitive;
-import io.paceline.catalog.Bytes;
 import io.paceline.catalog.internal.source.RoundTrips;
 import io.paceline.consul.internal.json.JsonText;
 import io.paceline.consul.internal.message.RelayedResponse;
@@ -66,8 +65,7 @@ record NearestFirst(HttpCall call, RoundTrips roundTrips) {
         && result.get("Nodes") instanceof JsonArray nodes) {
       result.add("Nodes", sorted(nodes));
     }
-    Bytes text = Bytes.utf8(JsonText.write(body, call.has("pretty")));
-    return new RelayedResponse(response.status(), response.headers(), text, Optional.empty());
+    return response.withBody(JsonText.write(body, call.has("pretty")));
   }
 
   private JsonArray sorted(JsonArray entries) {
