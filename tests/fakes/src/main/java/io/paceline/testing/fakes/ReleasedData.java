@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Backward compatibility fixtures: messages and files written by past releases, which all later
  * versions must be able to read. They are stored in {@code src/test/releases/VERSION}; run with
- * {@code -Dpaceline.freeze=VERSION} to generate that directory.
+ * {@code -Dpaceline.freeze=VERSION} to generate that directory. {@code format-1} has what commit
+ * 70a88277d writes.
  *
  * <p>Never change a published release's files or samples. To cover a new field or message, append a
  * sample. Each file has one line per sample that existed at the time of the release.
@@ -77,7 +78,9 @@ public final class ReleasedData {
   public static List<Path> ofEachRelease(String name, SampleWriter writer) throws IOException {
     String version = System.getProperty("paceline.freeze");
     if (version != null) {
-      writer.write(Files.createDirectories(RELEASES.resolve(version)).resolve(name));
+      Path sample = Files.createDirectories(RELEASES.resolve(version)).resolve(name);
+      assertThat(sample).as("a sample never changes").doesNotExist();
+      writer.write(sample);
     }
     try (Stream<Path> releases = Files.list(RELEASES)) {
       List<Path> paths = releases.map(each -> each.resolve(name)).filter(Files::exists).toList();
