@@ -19,22 +19,22 @@ import org.slf4j.LoggerFactory;
 public final class StoredNames {
   private static final Logger log = LoggerFactory.getLogger(StoredNames.class);
 
-  private final Path file;
+  private final AtomicFile file;
 
   public StoredNames(Path file) {
-    this.file = file;
+    this.file = new AtomicFile(file);
   }
 
   /** Returns the stored names, or empty if the file is missing or unreadable. */
   public Optional<Set<String>> read() {
-    if (!Files.exists(file)) {
+    if (!Files.exists(file.path())) {
       return Optional.empty();
     }
     try {
-      String text = Files.readString(file, StandardCharsets.UTF_8);
+      String text = Files.readString(file.path(), StandardCharsets.UTF_8);
       return Optional.of(new LinkedHashSet<>(ConsulJson.readStrings(text)));
     } catch (IOException | RuntimeException e) {
-      log.warn("could not read {}; continuing without it: {}", file, e.toString());
+      file.keepCopy("it is unreadable (" + e + ")");
       return Optional.empty();
     }
   }
@@ -42,9 +42,9 @@ public final class StoredNames {
   /** Replaces the stored names. A failure is logged. */
   public void write(Set<String> names) {
     try {
-      new AtomicFile(file).write(ConsulJson.write(names).getBytes(StandardCharsets.UTF_8));
+      file.write(ConsulJson.write(names).getBytes(StandardCharsets.UTF_8));
     } catch (IOException e) {
-      log.warn("could not write {}; retrying on the next change: {}", file, e.toString());
+      log.warn("could not write {}; retrying on the next change: {}", file.path(), e.toString());
     }
   }
 }

@@ -21,6 +21,10 @@ final class KeyOperations {
     this.hasKeys = hasKeys;
   }
 
+  boolean hasKeys() {
+    return hasKeys;
+  }
+
   CompletableFuture<KeyringReport> list() {
     return start(KeyOperation.LIST, Bytes.EMPTY);
   }

@@ -11,6 +11,7 @@ import io.paceline.gossip.internal.engine.Command;
 import io.paceline.gossip.internal.storage.NodeStore;
 import io.paceline.gossip.internal.transport.NettyDriver;
 import io.paceline.probes.internal.NettyProber;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +27,7 @@ final class NodeCatalog implements AutoCloseable {
   private final NodeStore store;
   private final Consumer<ServiceInstance> validator;
   private final NettyProber prober;
+  private final ForbiddenChecks forbiddenChecks;
   private final LocalRegistry registry;
   private final AckTracker acks;
   private final EstimatedRoundTrips roundTrips;
@@ -46,6 +48,7 @@ final class NodeCatalog implements AutoCloseable {
     this.store = store;
     this.validator = validator;
     this.prober = new NettyProber(nodeName, checkTargets);
+    this.forbiddenChecks = new ForbiddenChecks(store, checkTargets);
     prober.failStop().link(driver.failStop());
     this.registry = LocalRegistry.of(nodeName, new Owner(), prober);
     this.acks = events.trackAcks(driver);
@@ -76,12 +79,18 @@ final class NodeCatalog implements AutoCloseable {
     return prober.watchesRefused();
   }
 
-  /**
-   * Restores the persisted services. The returned future completes once they are visible to
-   * readers.
-   */
-  CompletableFuture<Void> restore(Map<String, StoredService> kept) {
-    return kept.isEmpty() ? CompletableFuture.completedFuture(null) : registry.restore(kept);
+  /** Restores the stored services, and blocks until they are visible to readers. */
+  void restore() throws IOException {
+    Map<String, StoredService> stored = store.lastRegistrations();
+    if (stored.isEmpty()) {
+      return;
+    }
+    forbiddenChecks.keepCopy(stored.values());
+    List<String> refused = registry.restore(stored).join();
+    if (!refused.isEmpty()) {
+      store.keepCopyOfRegistrations(refused.size() + " of its services exceed a limit");
+      registry.drop(refused).join();
+    }
   }
 
   /**

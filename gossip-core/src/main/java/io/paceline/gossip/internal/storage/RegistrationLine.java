@@ -5,6 +5,7 @@ import io.paceline.catalog.internal.registry.CheckTimes;
 import io.paceline.catalog.internal.registry.RegisteredService;
 import io.paceline.catalog.internal.registry.ServiceToken;
 import io.paceline.catalog.internal.registry.StoredService;
+import io.paceline.catalog.internal.snapshot.InstanceBuilder;
 import io.paceline.catalog.internal.snapshot.Origin;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.gossip.internal.replication.RecordCodec;
@@ -20,14 +21,32 @@ import java.util.Optional;
 /**
  * Encodes a local service as a single line of text. The line contains the service's key, origin,
  * wire-format record, check definitions, check timings and token.
+ *
+ * @param isWhole whether {@code service} has everything that the line has
  */
-final class RegistrationLine {
+record RegistrationLine(StoredService service, boolean isWhole) {
   private static final String NODE_ID = "node";
   private static final int TIMES_FIELDS = 4;
 
-  private RegistrationLine() {}
-
   static String format(StoredService service) {
+    return Base64.getEncoder().encodeToString(encode(service));
+  }
+
+  /** Formats only what was registered, without the results and timers of the checks. */
+  static String withoutResults(StoredService service) {
+    ServiceInstance instance =
+        InstanceBuilder.from(service.instance()).checkReports(List.of()).build();
+    return format(
+        new StoredService(
+            service.key(),
+            service.origin(),
+            instance,
+            service.checks(),
+            Map.of(),
+            service.token()));
+  }
+
+  private static byte[] encode(StoredService service) {
     List<Map<String, String>> checks =
         service.checks().stream().map(HealthCheck::definition).flatMap(Optional::stream).toList();
     MsgpackWriter out =
@@ -49,7 +68,7 @@ final class RegistrationLine {
                     .int64(times.validMillis())
                     .int64(times.criticalMillis()));
     out.string(service.token().map(ServiceToken::secret).orElse(""));
-    return Base64.getEncoder().encodeToString(out.toByteArray());
+    return out.toByteArray();
   }
 
   /**
@@ -57,14 +76,18 @@ final class RegistrationLine {
    *
    * @throws IllegalArgumentException if the line is malformed
    */
-  static StoredService parse(String nodeName, String line) {
-    MsgpackReader in = new MsgpackReader(Base64.getDecoder().decode(line));
+  static RegistrationLine parse(String nodeName, String line) {
+    byte[] encoded = Base64.getDecoder().decode(line);
+    MsgpackReader in = new MsgpackReader(encoded);
     try {
       String key = in.string();
       Origin origin = new Origin(Origin.Kind.valueOf(in.string()), in.string());
       String id = key.equals(RegisteredService.NODE) ? NODE_ID : key;
       ServiceInstance instance = RecordCodec.decode(nodeName, id, in.bytes());
-      return new StoredService(key, origin, instance, checks(in), times(in), token(in));
+      StoredService service =
+          new StoredService(key, origin, instance, checks(in), times(in), token(in));
+      // Every decoder skips what it does not know, so less would be written back.
+      return new RegistrationLine(service, encode(service).length >= encoded.length);
     } catch (WireFormatException e) {
       throw new IllegalArgumentException("not a registration", e);
     }

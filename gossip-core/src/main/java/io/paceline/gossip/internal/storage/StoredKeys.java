@@ -71,7 +71,11 @@ public final class StoredKeys implements KeyManager {
     if (directory != null && directory.hasKeys()) {
       String lastHash = directory.configuredKeysHash();
       isChanged = !lastHash.isEmpty() && !lastHash.equals(hash);
-      ring = isChanged ? fresh : storedRing(directory);
+      if (isChanged) {
+        directory.keepCopyOfKeyring(fresh);
+      } else {
+        ring = storedRing(directory);
+      }
       if (lastHash.isEmpty() && !ring.keys().equals(fresh.keys())) {
         throw directory.refused(
             "keyring differs from the configured keys, and key-file-hash is missing or damaged"

@@ -15,6 +15,7 @@ import io.paceline.catalog.internal.snapshot.InstanceBuilder;
 import io.paceline.catalog.internal.snapshot.Origin;
 import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.HealthCheck;
+import io.paceline.common.internal.files.KeptCopies;
 import io.paceline.gossip.internal.message.PeerAddress;
 import io.paceline.gossip.internal.wire.Keyring;
 import io.paceline.testing.Interop;
@@ -203,7 +204,9 @@ final class DataDirectoryTest {
 
         assertThat(all).as("byte " + i).containsAll(read);
         assertThat(read).as("byte " + i).hasSizeBetween(1, 2);
-        assertThat(path().resolve("registrations.damaged")).hasBinaryContent(damaged);
+        Path copy = KeptCopies.of(file).get(0);
+        assertThat(copy).hasBinaryContent(damaged);
+        Files.delete(copy);
       }
     }
   }

@@ -81,7 +81,7 @@ class ReleasedDataDirectoryTest {
         assertThat(keys.keys()).containsExactly(ROTATED_KEY, CONFIGURED_KEY);
         assertThat(keys.changeTime()).isEqualTo(23);
       }
-      assertThat(copy).isDirectoryNotContaining("glob:**.damaged");
+      assertThat(copy).isDirectoryNotContaining("glob:**.kept-*");
     }
   }
 
