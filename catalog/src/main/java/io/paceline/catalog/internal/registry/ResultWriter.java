@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -15,8 +16,8 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>
  * new status of a check:  publish at once -> store soon
- * new output of a check:  publish within 5 minutes -> store soon
- * same result again:      store its new deadline within a second, if that has moved notably
+ * new output of a check:  publish within 5 minutes -> store within 1 to 15 s
+ * same result again:      store its new deadline within 1 to 15 s, if that has moved notably
  * </pre>
  *
  * <p>Results are published before they are stored, because a full or slow disk must not hide that a
@@ -29,10 +30,14 @@ final class ResultWriter {
   private static final Duration STORE_DELAY = Duration.ofMillis(100);
 
   /**
-   * The minimum interval between disk writes for renewed check deadlines, regardless of how often
-   * checks report.
+   * The interval between disk writes for renewed deadlines and new outputs, regardless of how often
+   * checks report. It grows with the registry, because each write has every service: once a second,
+   * 1,000 services would write 38 GB a day.
    */
-  private static final Duration RENEWAL_DELAY = Duration.ofSeconds(1);
+  private static final long RENEWAL_MILLIS_PER_SERVICE = 15;
+
+  private static final long MIN_RENEWAL_MILLIS = 1_000;
+  private static final long MAX_RENEWAL_MILLIS = 15_000;
 
   private static final Duration STORE_RETRY = Duration.ofSeconds(5);
 
@@ -46,6 +51,7 @@ final class ResultWriter {
   private final CheckScheduler scheduler;
   private final Consumer<String> publisher;
   private final BooleanSupplier tryWrite;
+  private final IntSupplier services;
   private final Map<String, CheckScheduler.Pending> deferredOutputs = new HashMap<>();
 
   /** Whether results have been published but not stored yet. */
@@ -61,29 +67,43 @@ final class ResultWriter {
    *
    * @param publisher publishes the current state of the service with the given ID
    * @param tryWrite starts the registry's next write, or returns false if one is in progress
+   * @param services counts the registry's services
    */
-  ResultWriter(CheckScheduler scheduler, Consumer<String> publisher, BooleanSupplier tryWrite) {
+  ResultWriter(
+      CheckScheduler scheduler,
+      Consumer<String> publisher,
+      BooleanSupplier tryWrite,
+      IntSupplier services) {
     this.scheduler = scheduler;
     this.publisher = publisher;
     this.tryWrite = tryWrite;
+    this.services = services;
+  }
+
+  /** Returns how much later a registry of this size stores a renewed deadline than a small one. */
+  static long extraRenewalMillis(int services) {
+    long millis = Math.min(RENEWAL_MILLIS_PER_SERVICE * services, MAX_RENEWAL_MILLIS);
+    return Math.max(0, millis - MIN_RENEWAL_MILLIS);
   }
 
   // Events of checks.
 
   void onNewStatus(String serviceId) {
-    publishAndStore(serviceId);
+    publisher.accept(serviceId);
+    storeIn(STORE_DELAY);
   }
 
   void onNewOutput(String serviceId) {
     deferredOutputs.computeIfAbsent(
-        serviceId, id -> scheduler.schedule(OUTPUT_DELAY.toNanos(), () -> publishAndStore(id)));
+        serviceId, id -> scheduler.schedule(OUTPUT_DELAY.toNanos(), () -> publishOutput(id)));
   }
 
   void onRenewed() {
     if (!renewalsDue) {
       renewalsDue = true;
+      long millis = MIN_RENEWAL_MILLIS + extraRenewalMillis(services.getAsInt());
       scheduler.schedule(
-          RENEWAL_DELAY.toNanos(),
+          Duration.ofMillis(millis).toNanos(),
           () -> {
             renewalsDue = false;
             storeIn(Duration.ZERO);
@@ -128,9 +148,9 @@ final class ResultWriter {
     storeIn(STORE_RETRY);
   }
 
-  private void publishAndStore(String serviceId) {
+  private void publishOutput(String serviceId) {
     publisher.accept(serviceId);
-    storeIn(STORE_DELAY);
+    onRenewed();
   }
 
   private void storeIn(Duration delay) {

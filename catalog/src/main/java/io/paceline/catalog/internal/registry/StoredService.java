@@ -40,8 +40,11 @@ public record StoredService(
    * Returns a copy adjusted for the time the process was down. A check becomes critical if its
    * result has expired or its definition could not be persisted. Checks that run outside this
    * registry are unchanged.
+   *
+   * @param lagMillis how long a renewal may have waited to be stored. It must not count toward the
+   *     deregistration of a critical service
    */
-  StoredService at(long nowMillis) {
+  StoredService at(long nowMillis, long lagMillis) {
     InstanceBuilder now = InstanceBuilder.from(instance);
     Map<String, CheckTimes> later = new HashMap<>();
     for (CheckReport result : instance.checks()) {
@@ -56,7 +59,8 @@ public record StoredService(
           boolean ttl = check.get().isTtl();
           now.putCheckReport(
               critical(result, ttl ? RunningCheck.ttlExpired(result.output()) : NOT_CHECKED));
-          aged = new CheckTimes(nowMillis, 0, ttl ? -aged.validMillis() : 0);
+          aged =
+              new CheckTimes(nowMillis, 0, ttl ? Math.max(0, -aged.validMillis() - lagMillis) : 0);
         }
         later.put(result.id(), aged);
       } else if (LOCAL_TYPES.contains(result.type()) && instance.externalNode().isEmpty()) {
