@@ -29,7 +29,10 @@ public record FakeCluster(String localName, DefaultServiceCatalog catalog) imple
 
   @Override
   public Optional<ClusterMember> member(String name) {
-    return members().stream().filter(member -> member.name().equals(name)).findFirst();
+    return members().stream()
+        .filter(member -> member.name().equals(name))
+        .filter(member -> member.status() != ClusterMember.Status.REAPED)
+        .findFirst();
   }
 
   @Override
