@@ -271,7 +271,7 @@ class EntryPointTest {
     }
   }
 
-  /** Needs a network address, because an offline host listens only on loopback. */
+  /** Needs a network address, because an offline host advertises loopback. */
   @Test
   @Interop
   void key_opens_gossip_to_other_hosts() throws IOException {

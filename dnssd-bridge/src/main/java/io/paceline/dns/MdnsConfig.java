@@ -19,7 +19,7 @@ public abstract class MdnsConfig {
 
   MdnsConfig() {}
 
-  /** Returns a builder that has no links yet, and neither publishes nor imports anything. */
+  /** Returns a builder that neither publishes nor imports anything. */
   public static Builder builder() {
     return new AutoValue_MdnsConfig.Builder()
         .links(List.of())
@@ -28,7 +28,7 @@ public abstract class MdnsConfig {
         .txtKeys(List.of("*"));
   }
 
-  /** Returns one address of each interface to publish on. */
+  /** Returns one address of each interface to publish on, or none for the default. */
   public abstract List<InetAddress> links();
 
   /** Returns the names and patterns of the services whose local instances are published. */
@@ -74,7 +74,8 @@ public abstract class MdnsConfig {
 
     /**
      * Sets one address of each network interface to publish on. All addresses of these interfaces
-     * are announced, but only the first link is browsed. At least one is required.
+     * are announced, but only the first link is browsed. Default: the interface of the node's
+     * advertised address.
      */
     public Builder links(List<InetAddress> addresses) {
       addresses.forEach(MdnsConfig::requireUnicast);
@@ -107,16 +108,8 @@ public abstract class MdnsConfig {
       return setBrowse(lowercase);
     }
 
-    /**
-     * Builds the configuration.
-     *
-     * @throws IllegalArgumentException if no link is set
-     */
-    public MdnsConfig build() {
-      MdnsConfig config = autoBuild();
-      Arguments.require(!config.links().isEmpty(), "mDNS links", config.links(), "not be empty");
-      return config;
-    }
+    /** Builds the configuration. */
+    public abstract MdnsConfig build();
 
     abstract Builder setLinks(List<InetAddress> value);
 
@@ -125,7 +118,5 @@ public abstract class MdnsConfig {
     abstract Builder setTxtKeys(List<String> value);
 
     abstract Builder setBrowse(List<String> value);
-
-    abstract MdnsConfig autoBuild();
   }
 }

@@ -126,7 +126,7 @@ final class GossipNodeBuilderTest {
         .isInstanceOf(BindException.class);
   }
 
-  /** Needs a network address, because an offline host listens only on loopback. */
+  /** Needs a network address, because an offline host advertises loopback. */
   @Test
   @Interop
   void a_key_file_opens_gossip_to_other_hosts(@TempDir Path directory) throws IOException {

@@ -1,5 +1,7 @@
 package io.paceline.internal.seeds;
 
+import static java.util.Objects.requireNonNull;
+
 import io.paceline.catalog.HostAndPort;
 import io.paceline.common.internal.validation.RequiredLibraries;
 import io.paceline.dns.internal.mdns.LinkMembers;
@@ -8,37 +10,32 @@ import io.paceline.gossip.internal.node.SeedForm;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Uses mDNS to discover members on the advertised address's local link, regardless of their
  * cluster. A provider must not be shared between nodes.
  */
-final class MdnsSeeds implements SeedProvider {
+public final class MdnsSeeds implements SeedProvider {
   private static final String NAME = SeedForm.MDNS.prefix();
 
-  private @Nullable LinkMembers link; // guarded by this
+  private volatile @Nullable LinkMembers members;
 
   MdnsSeeds() {
     RequiredLibraries.of("the seed " + NAME).requireDnsjava();
   }
 
-  @Override
-  public List<String> seeds(InetSocketAddress self) throws IOException, InterruptedException {
-    return publish(self).find().stream().map(HostAndPort::toString).toList();
+  /** Connects this provider to the member's responder. Call it before gossip starts. */
+  public LinkMembers attach(Supplier<InetSocketAddress> advertised) {
+    LinkMembers attached = new LinkMembers(advertised);
+    members = attached;
+    return attached;
   }
 
-  private synchronized LinkMembers publish(InetSocketAddress self)
-      throws IOException, InterruptedException {
-    // Don't publish an mDNS record after the node has stopped, because it would never be withdrawn.
-    if (Thread.interrupted()) {
-      throw new InterruptedException();
-    }
-    if (link == null || !link.self().equals(self)) {
-      onStop();
-      link = new LinkMembers(self);
-    }
-    return link;
+  @Override
+  public List<String> seeds(InetSocketAddress self) throws IOException, InterruptedException {
+    return requireNonNull(members).find(self).stream().map(HostAndPort::toString).toList();
   }
 
   @Override
@@ -49,13 +46,5 @@ final class MdnsSeeds implements SeedProvider {
   @Override
   public boolean listsOtherClusters() {
     return true;
-  }
-
-  @Override
-  public synchronized void onStop() {
-    if (link != null) {
-      link.close();
-      link = null;
-    }
   }
 }

@@ -28,6 +28,7 @@ public final class SettingValues {
   private final Map<Setting<?>, Integer> portCounts = new HashMap<>();
   private final Function<Setting<?>, String> spelling;
   private final LoadedFiles files = new LoadedFiles();
+  private boolean readsNeedToken;
 
   /**
    * Creates an empty collection. {@code spelling} formats setting names for error messages; an
@@ -159,6 +160,15 @@ public final class SettingValues {
   /** Returns how many consecutive ports to try for the given address setting. The default is 1. */
   public int portCount(Setting<String> address) {
     return portCounts.getOrDefault(address, 1);
+  }
+
+  /** Declares whether the agent's HTTP clients need a token to read the catalog. */
+  public void setReadsNeedToken(boolean value) {
+    readsNeedToken = value;
+  }
+
+  boolean readsNeedToken() {
+    return readsNeedToken;
   }
 
   /** Runs a step, and prefixes any validation error with the name of the setting. */

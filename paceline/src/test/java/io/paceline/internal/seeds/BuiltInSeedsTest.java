@@ -12,6 +12,7 @@ import io.paceline.gossip.cluster.SeedProvider;
 import io.paceline.gossip.internal.host.OptionNames;
 import io.paceline.gossip.internal.node.GossipConfig;
 import io.paceline.gossip.internal.node.NodeSettings;
+import io.paceline.internal.wiring.PacelineInternals;
 import io.paceline.testing.CapturedLog;
 import io.paceline.testing.Interop;
 import java.io.IOException;
@@ -164,6 +165,15 @@ class BuiltInSeedsTest {
     assertThat(other.gossip().orElseThrow().members()).hasSize(1);
     assertThat(a.gossip().orElseThrow().members()).hasSize(2);
     assertThat(log.text()).doesNotContain("malformed stream", "could not join");
+  }
+
+  @Test
+  @Interop // needs port 5353
+  void without_a_key_the_mdns_seed_says_that_it_cannot_find_other_hosts() throws IOException {
+    try (Paceline member = Paceline.builder().join("mdns").start()) {
+      assertThat(PacelineInternals.runtime(member).gossipNode().problems().join())
+          .anyMatch(problem -> problem.matches("seed mdns .* no key .*keyFile.*"));
+    }
   }
 
   @Test

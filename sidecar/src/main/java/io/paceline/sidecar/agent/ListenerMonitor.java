@@ -2,7 +2,6 @@ package io.paceline.sidecar.agent;
 
 import io.paceline.common.internal.concurrent.LoggingScheduler;
 import io.paceline.common.internal.concurrent.OwnedThreads;
-import io.paceline.common.internal.net.HostAddress;
 import io.paceline.common.internal.ratelimit.RepeatFilter;
 import io.paceline.common.internal.validation.DisplayText;
 import io.paceline.gossip.internal.host.LocalAddress;
@@ -56,7 +55,7 @@ final class ListenerMonitor implements AutoCloseable {
   private void check(String what, String network, InetAddress bound, Rebind rebind) {
     try {
       Optional<InetAddress> next =
-          HostAddress.all().contains(bound) ? Optional.empty() : LocalAddress.findPresent(network);
+          LocalAddress.follow(network, bound).filter(ip -> !ip.equals(bound));
       if (next.isPresent()) {
         rebind.to(next.get());
         log.info("moved {} from {} to {}", what, DisplayText.of(bound), DisplayText.of(next.get()));

@@ -4,23 +4,19 @@ import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.HostAndPort;
-import io.paceline.common.internal.concurrent.OwnedThreads;
 import io.paceline.common.internal.validation.DisplayText;
 import io.paceline.dns.internal.records.IpAddress;
 import io.paceline.dns.internal.records.Labels;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.channels.Selector;
 import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.CountDownLatch;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.DClass;
 import org.xbill.DNS.Name;
 import org.xbill.DNS.SRVRecord;
@@ -29,45 +25,47 @@ import org.xbill.DNS.TXTRecord;
 /**
  * Publishes a gossip address as a {@code _paceline._tcp.local} instance and discovers other
  * instances on the same link (Serf: {@code -discover}). The records contain only the address, the
- * port and a random name, so they reveal nothing about the cluster or its key. Thread-safe.
+ * port and a random name, so they reveal nothing about the cluster or its key.
+ *
+ * <p>The member's {@link MdnsDriver} sends the records, because a second responder would take some
+ * of the unicast queries for the first. Thread-safe.
  */
-public final class LinkMembers implements AutoCloseable {
-  private static final Logger log = LoggerFactory.getLogger(LinkMembers.class);
-
+public final class LinkMembers {
   static final Name TYPE = Name.fromConstantString("_paceline._tcp.local.");
 
-  /** The interface polling interval. Java has no notifications for interface changes. */
-  private static final long POLL_MILLIS = 2_000;
-
-  /** The publish timeout. On a usable interface, probing takes up to 1 s (RFC 6762 section 8.1). */
+  /**
+   * The publish timeout. The driver takes up to 2 s to notice a new address, and probing takes up
+   * to 1 s (RFC 6762 section 8.1).
+   */
   private static final Duration PUBLISH_TIMEOUT = Duration.ofSeconds(5);
 
-  private final InetSocketAddress self;
-  private final List<Publication> publications;
-  private final long startNanos = System.nanoTime();
-  private final Selector selector;
-  private final MdnsLink link;
-  private final OwnedThreads thread = new OwnedThreads("paceline-mdns-seeds");
-  private final CountDownLatch published = new CountDownLatch(1);
+  private final Supplier<InetSocketAddress> advertised;
+  private final Name host;
+  private final Name instance;
 
-  private volatile List<LinkAddress> subnets = List.of();
-  private volatile boolean closed;
-  private long nextPoll; // confined to the thread
+  // guarded by this
+  private @Nullable InetSocketAddress published;
+  private List<LinkAddress> subnets = List.of();
+  private boolean closed;
 
-  /** Starts publishing on the interface that has this address. */
-  public LinkMembers(InetSocketAddress self) throws IOException {
-    this.self = self;
-    publications = publications(self);
-    selector = Selector.open();
-    link = new MdnsLink(self.getAddress(), selector, this::now, (from, message) -> {});
-    thread.newThread(this::run).start();
-  }
-
-  private static List<Publication> publications(InetSocketAddress self) {
+  /** Prepares to publish a node's advertised address, which may change. */
+  public LinkMembers(Supplier<InetSocketAddress> advertised) {
+    this.advertised = advertised;
     String label =
         Publications.HOST_PREFIX + HexFormat.of().toHexDigits(new SecureRandom().nextLong());
-    Name host = requireNonNull(Labels.prepend(label, Publication.LOCAL));
-    Name instance = requireNonNull(Labels.prepend(label, TYPE));
+    host = requireNonNull(Labels.prepend(label, Publication.LOCAL));
+    instance = requireNonNull(Labels.prepend(label, TYPE));
+  }
+
+  InetSocketAddress advertised() {
+    return advertised.get();
+  }
+
+  /** Returns the records for a link, which are none unless it has the address. */
+  List<Publication> publications(InetSocketAddress self, MdnsLink link) {
+    if (link.addresses().stream().noneMatch(each -> each.address().equals(self.getAddress()))) {
+      return List.of();
+    }
     IpAddress ip = new IpAddress(Bytes.wrap(self.getAddress().getAddress()));
     List<LinkRecord> records =
         List.of(
@@ -80,9 +78,18 @@ public final class LinkMembers implements AutoCloseable {
         new Publication(instance, records));
   }
 
-  /** Returns the published address. */
-  public InetSocketAddress self() {
-    return self;
+  /** Records whether one of the links has finished probing the records for this address. */
+  synchronized void update(InetSocketAddress self, List<MdnsLink> links) {
+    Optional<MdnsLink> ready =
+        links.stream().filter(link -> link.established().containsKey(instance)).findFirst();
+    published = ready.isPresent() ? self : null;
+    subnets = ready.map(MdnsLink::addresses).orElse(List.of());
+    notifyAll();
+  }
+
+  synchronized void onClosed() {
+    closed = true;
+    notifyAll();
   }
 
   /**
@@ -91,62 +98,23 @@ public final class LinkMembers implements AutoCloseable {
    *
    * @throws IOException if the interface cannot be used
    */
-  public List<HostAndPort> find() throws IOException, InterruptedException {
-    if (!published.await(PUBLISH_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS) || subnets.isEmpty()) {
-      throw new IOException(
-          "mDNS is not available on an interface with the advertised address "
-              + DisplayText.of(self.getAddress()));
-    }
-    return new MemberQuery(self, subnets).run();
+  public List<HostAndPort> find(InetSocketAddress self) throws IOException, InterruptedException {
+    // A closed driver leaves no subnets, from which the query then accepts no response.
+    return new MemberQuery(self, awaitPublished(self)).run();
   }
 
-  private long now() {
-    return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
-  }
-
-  private void run() {
-    try (selector;
-        link) {
-      long deadline = 0;
-      while (!closed) {
-        try {
-          selector.select(
-              key -> ((Runnable) key.attachment()).run(), Math.max(1, deadline - now()));
-          deadline = runTimers();
-        } catch (OutOfMemoryError e) {
-          deadline = now() + POLL_MILLIS;
-        }
+  private synchronized List<LinkAddress> awaitPublished(InetSocketAddress self)
+      throws IOException, InterruptedException {
+    long deadlineNanos = System.nanoTime() + PUBLISH_TIMEOUT.toNanos();
+    while (!closed && !self.equals(published)) {
+      long leftNanos = deadlineNanos - System.nanoTime();
+      if (leftNanos <= 0) {
+        throw new IOException(
+            "mDNS is not available on an interface with the advertised address "
+                + DisplayText.of(self.getAddress()));
       }
-    } catch (IOException e) {
-      log.error(
-          "could not wait for mDNS packets; this member is no longer published until it is restarted",
-          e);
-    } finally {
-      subnets = List.of();
+      TimeUnit.NANOSECONDS.timedWait(this, leftNanos);
     }
-  }
-
-  /** Runs any timers that are due and returns the next deadline. */
-  private long runTimers() {
-    if (now() >= nextPoll) {
-      nextPoll = now() + POLL_MILLIS;
-      if (link.poll(new HashSet<>())) {
-        link.publish(publications, Set.of());
-      }
-      subnets = link.addresses();
-    }
-    long deadline = Math.min(nextPoll, link.runTimers());
-    if (link.established().size() == publications.size()) {
-      published.countDown();
-    }
-    return deadline;
-  }
-
-  /** Sends goodbye packets and blocks until done. Idempotent. */
-  @Override
-  public void close() {
-    closed = true;
-    selector.wakeup();
-    thread.join(Duration.ofSeconds(1));
+    return closed ? List.of() : subnets;
   }
 }

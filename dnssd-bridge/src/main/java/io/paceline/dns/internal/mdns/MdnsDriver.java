@@ -1,7 +1,9 @@
 package io.paceline.dns.internal.mdns;
 
+import io.netty.util.NetUtil;
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.internal.lookup.DefaultServiceCatalog;
 import io.paceline.catalog.internal.registry.ManagedRegistry;
@@ -10,7 +12,6 @@ import io.paceline.catalog.internal.snapshot.Origin;
 import io.paceline.common.internal.concurrent.FailStop;
 import io.paceline.common.internal.concurrent.OwnedThreads;
 import io.paceline.common.internal.ratelimit.RepeatFilter;
-import io.paceline.common.internal.validation.Names;
 import io.paceline.common.internal.validation.RequiredLibraries;
 import io.paceline.dns.MdnsConfig;
 import io.paceline.dns.internal.mdns.Publications.LocalNode;
@@ -18,6 +19,7 @@ import io.paceline.dns.internal.records.IpAddress;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.channels.Selector;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,7 +38,8 @@ import org.xbill.DNS.Name;
 
 /**
  * Runs the mDNS thread, which owns the sockets of all links. It passes catalog changes to the
- * responders, and browse results from the first link to the importer. Thread-safe.
+ * responders, and browse results from the first link to the importer. A member has one driver,
+ * which also publishes its address for the {@code mdns} seed. Thread-safe.
  */
 public final class MdnsDriver implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(MdnsDriver.class);
@@ -64,36 +67,60 @@ public final class MdnsDriver implements AutoCloseable {
   private final long startNanos = System.nanoTime();
   private final Selector selector;
   private final List<MdnsLink> links = new ArrayList<>();
+
+  /** The links for services. The seed's link comes after them in {@link #links}. */
+  private final List<MdnsLink> serviceLinks;
+
+  private final Optional<LinkMembers> members;
   private final Browser browser;
   private final Importer importer;
   private final Subscription watch;
+  private final RejectedInstances rejected = new RejectedInstances();
   private final FailStop failStop = new FailStop();
   private final OwnedThreads thread = new OwnedThreads("paceline-mdns");
 
   private volatile boolean changed;
   private volatile boolean closed;
-  private volatile Map<String, String> rejected = Map.of();
   private volatile long overflows;
 
   // Confined to the mDNS thread.
   private final RepeatFilter failureLogs = new RepeatFilter();
+  private Optional<InetSocketAddress> advertised = Optional.empty();
   private long nextPoll;
   private long nextPublish;
   private long nextScan;
   private final RepeatFilter overflowLogs = new RepeatFilter();
 
   /**
-   * Starts the mDNS thread.
+   * Starts the mDNS thread on the configured links, or else on the link of the node's address in
+   * the catalog.
    *
    * @param catalog a catalog that includes instances from both the local registry and other members
    */
   public static MdnsDriver start(
       MdnsConfig config, String node, DefaultServiceCatalog catalog, ManagedRegistry registry) {
+    List<LinkLocator> links = config.links().stream().map(LinkLocator::of).toList();
+    return start(config, links, Optional.empty(), node, catalog, registry);
+  }
+
+  /**
+   * Starts the mDNS thread for a member.
+   *
+   * @param links replaces the links of the configuration
+   * @param members present if the member uses the {@code mdns} seed
+   */
+  public static MdnsDriver start(
+      MdnsConfig config,
+      List<LinkLocator> links,
+      Optional<LinkMembers> members,
+      String node,
+      DefaultServiceCatalog catalog,
+      ManagedRegistry registry) {
     RequiredLibraries.of("multicast DNS").requireDnsjava();
     if (config.browse().isEmpty()) {
       deregisterImports(registry);
     }
-    return new MdnsDriver(config, node, catalog, registry);
+    return new MdnsDriver(config, links, members, node, catalog, registry);
   }
 
   /** Deregisters instances imported by a previous run. */
@@ -102,8 +129,14 @@ public final class MdnsDriver implements AutoCloseable {
   }
 
   private MdnsDriver(
-      MdnsConfig config, String node, DefaultServiceCatalog catalog, ManagedRegistry registry) {
+      MdnsConfig config,
+      List<LinkLocator> locators,
+      Optional<LinkMembers> members,
+      String node,
+      DefaultServiceCatalog catalog,
+      ManagedRegistry registry) {
     this.config = config;
+    this.members = members;
     this.node = node;
     this.host = Publications.hostName(node);
     this.catalog = catalog;
@@ -112,15 +145,35 @@ public final class MdnsDriver implements AutoCloseable {
     } catch (IOException e) {
       throw new UncheckedIOException("could not start the mDNS responder", e);
     }
-    for (InetAddress address : config.links()) {
-      MdnsLink.PacketListener browsing = links.isEmpty() ? this::onPacket : (from, message) -> {};
-      links.add(new MdnsLink(address, selector, this::now, browsing));
+    locators.forEach(this::addLink);
+    if (locators.isEmpty() || members.isPresent()) {
+      // This link stays closed while an earlier one has the same interface.
+      addLink(LinkLocator.advertised(this::nodeAddress));
     }
+    boolean isOnlySeed =
+        members.isPresent() && config.publish().isEmpty() && config.browse().isEmpty();
+    serviceLinks =
+        isOnlySeed ? List.of() : List.copyOf(links.subList(0, Math.max(1, locators.size())));
     browser = new Browser(config.browse(), links.get(0).outbox());
     importer = new Importer(node, catalog, registry);
     nextScan = config.browse().isEmpty() ? MdnsResponder.NEVER : 0;
-    watch = config.publish().stream().map(this::watch).reduce(() -> {}, Subscription::and);
+    watch = Publications.watch(config, catalog, this::onChange);
     thread.newThread(failStop.guard(this::run)).start();
+  }
+
+  private void addLink(LinkLocator locator) {
+    MdnsLink.PacketListener browsing = links.isEmpty() ? this::onPacket : (from, message) -> {};
+    links.add(new MdnsLink(locator, selector, this::now, browsing));
+  }
+
+  private Optional<InetAddress> nodeAddress() {
+    return members.isPresent()
+        ? advertised.map(InetSocketAddress::getAddress)
+        : catalog
+            .snapshot()
+            .node(node)
+            .map(NodeEntry::address)
+            .map(NetUtil::createInetAddressFromIpAddressString);
   }
 
   /** Returns what fails if the mDNS thread ends. */
@@ -148,7 +201,7 @@ public final class MdnsDriver implements AutoCloseable {
 
   /** Returns the IDs of the instances that cannot be published. */
   public List<String> rejected() {
-    return List.copyOf(rejected.keySet());
+    return rejected.ids();
   }
 
   /** Returns how many instances could not be imported. */
@@ -165,12 +218,6 @@ public final class MdnsDriver implements AutoCloseable {
     if (browser.onMessage(now(), from, message)) {
       nextScan = Math.min(nextScan, now() + SCAN_DELAY_MILLIS);
     }
-  }
-
-  private Subscription watch(String pattern) {
-    return Names.hasWildcard(pattern)
-        ? catalog.watchAll(snapshot -> onChange())
-        : catalog.watch(pattern, view -> onChange());
   }
 
   private void onChange() {
@@ -207,6 +254,7 @@ public final class MdnsDriver implements AutoCloseable {
           "could not wait for mDNS packets; publishing and browsing have stopped until this member is restarted",
           e);
     } finally {
+      members.ifPresent(LinkMembers::onClosed);
       links.forEach(MdnsLink::close);
       if (!config.browse().isEmpty()) {
         importer.close();
@@ -219,6 +267,9 @@ public final class MdnsDriver implements AutoCloseable {
     boolean newAddresses = false;
     if (now() >= nextPoll) {
       nextPoll = now() + POLL_MILLIS;
+      Optional<InetSocketAddress> before = advertised;
+      advertised = members.map(LinkMembers::advertised);
+      newAddresses = !advertised.equals(before);
       Set<String> used = new HashSet<>();
       for (MdnsLink link : links) {
         newAddresses |= link.poll(used);
@@ -236,6 +287,7 @@ public final class MdnsDriver implements AutoCloseable {
     for (MdnsLink link : links) {
       deadline = Math.min(deadline, link.runTimers());
     }
+    members.ifPresent(seed -> seed.update(advertised.orElseThrow(), links));
     return deadline;
   }
 
@@ -262,25 +314,27 @@ public final class MdnsDriver implements AutoCloseable {
 
   private void publish() {
     CatalogSnapshot snapshot = catalog.snapshot();
-    List<IpAddress> onLinks =
-        links.stream().flatMap(link -> link.addresses().stream()).map(LinkAddress::ip).toList();
-    var local = new LocalNode(node, host, onLinks);
-    Set<Bytes> hostAddresses = onLinks.stream().map(IpAddress::bytes).collect(Collectors.toSet());
+    var local = new LocalNode(node, host, addressesOf(serviceLinks));
+    Set<Bytes> hostAddresses =
+        addressesOf(links).stream().map(IpAddress::bytes).collect(Collectors.toSet());
     Map<String, String> reasons = new LinkedHashMap<>();
     for (MdnsLink link : links) {
       if (!link.addresses().isEmpty()) {
-        Publications wanted = new Publications(config, local, link.addresses(), snapshot);
-        link.publish(wanted.all(), hostAddresses);
-        reasons.putAll(wanted.rejected());
+        List<Publication> all = new ArrayList<>();
+        if (serviceLinks.contains(link)) {
+          Publications wanted = new Publications(config, local, link.addresses(), snapshot);
+          all.addAll(wanted.all());
+          reasons.putAll(wanted.rejected());
+        }
+        members.ifPresent(seed -> all.addAll(seed.publications(advertised.orElseThrow(), link)));
+        link.publish(all, hostAddresses);
       }
     }
-    reasons.forEach(
-        (id, reason) -> {
-          if (!reason.equals(rejected.get(id))) {
-            log.warn("could not publish instance {} by mDNS: {}", id, reason);
-          }
-        });
-    rejected = reasons;
+    rejected.update(reasons);
+  }
+
+  private static List<IpAddress> addressesOf(List<MdnsLink> links) {
+    return links.stream().flatMap(link -> link.addresses().stream()).map(LinkAddress::ip).toList();
   }
 
   /** Sends goodbye packets and blocks until done. Idempotent. */

@@ -10,6 +10,7 @@ import java.net.SocketException;
 import java.nio.channels.Selector;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.LongSupplier;
@@ -20,8 +21,8 @@ import org.xbill.DNS.Name;
 import org.xbill.DNS.WireParseException;
 
 /**
- * Attaches a responder to the network interface with the configured address. It keeps using that
- * interface even if the address changes. Confined to a single thread, but any thread may read the
+ * Attaches a responder to the network interface that has the locator's address. It keeps using that
+ * interface while none has the address. Confined to a single thread, but any thread may read the
  * established names.
  */
 final class MdnsLink implements AutoCloseable {
@@ -32,7 +33,7 @@ final class MdnsLink implements AutoCloseable {
     void onPacket(PacketSource from, MdnsMessage message);
   }
 
-  private final InetAddress configured;
+  private final LinkLocator locator;
   private final PacketListener listener;
   private final LongSupplier clock;
   private final LinkSockets sockets;
@@ -43,9 +44,9 @@ final class MdnsLink implements AutoCloseable {
   private String lastError = "";
   private volatile Map<Name, Name> established = Map.of();
 
-  MdnsLink(InetAddress configured, Selector selector, LongSupplier clock, PacketListener listener) {
+  MdnsLink(LinkLocator locator, Selector selector, LongSupplier clock, PacketListener listener) {
     this.listener = listener;
-    this.configured = configured;
+    this.locator = locator;
     this.clock = clock;
     sockets = new LinkSockets(selector, this::onPacket);
     responder = new MdnsResponder(sockets, new SplittableRandom());
@@ -85,20 +86,22 @@ final class MdnsLink implements AutoCloseable {
       sockets.close();
       if (!e.toString().equals(lastError)) {
         lastError = e.toString();
-        String address = DisplayText.of(configured);
-        log.warn("could not use mDNS on {}; retrying: {}", address, e.getMessage());
+        log.warn("could not use mDNS on {}; retrying: {}", locator.name(), e.getMessage());
       }
     }
     return false;
   }
 
   private NetworkInterface device() throws SocketException {
-    NetworkInterface device = NetworkInterface.getByInetAddress(configured);
+    Optional<InetAddress> address = locator.address().get();
+    NetworkInterface device =
+        address.isEmpty() ? null : NetworkInterface.getByInetAddress(address.get());
     if (device == null && deviceName != null) {
       device = NetworkInterface.getByName(deviceName);
     }
     if (device == null || !device.isUp()) {
-      throw new SocketException("no running interface has this address");
+      throw new SocketException(
+          address.isEmpty() ? "it has no address" : "no running interface has this address");
     }
     deviceName = device.getName();
     return device;

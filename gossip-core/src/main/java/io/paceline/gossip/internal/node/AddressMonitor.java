@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * Chooses the advertised address, and follows changes such as a new DHCP lease. A node bound to a
  * wildcard address advertises what {@link AdvertisedAddress} selects. A node bound to an
  * interface's address moves when the host loses that address. Explicitly configured addresses never
- * change. Thread-safe.
+ * change. A node that starts before its host has an address uses loopback until then. Thread-safe.
  */
 final class AddressMonitor implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(AddressMonitor.class);
@@ -47,26 +47,20 @@ final class AddressMonitor implements AutoCloseable {
   private final AdvertisedAddress automatic = new AdvertisedAddress();
   private @Nullable PeerAddress current;
   private final RepeatFilter failures = new RepeatFilter();
-  private boolean warned;
 
-  /**
-   * Creates a monitor.
-   *
-   * @param advertise the configured advertise address
-   * @param network the interface or CIDR block to monitor
-   * @param allowed tests whether an address is on the allow-list
-   */
-  AddressMonitor(
-      String nodeName,
-      Optional<InetSocketAddress> advertise,
-      Optional<String> network,
-      Predicate<InetAddress> allowed,
-      NettyDriver driver) {
-    this.advertise = advertise;
-    this.network = network;
-    this.allowed = allowed;
+  /** Whether the node is on loopback only because the host has had no address yet. */
+  private boolean isFirstAddressPending;
+
+  /** Why the node has no usable address at the moment. Any thread may read it. */
+  private volatile Optional<String> problem = Optional.empty();
+
+  AddressMonitor(GossipConfig config, NettyDriver driver) {
+    this.advertise = config.advertise();
+    this.network = config.network();
+    this.allowed = config.allowList();
+    this.isFirstAddressPending = config.awaitsAddress();
     this.driver = driver;
-    this.thread = new OwnedThreads("paceline-" + nodeName + "-addresses");
+    this.thread = new OwnedThreads("paceline-" + config.node() + "-addresses");
     this.executor = new LoggingScheduler(thread);
   }
 
@@ -75,21 +69,44 @@ final class AddressMonitor implements AutoCloseable {
    *
    * @param seeds the configured seeds, each as {@code HOST:PORT}
    * @param others the hosts whose routes count if no seed has one
-   * @throws IOException if this host has no usable address
+   * @throws IOException if the allow-list excludes all routable addresses of this host
    */
   synchronized PeerAddress choose(List<String> seeds, List<InetAddress> others) throws IOException {
     int port = driver.address().getPort();
     if (isAutomatic()) {
-      HostAddress host = host();
-      current = new PeerAddress(automatic.first(host, seeds, others), port);
-      log.info(
-          "bound to all addresses; advertising {}, chosen from {}",
-          DisplayText.of(current.ip()),
-          host);
+      HostAddress host = host(allowed);
+      Optional<InetAddress> first = automatic.first(host, seeds, others);
+      isFirstAddressPending = first.isEmpty() && !host(any -> true).isRoutable();
+      InetAddress ip =
+          isFirstAddressPending
+              ? LocalAddress.loopback(port).getAddress()
+              : first.isPresent() ? first.get() : host.guess();
+      current = new PeerAddress(ip, port);
+      first.ifPresent(
+          chosen ->
+              log.info(
+                  "bound to all addresses; advertising {}, chosen from {}",
+                  DisplayText.of(chosen),
+                  host));
     } else {
       current = PeerAddress.of(advertise.orElse(driver.address())).withDefaultPort(port);
     }
+    if (isFirstAddressPending) {
+      report(
+          network.orElse("this host")
+              + " has no network address yet; waiting for one; check its network");
+    }
     return current;
+  }
+
+  /** Returns why peers on other hosts cannot reach this node, if it is waiting for an address. */
+  Optional<String> problem() {
+    return problem;
+  }
+
+  private void report(String reason) {
+    log.warn("{}", reason);
+    problem = Optional.of(reason);
   }
 
   /** Takes the routes to these seeds into account, if they are known to belong to this cluster. */
@@ -129,10 +146,10 @@ final class AddressMonitor implements AutoCloseable {
     return isWildcard() && advertise.isEmpty();
   }
 
-  private HostAddress host() throws IOException {
+  private HostAddress host(Predicate<InetAddress> usable) throws IOException {
     // The IPv6 wildcard also accepts IPv4, but not vice versa.
     boolean onlyIpv4 = driver.address().getAddress() instanceof Inet4Address;
-    return HostAddress.among(allowed.and(ip -> !onlyIpv4 || ip instanceof Inet4Address));
+    return HostAddress.among(usable.and(ip -> !onlyIpv4 || ip instanceof Inet4Address));
   }
 
   private synchronized void onResolved(String seed, List<InetAddress> addresses) {
@@ -145,14 +162,17 @@ final class AddressMonitor implements AutoCloseable {
     InetAddress watched = isWildcard() ? advertised.ip() : driver.address().getAddress();
     try {
       Optional<InetAddress> next = find(watched);
-      if (next.isEmpty() && !warned) {
-        log.warn(
-            "this host has lost the address {}; waiting for another one; check its network",
-            DisplayText.of(watched));
-      }
-      warned = next.isEmpty();
-      if (next.isPresent() && !next.get().equals(watched)) {
-        move(watched, next.get(), advertised);
+      if (next.isPresent()) {
+        if (!next.get().equals(watched)) {
+          move(watched, next.get(), advertised);
+        }
+        isFirstAddressPending = false;
+        problem = Optional.empty();
+      } else if (problem.isEmpty()) {
+        report(
+            "this host has lost the address "
+                + DisplayText.of(watched)
+                + "; waiting for another one; check its network");
       }
     } catch (IOException | RuntimeException e) {
       if (failures.isNew(e, System.nanoTime())) {
@@ -166,19 +186,15 @@ final class AddressMonitor implements AutoCloseable {
 
   private Optional<InetAddress> find(InetAddress watched) throws IOException {
     if (isAutomatic()) {
-      return automatic.next(host(), watched);
+      return automatic.next(host(allowed), watched);
     }
-    return HostAddress.all().contains(watched)
-        ? Optional.of(watched)
-        : LocalAddress.findPresent(network.orElseThrow());
+    return isFirstAddressPending
+        ? LocalAddress.findPresent(network.orElseThrow())
+        : LocalAddress.follow(network.orElseThrow(), watched);
   }
 
   private void move(InetAddress from, InetAddress to, PeerAddress advertised) throws IOException {
-    log.info(
-        "this host {} the address {}; using {}",
-        HostAddress.all().contains(from) ? "does not reach its seeds from" : "has lost",
-        DisplayText.of(from),
-        DisplayText.of(to));
+    log.info("{}; using {}", whyMoving(from), DisplayText.of(to));
     if (!isWildcard()) {
       driver.rebind(to);
     }
@@ -186,6 +202,18 @@ final class AddressMonitor implements AutoCloseable {
       current = new PeerAddress(to, advertised.port());
       driver.command(new Command.Advertise(current), () -> null);
     }
+  }
+
+  private String whyMoving(InetAddress from) throws IOException {
+    if (isFirstAddressPending) {
+      return "this host has a network address now";
+    }
+    if (!HostAddress.all().contains(from)) {
+      return "this host has lost the address " + DisplayText.of(from);
+    }
+    return from.isLinkLocalAddress()
+        ? "this host has a better address than the link-local " + DisplayText.of(from)
+        : "this host does not reach its seeds from the address " + DisplayText.of(from);
   }
 
   @Override

@@ -35,9 +35,9 @@ final class AdvertisedAddress {
    *
    * @param seeds the configured seeds, each as {@code HOST:PORT}
    * @param others the hosts whose routes count if no seed has one
-   * @throws IOException if this host has no usable address
+   * @return empty if this host has no usable address yet
    */
-  InetAddress first(HostAddress host, List<String> seeds, List<InetAddress> others)
+  Optional<InetAddress> first(HostAddress host, List<String> seeds, List<InetAddress> others)
       throws IOException {
     Map<String, List<InetAddress>> resolved =
         HostAddress.resolve(seeds.stream().map(AdvertisedAddress::hostOf).toList());
@@ -46,9 +46,7 @@ final class AdvertisedAddress {
       onResolved(seed, resolved.getOrDefault(hostOf(seed), List.of()));
     }
     setOtherHosts(others);
-    List<InetAddress> sources = sources(host);
-    routed = !sources.isEmpty() || !host.onDefaultRoute().isEmpty();
-    return sources.isEmpty() ? host.guess() : sources.get(0);
+    return choose(host);
   }
 
   private static String hostOf(String seed) {
@@ -97,10 +95,18 @@ final class AdvertisedAddress {
     if ((sources.isEmpty() ? host.candidates() : sources).contains(current)) {
       return Optional.of(current);
     }
+    return choose(host);
+  }
+
+  private Optional<InetAddress> choose(HostAddress host) throws IOException {
     Optional<InetAddress> byRoute =
-        Stream.concat(sources.stream(), host.onDefaultRoute().stream()).findFirst();
-    routed |= byRoute.isPresent();
-    return routed || host.candidates().isEmpty() ? byRoute : Optional.of(host.guess());
+        Stream.concat(sources(host).stream(), host.onDefaultRoute().stream()).findFirst();
+    // A link-local address is a fallback: it may replace any address, and any may replace it.
+    routed |= byRoute.isPresent() && host.isRoutable();
+    boolean needsRoute = routed && host.isRoutable();
+    return byRoute.isPresent() || needsRoute || host.candidates().isEmpty()
+        ? byRoute
+        : Optional.of(host.guess());
   }
 
   private List<InetAddress> sources(HostAddress host) {

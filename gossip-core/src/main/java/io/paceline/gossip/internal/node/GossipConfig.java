@@ -55,7 +55,7 @@ public abstract class GossipConfig {
         .node(name)
         .bind(LocalAddress.loopback(DEFAULT_PORT))
         .anyPort(false)
-        .offline(false)
+        .awaitsAddress(false)
         .bindsByDefault(false)
         .consulServers(List.of())
         .optionNames(OptionNames.JAVA)
@@ -94,11 +94,20 @@ public abstract class GossipConfig {
   /** Returns whether the node takes a free port if the port of {@link #bind} is in use. */
   public abstract boolean anyPort();
 
-  /** Returns whether {@link #bind} is loopback only because this host has no network. */
-  abstract boolean offline();
+  /**
+   * Returns whether {@link #network} has no address yet. If the node is to bind to it, {@link
+   * #bind} is a wildcard, so that the rules for a reachable node apply, but the node starts on
+   * loopback.
+   */
+  abstract boolean awaitsAddress();
 
   /** Returns whether the user left the choice of the IP address in {@link #bind} to the node. */
   public abstract boolean bindsByDefault();
+
+  /** Returns whether the node advertises loopback only because it has no key and no address. */
+  public final boolean isConfinedToHost() {
+    return bindsByDefault() && bind().getAddress().isLoopbackAddress() && advertise().isEmpty();
+  }
 
   abstract List<InetAddress> consulServers();
 
@@ -229,8 +238,10 @@ public abstract class GossipConfig {
             encryption() != Encryption.ACCEPT);
     SourceFilter sources =
         whyNoPeers().map(SourceFilter::none).orElseGet(() -> SourceFilter.of(allowList()));
+    boolean waitsToBind = awaitsAddress() && !bindsByDefault();
+    InetSocketAddress first = waitsToBind ? LocalAddress.loopback(bind().getPort()) : bind();
     return new NettyDriver.Settings(
-        node(), bind(), wire, swim().pushPull().streamTimeout(), sources, providers());
+        node(), first, wire, swim().pushPull().streamTimeout(), sources, providers());
   }
 
   /** Adds the default port to seeds that have none. */
@@ -454,7 +465,7 @@ public abstract class GossipConfig {
 
     abstract Builder anyPort(boolean value);
 
-    abstract Builder offline(boolean value);
+    abstract Builder awaitsAddress(boolean value);
 
     abstract Builder bindsByDefault(boolean value);
 

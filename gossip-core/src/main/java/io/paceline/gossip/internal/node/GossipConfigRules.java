@@ -85,7 +85,9 @@ final class GossipConfigRules {
               + DisplayText.of(address.getAddress())
               + ") must be one that peers can reach, not a wildcard");
     }
-    requireAllowed("advertised address", address.getAddress());
+    if (!config.awaitsAddress()) {
+      requireAllowed("advertised address", address.getAddress());
+    }
   }
 
   /**
@@ -136,6 +138,20 @@ final class GossipConfigRules {
                 + loopbackRemedy());
       }
     }
+  }
+
+  /**
+   * Returns a message if a seed is meant to search the network, but can only search this host. That
+   * is no error, because it lets the members on one machine find each other.
+   */
+  Optional<String> confinedSeed() {
+    return config.seedProviders().stream()
+        .filter(provider -> provider.listsOtherClusters() && config.isConfinedToHost())
+        .findFirst()
+        .map(
+            provider ->
+                "seed %s finds no members on other hosts, because this one has no key and stays on loopback; %s"
+                    .formatted(provider.name(), loopbackRemedy()));
   }
 
   private String loopbackRemedy() {

@@ -4,6 +4,7 @@ import io.paceline.common.internal.memory.HeapBudget;
 import io.paceline.common.internal.memory.HeapShare;
 import io.paceline.common.internal.memory.HeapUsage;
 import io.paceline.gossip.internal.engine.GossipEngine;
+import io.paceline.gossip.internal.host.LocalAddress;
 import io.paceline.gossip.internal.transport.NettyDriver;
 import io.paceline.gossip.internal.wire.WireFormatException.Reason;
 import java.util.ArrayList;
@@ -28,8 +29,15 @@ final class NodeProblems {
   private NodeProblems() {}
 
   /** Returns one message for each problem. Call this method on the engine's thread. */
-  static List<String> of(GossipEngine engine, HeapBudget heap) {
-    List<String> problems = new ArrayList<>(engine.problems());
+  static List<String> of(
+      GossipEngine engine, HeapBudget heap, GossipConfig config, AddressMonitor addresses) {
+    List<String> problems = new ArrayList<>();
+    new GossipConfigRules(config).confinedSeed().ifPresent(problems::add);
+    if (!config.seedProviders().isEmpty()
+        || !config.join().stream().allMatch(LocalAddress::isLoopbackSeed)) {
+      addresses.problem().ifPresent(problems::add);
+    }
+    problems.addAll(engine.problems());
     for (HeapUsage usage : heap.usage()) {
       if (usage.utilizationPercent() > ALMOST_FULL_PERCENT) {
         problems.add(

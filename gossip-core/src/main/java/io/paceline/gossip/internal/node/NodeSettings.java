@@ -3,7 +3,6 @@ package io.paceline.gossip.internal.node;
 import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.HostAndPort;
-import io.paceline.common.internal.net.HostAddress;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.SeedProvider;
 import io.paceline.gossip.internal.host.LocalAddress;
@@ -95,9 +94,19 @@ public final class NodeSettings {
       throws IOException {
     String text = advertise;
     if (text != null) {
+      // Only a node on all addresses can start to advertise another one.
+      boolean waits =
+          bind == null
+              && !resolved.keys().isEmpty()
+              && OptionNames.naming(names.of("advertise"), () -> LocalAddress.awaitsAddress(text));
       // The port defaults to 0, which means that the bound port is advertised.
-      resolved.advertise(
-          OptionNames.naming(names.of("advertise"), () -> LocalAddress.parseAdvertised(text)));
+      resolved
+          .awaitsAddress(waits)
+          .advertise(
+              waits
+                  ? LocalAddress.loopback(LocalAddress.port(text, 0))
+                  : OptionNames.naming(
+                      names.of("advertise"), () -> LocalAddress.parseAdvertised(text)));
       LocalAddress.network(text).ifPresent(resolved::network);
     }
   }
@@ -108,13 +117,15 @@ public final class NodeSettings {
     String text = bind;
     boolean hasKey = !resolved.keys().isEmpty();
     boolean hasNoAddress = text == null || LocalAddress.isBarePort(text);
-    boolean offline = hasKey && hasNoAddress && runsOffline();
     InetSocketAddress byDefault =
-        hasKey && !offline ? LocalAddress.parse(":" + port, port) : LocalAddress.loopback(port);
-    resolved.offline(offline).bindsByDefault(hasNoAddress).bind(byDefault);
+        hasKey ? LocalAddress.parse(":" + port, port) : LocalAddress.loopback(port);
+    resolved.bindsByDefault(hasNoAddress).bind(byDefault);
     if (text != null) {
-      resolved.bind(
-          OptionNames.naming(names.of("bind"), () -> LocalAddress.parse(text, byDefault)));
+      boolean waits = OptionNames.naming(names.of("bind"), () -> LocalAddress.awaitsAddress(text));
+      String address = waits ? ":" + LocalAddress.port(text, port) : text;
+      resolved
+          .awaitsAddress(waits)
+          .bind(OptionNames.naming(names.of("bind"), () -> LocalAddress.parse(address, byDefault)));
       LocalAddress.network(text).ifPresent(resolved::network);
     }
   }
@@ -130,17 +141,5 @@ public final class NodeSettings {
     return isLocalCluster && bind == null && advertise == null
         ? HostAndPort.parse(seeds.get(0), GossipConfig.DEFAULT_PORT).port()
         : GossipConfig.DEFAULT_PORT;
-  }
-
-  /**
-   * Returns whether the member should run on loopback because the host has no network and none is
-   * needed. A member with remote seeds fails to start instead, so that its supervisor retries once
-   * the network is up.
-   */
-  private boolean runsOffline() throws IOException {
-    return config.join().stream().allMatch(LocalAddress::isLoopbackSeed)
-        && seedProviders.isEmpty()
-        && advertise == null
-        && HostAddress.among(any -> true).candidates().isEmpty();
   }
 }

@@ -1,7 +1,6 @@
 package io.paceline.gossip.internal.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.paceline.common.internal.net.HostAddress;
 import java.io.IOException;
@@ -41,19 +40,28 @@ final class AdvertisedAddressTest {
       String defaultRoute, String own, String seeds, String servers, String expected)
       throws IOException {
     assertThat(address.first(host(defaultRoute, own), words(seeds), ips(servers)))
-        .isEqualTo(ip(expected));
+        .contains(ip(expected));
   }
 
   @Test
-  void loopback_and_link_local_addresses_are_never_chosen() {
-    assertThatIOException()
-        .isThrownBy(() -> address.first(host("", "127.0.0.1 ::1 fe80::1"), List.of(), List.of()))
-        .withMessageContaining("'advertise'");
+  void a_host_waits_then_takes_a_link_local_address_and_then_its_lease() throws IOException {
+    InetAddress linkLocal = ip("169.254.7.1");
+    assertThat(address.first(host("", "127.0.0.1 ::1 fe80::1"), List.of(), List.of())).isEmpty();
+    // A zeroconf daemon adds a default route through the link-local address.
+    assertThat(address.next(host("169.254.7.1", "fe80::1 169.254.7.1"), ip("127.0.0.1")))
+        .contains(linkLocal);
+    assertThat(address.next(host("169.254.7.1", "169.254.7.1 10.0.2.15"), linkLocal)).contains(NAT);
+  }
+
+  @Test
+  void a_host_that_loses_its_lease_falls_back_to_a_link_local_address() throws IOException {
+    address.first(host("10.0.2.15", "10.0.2.15"), List.of(), List.of());
+    assertThat(address.next(host("", "169.254.7.1"), NAT)).contains(ip("169.254.7.1"));
   }
 
   @Test
   void a_seed_that_resolves_later_corrects_the_guess_but_other_lookups_do_not() throws IOException {
-    assertThat(address.first(WITH_VPN, List.of(), List.of())).isEqualTo(NAT);
+    assertThat(address.first(WITH_VPN, List.of(), List.of())).contains(NAT);
     address.track("seed");
     address.onResolved("typo", ips("10.8.0.1"));
     assertThat(address.next(WITH_VPN, NAT)).contains(NAT);
@@ -64,7 +72,7 @@ final class AdvertisedAddressTest {
   @Test
   void a_vpn_that_comes_up_later_is_used() throws IOException {
     assertThat(address.first(host("10.0.2.15", "10.0.2.15"), List.of("10.8.0.1"), List.of()))
-        .isEqualTo(NAT);
+        .contains(NAT);
     assertThat(address.next(WITH_VPN, NAT)).contains(VPN);
   }
 
