@@ -14,6 +14,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.xbill.DNS.DClass;
 import org.xbill.DNS.Message;
 import org.xbill.DNS.Name;
@@ -43,6 +45,21 @@ class AgentDnsTest {
   @Test
   void option_selects_the_keys_in_txt() throws Exception {
     assertThat(txtOfAgent("--dns-txt-keys own*")).endsWith("srv-port=8080", "owner=shop");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "--http-anonymous register:* | false",
+        "--http-anonymous read,register:* | true",
+        "--http-anonymous register:* --dns-txt-keys * | true",
+        "--http-anonymous register:* --dns-txt-keys owner | true"
+      })
+  @Promise("D1")
+  void txt_shows_no_metadata_by_default_if_http_clients_need_a_token_to_read(
+      String options, boolean shown) throws Exception {
+    assertThat(txtOfAgent(options).contains("owner=shop")).isEqualTo(shown);
   }
 
   @Test

@@ -104,7 +104,7 @@ class AgentOptionsTest {
 
   @Test
   @Promise("D2")
-  void multicast_dns_is_off_until_a_link_is_named() throws IOException {
+  void multicast_dns_is_off_until_it_is_asked_for() throws IOException {
     assertThat(Agents.options("").member().mdns()).isEmpty();
     MdnsConfig mdns =
         Agents.options("--mdns 192.168.1.5,fd00::5 --mdns-publish a,b --mdns-browse _ipp._tcp")
@@ -115,6 +115,15 @@ class AgentOptionsTest {
     assertThat(mdns.links())
         .containsExactly(InetAddress.getByName("192.168.1.5"), InetAddress.getByName("fd00::5"));
     assertThat(mdns.browse()).containsExactly("_ipp._tcp");
+  }
+
+  @Test
+  @Promise("D1")
+  void tokens_hide_metadata_from_unicast_dns_but_not_from_multicast_dns() throws IOException {
+    PacelineConfig member =
+        Agents.member("--node a --mdns 127.0.0.1 --mdns-publish web --http-tokens tokens");
+    assertThat(member.dns().orElseThrow().txtKeys()).isEmpty();
+    assertThat(member.mdns().orElseThrow().txtKeys()).containsExactly("*");
   }
 
   @Test

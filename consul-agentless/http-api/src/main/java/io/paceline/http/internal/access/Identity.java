@@ -50,7 +50,7 @@ public abstract class Identity {
     Permissions granted = permissions();
     return switch (permission) {
       case NONE -> true;
-      case READ -> granted.operate() || granted.read();
+      case READ -> granted.mayRead();
       case REGISTER -> granted.operate() || !granted.services().isEmpty();
       case OPERATE -> granted.operate();
       case KEYS -> granted.operate() && tokenName().isPresent();

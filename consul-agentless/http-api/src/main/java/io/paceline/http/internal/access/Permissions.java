@@ -64,6 +64,11 @@ public abstract class Permissions {
 
   abstract boolean operate();
 
+  /** Returns whether the catalog may be read. */
+  public boolean mayRead() {
+    return operate() || read();
+  }
+
   /** Returns whether this service may be modified. Names are matched ignoring ASCII case. */
   public boolean covers(String service) {
     return operate() || services().stream().anyMatch(granted -> Names.matches(granted, service));
