@@ -13,6 +13,8 @@ import java.util.List;
  * Publishes selected local services over multicast DNS (RFC 6762) and imports selected service
  * types from the link into the catalog. Instances published by cluster members are not imported.
  *
+ * <p>An application that already runs JmDNS can use {@link JmdnsBridge} instead.
+ *
  * <p>Thread-safe. The bridge runs on a single daemon thread.
  */
 public final class MdnsBridge implements AutoCloseable {
@@ -37,13 +39,17 @@ public final class MdnsBridge implements AutoCloseable {
   public static MdnsBridge start(
       MdnsConfig config, String node, ServiceCatalog catalog, ServiceRegistry registry) {
     requireNonNull(node, "node");
+    return new MdnsBridge(
+        MdnsDriver.start(config, node, DefaultServiceCatalog.of(catalog), managed(registry)));
+  }
+
+  static ManagedRegistry managed(ServiceRegistry registry) {
     if (!(requireNonNull(registry, "registry") instanceof ManagedRegistry managed)) {
       throw new IllegalArgumentException(
           "the registry must belong to a member or an InMemoryCatalog, but is a "
               + registry.getClass().getName());
     }
-    return new MdnsBridge(
-        MdnsDriver.start(config, node, DefaultServiceCatalog.of(catalog), managed));
+    return managed;
   }
 
   /** Returns the published instance names, after conflict resolution. */

@@ -6,6 +6,7 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Transport;
 import io.paceline.dns.internal.records.InstanceName;
 import io.paceline.dns.internal.records.InstanceTxt;
+import io.paceline.dns.internal.records.Labels;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.util.Arrays;
@@ -27,6 +28,11 @@ import java.util.Optional;
  */
 record DiscoveredInstance(
     String label, String type, String host, InetAddress address, int port, Bytes text) {
+
+  /** Returns whether a name can be imported as an instance's label. */
+  static boolean isLabel(String name) {
+    return InstanceName.isLegal(name) && Bytes.utf8(name).size() <= Labels.MAX_BYTES;
+  }
 
   /**
    * Chooses the address to import, or returns empty if none is usable by any member. Prefers

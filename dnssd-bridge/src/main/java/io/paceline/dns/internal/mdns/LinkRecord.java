@@ -85,6 +85,11 @@ record LinkRecord(Name name, int type, Bytes data, @Nullable Name target) {
     }
   }
 
+  /** Returns the weight of an SRV record. */
+  int weight() {
+    return ByteBuffer.wrap(data.toByteArray()).getChar(SRV_FIXED_BYTES - 4);
+  }
+
   /** Returns the port of an SRV record. */
   int port() {
     return ByteBuffer.wrap(data.toByteArray()).getChar(SRV_FIXED_BYTES - 2);

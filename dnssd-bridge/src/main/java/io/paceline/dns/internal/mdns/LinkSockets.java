@@ -82,10 +82,7 @@ final class LinkSockets implements MdnsOutbox, AutoCloseable {
    * @throws IOException if no address can be used
    */
   boolean track(NetworkInterface device) throws IOException {
-    List<LinkAddress> wanted =
-        device.getInterfaceAddresses().stream()
-            .map(each -> new LinkAddress(each.getAddress(), each.getNetworkPrefixLength()))
-            .toList();
+    List<LinkAddress> wanted = LinkAddress.of(device);
     if (device.getIndex() != index || !wanted.containsAll(byAddress.keySet())) {
       close();
     }

@@ -36,6 +36,11 @@ record Publication(Name name, List<LinkRecord> records) {
     return requireNonNull(Labels.prepend(label + suffix, new Name(name, 1)));
   }
 
+  /** Returns an instance's SRV or TXT record. */
+  LinkRecord record(int type) {
+    return records.stream().filter(record -> record.type() == type).findFirst().orElseThrow();
+  }
+
   static String firstLabel(Name name) {
     return Labels.before(name, Name.root).get(0);
   }

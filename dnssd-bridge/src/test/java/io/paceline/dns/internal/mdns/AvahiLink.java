@@ -39,10 +39,13 @@ final class AvahiLink implements AutoCloseable {
 
   /** Starts Avahi and an {@link MdnsPeer}. */
   void open(Path peerLog) throws IOException {
+    open(new ProcessBuilder(IsolatedHost.java(MdnsPeer.class)), peerLog);
+  }
+
+  /** Starts Avahi and a peer that answers each {@link #command} with one line. */
+  void open(ProcessBuilder program, Path peerLog) throws IOException {
     connect();
-    peer =
-        peerHost.start(
-            new ProcessBuilder(IsolatedHost.java(MdnsPeer.class)).redirectError(peerLog.toFile()));
+    peer = peerHost.start(program.redirectError(peerLog.toFile()));
     avahi = startAvahi(avahiHost, "avahihost");
   }
 
