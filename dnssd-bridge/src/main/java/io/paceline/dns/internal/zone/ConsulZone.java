@@ -31,6 +31,11 @@ final class ConsulZone implements Zone {
   /** As in Consul, this label matches all instances, whichever transport they use. */
   private static final String ANY_TRANSPORT = "_tcp";
 
+  /** The instances that the label {@code _udp} matches, which is also an ordinary tag. */
+  static final Predicate<ServiceEntry> UDP =
+      ServiceFilter.tag(Transport.UDP.label())
+          .or(entry -> entry.instance().transport() == Transport.UDP);
+
   private final Name origin;
   private final HostNames hosts;
   private final DnsConfig settings;
@@ -47,7 +52,7 @@ final class ConsulZone implements Zone {
   }
 
   /** Returns the policy that decides which instances are returned. */
-  private static SelectionPolicy selection(DnsConfig config) {
+  static SelectionPolicy selection(DnsConfig config) {
     SelectionPolicy.Builder policy = SelectionPolicy.builder();
     if (config.near()) {
       policy.locality(SelectionPolicy.Locality.SHORTEST_ROUND_TRIP);
@@ -173,10 +178,8 @@ final class ConsulZone implements Zone {
     if (Names.equal(tag, Transport.TCP.label())) {
       return withoutAddresses(select(name, lookup, service, entry -> true));
     }
-    Predicate<ServiceEntry> wanted = ServiceFilter.tag(tag);
-    if (Names.equal(tag, Transport.UDP.label())) {
-      wanted = wanted.or(entry -> entry.instance().transport() == Transport.UDP);
-    }
+    Predicate<ServiceEntry> wanted =
+        Names.equal(tag, Transport.UDP.label()) ? UDP : ServiceFilter.tag(tag);
     return withoutAddresses(select(name, lookup, service, wanted));
   }
 

@@ -1,0 +1,177 @@
+package io.paceline.dns.internal.zone;
+
+import static java.util.stream.Collectors.groupingBy;
+
+import io.paceline.catalog.Freshness;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceFilter;
+import io.paceline.catalog.ServiceView;
+import io.paceline.catalog.Transport;
+import io.paceline.catalog.internal.eligibility.Availability;
+import io.paceline.catalog.internal.eligibility.SelectionContext;
+import io.paceline.catalog.internal.eligibility.SelectionPolicy;
+import io.paceline.common.internal.validation.Names;
+import io.paceline.dns.DnsConfig;
+import io.paceline.dns.internal.records.Labels;
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.xbill.DNS.Name;
+
+/**
+ * Tells a diagnosis which instances the SRV answer for {@code NAME.service.DOMAIN} has, before its
+ * record limit, and why it omits the others. Immutable.
+ */
+public final class ServiceAnswers {
+  /** What DNS does with an instance. */
+  public enum Outcome {
+    RETURNED,
+    /** The instance is selected, but only for the names of its own datacenter. */
+    OTHER_DATACENTER,
+    /** The instance is selected, but no query can name its service. */
+    NO_NAME,
+    NO_ADDRESS,
+    /** The instance's health is worse than the policy allows. */
+    UNHEALTHY,
+    /** The instance is suspect or draining, and a better one exists. */
+    OUTRANKED,
+    /** Instances with a shorter round trip get all the traffic. */
+    TOO_FAR,
+    /** The catalog is not current, and the configuration forbids such an answer. */
+    TOO_STALE
+  }
+
+  /**
+   * The answer for one service.
+   *
+   * @param outcomes has each entry of the service's view, by identity
+   * @param validUntilEpochMillis when the outcomes may change although the view does not
+   */
+  public record Answer(Map<ServiceEntry, Outcome> outcomes, long validUntilEpochMillis) {}
+
+  /** A name of a service, as {@code dig} accepts it, and how many instances it returns. */
+  public record ServiceName(String name, String purpose, long instances) {}
+
+  private static final int MAX_TAGS = 8;
+
+  private final DnsConfig config;
+  private final SelectionPolicy policy;
+  private final HostNames hosts;
+  private final Name origin;
+
+  public ServiceAnswers(DnsConfig config) {
+    this.config = config;
+    this.policy = ConsulZone.selection(config);
+    this.hosts = new HostNames(config);
+    this.origin = Labels.absolute(config.domain());
+  }
+
+  /** Returns whether the server may answer from data with this freshness. */
+  public static boolean mayServe(DnsConfig config, Freshness freshness) {
+    return freshness.isCurrent()
+        || (config.allowStale() && freshness.age().compareTo(config.maxStale()) <= 0);
+  }
+
+  /** Returns the answer that the client with this context gets. */
+  @SuppressWarnings("IdentityHashMapUsage") // hashing an entry costs more than selecting it
+  public Answer of(ServiceView view, SelectionContext client) {
+    Map<ServiceEntry, Outcome> outcomes = new IdentityHashMap<>(view.entries().size());
+    long validUntil = servedUntil(view.freshness(), client);
+    Map<String, List<ServiceEntry>> byDatacenter =
+        view.entries().stream()
+            .collect(groupingBy(entry -> Names.lowerCase(hosts.datacenterOf(entry.node()))));
+    for (Map.Entry<String, List<ServiceEntry>> datacenter : byDatacenter.entrySet()) {
+      SelectedInstances selected = SelectedInstances.of(datacenter.getValue(), policy, client);
+      validUntil = Math.min(validUntil, selected.validUntilEpochMillis());
+      Outcome ofSelected = ofSelected(view, datacenter.getKey());
+      for (ServiceEntry entry : selected.entries()) {
+        outcomes.put(entry, entry.address().isEmpty() ? Outcome.NO_ADDRESS : ofSelected);
+      }
+      Availability best = Availability.best(selected.entries());
+      for (ServiceEntry entry : datacenter.getValue()) {
+        outcomes.computeIfAbsent(entry, omitted -> ofOmitted(omitted, best));
+      }
+    }
+    return new Answer(outcomes, validUntil);
+  }
+
+  private long servedUntil(Freshness freshness, SelectionContext client) {
+    return freshness.isStale() && mayServe(config, freshness)
+        ? client.now().toEpochMilli() + config.maxStale().minus(freshness.age()).toSeconds() * 1_000
+        : Long.MAX_VALUE;
+  }
+
+  private Outcome ofSelected(ServiceView view, String datacenter) {
+    if (!mayServe(config, view.freshness())) {
+      return Outcome.TOO_STALE;
+    }
+    if (!hasName(view.service())) {
+      return Outcome.NO_NAME;
+    }
+    return hosts.isLocal(datacenter) ? Outcome.RETURNED : Outcome.OTHER_DATACENTER;
+  }
+
+  private Outcome ofOmitted(ServiceEntry entry, Availability best) {
+    if (entry.instance().health().compareTo(policy.worstHealth()) > 0) {
+      return Outcome.UNHEALTHY;
+    }
+    return Availability.of(entry).compareTo(best) > 0 ? Outcome.OUTRANKED : Outcome.TOO_FAR;
+  }
+
+  /** Returns a service's own names, and those of its first {@value #MAX_TAGS} tags. */
+  public List<ServiceName> names(ServiceView view, SelectionContext client) {
+    String service = view.service();
+    if (!hasName(service)) {
+      return List.of();
+    }
+    List<Query> queries = new ArrayList<>();
+    queries.add(new Query(List.of(service), "A, AAAA, SRV, TXT", entry -> true));
+    queries.add(new Query(List.of("_" + service, "_tcp"), "SRV, TXT, PTR", entry -> true));
+    if (view.entries().stream().anyMatch(entry -> entry.instance().transport() == Transport.UDP)) {
+      queries.add(new Query(List.of("_" + service, "_udp"), "SRV, TXT, PTR", ConsulZone.UDP));
+    }
+    view.entries().stream()
+        .flatMap(entry -> entry.instance().tags().stream())
+        .distinct()
+        .sorted()
+        .limit(MAX_TAGS)
+        .forEach(tag -> queries.add(tagged(service, tag)));
+    return queries.stream()
+        .flatMap(
+            query ->
+                name(query.labels())
+                    .map(name -> new ServiceName(name, query.purpose(), count(view, query, client)))
+                    .stream())
+        .toList();
+  }
+
+  private record Query(List<String> labels, String purpose, Predicate<ServiceEntry> wanted) {}
+
+  private static Query tagged(String service, String tag) {
+    List<String> labels = new ArrayList<>(List.of(tag.split("\\.", -1)));
+    labels.add(service);
+    return new Query(labels, "instances tagged " + tag, ServiceFilter.tag(tag));
+  }
+
+  private long count(ServiceView view, Query query, SelectionContext client) {
+    ServiceView matching =
+        ServiceView.of(view.service(), view.select(query.wanted()), view.freshness());
+    return of(matching, client).outcomes().values().stream()
+        .filter(Outcome.RETURNED::equals)
+        .count();
+  }
+
+  private boolean hasName(String service) {
+    List<String> labels = List.of(service);
+    return !BrowsingNames.endsInTransport(labels) && name(labels).isPresent();
+  }
+
+  private Optional<String> name(List<String> labels) {
+    return Optional.ofNullable(Labels.prepend("service", origin))
+        .map(services -> Labels.prepend(labels, services))
+        .map(name -> name.toString(/* omitFinalDot= */ true));
+  }
+}
