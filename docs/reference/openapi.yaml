@@ -62,6 +62,127 @@ paths:
         '500': {$ref: '#/components/responses/NotCurrent'}
         default: {$ref: '#/components/responses/Error'}
 
+  /v1/paceline/diagnosis:
+    get:
+      operationId: summarizeServices
+      tags: [Services]
+      summary: Summarize the diagnosis of every service
+      description: Responds at once. With Consul, it makes the agent follow the whole catalog. The status page polls it.
+      security: [{bearer: [read]}, {header: [read]}, {query: [read]}]
+      parameters:
+        - {name: after, in: query, description: "The `Cursor` of an earlier response, to get only the changes since.", schema: {type: string}}
+      responses:
+        '200':
+          description: The summaries, in no particular order.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [Node, Datacenter, Cursor, MemberVersion, Catalog, Complete, Services, Events]
+                properties:
+                  Node: {type: string, description: The name of this agent.}
+                  Datacenter: {type: string}
+                  Cursor: {type: string}
+                  MemberVersion: {type: string, description: Changes with each member event and user event.}
+                  Catalog: {$ref: '#/components/schemas/Freshness', description: The freshness of the list of services.}
+                  Complete: {type: boolean, description: "Whether the lists replace earlier ones. Otherwise they update them, and a removed service is `absent`."}
+                  Services: {type: array, items: {$ref: '#/components/schemas/ServiceSummary'}}
+                  Events: {type: array, items: {$ref: '#/components/schemas/InstanceChange'}}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/paceline/diagnosis/{service}:
+    get:
+      operationId: diagnoseService
+      tags: [Services]
+      summary: Show which instances of a service DNS returns, and why it omits the others
+      security: [{bearer: [read]}, {header: [read]}, {query: [read]}]
+      parameters:
+        - {name: service, in: path, required: true, schema: {type: string}}
+        - {name: service, in: query, description: "Replaces the name in the path, for names such as `..` that a client would remove there.", schema: {type: string}}
+        - {name: nowait, in: query, description: "If this parameter is present, a service that is not loaded yet is `unknown` at once.", schema: {type: boolean, enum: [true]}}
+        - $ref: '#/components/parameters/MaxInstances'
+      responses:
+        '200':
+          description: The diagnosis, even of a service that does not exist. Instances with a problem come first.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [Summary, Catalog, DNSNames, AgentAddress, Instances]
+                properties:
+                  Summary: {$ref: '#/components/schemas/ServiceSummary'}
+                  Catalog: {$ref: '#/components/schemas/Freshness', description: The freshness of this service.}
+                  DNSNames:
+                    type: array
+                    description: The names of the service and of up to 8 tags.
+                    items:
+                      type: object
+                      required: [Name, Purpose, Instances]
+                      properties:
+                        Name: {type: string, description: Escaped as in a zone file.}
+                        Purpose: {type: string, description: The text may change.}
+                        Instances: {type: integer, description: How many instances the name returns.}
+                  AgentAddress: {type: string, description: The IP address that this agent advertises.}
+                  LastMember: {type: string, description: "Present if the last instance went away with this member in the last 24 hours."}
+                  Instances: {type: array, items: {$ref: '#/components/schemas/DiagnosedInstance'}}
+        '400': {$ref: '#/components/responses/Invalid'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/paceline/instances:
+    get:
+      operationId: searchInstances
+      tags: [Services]
+      summary: Search the diagnosed instances
+      description: With Consul, it covers only the services that the agent has loaded.
+      security: [{bearer: [read]}, {header: [read]}, {query: [read]}]
+      parameters:
+        - $ref: '#/components/parameters/Services'
+        - {name: member, in: query, description: Return only the instances on this host., schema: {type: string}}
+        - {name: unavailable, in: query, description: "If this parameter is present, return only the instances that DNS omits.", schema: {type: boolean, enum: [true]}}
+        - {name: search, in: query, description: "Up to 16 words, each of which must occur in a name, the address, the state, the zone, a tag or the metadata. Case is ignored.", schema: {type: string}}
+        - $ref: '#/components/parameters/MaxInstances'
+      responses:
+        '200':
+          description: The matches. Exact names come first, and then instances with a problem.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [Total, Instances]
+                properties:
+                  Total: {type: integer, description: The number of matches before `max`.}
+                  Instances: {type: array, items: {$ref: '#/components/schemas/DiagnosedInstance'}}
+        '400': {$ref: '#/components/responses/Invalid'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/paceline/hosts:
+    get:
+      operationId: listHosts
+      tags: [Members]
+      summary: List the nodes with their instance counts and failing checks
+      description: A member and its node in Consul are one host, under the member's name.
+      security: [{bearer: [read]}, {header: [read]}, {query: [read]}]
+      responses:
+        '200':
+          description: The hosts that the agent has loaded.
+          content:
+            application/json:
+              schema:
+                type: array
+                items:
+                  type: object
+                  required: [Name, Address, Instances, Checks]
+                  properties:
+                    Name: {type: string}
+                    Address: {type: string}
+                    Instances: {type: integer}
+                    Checks: {type: array, items: {$ref: '#/components/schemas/DiagnosedCheck'}}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        default: {$ref: '#/components/responses/Error'}
+
   /v1/paceline/choose/{service}:
     get:
       operationId: chooseInstances
@@ -453,7 +574,7 @@ paths:
       security: [{bearer: [read]}, {header: [read]}, {query: [read]}]
       responses:
         '200':
-          description: The data for the status page, other than members, instances and history.
+          description: The problems, and when they began.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Overview'}
@@ -527,6 +648,11 @@ components:
       in: query
       description: If this parameter is present, the read fails instead of returning stale data.
       schema: {type: boolean, enum: [true]}
+    MaxInstances:
+      name: max
+      in: query
+      description: Return at most this many instances.
+      schema: {type: integer, minimum: 1}
     MaxStale:
       name: max_stale
       in: query
@@ -598,23 +724,84 @@ components:
 
     Instance:
       type: object
-      required: [Service, ID, Node, Address, Port, Transport, Tags, Meta, Status, Suspect]
+      required: [Service, ID, Node, Member, Address, Port, Transport, Tags, Meta, Status, State, Suspect]
       properties:
         Service: {type: string, description: The name of the service.}
         ID: {type: string, description: Unique among the instances of the node.}
         Node: {type: string, description: The node that the instance is registered on.}
+        Member: {type: string, description: "The member that registered the node in Consul, or else the node."}
         Address: {type: string, description: "The IP address or host name of the instance. Defaults to the node's address."}
         Port: {type: integer, minimum: 0, maximum: 65535}
         Transport: {type: string, enum: [tcp, udp]}
         Tags: {type: array, items: {type: string}}
         Meta: {type: object, additionalProperties: {type: string}}
         Status: {type: string, enum: [passing, warning, critical], description: The health of the instance.}
+        State: {$ref: '#/components/schemas/InstanceState'}
         Suspect: {type: boolean, description: Whether the member that owns the instance is suspected to have failed.}
         Maintenance: {type: boolean, description: "Present while the instance or its node is in maintenance, which makes the instance critical."}
         Zone: {type: string, description: "The failure domain, if the instance has one."}
         WarmUp: {$ref: '#/components/schemas/Duration', description: The time over which the instance's share of requests grows.}
         StartedAt: {type: string, format: date-time, description: When the warm-up began.}
         DrainingUntil: {type: string, format: date-time, description: When the drain expires.}
+
+    InstanceState:
+      type: string
+      enum: [lost, unpublished, maintenance, critical, suspect, draining, warning, passing]
+      description: |
+        The first state in this list that applies. A `lost` instance left the catalog with its failed
+        member. An `unpublished` one is known from gossip, but lookups come from Consul, which lacks it.
+
+    ServiceSummary:
+      type: object
+      required: [Service, Status, Verdict, Available, Total, States, Tags, FailedMembers, TroubledMembers]
+      properties:
+        Service: {type: string}
+        Status:
+          type: string
+          enum: [down, critical, unknown, warning, maintenance, passing, absent]
+          description: A service that serves no caller is `down` if all its members have failed, and otherwise `critical` or in `maintenance`.
+        Verdict: {type: string, description: Words that follow the service's name. The text may change.}
+        Available: {type: integer, description: How many instances DNS returns.}
+        Total: {type: integer, description: Includes lost and unpublished instances.}
+        States: {type: object, additionalProperties: {type: integer}, description: The number of instances in each state.}
+        Tags: {type: array, items: {type: string}, description: Up to 32 tags.}
+        FailedMembers: {type: array, items: {type: string}, description: Up to 32 members that had an instance when they failed.}
+        TroubledMembers: {type: array, items: {type: string}, description: Up to 32 other hosts of instances with a problem.}
+        Since: {type: string, format: date-time, description: When the newest problem began.}
+
+    DiagnosedInstance:
+      type: object
+      required: [Service, ID, Member, NodeAddress, Local, Address, Port, Transport, Tags, Meta, Zone, Weight, State, Available, Since, Reason, Remarks, Checks]
+      description: Of a lost instance, the agent remembers only the names, the address and the port.
+      properties:
+        Service: {type: string}
+        ID: {type: string}
+        Member: {type: string, description: "The member that runs the instance, or else its node."}
+        NodeAddress: {type: string}
+        Local: {type: boolean, description: Whether the member is this agent.}
+        Address: {type: string}
+        Port: {type: integer}
+        Transport: {type: string, enum: [tcp, udp]}
+        Tags: {type: array, items: {type: string}}
+        Meta: {type: object, additionalProperties: {type: string}}
+        Zone: {type: string}
+        Weight: {type: integer, description: The configured weight for the current health.}
+        State: {$ref: '#/components/schemas/InstanceState'}
+        Available: {type: boolean, description: "Whether the SRV answer for `NAME.service.consul` has the instance, on the agent's host and before the record limit."}
+        Since: {type: string, description: "When this agent saw the state begin (RFC 3339). Empty if the instance is passing, or gossip has not reported the state."}
+        Reason: {type: string, description: The failing checks and the remarks on one line. The text may change.}
+        Remarks: {type: array, items: {type: string}, description: "What is unusual, apart from checks. The text may change."}
+        Checks: {type: array, items: {$ref: '#/components/schemas/DiagnosedCheck'}}
+
+    DiagnosedCheck:
+      type: object
+      required: [Name, State, Output, OfNode, Delayed]
+      properties:
+        Name: {type: string}
+        State: {type: string, enum: [maintenance, critical, warning, passing]}
+        Output: {type: string, description: "The output, or else the notes, which hold the reason for maintenance."}
+        OfNode: {type: boolean, description: Whether this is a node check.}
+        Delayed: {type: boolean, description: Whether the output may be several minutes old.}
 
     Acknowledgements:
       type: object
@@ -705,7 +892,7 @@ components:
           items: {$ref: '#/components/schemas/InstanceChange'}
         Down:
           type: array
-          description: The services that lost their last instance together with its member in the last 24 hours.
+          description: The services that lost their last instance with a failed member in the last 24 hours, and that no other instance serves.
           items:
             type: object
             required: [Service, Node, Since]

@@ -1,38 +1,29 @@
 package io.paceline.sidecar.api;
 
 import com.google.gson.annotations.SerializedName;
-import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.internal.lookup.DefaultServiceCatalog;
-import io.paceline.gossip.cluster.Member;
-import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.internal.metrics.MetricFamily;
 import io.paceline.gossip.internal.node.DefaultGossipNode;
-import io.paceline.gossip.internal.node.MemberDiagnosis;
 import io.paceline.http.internal.access.Permission;
+import io.paceline.http.internal.blocking.RequestPool;
 import io.paceline.http.internal.routing.HttpReply;
 import io.paceline.http.internal.routing.Router;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Serves {@code /v1/paceline/overview}, which lists current problems and when they began. The
- * status page and the {@code status} and {@code why} commands combine it with the member and
- * instance lists.
+ * Serves {@code /v1/paceline/overview}, which lists the problems of the agent and its cluster for
+ * the status page and the {@code status} and {@code why} commands.
  */
 public final class OverviewApi {
-  /**
-   * The maximum number of failed members to diagnose per request. This limits load, because each
-   * diagnosis runs on the gossip thread and the status page requests the overview after every
-   * change.
-   */
-  private static final int MAX_CAUSES = 32;
-
   private final DefaultGossipNode node;
   private final DefaultServiceCatalog catalog;
   private final ServiceHistory history;
+  private final Diagnoser diagnoser;
   private final String dnsDomain;
   private final boolean encrypted;
   private final Supplier<List<String>> problems;
@@ -40,20 +31,19 @@ public final class OverviewApi {
   /**
    * Creates the endpoint.
    *
-   * @param catalog the catalog that clients read
    * @param encrypted whether the agent has a gossip key
    * @param problems supplies the agent's own problems, excluding catalog and gossip problems
    */
   public OverviewApi(
       DefaultGossipNode node,
-      DefaultServiceCatalog catalog,
-      ServiceHistory history,
+      Diagnoser diagnoser,
       String dnsDomain,
       boolean encrypted,
       Supplier<List<String>> problems) {
     this.node = node;
-    this.catalog = catalog;
-    this.history = history;
+    this.catalog = diagnoser.catalog();
+    this.history = diagnoser.history();
+    this.diagnoser = diagnoser;
     this.dnsDomain = dnsDomain;
     this.encrypted = encrypted;
     this.problems = problems;
@@ -65,7 +55,7 @@ public final class OverviewApi {
         Permission.READ,
         call ->
             loadDownServices()
-                .thenCompose(loaded -> failures())
+                .thenCompose(loaded -> MemberFailures.causes(node))
                 .thenCompose(this::overview)
                 .thenApply(overview -> HttpReply.json(call, overview)));
   }
@@ -73,23 +63,9 @@ public final class OverviewApi {
   private CompletableFuture<Void> loadDownServices() {
     return CompletableFuture.allOf(
         history.down().stream()
+            .filter(ServiceHistory.Down::hasFailed)
             .map(item -> catalog.load(item.service()))
             .toArray(CompletableFuture<?>[]::new));
-  }
-
-  private CompletableFuture<List<FailureJson>> failures() {
-    List<CompletableFuture<FailureJson>> each =
-        node.serfMembers().stream()
-            .filter(member -> member.status() == MemberStatus.FAILED || member.crashed())
-            .limit(MAX_CAUSES)
-            .map(Member::name)
-            .map(
-                name ->
-                    node.suspicionHistory(name)
-                        .thenApply(events -> new FailureJson(name, MemberDiagnosis.cause(events))))
-            .toList();
-    return CompletableFuture.allOf(each.toArray(CompletableFuture<?>[]::new))
-        .thenApply(all -> each.stream().map(CompletableFuture::join).toList());
   }
 
   private record Overview(
@@ -104,52 +80,60 @@ public final class OverviewApi {
       List<ChangeJson> unhealthy,
       List<ChangeJson> events) {}
 
-  private record CatalogJson(String state, String reason) {}
+  record CatalogJson(String state, String reason) {
+    static CatalogJson of(Freshness freshness) {
+      return new CatalogJson(MetricFamily.word(freshness.state()), freshness.reason());
+    }
+  }
 
   private record FailureJson(String node, String cause) {}
 
   private record DownJson(String service, String node, String since) {}
 
-  private record ChangeJson(
-      String type, String service, @SerializedName("ID") String id, String node, String time) {}
+  record ChangeJson(
+      String type, String service, @SerializedName("ID") String id, String node, String time) {
+    static List<ChangeJson> of(List<ServiceHistory.Change> changes) {
+      return changes.stream()
+          .map(
+              item ->
+                  new ChangeJson(
+                      item.type(), item.service(), item.id(), item.node(), item.at().toString()))
+          .toList();
+    }
+  }
 
   private CompletableFuture<List<String>> allProblems() {
     return node.problems()
         .thenApply(ofNode -> Stream.concat(ofNode.stream(), problems.get().stream()).toList());
   }
 
-  private CompletableFuture<Overview> overview(List<FailureJson> failures) {
+  private CompletableFuture<Overview> overview(Map<String, String> causes) {
     return allProblems()
-        .thenCombine(node.warnings(), (found, warnings) -> overview(failures, found, warnings));
+        .thenCombineAsync(
+            node.warnings(),
+            (found, warnings) -> overview(causes, found, warnings),
+            RequestPool.EXECUTOR);
   }
 
   private Overview overview(
-      List<FailureJson> failures, List<String> allProblems, List<String> warnings) {
-    CatalogSnapshot snapshot = catalog.snapshot();
-    Freshness freshness = snapshot.sourceFreshness();
+      Map<String, String> causes, List<String> allProblems, List<String> warnings) {
+    Diagnoser.Evidence evidence = diagnoser.evidence();
     return new Overview(
         dnsDomain,
         encrypted,
-        new CatalogJson(MetricFamily.word(freshness.state()), freshness.reason()),
+        CatalogJson.of(evidence.catalog().sourceFreshness()),
         allProblems,
         warnings,
-        failures,
+        causes.entrySet().stream()
+            .map(cause -> new FailureJson(cause.getKey(), cause.getValue()))
+            .toList(),
         history.down().stream()
-            // Skip services that still have an instance in Consul.
-            .filter(item -> freshness.isCurrent() && snapshot.service(item.service()).isEmpty())
+            .filter(
+                item -> evidence.diagnose(item.service()).status() == ServiceDiagnosis.Status.DOWN)
             .map(item -> new DownJson(item.service(), item.node(), item.since().toString()))
             .toList(),
-        json(history.lost()),
-        json(history.unhealthy()),
-        json(history.events()));
-  }
-
-  private static List<ChangeJson> json(List<ServiceHistory.Change> changes) {
-    return changes.stream()
-        .map(
-            item ->
-                new ChangeJson(
-                    item.type(), item.service(), item.id(), item.node(), item.at().toString()))
-        .toList();
+        ChangeJson.of(history.lost()),
+        ChangeJson.of(history.unhealthy()),
+        ChangeJson.of(history.events()));
   }
 }

@@ -1,27 +1,38 @@
 package io.paceline.sidecar.api;
 
 import io.paceline.catalog.CatalogSnapshot;
-import io.paceline.catalog.CheckReport;
-import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.internal.snapshot.Difference;
+import io.paceline.catalog.internal.snapshot.InstanceBuilder;
+import io.paceline.common.internal.validation.Names;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.internal.node.DefaultGossipNode;
+import io.paceline.http.internal.catalog.InstanceState;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
+import java.util.Comparator;
 import java.util.Deque;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Records changes to the instances in the gossip catalog since this agent started. This is needed
@@ -38,19 +49,83 @@ public final class ServiceHistory {
   private static final int MAX_LOST_INSTANCES = 4_096;
   private static final int MAX_EVENTS = 256;
 
+  private static final Set<InstanceState> UNHEALTHY =
+      EnumSet.of(InstanceState.MAINTENANCE, InstanceState.CRITICAL, InstanceState.WARNING);
+
   /**
    * A service that has no instances left. Records the node that ran the last instance, and when
    * this agent saw that instance disappear.
+   *
+   * @param hasFailed whether the node failed, rather than left gracefully
    */
-  record Down(String service, String node, Instant since) {}
+  record Down(String service, String node, Instant since, boolean hasFailed) {}
 
   /**
-   * A change to an instance. {@code what} is {@code registered}, {@code deregistered}, {@code
-   * lost}, {@code maintenance}, or the new health status.
+   * A change to an instance. {@code type} is {@code registered}, {@code deregistered}, or the new
+   * state.
    */
-  record Change(String type, String service, String id, String node, Instant at) {}
+  record Change(
+      String type, String service, String id, String node, String address, int port, Instant at) {
+    static Change of(String type, ServiceEntry entry, Instant at) {
+      ServiceInstance instance = entry.instance();
+      return new Change(
+          type,
+          instance.service(),
+          instance.id(),
+          entry.node().name(),
+          entry.address(),
+          entry.port(),
+          at);
+    }
 
-  private record Key(String node, String id) {}
+    InstanceKey key() {
+      return new InstanceKey(Names.lowerCase(service), node, id);
+    }
+
+    /** Returns what is remembered of the instance. Its tags and checks could fill the heap. */
+    ServiceEntry outline() {
+      return ServiceEntry.of(
+          InstanceBuilder.of(service).id(id).port(port).build(),
+          NodeEntry.builder(node, address, "").build());
+    }
+  }
+
+  private record InState(InstanceKey instance, InstanceState state) {}
+
+  /**
+   * The most recent changes.
+   *
+   * @param count how many changes there have been since the agent started
+   */
+  record Events(List<Change> latest, long count) {}
+
+  /** What a diagnosis needs of the history. The maps have lowercase service names. */
+  record Past(
+      CatalogSnapshot gossip,
+      Map<String, List<Change>> lost,
+      Map<String, Down> down,
+      BiFunction<InstanceKey, InstanceState, Optional<Instant>> entered) {
+    List<Change> lost(String service) {
+      return lost.getOrDefault(Names.lowerCase(service), List.of());
+    }
+
+    Optional<Down> down(String service) {
+      return Optional.ofNullable(down.get(Names.lowerCase(service)));
+    }
+
+    /** Returns when an instance entered a state other than passing, if gossip has reported it. */
+    @Nullable Instant since(ServiceEntry entry, InstanceState state) {
+      return state == InstanceState.PASSING
+          ? null
+          : entered.apply(InstanceKey.of(entry), state).orElse(null);
+    }
+
+    Set<String> missingServices() {
+      Set<String> services = new HashSet<>(lost.keySet());
+      services.addAll(down.keySet());
+      return services;
+    }
+  }
 
   private final Supplier<CatalogSnapshot> catalog;
   private final Predicate<String> hasLeft;
@@ -60,8 +135,9 @@ public final class ServiceHistory {
   private final Deque<Down> down = new ArrayDeque<>();
   private final Deque<Change> lost = new ArrayDeque<>();
   private final Deque<Change> events = new ArrayDeque<>();
-  // Entries are removed when their instance leaves the catalog.
-  private final Map<Key, Change> unhealthy = new LinkedHashMap<>();
+  private long eventCount;
+  // Has every state but passing, until the instance leaves the state or the catalog.
+  private final Map<InState, Change> entered = new LinkedHashMap<>();
   private CatalogSnapshot previous;
 
   /**
@@ -99,6 +175,18 @@ public final class ServiceHistory {
     return previous;
   }
 
+  synchronized Past past() {
+    Map<String, List<Change>> lostByService =
+        lost().stream().collect(Collectors.groupingBy(item -> Names.lowerCase(item.service())));
+    Map<String, Down> downByService = new HashMap<>();
+    down.forEach(item -> downByService.put(Names.lowerCase(item.service()), item));
+    return new Past(previous, lostByService, downByService, this::entered);
+  }
+
+  private synchronized Optional<Instant> entered(InstanceKey instance, InstanceState state) {
+    return Optional.ofNullable(entered.get(new InState(instance, state))).map(Change::at);
+  }
+
   /** Returns the services that lost their last instance because its member failed or left. */
   synchronized List<Down> down() {
     update();
@@ -115,7 +203,10 @@ public final class ServiceHistory {
   /** Returns the latest status change of each instance that is not passing. */
   synchronized List<Change> unhealthy() {
     update();
-    return List.copyOf(unhealthy.values());
+    return entered.entrySet().stream()
+        .filter(item -> UNHEALTHY.contains(item.getKey().state()))
+        .map(Map.Entry::getValue)
+        .toList();
   }
 
   /**
@@ -125,6 +216,12 @@ public final class ServiceHistory {
   synchronized List<Change> events() {
     update();
     return List.copyOf(events);
+  }
+
+  /** Returns the {@link #events} that follow the first {@code seen} ones. */
+  synchronized Events eventsAfter(long seen) {
+    long skipped = Math.max(0, events.size() - (eventCount - seen));
+    return new Events(events.stream().skip(skipped).toList(), eventCount);
   }
 
   /** Updates the history. Call it whenever the catalog changes. */
@@ -145,10 +242,10 @@ public final class ServiceHistory {
         ServiceView view = service.latest();
         view.entries().stream()
             .filter(entry -> lostItsMember(entry, current))
-            .findFirst()
-            .ifPresent(
-                entry ->
-                    add(down, MAX_SERVICES, new Down(view.service(), entry.node().name(), now)));
+            .map(entry -> entry.node().name())
+            .map(node -> new Down(view.service(), node, now, !hasLeft.test(node)))
+            .max(Comparator.comparing(Down::hasFailed))
+            .ifPresent(last -> add(down, MAX_SERVICES, last));
       }
     }
     previous = current;
@@ -158,38 +255,38 @@ public final class ServiceHistory {
     ServiceEntry before = instance.before();
     ServiceEntry after = instance.after();
     ServiceEntry entry = instance.latest();
-    Key key = new Key(entry.node().name(), entry.instance().id());
-    Function<String, Change> change =
-        type -> new Change(type, entry.instance().service(), key.id(), key.node(), now);
+    InstanceKey key = InstanceKey.of(entry);
+    Set<InstanceState> states = after == null ? Set.of() : InstanceState.allOf(after);
+    for (InstanceState state : InstanceState.values()) {
+      if (states.contains(state) && state != InstanceState.PASSING) {
+        entered.computeIfAbsent(
+            new InState(key, state), any -> Change.of(state.text(), entry, now));
+      } else if (before != null) {
+        entered.remove(new InState(key, state));
+      }
+    }
     if (after == null) {
-      unhealthy.remove(key);
       if (lostItsMember(entry, current)) {
-        add(lost, MAX_LOST_INSTANCES, change.apply("lost"));
+        add(lost, MAX_LOST_INSTANCES, Change.of(InstanceState.LOST.text(), entry, now));
       } else {
-        add(events, MAX_EVENTS, change.apply("deregistered"));
+        addEvent(Change.of("deregistered", entry, now));
       }
       return;
     }
-    String status = status(after);
-    if (before != null && status(before).equals(status)) {
+    InstanceState health = InstanceState.ofChecks(after);
+    if (before != null && InstanceState.ofChecks(before) == health) {
       return;
-    }
-    if (after.instance().health() == HealthStatus.PASSING) {
-      unhealthy.remove(key);
-    } else {
-      unhealthy.put(key, change.apply(status));
     }
     // Don't record an event for instances that appear during the initial sync or when their member
     // joins, because they are not new registrations.
-    if (!previous.freshness().isUnknown() && isPresent(key.node(), previous)) {
-      add(events, MAX_EVENTS, change.apply(before == null ? "registered" : status));
+    if (!previous.freshness().isUnknown() && isPresent(entry.node().name(), previous)) {
+      addEvent(Change.of(before == null ? "registered" : health.text(), entry, now));
     }
   }
 
-  private static String status(ServiceEntry entry) {
-    return entry.instance().checks().stream().anyMatch(CheckReport::isMaintenance)
-        ? "maintenance"
-        : entry.instance().health().text();
+  private void addEvent(Change change) {
+    add(events, MAX_EVENTS, change);
+    eventCount++;
   }
 
   /**

@@ -3,7 +3,6 @@ package io.paceline.sidecar.api;
 import static io.paceline.gossip.internal.metrics.MetricFamily.gauge;
 
 import io.paceline.catalog.CatalogSnapshot;
-import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.internal.lookup.DefaultServiceCatalog;
@@ -16,6 +15,7 @@ import io.paceline.gossip.cluster.Metric;
 import io.paceline.gossip.internal.metrics.MetricFamily;
 import io.paceline.gossip.internal.node.DefaultGossipNode;
 import io.paceline.gossip.internal.replication.CatalogTags;
+import io.paceline.http.internal.catalog.InstanceState;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -121,12 +121,7 @@ public final class ServiceMetrics {
 
   private static List<Status> statuses(List<ServiceEntry> entries) {
     return entries.stream()
-        .map(ServiceEntry::instance)
-        .map(
-            instance ->
-                instance.checks().stream().anyMatch(CheckReport::isMaintenance)
-                    ? Status.MAINTENANCE
-                    : Status.valueOf(instance.health().name()))
+        .map(entry -> Status.valueOf(InstanceState.ofChecks(entry).name()))
         .toList();
   }
 }

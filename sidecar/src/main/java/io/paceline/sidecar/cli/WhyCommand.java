@@ -23,7 +23,10 @@ import picocli.CommandLine.Parameters;
     description = {
       "Explain why a member has failed or why service instances are unavailable.",
       "The command first lists any problems that 'paceline status' reports, such as blocked"
-          + " gossip or an incorrect gossip key. It then prints its evidence and conclusion."
+          + " gossip or an incorrect gossip key. It then prints its evidence and conclusion.",
+      "For a service, it also opens a TCP connection to up to "
+          + CallerPath.MAX_ADDRESSES
+          + " available instances, as a caller on this host would. It sends no data."
     },
     footer = {"paceline why web-3", "paceline why billing"})
 final class WhyCommand implements Runnable {
@@ -37,6 +40,9 @@ final class WhyCommand implements Runnable {
       description = "treat NAME as a service, even if a member has the same name")
   private boolean service;
 
+  @Option(names = "--no-connect", description = "don't connect to the service's instances")
+  private boolean noConnect;
+
   @Override
   public void run() {
     AgentClient client = agent.client();
@@ -48,12 +54,10 @@ final class WhyCommand implements Runnable {
       agent.print(history.get(), json -> ofAgent(overview) + ofMember(name, json));
       return;
     }
-    List<String> suspects =
-        MembersCommand.suspects(AgentJson.objects(client.get("/v1/paceline/members")));
-    ServiceDiagnosis diagnosis =
-        ServiceDiagnosis.of(
-            name, overview, suspects, () -> client.get("/v1/paceline/health/" + encoded));
-    agent.print(diagnosis.toJson(), json -> ofAgent(overview) + diagnosis.toText());
+    ServiceReport report =
+        ServiceReport.of(AgentJson.object(client.get("/v1/paceline/diagnosis/" + encoded)));
+    ServiceReport tested = noConnect ? report : report.testedFromHere(client.host());
+    agent.print(tested.toJson(), json -> ofAgent(overview) + tested.toText());
   }
 
   /**

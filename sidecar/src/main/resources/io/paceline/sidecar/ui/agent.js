@@ -1,7 +1,7 @@
 // The client of the agent that served this page: JSON responses and the change stream.
 
 const TOKEN = 'paceline-token';
-const READ_TIMEOUT = 30_000; // the agent sends a keep-alive every 10 s
+const READ_TIMEOUT = 15_000;
 
 /** The token is missing or was rejected. */
 export class TokenWanted extends Error {}
@@ -22,7 +22,7 @@ async function ask(path, signal) {
   return reply;
 }
 
-export const get = async (path) => (await ask(path)).json();
+export const get = async (path) => (await ask(path, AbortSignal.timeout(READ_TIMEOUT))).json();
 
 /**
  * Yields server-sent events in batches as they arrive. EventSource is not used, because it could send
@@ -31,8 +31,6 @@ export const get = async (path) => (await ask(path)).json();
 export async function* follow(path) {
   const silence = new AbortController();
   let timer = setTimeout(() => silence.abort(), READ_TIMEOUT);
-  // A page in the back/forward cache would keep one of the browser's six connections to the agent.
-  addEventListener('pagehide', () => silence.abort(), { signal: silence.signal });
   try {
     const text = (await ask(path, silence.signal)).body.pipeThrough(new TextDecoderStream()).getReader();
     let rest = '';
@@ -56,33 +54,44 @@ function event(block) {
 }
 
 /**
- * Caches the responses that views need besides the stream. A view gets the cached response
+ * Caches the responses that views need besides the cluster. A view gets the cached response
  * immediately, and is rendered again when a newer one arrives.
  */
 export class Answers {
   #known = new Map();
+  #used = new Set();
   #onChange;
 
   constructor(onChange) {
     this.#onChange = onChange;
   }
 
-  /** Returns the cached response, initially undefined. It is fetched again when `age` changes. */
+  /**
+   * Returns the last `answer`, and the `failure` of the last request if it failed. Both are
+   * undefined at first. The response is fetched again when `age` changes, unless that is undefined.
+   */
   read(path, age) {
     const known = this.#known.get(path) ?? {};
-    if (!known.asking && known.age !== age) {
-      this.#known.set(path, { ...known, asking: true });
+    this.#known.set(path, known);
+    this.#used.add(path);
+    if (!known.asking && age !== undefined && known.age !== age) {
+      known.asking = true;
       get(path)
-        .catch((failure) => known.answer ?? { failure: failure.message })
-        .then((answer) => {
-          this.#known.set(path, { answer, age });
+        .then(
+          (answer) => ({ answer, failure: undefined }),
+          (failure) => ({ failure: failure.message || 'the agent requires a token' }),
+        )
+        .then((result) => {
+          Object.assign(known, result, { age, asking: false });
           this.#onChange();
         });
     }
-    return known.answer;
+    return known;
   }
 
-  clear() {
-    this.#known.clear();
+  /** Drops the responses that were not read since the last call, so that no view opens with old ones. */
+  dropUnused() {
+    this.#known = new Map([...this.#known].filter(([path]) => this.#used.has(path)));
+    this.#used.clear();
   }
 }

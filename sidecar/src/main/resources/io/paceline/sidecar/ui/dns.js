@@ -1,36 +1,22 @@
 // The DNS names of a service (docs/reference/dns.md), each with a button that copies it.
 
 import { el } from './dom.js';
+import { badge } from './status.js';
+import { count } from './words.js';
 
-const LABEL = /^[\w-]{1,63}$/;
-const MAX_TAGS = 8;
+/** @param names as the agent's diagnosis lists them */
+export const dnsNames = (names) =>
+  names.length === 0
+    ? el('p', { class: 'quiet' }, 'None: this name is too long for DNS, or reserved there.')
+    : el('ul', { class: 'names' }, names.map(row));
 
-export function dnsNames({ name, tags, instances }, domain) {
-  if (!LABEL.test(name)) {
-    return el('p', { class: 'quiet' }, 'None: a DNS label has at most 63 letters, digits and hyphens.');
-  }
-  const transports = [...new Set(instances.map(({ transport }) => transport))].sort();
-  const names = [
-    [name, 'A, AAAA, SRV, TXT'],
-    ...transports.map((transport) => [`_${name}._${transport}`, 'SRV, TXT, PTR']),
-    ...tags
-      .filter((tag) => tag.split('.').every((label) => LABEL.test(label)))
-      .slice(0, MAX_TAGS)
-      .map((tag) => [`${tag}.${name}`, `instances tagged ${tag}`]),
-  ];
-  return el(
-    'ul',
-    { class: 'names' },
-    names.map(([prefix, purpose]) => row(`${prefix}.service.${domain}`, purpose)),
-  );
-}
-
-const row = (name, purpose) =>
+const row = ({ Name: name, Purpose, Instances }) =>
   el(
     'li',
     { key: name },
     el('code', {}, name),
-    el('span', { class: 'quiet' }, purpose),
+    el('span', { class: 'quiet' }, Purpose),
+    Instances === 0 ? badge('critical', 'no answer') : el('span', { class: 'number' }, count(Instances, 'instance')),
     el('button', { class: 'copy', 'aria-label': `Copy ${name}` }, 'Copy'),
   );
 

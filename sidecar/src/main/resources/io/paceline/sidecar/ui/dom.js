@@ -2,14 +2,21 @@
 
 const SVG = 'http://www.w3.org/2000/svg';
 
-// The characters that io.paceline.common.internal.validation.DisplayText replaces; only a page shows line breaks and tabs as spaces.
+// The characters that io.paceline.common.internal.validation.DisplayText replaces, except for line breaks and tabs.
 const UNSAFE = /(?![\t\n\r])[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]/gu;
+
+// A joiner between two letters or symbols beyond ASCII is spelling, as in Persian and in emoji.
+const JOINER = /((?<=[\p{L}\p{M}\p{S}])(?<!\p{ASCII})[\u200c\u200d](?!\p{ASCII})(?=[\p{L}\p{M}\p{S}]))/u;
 
 /**
  * Replaces control, format and bidirectional characters. Everything that `el` and `show` put on the
  * page passes through here.
  */
-export const plain = (text) => String(text).replace(UNSAFE, '?');
+export const plain = (text) =>
+  String(text)
+    .split(JOINER)
+    .map((part, i) => (i % 2 === 1 ? part : part.replace(UNSAFE, '?')))
+    .join('');
 
 /**
  * Creates an element. Children may be nested lists; null, undefined and false are skipped. The
@@ -35,7 +42,7 @@ function fill(element, { key, ...attributes } = {}, children) {
 const present = (children) =>
   children
     .flat(Infinity)
-    .filter((child) => child !== null && child !== undefined && child !== false)
+    .filter((child) => child !== null && child !== undefined && child !== false && child !== '')
     .map((child) => (child instanceof Node ? child : plain(child)));
 
 /**

@@ -10,9 +10,11 @@ export const serviceLink = (name) => el('a', { href: to('services', name) }, nam
 
 export const memberAddress = (name) => to('members', name);
 
+export const searchAddress = (query) => `#/search?${new URLSearchParams({ q: query })}`;
+
 /** Parses the URL; a malformed name matches nothing. */
 export function place(hash) {
-  const [path, options] = hash.replace(/^#\/?/, '').split('?');
+  const [path, options] = hash.replace(/^#\/?/, '').split(/\?(.*)/);
   const [view, name = ''] = path.split('/');
   return { view, name: decoded(name), options: new URLSearchParams(options) };
 }

@@ -1,28 +1,32 @@
-// Follows the agent's changes and renders the view that the URL names.
+// Renders the view that the URL names.
 
-import { Answers, follow, hasToken, TokenWanted, useToken } from './agent.js';
-import { Cluster } from './cluster.js';
+import { Answers } from './agent.js';
+import { isTrouble } from './cluster.js';
+import { Connection } from './connection.js';
 import { copyName } from './dns.js';
 import { el, plain, show } from './dom.js';
 import { isAlarm, sentence } from './history.js';
-import { place } from './links.js';
+import { place, searchAddress } from './links.js';
+import { results } from './search.js';
+import { Seen } from './seen.js';
+import { notLive } from './verdict.js';
 import * as views from './views.js';
+import { clockTime } from './words.js';
 
-const MAX_BACKOFF = 15_000;
-const CLOCK = 15_000; // refreshes relative times such as "2 minutes ago"
+const CLOCK = 1_000; // notices a hung agent, and refreshes times such as "2 minutes ago"
 
 const VIEWS = { '': 'Overview', services: 'Services', members: 'Members', history: 'History' };
-const [nav, main, search, connection, announcements, dialog] = [
+const [nav, main, search, status, announcements, dialog] = [
   'nav', 'main', 'search', 'connection', 'announcements', 'token',
 ].map(
   (id) => document.getElementById(id),
 );
 
-let cluster; // undefined until the initial state is complete
-let lost = 'Connecting…';
-let answering = ''; // the agent and its datacenter
 let drawing = false;
+let announced; // the time of the newest event that has been considered
+let beforeSearch = '#/';
 
+const connection = new Connection();
 const answers = new Answers(draw);
 
 /** Schedules a render, coalescing all changes until it runs. */
@@ -37,31 +41,35 @@ function draw() {
 }
 
 function drawNow() {
+  const { cluster, problem, lastContact } = connection;
   const at = place(location.hash);
-  const problem = lost || cluster?.staleReason;
-  show(connection, el('span', { class: problem ? 'lost' : 'live' }, problem || 'Live'), answering);
-  if (!cluster) {
-    return;
-  }
-  const seen = new views.Seen(cluster, (path, age) => answers.read(path, age));
-  if (!seen.overview) {
-    return; // without the services that are down, the page would say that everything is healthy
-  }
-  if (!answering && seen.self.NodeName) {
-    answering = ` · ${seen.self.NodeName} in ${seen.self.Datacenter}`;
-    draw();
-  }
-  const troubles = seen.troubles();
+  const state = problem ? `Not live${lastContact ? ` since ${clockTime(lastContact)}` : ''}` : cluster ? cluster.staleReason || 'Live' : 'Connecting…';
   show(
-    nav,
-    Object.entries(VIEWS).map(([view, title]) =>
-      tab(view, title, at.view === view && !search.value, troubles[view] ?? []),
-    ),
+    status,
+    el('span', { class: state === 'Live' ? 'live' : 'lost' }, state),
+    cluster && ` · ${cluster.node} in ${cluster.datacenter}`,
   );
-  show(main, search.value.trim() ? views.found(seen, search.value) : view(seen, at));
-  const all = Object.values(troubles).flat().length;
-  const title = `${at.name || VIEWS[at.view] || 'Overview'} · ${seen.self.NodeName ?? ''} · Paceline`;
-  document.title = plain(all > 0 ? `(${all}) ${title}` : title);
+  const seen = cluster && new Seen(cluster, answers, !problem);
+  // Without the agent's own problems, the page would say that everything is healthy.
+  const isReady = seen && (problem || seen.overview.answer || seen.overview.failure);
+  show(
+    main,
+    problem && notLive(connection),
+    isReady && el('div', { key: 'view', class: problem ? 'old' : undefined }, view(seen, at)),
+  );
+  answers.dropUnused();
+  const flag = problem ? `${state}: ${problem.toLowerCase()} · ` : seen?.problems.length ? `(${seen.problems.length}) ` : '';
+  const name = at.name || at.options.get('q') || VIEWS[at.view] || 'Overview';
+  document.title = plain(flag + [name, cluster?.node, 'Paceline'].filter(Boolean).join(' · '));
+  if (seen) {
+    show(
+      nav,
+      Object.entries(VIEWS).map(([view, title]) =>
+        tab(view, title, at.view === view, problem ? [] : ({ services: seen.services, members: seen.members }[view] ?? []).filter(isTrouble)),
+      ),
+    );
+    announce(seen.history);
+  }
 }
 
 const tab = (view, title, current, troubles) =>
@@ -79,6 +87,9 @@ const tab = (view, title, current, troubles) =>
   );
 
 function view(seen, at) {
+  if (at.view === 'search' && at.options.get('q')?.trim()) {
+    return results(seen, at.options.get('q'));
+  }
   if (at.name && at.view === 'members') {
     return views.member(seen, at);
   }
@@ -88,79 +99,40 @@ function view(seen, at) {
   return at.view && Object.hasOwn(VIEWS, at.view) ? views[at.view](seen, at) : views.overview(seen);
 }
 
-/** A partial state is not shown, because it would look like an outage. */
-async function live() {
-  const arriving = new Cluster();
-  for await (const events of follow('/v1/paceline/changes')) {
-    for (const event of events) {
-      arriving.apply(event);
-      if (event.name === 'ready') {
-        cluster = arriving;
-        lost = '';
-        answers.clear();
-      }
-    }
-    if (cluster === arriving) {
-      announce(events);
-      draw();
-    }
-  }
-}
-
-/** Announces alarms to screen readers. They stay until the next alarm. */
-function announce(events) {
-  const seen = new Set(events.filter(({ name }) => name === 'history').map(({ data }) => data.Number));
-  const alarms = cluster.history.filter((one) => seen.has(one.number) && isAlarm(one));
-  if (alarms.length > 0 && !events.some(({ name }) => name === 'ready')) {
+/** Announces new alarms to screen readers. They stay until the next alarm. */
+function announce(history) {
+  const alarms = history.filter((one) => one.at > announced && isAlarm(one));
+  announced = history[0]?.at ?? 0;
+  if (alarms.length > 0) {
     // New elements, so that an alarm is read out even if it repeats the last one.
     announcements.replaceChildren();
     show(announcements, alarms.map((one) => el('p', {}, sentence(one))));
   }
 }
 
-async function stayConnected() {
-  for (let pause = 500; ; pause = Math.min(pause * 2, MAX_BACKOFF)) {
-    const begun = Date.now();
-    try {
-      await live();
-    } catch (failure) {
-      if (failure instanceof TokenWanted) {
-        await askForToken();
-        continue;
-      }
-    }
-    if (Date.now() - begun > MAX_BACKOFF) {
-      pause = 500;
-    }
-    lost ||= `Not connected since ${new Date().toLocaleTimeString('en-GB')}`;
-    draw();
-    await new Promise((resolve) => setTimeout(resolve, pause));
+/** Puts the query into the URL. A search takes one entry of the browser's history, not one for each key. */
+function onSearch() {
+  const address = search.value.trim() ? searchAddress(search.value) : beforeSearch;
+  if (place(location.hash).view === 'search') {
+    history.replaceState(null, '', address);
+  } else if (search.value.trim()) {
+    beforeSearch = location.hash || '#/';
+    history.pushState(null, '', address);
   }
+  draw();
 }
 
-function askForToken() {
-  document.getElementById('token-refused').hidden = !hasToken();
-  dialog.showModal();
-  return new Promise((resolve) => {
-    dialog.addEventListener(
-      'close',
-      () => {
-        const field = document.getElementById('token-text');
-        useToken(field.value.trim());
-        field.value = '';
-        resolve();
-      },
-      { once: true },
-    );
-  });
+function onNavigation() {
+  search.value = place(location.hash).options.get('q') ?? '';
+  drawNow();
+  window.scrollTo(0, 0);
 }
 
 document.querySelector('.skip').addEventListener('click', (event) => {
   event.preventDefault(); // the URL identifies the view
   main.focus();
 });
-dialog.addEventListener('cancel', (event) => event.preventDefault()); // there is nothing behind it
-search.addEventListener('input', draw);
+search.addEventListener('input', onSearch);
 main.addEventListener('click', ({ target }) => {
   const on = target.closest('[data-to]');
   if (on) {
@@ -169,11 +141,8 @@ main.addEventListener('click', ({ target }) => {
     copyName(target);
   }
 });
-window.addEventListener('hashchange', () => {
-  search.value = '';
-  drawNow();
-  window.scrollTo(0, 0);
-});
+window.addEventListener('hashchange', onNavigation);
+document.addEventListener('visibilitychange', drawNow); // the timers of a hidden tab may have been stopped
 window.addEventListener('keydown', (event) => {
   if (event.key === '/' && document.activeElement !== search && !dialog.open) {
     event.preventDefault();
@@ -181,5 +150,5 @@ window.addEventListener('keydown', (event) => {
   }
 });
 setInterval(draw, CLOCK);
-draw();
-stayConnected();
+onNavigation();
+connection.run(draw);

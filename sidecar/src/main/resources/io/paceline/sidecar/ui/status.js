@@ -17,6 +17,8 @@ const SHAPES = {
   failed: CROSS,
   down: CROSS,
   lost: CROSS,
+  unknown: HALF,
+  unpublished: TRIANGLE,
   leaving: RING,
   draining: RING,
   maintenance: RING,

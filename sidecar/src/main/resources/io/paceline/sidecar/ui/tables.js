@@ -1,5 +1,6 @@
 // Tables of members, services and instances. Problems come first.
 
+import { address } from './cluster.js';
 import { el } from './dom.js';
 import { memberLink, serviceLink } from './links.js';
 import { badge } from './status.js';
@@ -47,7 +48,7 @@ export function table(caption, columns, rows, all) {
 const tableRow = (columns, row) =>
   el(
     'tr',
-    { key: JSON.stringify([row.node, row.service, row.name]) },
+    { key: row.name ?? JSON.stringify([row.Member, row.NodeAddress, row.Service, row.ID]) },
     columns.map((column, i) =>
       el(
         i === 0 ? 'th' : 'td',
@@ -60,7 +61,7 @@ const tableRow = (columns, row) =>
 const tags = (list) => list.map((tag) => el('span', { class: 'tag' }, tag));
 
 const STATUS = { title: 'Status', cell: ({ status }) => badge(status) };
-const ADDRESS = { title: 'Address', cell: ({ address }) => address, class: 'code' };
+const ADDRESS = { title: 'Address', cell: (row) => row.address, class: 'code' };
 
 /** @param distance the round trip to a member in seconds, undefined where it is not known */
 export const memberTable = (members, distance, all) =>
@@ -68,11 +69,11 @@ export const memberTable = (members, distance, all) =>
     'Members',
     [
       { title: 'Member', cell: ({ name }) => memberLink(name) },
-      STATUS,
+      { title: 'Status', cell: ({ status, checks }) => [badge(status), checks.map(checkBadge)] },
       ADDRESS,
       { title: 'Round trip', cell: ({ name }) => roundTrip(distance(name)), class: 'number' },
       { title: 'Version', cell: ({ version }) => version },
-      { title: 'Instances', cell: ({ instances }) => instances.length, class: 'number' },
+      { title: 'Instances', cell: ({ instances }) => instances ?? '–', class: 'number' },
       { title: 'Tags', cell: (member) => tags(memberTags(member)) },
     ],
     members,
@@ -87,11 +88,7 @@ export const memberTags = ({ tags: all }) =>
     .filter(([key]) => key !== 'pl' && !key.startsWith('pl_'))
     .map(([key, value]) => `${key}=${value}`);
 
-/** Where and when the last instance of a service that is down was seen. */
-export const lastSeen = ({ lastNode, since }) => ['last seen on ', memberLink(lastNode), ' ', ago(since)];
-
-const usable = (service) =>
-  service.status === 'down' ? lastSeen(service) : `${service.serving} of ${service.instances.length}`;
+const usable = ({ available, total }) => `${available} of ${total}`;
 
 export const serviceTable = (services, all) =>
   table(
@@ -99,46 +96,61 @@ export const serviceTable = (services, all) =>
     [
       { title: 'Service', cell: ({ name }) => serviceLink(name) },
       STATUS,
-      { title: 'Instances', cell: usable },
-      TAGS,
+      { title: 'In DNS', cell: usable },
+      { title: 'Tags', cell: (service) => tags(service.tags) },
     ],
     services,
     all,
   );
 
-const INSTANCE = { title: 'Instance', cell: ({ name }) => name };
-const SERVICE = { title: 'Service', cell: ({ service }) => serviceLink(service) };
-const MEMBER = { title: 'Member', cell: ({ node }) => memberLink(node) };
-const TAGS = { title: 'Tags', cell: (instance) => tags(instance.tags) };
+const checkBadge = ({ Name, State, OfNode }) =>
+  el('div', {}, badge(State, OfNode && State !== 'maintenance' ? `Node check: ${Name}` : Name));
+
+/** Renders a check with its output. */
+export const check = (one) =>
+  el(
+    'div',
+    {},
+    checkBadge(one),
+    one.Output && el('small', {}, one.Output),
+    one.Delayed && el('p', { class: 'delayed' }, 'This output may be minutes old.'),
+  );
+
+// The rows below are instances as the agent's diagnosis describes them.
+
+const INSTANCE = { title: 'Instance', cell: ({ ID }) => ID, class: 'id' };
+const SERVICE = { title: 'Service', cell: ({ Service }) => serviceLink(Service) };
+const STATE = { title: 'Status', cell: ({ State, Since }) => [badge(State), Since && el('div', {}, ago(new Date(Since)))] };
+const IN_DNS = { title: 'In DNS', cell: ({ Available }) => (Available ? 'yes' : el('b', {}, 'no')) };
+const MEMBER = { title: 'Member', cell: ({ Member }) => memberLink(Member) };
+const ENDPOINT = { title: 'Address', cell: ({ Address, Port }) => address(Address, Port), class: 'code' };
+const LABELS = {
+  title: 'Tags and meta',
+  cell: ({ Tags, Meta, Zone, Weight }) =>
+    tags([
+      ...Tags,
+      ...Object.entries(Meta).map(([key, value]) => `${key}=${value}`),
+      ...(Zone ? [`zone ${Zone}`] : []),
+      ...(Weight === 1 ? [] : [`weight ${Weight}`]),
+    ]),
+};
+const DETAILS = {
+  title: 'Checks and reasons',
+  // Every node in Consul has a check that passes while it is alive.
+  cell: ({ Remarks, Checks }) => [
+    Remarks.length > 0 && el('p', {}, Remarks.join('; ')),
+    Checks.filter(({ OfNode, State }) => !OfNode || State !== 'passing').map(check),
+  ],
+  class: 'checks',
+};
 
 export const instanceTable = (instances) =>
-  table('Instances', [INSTANCE, SERVICE, STATUS, MEMBER, ADDRESS, TAGS], instances);
+  table('Instances', [INSTANCE, SERVICE, STATE, IN_DNS, MEMBER, ENDPOINT, LABELS], instances);
 
 /** Renders the instances on one member. */
 export const servedTable = (instances) =>
-  table('Instances on this member', [INSTANCE, SERVICE, STATUS, ADDRESS, TAGS], instances);
+  table('Instances on this member', [INSTANCE, SERVICE, STATE, IN_DNS, ENDPOINT, LABELS, DETAILS], instances);
 
-const pairs = (all) => Object.entries(all).map(([key, value]) => `${key}=${value}`);
-
-/**
- * Renders the instances of one service.
- *
- * @param checks returns the checks to show for an instance
- * @param weights returns an instance's weights as labels
- */
-export const serverTable = (instances, checks, weights) =>
-  table(
-    'Instances of this service',
-    [
-      INSTANCE,
-      STATUS,
-      MEMBER,
-      ADDRESS,
-      {
-        title: 'Tags and meta',
-        cell: (one) => tags([...one.tags, ...pairs(one.meta), ...weights(one)]),
-      },
-      { title: 'Checks', cell: checks, class: 'checks' },
-    ],
-    instances,
-  );
+/** Renders the instances of one service. */
+export const serverTable = (instances) =>
+  table('Instances of this service', [INSTANCE, STATE, IN_DNS, MEMBER, ENDPOINT, LABELS, DETAILS], instances);

@@ -1,4 +1,4 @@
-// Formats numbers and times.
+// Formats numbers, times and notes on incomplete data.
 
 import { el } from './dom.js';
 
@@ -23,6 +23,22 @@ export function ago(date) {
     }
     past /= size;
   }
+}
+
+/** The time of day, with the date unless it is today. */
+export const clockTime = (date) =>
+  date.toDateString() === new Date().toDateString() ? date.toLocaleTimeString('en-GB') : EXACT.format(date);
+
+/** Says that a list is cut, if it is. */
+export const cut = (shown, total, more) =>
+  shown < total && el('p', { class: 'sums' }, `Showing the first ${shown} of ${total.toLocaleString('en')}. `, more);
+
+/** Says that a response is missing or old, if it is; see Answers. */
+export function note({ answer, failure, asking }, what) {
+  if (failure) {
+    return el('p', { class: 'refused' }, `The ${what} could not be ${answer ? 'refreshed' : 'read'}: ${failure}`);
+  }
+  return !answer && el('p', { class: 'quiet' }, asking ? 'Loading…' : `The ${what} have not been loaded.`);
 }
 
 export function milliseconds(seconds) {

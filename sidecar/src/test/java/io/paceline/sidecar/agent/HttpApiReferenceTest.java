@@ -132,10 +132,16 @@ class HttpApiReferenceTest {
     awaitResponse("GET /why/{member}", "b", "declared_dead");
     awaitResponse("GET /overview", "", "Since");
     call(200, "GET /members", "", "");
+    Agents.put(agent, "check/register", "{'Name':'disk','TTL':'1h'}");
+    assertThat(call(200, "GET /diagnosis", "", "")).contains("Since", "registered");
+    assertThat(call(200, "GET /diagnosis/{service}", "db", "")).contains("lost", "LastMember");
+    assertThat(call(200, "GET /instances", "?search=z1", "")).contains("\"Total\":1", "disk");
+    assertThat(call(200, "GET /hosts", "", "")).contains("disk");
     checkChanges();
     assertThat(succeeded).containsExactlyInAnyOrderElementsOf(describedRoutes().keySet());
 
     call(400, "GET /choose/{service}", "web?max=0", "");
+    call(400, "GET /instances", "?max=0", "");
     call(400, "GET /changes", "?topic=weather", "");
     call(400, "PUT /tags", "", "{\"Delete\": [\"dc\"]}");
     call(404, "PUT /drain/{id}", "unknown", "");

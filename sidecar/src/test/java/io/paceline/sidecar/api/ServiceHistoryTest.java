@@ -32,7 +32,7 @@ class ServiceHistoryTest {
     assertThat(history.down()).isEmpty();
     removeWithNode("web", "b");
     now = now.plus(Duration.ofHours(24).minusSeconds(1));
-    assertThat(history.down()).containsExactly(new Down("web", "b", Instant.EPOCH));
+    assertThat(history.down()).containsExactly(new Down("web", "b", Instant.EPOCH, true));
     now = now.plusSeconds(1);
     assertThat(history.down()).isEmpty();
   }

@@ -10,6 +10,9 @@ import io.paceline.testing.Interop;
 import io.paceline.testing.Ports;
 import io.paceline.testing.Secrets;
 import io.paceline.testing.agent.PacelineJar.Result;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -34,7 +37,7 @@ class DiagnosisCommandsTest {
           Agents.put(d, "service/register", "{'Name':'billing','ID':'b-2','Tags':['v2']}");
           Agents.put(d, "service/register", "{'Name':'mail'}");
           await().until(() -> run(a, "services").out().contains("mail"));
-          await().until(() -> run(a, "why billing").out().contains("1 of 2 instances healthy"));
+          await().until(() -> run(a, "why billing").out().contains("1 of 2 instances available"));
           assertThat(run(a, "services --status passing --tag v2 --node d").out())
               .contains("b-2")
               .doesNotContain("b-1");
@@ -45,9 +48,9 @@ class DiagnosisCommandsTest {
         await().until(() -> run(a, "why billing").out().contains("d failed: "));
 
         assertThat(run(a, "why billing").out())
-            .containsPattern("b-1 +a +critical +20\\S+Z +.*disk full\n")
-            .containsPattern("b-2 +d +lost +20\\S+Z +d failed: ")
-            .contains("billing has no healthy instance; b-1 on a is out, like 1 more");
+            .containsPattern("b-1 +a +127.0.0.1:0 +no +critical +20\\S+Z +.*disk full\n")
+            .containsPattern("b-2 +d +127.0.0.1:0 +no +lost +20\\S+Z +d failed: ")
+            .contains("billing has no available instance (1 lost, 1 critical).");
         assertThat(run(a, "why billing --json").out()).contains("\"Status\":\"lost\"");
         assertThat(run(a, "why " + b.name() + "-unknown").exitCode()).isEqualTo(6);
         await().until(() -> run(a, "status").out().contains("1 service down (mail)"));
@@ -71,10 +74,10 @@ class DiagnosisCommandsTest {
             await().until(() -> run(peer, "services --node c").out().contains("web"));
           }
         } // c stops without leaving the cluster
-        String conclusion =
-            "web has 1 of 2 instances healthy; web on c is suspect"
-                + " (c is suspected to have failed, so callers prefer other instances).";
-        await().untilAsserted(() -> assertThat(run(a, "why web").out()).contains(conclusion));
+        String row = "no +suspect +20\\S+Z +c is suspected to have failed; callers prefer other";
+        await().untilAsserted(() -> assertThat(run(a, "why web").out()).containsPattern(row));
+        assertThat(run(a, "why web").out()).contains("1 of 2 instances available (1 suspect).");
+        assertThat(run(a, "services web").out()).containsPattern("passing \\(suspect\\) +no");
         await().until(() -> run(a, "status").out().contains("2 alive, 1 suspect (c)"));
 
         assertThat(run(a, "force-leave c").out()).contains("marked c as left");
@@ -99,8 +102,48 @@ class DiagnosisCommandsTest {
 
         await()
             .untilAsserted(
-                () -> assertThat(run(a, "why web").out()).contains("web on b is suspect"));
+                () ->
+                    assertThat(run(a, "why web").out())
+                        .containsPattern("web +b .* b is suspected"));
+        assertThat(run(a, "services --node b").out()).containsPattern("web +web +b ");
       }
+    }
+  }
+
+  @Test
+  void why_connects_to_available_instances_and_sends_nothing() throws Exception {
+    try (Agent agent = Agents.start("a", "");
+        ServerSocket server = new ServerSocket(0, 0, InetAddress.getLoopbackAddress())) {
+      int closed = Ports.free();
+      String web = "{'Name':'web','ID':'%s','Port':%s,'Check':{'TTL':'1h','Status':'%s'}}";
+      Agents.put(agent, "service/register", web.formatted("up", server.getLocalPort(), "passing"));
+      Agents.put(agent, "service/register", web.formatted("deaf", closed, "passing"));
+      assertThat(run(agent, "why web --no-connect").out()).contains("all instances are available");
+      Agents.put(agent, "service/register", web.formatted("ill", closed, "critical"));
+
+      Result why = run(agent, "why web");
+      assertThat(why.exitCode()).isZero();
+      assertThat(why.out())
+          .containsPattern("up +a +\\S+ +yes +ok +passing")
+          .containsPattern("ill +a +\\S+ +no +critical")
+          .contains(
+              "DNS returns 2 of 3 instances of web.",
+              "deaf on a passes its check, but 127.0.0.1:" + closed + " refuses connections");
+      try (Socket caller = server.accept()) {
+        assertThat(caller.getInputStream().read()).isEqualTo(-1);
+      }
+    }
+  }
+
+  @Test
+  void a_service_whose_last_owner_left_is_not_down() throws Exception {
+    try (Agent a = Agents.start("a", "");
+        Agent b = Agents.start("b", "--join " + Agents.gossip(a))) {
+      Agents.put(b, "service/register", "{'Name':'batch'}");
+      await().until(() -> run(a, "services").out().contains("batch"));
+      b.leave().join();
+      await().until(() -> run(a, "why batch").out().contains("went away when b left"));
+      assertThat(run(a, "status").out()).doesNotContain("down");
     }
   }
 
@@ -208,7 +251,7 @@ class DiagnosisCommandsTest {
 
       run(agent, "maint --service web --reason upgrade");
       assertThat(run(agent, "maint").out()).containsPattern("web +upgrade\n");
-      assertThat(run(agent, "why web").out()).contains("no healthy instance", "upgrade");
+      assertThat(run(agent, "why web").out()).contains("no available instance", "upgrade");
     }
   }
 }

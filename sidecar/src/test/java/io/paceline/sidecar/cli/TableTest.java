@@ -3,6 +3,7 @@ package io.paceline.sidecar.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine.Help.Ansi;
 
@@ -58,14 +59,14 @@ class TableTest {
   @Test
   void services_show_meta_as_their_txt_record_does() {
     String json =
-        "[{\"Service\":\"web\",\"ID\":\"w1\",\"Node\":\"a\",\"Address\":\"10.0.0.1\","
+        "[{\"Service\":\"web\",\"ID\":\"w1\",\"Member\":\"a\",\"Address\":\"10.0.0.1\","
             + "\"Port\":80,\"Tags\":[\"v1\",\"v2\"],\"Meta\":{\"path\":\"/\",\"tls\":\"\"},"
-            + "\"Status\":\"passing\"}]";
-    assertThat(ServicesCommand.table(json))
+            + "\"Status\":\"passing\",\"State\":\"passing\"}]";
+    assertThat(ServicesCommand.table(json, Set.of()))
         .isEqualTo(
             """
-            SERVICE  ID  NODE  ADDRESS      STATUS   TAGS   META
-            web      w1  a     10.0.0.1:80  passing  v1,v2  path=/,tls=
+            SERVICE  ID  NODE  ADDRESS      STATUS   DNS  TAGS   META
+            web      w1  a     10.0.0.1:80  passing  yes  v1,v2  path=/,tls=
             """);
   }
 

@@ -120,8 +120,8 @@ class ClusterIT {
     c.cli("register", "--name", "api", "--id", "x", "--port", "1", "--tag", "v1", "--meta", "k=v");
     await().until(() -> a.cli("services").out().contains("api"));
     assertThat(a.cli("services").out())
-        .containsPattern("SERVICE +ID +NODE +ADDRESS +STATUS +TAGS +META\n")
-        .containsPattern("api +x +c +127.0.0.1:1 +passing +v1 +k=v\n");
+        .containsPattern("SERVICE +ID +NODE +ADDRESS +STATUS +DNS +TAGS +META\n")
+        .containsPattern("api +x +c +127.0.0.1:1 +passing +yes +v1 +k=v\n");
     assertThat(json(a.cli("services", "--json", "another"))).isEmpty();
     JsonObject instance =
         json(a.cli("services", "--json", "another", "api")).get(0).getAsJsonObject();

@@ -17,6 +17,7 @@ import java.util.logging.Level;
 import org.jspecify.annotations.Nullable;
 import org.openqa.selenium.By;
 import org.openqa.selenium.Keys;
+import org.openqa.selenium.WindowType;
 import org.openqa.selenium.chrome.ChromeDriver;
 import org.openqa.selenium.chrome.ChromeDriverService;
 import org.openqa.selenium.chrome.ChromeOptions;
@@ -61,6 +62,30 @@ final class HeadlessBrowser implements AutoCloseable {
 
   void open(String url) {
     chromium.get(url);
+  }
+
+  /** Opens another window, and makes it the current one. Unlike tabs, all windows are visible. */
+  void openWindow(String url) {
+    chromium.switchTo().newWindow(WindowType.WINDOW).get(url);
+  }
+
+  /** Runs the action in each window. */
+  void inEachWindow(Runnable action) {
+    for (String window : chromium.getWindowHandles()) {
+      chromium.switchTo().window(window);
+      action.run();
+    }
+  }
+
+  void closeOtherWindows() {
+    String kept = chromium.getWindowHandle();
+    inEachWindow(
+        () -> {
+          if (!chromium.getWindowHandle().equals(kept)) {
+            chromium.close();
+          }
+        });
+    chromium.switchTo().window(kept);
   }
 
   /** Navigates to another view of the open page. */

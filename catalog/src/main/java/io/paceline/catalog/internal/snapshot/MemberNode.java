@@ -39,6 +39,11 @@ public final class MemberNode {
     return node.name().equals(member) || registrant(node).filter(member::equals).isPresent();
   }
 
+  /** Returns the one name that operators see for a member and its node in Consul: the member's. */
+  public static String hostName(NodeEntry node) {
+    return registrant(node).orElse(node.name());
+  }
+
   /** Returns the name of the member that registered this node in Consul, if any. */
   public static Optional<String> registrant(NodeEntry node) {
     return node.meta().containsKey("agentless")

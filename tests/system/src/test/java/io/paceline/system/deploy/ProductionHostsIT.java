@@ -368,7 +368,7 @@ final class ProductionHostsIT {
     eventually(
         () ->
             assertThat(first.sh("paceline why web"))
-                .contains("web has no healthy instance", "Connection refused"));
+                .contains("web has no available instance", "Connection refused"));
   }
 
   private String query(String expression) {

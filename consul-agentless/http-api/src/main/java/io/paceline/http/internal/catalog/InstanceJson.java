@@ -1,9 +1,9 @@
 package io.paceline.http.internal.catalog;
 
 import com.google.gson.annotations.SerializedName;
-import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.internal.snapshot.MemberNode;
 import io.paceline.consul.internal.json.ServiceExtras;
 import java.util.List;
 import java.util.Map;
@@ -14,12 +14,14 @@ public record InstanceJson(
     String service,
     @SerializedName("ID") String id,
     String node,
+    String member,
     String address,
     int port,
     String transport,
     List<String> tags,
     Map<String, String> meta,
     String status,
+    String state,
     boolean suspect,
     @Nullable Boolean maintenance,
     @Nullable String zone,
@@ -35,14 +37,16 @@ public record InstanceJson(
         instance.service(),
         instance.id(),
         entry.node().name(),
+        MemberNode.hostName(entry.node()),
         entry.address(),
         instance.port(),
         instance.transport().label(),
         instance.tags(),
         instance.meta(),
         instance.health().text(),
+        InstanceState.of(entry).text(),
         entry.isSuspect(),
-        instance.checks().stream().anyMatch(CheckReport::isMaintenance) ? true : null,
+        InstanceState.ofChecks(entry) == InstanceState.MAINTENANCE ? true : null,
         extras.zone(),
         extras.warmUp(),
         extras.startedAt(),

@@ -99,7 +99,8 @@ public final class PacelineApi {
         .build();
   }
 
-  private static int max(HttpCall call) {
+  /** Parses {@code ?max}, which is unlimited by default. */
+  public static int max(HttpCall call) {
     String text = call.parameter("max").orElse("");
     if (text.isEmpty()) {
       return Integer.MAX_VALUE;

@@ -1,6 +1,7 @@
 package io.paceline.http.internal.cluster;
 
 import io.paceline.catalog.Bytes;
+import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.internal.registry.RegisteredService;
@@ -104,7 +105,9 @@ public final class CoordinateApi {
     CatalogRead read = new CatalogRead(call, agent);
     Map<String, Coord> visible = external();
     members.forEach((name, at) -> visible.put(name, Coord.of(at)));
-    visible.keySet().removeIf(name -> read.catalog().node(name).filter(read::admits).isEmpty());
+    // Consul's catalog has a member's node under another name, or not at all.
+    CatalogSnapshot gossip = node.catalog().snapshot();
+    visible.keySet().removeIf(name -> gossip.node(name).filter(read::admits).isEmpty());
     if (!call.rest().isEmpty()) {
       visible.keySet().removeIf(name -> !Names.equal(name, call.rest()));
       if (visible.isEmpty()) {

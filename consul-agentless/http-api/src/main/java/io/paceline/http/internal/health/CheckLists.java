@@ -143,7 +143,7 @@ public final class CheckLists {
    * supply it, because output takes up to 5 minutes to reach the gossip catalog and is never
    * written to Consul.
    */
-  private CheckReport withLatestOutput(ServiceEntry entry, CheckReport check) {
+  public CheckReport withLatestOutput(ServiceEntry entry, CheckReport check) {
     if (!MemberNode.isOf(self, entry.node())) {
       return check;
     }

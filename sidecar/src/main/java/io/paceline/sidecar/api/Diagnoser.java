@@ -1,0 +1,113 @@
+package io.paceline.sidecar.api;
+
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.internal.eligibility.SelectionContext;
+import io.paceline.catalog.internal.lookup.DefaultServiceCatalog;
+import io.paceline.catalog.internal.snapshot.Difference;
+import io.paceline.common.internal.validation.Names;
+import io.paceline.dns.DnsConfig;
+import io.paceline.dns.internal.zone.ServiceAnswers;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/** Gathers the inputs of {@link ServiceDiagnosis}. Thread-safe. */
+public final class Diagnoser {
+  private final DefaultServiceCatalog catalog;
+  private final boolean isGossip;
+  private final ServiceHistory history;
+  private final ServiceAnswers dns;
+
+  /**
+   * Creates a diagnoser.
+   *
+   * @param catalog the catalog that lookups read
+   * @param isGossip whether that is the catalog that the history follows, rather than Consul's
+   */
+  public Diagnoser(
+      DefaultServiceCatalog catalog, boolean isGossip, ServiceHistory history, DnsConfig dns) {
+    this.catalog = catalog;
+    this.isGossip = isGossip;
+    this.history = history;
+    this.dns = new ServiceAnswers(dns);
+  }
+
+  DefaultServiceCatalog catalog() {
+    return catalog;
+  }
+
+  ServiceHistory history() {
+    return history;
+  }
+
+  /** Returns what the agent knows now, for a DNS client on its own host. */
+  Evidence evidence() {
+    SelectionContext client =
+        SelectionContext.builder(Instant.now()).roundTrips(catalog.caller().roundTrips()).build();
+    return new Evidence(catalog.snapshot(), isGossip, history.past(), dns, client);
+  }
+
+  /** The inputs of all diagnoses at one moment. The sets of services have lowercase names. */
+  record Evidence(
+      CatalogSnapshot catalog,
+      boolean isGossip,
+      ServiceHistory.Past past,
+      ServiceAnswers dns,
+      SelectionContext client) {
+
+    ServiceDiagnosis diagnose(String service) {
+      // Two reads of the gossip catalog differ only in their age, which is no finding.
+      List<ServiceEntry> announced =
+          isGossip ? List.of() : past.gossip().service(service).entries();
+      return ServiceDiagnosis.of(catalog.service(service), announced, past, dns, client);
+    }
+
+    List<ServiceAnswers.ServiceName> dnsNames(String service) {
+      return dns.names(catalog.service(service), client);
+    }
+
+    boolean isKnownByName(String service) {
+      return catalog.unknownServices().stream()
+          .anyMatch(view -> Names.equal(view.service(), service));
+    }
+
+    Set<String> services() {
+      Set<String> names = new TreeSet<>(past.missingServices());
+      Stream.of(catalog.services(), catalog.unknownServices(), past.gossip().services())
+          .forEach(views -> views.forEach(view -> names.add(Names.lowerCase(view.service()))));
+      return names;
+    }
+
+    /** Returns the services whose diagnosis may differ from the earlier one. */
+    Set<String> changedSince(Evidence earlier) {
+      Set<String> names = new HashSet<>();
+      if (!catalog.freshness().equals(earlier.catalog.freshness())) {
+        names.addAll(earlier.services());
+        names.addAll(services());
+      }
+      Stream.of(
+              Difference.ofServices(earlier.catalog.services(), catalog.services()),
+              Difference.ofServices(earlier.catalog.unknownServices(), catalog.unknownServices()),
+              Difference.ofServices(earlier.past.gossip().services(), past.gossip().services()))
+          .flatMap(List::stream)
+          .forEach(change -> names.add(Names.lowerCase(change.latest().service())));
+      Stream.concat(earlier.past.missingServices().stream(), past.missingServices().stream())
+          .filter(name -> !missesTheSame(earlier, name))
+          .forEach(names::add);
+      return names;
+    }
+
+    private boolean missesTheSame(Evidence earlier, String service) {
+      return past.lost(service).equals(earlier.past.lost(service))
+          && past.down(service).equals(earlier.past.down(service))
+          && catalog
+              .service(service)
+              .freshness()
+              .equals(earlier.catalog.service(service).freshness());
+    }
+  }
+}

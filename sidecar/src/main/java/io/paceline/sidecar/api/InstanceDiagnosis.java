@@ -1,0 +1,132 @@
+package io.paceline.sidecar.api;
+
+import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.internal.eligibility.Availability;
+import io.paceline.catalog.internal.snapshot.MemberNode;
+import io.paceline.dns.internal.records.SrvRecords;
+import io.paceline.dns.internal.zone.ServiceAnswers.Outcome;
+import io.paceline.http.internal.catalog.InstanceState;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The diagnosis of one instance.
+ *
+ * @param outcome what DNS does with the instance, or null if the catalog does not have it
+ * @param hasFailed whether the instance's member has failed. Consul still lists such an instance
+ * @param since when this agent saw the instance enter its state, or null if it is passing or only
+ *     Consul knows it
+ */
+record InstanceDiagnosis(
+    ServiceEntry entry,
+    InstanceState state,
+    @Nullable Outcome outcome,
+    boolean hasFailed,
+    @Nullable Instant since) {
+
+  String member() {
+    return MemberNode.hostName(entry.node());
+  }
+
+  /** Returns whether DNS returns the instance for the service's name. */
+  boolean isAvailable() {
+    return outcome == Outcome.RETURNED;
+  }
+
+  /** Returns whether some lookup finds the instance, if only by datacenter or over HTTP. */
+  boolean isServing() {
+    return isAvailable() || outcome == Outcome.OTHER_DATACENTER || outcome == Outcome.NO_NAME;
+  }
+
+  boolean isProblem() {
+    return state.isProblem() || outcome == Outcome.TOO_STALE || outcome == Outcome.NO_ADDRESS;
+  }
+
+  /**
+   * Returns what is unusual about the instance, apart from its checks.
+   *
+   * @param cause why the instance's member has failed, if that is known
+   */
+  List<String> remarks(Optional<String> cause) {
+    List<String> remarks = new ArrayList<>();
+    if (hasFailed) {
+      remarks.add(member() + " failed" + cause.map(text -> ": " + text).orElse(""));
+    } else if (entry.isSuspect()) {
+      remarks.add(suspicion());
+    }
+    if (entry.instance().drainingUntil().isPresent()) {
+      remarks.add("it is draining");
+    }
+    ofDns().ifPresent(remarks::add);
+    return remarks;
+  }
+
+  /** A member's node in Consul is also demoted if the member has withdrawn the instance. */
+  private String suspicion() {
+    boolean isWithdrawn = since == null && MemberNode.registrant(entry.node()).isPresent();
+    return member()
+        + (isWithdrawn ? " has changed or withdrawn it" : " is suspected to have failed");
+  }
+
+  private Optional<String> ofDns() {
+    if (outcome == null) {
+      return Optional.of("lookups come from Consul, and this agent has not seen it there")
+          .filter(text -> state == InstanceState.UNPUBLISHED);
+    }
+    return switch (outcome) {
+      case RETURNED -> ofReturned();
+      case OTHER_DATACENTER ->
+          Optional.of("DNS returns it only for names in its datacenter, " + entry.node().dc());
+      case NO_NAME -> Optional.of("the service's name is too long for DNS, or reserved there");
+      case NO_ADDRESS -> Optional.of("it has no address");
+      case UNHEALTHY ->
+          Optional.of("DNS returns only passing instances (--dns-only-passing)")
+              .filter(text -> InstanceState.ofChecks(entry) == InstanceState.WARNING);
+      case OUTRANKED -> Optional.of("callers prefer other instances");
+      case TOO_FAR -> Optional.of("DNS prefers instances nearer to this host (--dns-near)");
+      case TOO_STALE -> Optional.of("the catalog is more stale than DNS is configured to allow");
+    };
+  }
+
+  private Optional<String> ofReturned() {
+    if (weight() == 0) {
+      return Optional.of("its weight is 0, so callers use it only as a last resort");
+    }
+    return Optional.of("DNS returns it because no instance is better")
+        .filter(text -> Availability.of(entry) != Availability.NORMAL);
+  }
+
+  int weight() {
+    return SrvRecords.configuredWeight(entry);
+  }
+
+  /** Returns the checks that fail and the {@link #remarks}, on one line. */
+  String reason(List<CheckReport> checks, Optional<String> cause) {
+    List<String> parts = new ArrayList<>();
+    checks.stream()
+        .filter(check -> InstanceState.of(check) != InstanceState.PASSING)
+        .sorted(Comparator.comparing(InstanceState::of))
+        .forEach(check -> parts.add(describe(check)));
+    parts.addAll(remarks(cause));
+    return String.join("; ", parts);
+  }
+
+  private static String describe(CheckReport check) {
+    String output = output(check).replaceAll("\\s+", " ");
+    boolean namesNode = check.isNodeCheck() && !check.isMaintenance();
+    return (namesNode ? "node check " : "")
+        + check.name()
+        + ": "
+        + (output.isEmpty() ? "no output" : output);
+  }
+
+  /** A maintenance check keeps its reason in its notes. */
+  static String output(CheckReport check) {
+    return (check.output().isEmpty() ? check.notes() : check.output()).strip();
+  }
+}

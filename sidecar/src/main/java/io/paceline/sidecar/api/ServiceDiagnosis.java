@@ -1,0 +1,173 @@
+package io.paceline.sidecar.api;
+
+import static java.util.stream.Collectors.joining;
+
+import io.paceline.catalog.Freshness;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceView;
+import io.paceline.catalog.internal.eligibility.SelectionContext;
+import io.paceline.dns.internal.zone.ServiceAnswers;
+import io.paceline.http.internal.catalog.InstanceState;
+import io.paceline.sidecar.api.ServiceHistory.Down;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * Says of each instance of a service whether DNS returns it, why not, since when, and where it
+ * runs. The status page and the commands display this result and derive nothing, so that they agree
+ * with each other and with DNS.
+ *
+ * @param down how the service lost its last instance in gossip, if it did
+ * @param validUntilEpochMillis when the diagnosis may change although its inputs do not
+ */
+record ServiceDiagnosis(
+    String service,
+    Freshness freshness,
+    List<InstanceDiagnosis> instances,
+    Optional<Down> down,
+    long validUntilEpochMillis) {
+
+  /** The state of a whole service. */
+  enum Status {
+    /** The service's last instances went away with members that failed. */
+    DOWN,
+    /** No instance is serving, and that is not intended. */
+    CRITICAL,
+    /** The catalog cannot tell whether the service has instances. */
+    UNKNOWN,
+    /** Some instances have a problem. */
+    WARNING,
+    MAINTENANCE,
+    PASSING,
+    ABSENT
+  }
+
+  /**
+   * Diagnoses a service.
+   *
+   * @param view the service in the catalog that lookups read
+   * @param announced the instances in gossip, if lookups read another catalog
+   * @param past what this agent has seen in gossip
+   * @param client the DNS client to answer for
+   */
+  static ServiceDiagnosis of(
+      ServiceView view,
+      List<ServiceEntry> announced,
+      ServiceHistory.Past past,
+      ServiceAnswers dns,
+      SelectionContext client) {
+    ServiceAnswers.Answer answer = dns.of(view, client);
+    Map<InstanceKey, ServiceHistory.Change> lost = new HashMap<>();
+    past.lost(view.service()).forEach(change -> lost.put(change.key(), change));
+
+    List<InstanceDiagnosis> instances = new ArrayList<>(view.entries().size());
+    for (ServiceEntry entry : view.entries()) {
+      InstanceState state = InstanceState.of(entry);
+      ServiceHistory.Change loss = lost.isEmpty() ? null : lost.get(InstanceKey.of(entry));
+      instances.add(
+          new InstanceDiagnosis(
+              entry,
+              state,
+              answer.outcomes().get(entry),
+              /* hasFailed= */ loss != null,
+              loss != null ? loss.at() : past.since(entry, state)));
+    }
+
+    if (!announced.isEmpty() || !lost.isEmpty()) {
+      Set<InstanceKey> seen = new HashSet<>();
+      view.entries().forEach(entry -> seen.add(InstanceKey.of(entry)));
+      for (ServiceEntry entry : announced) {
+        if (seen.add(InstanceKey.of(entry))) {
+          instances.add(new InstanceDiagnosis(entry, InstanceState.UNPUBLISHED, null, false, null));
+        }
+      }
+      for (ServiceHistory.Change loss : past.lost(view.service())) {
+        if (seen.add(loss.key())) {
+          instances.add(
+              new InstanceDiagnosis(loss.outline(), InstanceState.LOST, null, true, loss.at()));
+        }
+      }
+    }
+    Optional<Down> down = past.down(view.service());
+    String name =
+        instances.isEmpty()
+            ? down.map(Down::service).orElse(view.service())
+            : instances.get(0).entry().instance().service();
+    return new ServiceDiagnosis(
+        name, view.freshness(), instances, down, answer.validUntilEpochMillis());
+  }
+
+  Status status() {
+    if (freshness.isUnknown() && all(instance -> instance.outcome() == null)) {
+      return Status.UNKNOWN;
+    }
+    if (instances.isEmpty() && down.filter(Down::hasFailed).isEmpty()) {
+      return freshness.isCurrent() ? Status.ABSENT : Status.UNKNOWN;
+    }
+    boolean hasProblem = instances.stream().anyMatch(InstanceDiagnosis::isProblem);
+    if (instances.stream().anyMatch(InstanceDiagnosis::isServing)) {
+      return hasProblem ? Status.WARNING : Status.PASSING;
+    }
+    if (all(InstanceDiagnosis::hasFailed)) {
+      return Status.DOWN;
+    }
+    return all(instance -> instance.state() == InstanceState.MAINTENANCE)
+        ? Status.MAINTENANCE
+        : Status.CRITICAL;
+  }
+
+  private boolean all(Predicate<InstanceDiagnosis> test) {
+    return instances.stream().allMatch(test);
+  }
+
+  long available() {
+    return instances.stream().filter(InstanceDiagnosis::isAvailable).count();
+  }
+
+  /** Returns how many instances are in each state. */
+  Map<InstanceState, Integer> states() {
+    Map<InstanceState, Integer> counts = new EnumMap<>(InstanceState.class);
+    instances.forEach(instance -> counts.merge(instance.state(), 1, Integer::sum));
+    return counts;
+  }
+
+  /** Sums up the diagnosis, in words that follow the service's name. */
+  String verdict() {
+    if (status() == Status.UNKNOWN) {
+      return "is not known: " + freshness.reason();
+    }
+    if (instances.isEmpty()) {
+      return down.map(ServiceDiagnosis::lastSeen).orElse("is not registered");
+    }
+    String unusual =
+        states().entrySet().stream()
+            .filter(state -> state.getKey() != InstanceState.PASSING)
+            .map(state -> state.getValue() + " " + state.getKey().text())
+            .collect(joining(", "));
+    long available = available();
+    if (unusual.isEmpty() && available == instances.size()) {
+      return "is healthy: all instances are available";
+    }
+    String count =
+        available == 0
+            ? "has no available instance"
+            : "has %s of %s instances available".formatted(available, instances.size());
+    return unusual.isEmpty() ? count : count + " (" + unusual + ")";
+  }
+
+  private static String lastSeen(Down last) {
+    return "has no instance: the last one went away when %s %s at %s"
+        .formatted(
+            last.node(),
+            last.hasFailed() ? "failed" : "left",
+            last.since().truncatedTo(ChronoUnit.SECONDS));
+  }
+}

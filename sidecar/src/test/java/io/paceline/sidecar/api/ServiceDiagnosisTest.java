@@ -1,0 +1,248 @@
+package io.paceline.sidecar.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
+
+import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.Freshness;
+import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.SuspicionLevel;
+import io.paceline.catalog.Weights;
+import io.paceline.catalog.internal.lookup.DefaultServiceCatalog;
+import io.paceline.catalog.internal.snapshot.FreshnessCause;
+import io.paceline.catalog.internal.snapshot.InstanceBuilder;
+import io.paceline.catalog.internal.snapshot.SnapshotBuilder;
+import io.paceline.catalog.internal.source.MemorySource;
+import io.paceline.consul.internal.mapping.NodeIdentity;
+import io.paceline.dns.DnsConfig;
+import io.paceline.dns.DnsServer;
+import io.paceline.http.internal.catalog.InstanceState;
+import io.paceline.sidecar.api.ServiceDiagnosis.Status;
+import io.paceline.testing.Randomized;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.xbill.DNS.DClass;
+import org.xbill.DNS.Message;
+import org.xbill.DNS.Name;
+import org.xbill.DNS.Record;
+import org.xbill.DNS.SRVRecord;
+import org.xbill.DNS.Section;
+import org.xbill.DNS.SimpleResolver;
+import org.xbill.DNS.Type;
+
+class ServiceDiagnosisTest {
+  private final SnapshotBuilder gossip = new SnapshotBuilder();
+  private final SnapshotBuilder served = new SnapshotBuilder();
+  private final MemorySource source = new MemorySource();
+  private final DefaultServiceCatalog catalog = DefaultServiceCatalog.open(source);
+  private Instant now = Instant.EPOCH;
+  private final ServiceHistory history =
+      new ServiceHistory(gossip::snapshot, member -> false, () -> now);
+  private final Diagnoser diagnoser =
+      new Diagnoser(catalog, /* isGossip= */ false, history, DnsConfig.builder().build());
+  private final SummaryFeed feed = new SummaryFeed();
+
+  ServiceDiagnosisTest() {
+    served.freshness(Freshness.CURRENT);
+  }
+
+  @AfterEach
+  void close() {
+    catalog.close();
+  }
+
+  @Randomized(rounds = 8, budgetSeconds = 5)
+  void the_available_instances_are_those_of_the_srv_answer(long seed) throws IOException {
+    Random random = new Random(seed);
+    random.nextLong(); // the first values of consecutive seeds are similar
+    DnsConfig config =
+        DnsConfig.builder()
+            .bind("127.0.0.1:0")
+            .recordLimit(0)
+            .onlyPassing(random.nextBoolean())
+            .allowStale(random.nextBoolean())
+            .near(random.nextBoolean())
+            .build();
+    catalog.setCaller("n0", from -> node -> node.charAt(1) % 3 * 0.01);
+    List<String> services = new ArrayList<>();
+    for (int i = 0; i < 30; i++) {
+      String service = "s" + i + List.of("", " B", ".c", "\u6ce8").get(random.nextInt(4));
+      services.add(service);
+      for (int port = random.nextInt(7); port > 0; port--) {
+        put(served, randomEntry(service, port, random));
+      }
+      if (random.nextInt(5) == 0) {
+        served.freshness(service, FreshnessCause.UNAVAILABLE.stale(System.nanoTime(), "outage"));
+      }
+    }
+    source.publish(served.snapshot());
+
+    Diagnoser.Evidence evidence = new Diagnoser(catalog, true, history, config).evidence();
+    try (DnsServer dns = DnsServer.start(config, catalog)) {
+      for (String service : services) {
+        List<Integer> available =
+            evidence.diagnose(service).instances().stream()
+                .filter(InstanceDiagnosis::isAvailable)
+                .map(instance -> instance.entry().port())
+                .toList();
+        assertThat(srvPorts(dns, evidence.dnsNames(service).get(0).name()))
+            .as("%s", catalog.snapshot().service(service).entries())
+            .containsExactlyInAnyOrderElementsOf(available);
+        assertThat(evidence.diagnose(service).instances())
+            .filteredOn(instance -> !instance.isAvailable())
+            .allSatisfy(instance -> assertThat(reason(instance)).isNotEmpty());
+      }
+    }
+  }
+
+  private static ServiceEntry randomEntry(String service, int port, Random random) {
+    HealthStatus health = HealthStatus.values()[Math.max(0, random.nextInt(5) - 2)];
+    InstanceBuilder instance =
+        instance(service, health)
+            .id("i" + port)
+            .port(port)
+            .weights(Weights.of(random.nextInt(3), random.nextInt(2)));
+    if (random.nextInt(4) == 0) {
+      instance.drainingUntil(Instant.now().plus(Duration.ofHours(1)));
+    }
+    int host = random.nextInt(8);
+    NodeEntry node =
+        NodeEntry.builder("n" + host, host == 6 ? "" : "10.0.0." + host, host == 7 ? "dc2" : "dc1")
+            .build();
+    return ServiceEntry.of(
+        instance.build(), node, SuspicionLevel.values()[Math.max(0, random.nextInt(5) - 2)]);
+  }
+
+  private static List<Integer> srvPorts(DnsServer dns, String name) throws IOException {
+    SimpleResolver resolver = new SimpleResolver(dns.address());
+    resolver.setTimeout(Duration.ofMinutes(1));
+    Record question = Record.newRecord(Name.fromString(name, Name.root), Type.SRV, DClass.IN);
+    return resolver.send(Message.newQuery(question)).getSection(Section.ANSWER).stream()
+        .map(record -> ((SRVRecord) record).getPort())
+        .toList();
+  }
+
+  @Test
+  void each_instance_counts_under_its_own_state() {
+    for (HealthStatus health : HealthStatus.values()) {
+      put(served, entry("web", health.text(), health));
+    }
+    assertThat(diagnose("web").verdict())
+        .isEqualTo("has 2 of 3 instances available (1 critical, 1 warning)");
+  }
+
+  @Test
+  void a_failed_member_and_its_node_in_consul_are_one_host() {
+    put(gossip, entry("web", "c3", HealthStatus.PASSING));
+    history.update();
+    gossip.remove("web", "c3", "web");
+    gossip.removeNode("c3");
+    NodeEntry inConsul =
+        NodeEntry.builder("paceline-c3", "10.0.0.1", "dc1")
+            .meta(NodeIdentity.meta("c3", "", 1, 1))
+            .build();
+    put(served, ServiceEntry.of(instance("web", HealthStatus.CRITICAL).build(), inConsul));
+
+    assertThat(diagnose("web").instances())
+        .extracting(InstanceDiagnosis::member, InstanceDiagnosis::hasFailed)
+        .containsExactly(tuple("c3", true));
+    assertThat(diagnose("web").status()).isEqualTo(Status.DOWN);
+  }
+
+  @Test
+  void an_instance_that_only_gossip_has_is_unpublished() {
+    put(gossip, entry("web", "a", HealthStatus.PASSING));
+    assertThat(diagnose("web").states()).containsOnlyKeys(InstanceState.UNPUBLISHED);
+    assertThat(diagnose("web").status()).isEqualTo(Status.CRITICAL);
+  }
+
+  @Test
+  void a_service_is_absent_only_if_the_catalog_is_current() {
+    assertThat(diagnose("web").status()).isEqualTo(Status.ABSENT);
+    served.freshness(FreshnessCause.LOADING.unknown("not read"));
+    assertThat(diagnose("web").verdict()).isEqualTo("is not known: not read");
+  }
+
+  @Test
+  void since_outlasts_the_events_and_a_suspicion() {
+    ServiceEntry warning = entry("web", "a", HealthStatus.WARNING);
+    put(served, warning);
+    put(gossip, warning);
+    history.update();
+    now = now.plusSeconds(60);
+    put(gossip, ServiceEntry.of(warning.instance(), warning.node(), SuspicionLevel.CONFIRMED));
+    for (int i = 0; i < 300; i++) {
+      put(gossip, entry("noise" + i, "a", HealthStatus.PASSING));
+      history.update();
+    }
+    put(gossip, warning);
+    assertThat(diagnose("web").instances().get(0).since()).isEqualTo(Instant.EPOCH);
+  }
+
+  @Test
+  void the_feed_sends_only_the_services_that_changed_or_disappeared() {
+    List.of("web", "db", "mail")
+        .forEach(name -> put(served, entry(name, "a", HealthStatus.PASSING)));
+    SummaryFeed.Update first = poll(0);
+    assertThat(first.services()).hasSize(3);
+    assertThat(poll(first.version()).services()).isEmpty();
+
+    put(served, entry("web", "a", HealthStatus.CRITICAL));
+    served.remove("db", "a", "db");
+    poll(0); // another tab
+    assertThat(poll(first.version()).services())
+        .extracting(ServiceSummary::service, ServiceSummary::status)
+        .containsExactlyInAnyOrder(tuple("web", "critical"), tuple("db", "absent"));
+  }
+
+  @Test
+  void a_client_that_missed_too_many_removals_gets_the_full_list() {
+    for (int i = 0; i <= SummaryFeed.MAX_ABSENT; i++) {
+      put(served, entry("s" + i, "a", HealthStatus.PASSING));
+    }
+    long version = poll(0).version();
+    served.snapshot().services().forEach(view -> served.replace(view.service(), List.of()));
+    SummaryFeed.Update update = poll(version);
+    assertThat(update.isComplete()).isTrue();
+    assertThat(update.services()).isEmpty();
+  }
+
+  private SummaryFeed.Update poll(long version) {
+    source.publish(served.snapshot());
+    return feed.after(version, diagnoser);
+  }
+
+  private ServiceDiagnosis diagnose(String service) {
+    source.publish(served.snapshot());
+    return diagnoser.evidence().diagnose(service);
+  }
+
+  private static String reason(InstanceDiagnosis instance) {
+    return instance.reason(instance.entry().instance().checks(), Optional.empty());
+  }
+
+  private static InstanceBuilder instance(String service, HealthStatus health) {
+    return InstanceBuilder.of(service)
+        .port(1)
+        .putCheckReport(CheckReport.builder("c", health).build());
+  }
+
+  private static ServiceEntry entry(String service, String node, HealthStatus health) {
+    return ServiceEntry.of(
+        instance(service, health).build(), NodeEntry.builder(node, "10.0.0.1", "dc1").build());
+  }
+
+  private static void put(SnapshotBuilder catalog, ServiceEntry entry) {
+    catalog.putNode(entry.node());
+    catalog.put(entry);
+  }
+}
