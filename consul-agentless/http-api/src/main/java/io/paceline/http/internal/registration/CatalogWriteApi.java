@@ -167,8 +167,10 @@ public final class CatalogWriteApi {
           CONFLICT,
           "node \"" + name + "\" is another member; send the request to the agent of that node");
     }
+    // The catalog is read first, because a concurrent registration reaches it after the registry.
+    boolean isListed = agent.ownedNodes().node(name).isPresent();
     Optional<String> own = ownExternal(name);
-    if (own.isEmpty() && agent.ownedNodes().node(name).isPresent()) {
+    if (isListed && own.isEmpty()) {
       throw new HttpProblem(
           CONFLICT,
           "node \""

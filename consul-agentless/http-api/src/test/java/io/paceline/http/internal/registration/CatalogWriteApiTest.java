@@ -13,6 +13,7 @@ import io.paceline.http.internal.TestAgent;
 import io.paceline.http.internal.routing.HttpReply;
 import io.paceline.testing.Promise;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -48,6 +49,15 @@ class CatalogWriteApiTest {
 
   private static String text(JsonObject object, String name) {
     return object.get(name).getAsString();
+  }
+
+  @Test
+  void concurrent_registrations_of_a_new_external_node_all_succeed() {
+    IntStream statuses =
+        IntStream.range(0, 200)
+            .parallel()
+            .map(i -> register("'Node': 'n" + i % 50 + "', 'Address': '10.0.0.8'"));
+    assertThat(statuses.toArray()).containsOnly(200);
   }
 
   @Test
