@@ -10,7 +10,9 @@ import io.paceline.catalog.ServiceView;
 import io.paceline.common.internal.collect.AsciiTrie;
 import io.paceline.common.internal.collect.SortedTree;
 import io.paceline.common.internal.validation.Names;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -180,11 +182,30 @@ public final class SnapshotBuilder {
 
   /** Returns the instances of these services on a node. */
   public static List<ServiceEntry> instancesAt(Collection<ServiceView> services, String node) {
-    EntryKey from = new EntryKey(node, "");
-    EntryKey to = new EntryKey(node + '\0', "");
-    return services.stream()
-        .flatMap(view -> SortedTree.of(view.entries(), EntryKey::of).range(from, to).stream())
-        .toList();
+    List<ServiceEntry> found = new ArrayList<>();
+    for (ServiceView view : services) {
+      List<ServiceEntry> entries = view.entries();
+      int at = firstNotBefore(entries, node);
+      while (at < entries.size() && entries.get(at).node().name().equals(node)) {
+        found.add(entries.get(at++));
+      }
+    }
+    return Collections.unmodifiableList(found);
+  }
+
+  /** Returns where a node's instances begin, by binary search. */
+  private static int firstNotBefore(List<ServiceEntry> entries, String node) {
+    int low = 0;
+    int high = entries.size();
+    while (low < high) {
+      int middle = (low + high) >>> 1;
+      if (entries.get(middle).node().name().compareTo(node) < 0) {
+        low = middle + 1;
+      } else {
+        high = middle;
+      }
+    }
+    return low;
   }
 
   private Pending pending(String service) {
