@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * slots. A bitmap records which slots are occupied, so empty ones take no space. With 10,000 keys,
  * a lookup traverses three levels and an update copies three arrays of at most 32 references.
  * Sparse branches are not collapsed; a branch is removed only when it becomes empty. A separate
- * {@link SortedTree} maintains the sort order.
+ * {@link SortedTree} maintains the sort order. With that tree alone, the Java lookup of the {@code
+ * growth} benchmark takes twice as long: 41 ns instead of 20 among 2,000 services.
  *
  * <p>[1] P. Bagwell, "Ideal Hash Trees", EPFL 2001.
  */
