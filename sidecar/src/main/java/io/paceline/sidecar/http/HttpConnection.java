@@ -251,7 +251,10 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     } else if (streams.incrementAndGet() > HttpLimits.MAX_STREAMS) {
       streams.decrementAndGet();
       stream.close();
-      write(ctx, HttpReply.text(503, "too many open streams"), false);
+      write(
+          ctx,
+          HttpReply.text(503, "too many open streams; the limit is " + HttpLimits.MAX_STREAMS),
+          false);
     } else {
       streaming = StreamWriter.start(ctx, responses, reply, stream);
       closeWhenRevoked(ctx, asked.tokenIsCurrent());

@@ -126,7 +126,7 @@ class RegistrationTest {
 
   @Test
   void deep_nesting_is_rejected() {
-    assertProblem("{'Meta':" + "[".repeat(10_000), 400, "malformed JSON");
+    assertProblem("{'Meta':" + "[".repeat(10_000), 400, "more than 32 levels deep");
   }
 
   @Test
