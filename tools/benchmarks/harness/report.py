@@ -42,10 +42,14 @@ def split_averages(metric, series):
     return ({system: value for system, value in averages.items() if is_ours(system) == ours} for ours in (True, False))
 
 
+def ratio(value, best):
+    return f'**{value / best:.2f}**' if value > best else f'{value / best:.2f}'
+
+
 def ratios(metric, series):
     ours, theirs = split_averages(metric, series)
     best = min(theirs.values(), default=0)
-    return ' / '.join(f'**{value / best:.2f}**' if value > best else f'{value / best:.2f}' for value in ours.values() if best > 0)
+    return ' / '.join(ratio(value, best) for value in ours.values() if best > 0)
 
 
 def sample_count(series):
@@ -58,6 +62,8 @@ def markdown(headings, rows):
 
 
 def table(part, samples):
+    if hasattr(part, 'table'):
+        return part.table(samples)
     systems = [system for system in part.SYSTEMS if system in by_column(part, samples) and system != BASELINE]
     has_ratios = getattr(part, 'RATIOS', True)
     rows = [[f'{metric.title}, {metric.unit}', *(number(metric.average(series[system])) if system in series else '' for system in systems),
