@@ -36,6 +36,7 @@ final class Guarantees {
     MEMBERS_SURVIVE,
     ALWAYS_AN_ANSWER,
     NO_WORSE_THAN_GOSSIP,
+    FORWARDED_READS_AGREE,
     OWNER_KEEPS_ITS_NODE
   }
 
@@ -91,6 +92,9 @@ final class Guarantees {
   /** What gossip alone answered at the previous check. */
   private final Map<Lookup, ServiceView> gossipBefore = new HashMap<>();
 
+  /** Tracks when a member's watcher lists an instance that the member's lookups skip. */
+  private final Map<Host, ConsulOutage> watcherIsBehind = new HashMap<>();
+
   private final Set<Guarantee> examined = EnumSet.noneOf(Guarantee.class);
 
   Guarantees(World world) {
@@ -103,6 +107,7 @@ final class Guarantees {
     world.hosts.forEach(Host::recordMeetings);
     world.hosts.forEach(this::recordRefusal);
     world.hosts.forEach(this::checkNodeIsKept);
+    world.hosts.forEach(this::checkForwardedReads);
     for (Host viewer : world.hosts) {
       if (viewer.isRunning()) {
         World.SERVICES.forEach(service -> check(viewer, viewer.view(service)));
@@ -169,10 +174,48 @@ final class Guarantees {
     }
   }
 
+  /**
+   * Checks that a blocking client soon loses an instance that its owner has withdrawn in gossip
+   * during an outage, if it has another to use (rule A1).
+   */
+  private void checkForwardedReads(Host viewer) {
+    ConsulOutage behind =
+        watcherIsBehind.computeIfAbsent(viewer, host -> new ConsulOutage(world.time));
+    behind.set(viewer.isRunning() && hasNoticedOutage(viewer) && listsWithdrawnInstance(viewer));
+    if (behind.isOngoing() && behind.isUnchangedFor(IN_FLIGHT)) {
+      throw new Violation(
+          Guarantee.FORWARDED_READS_AGREE,
+          "%s forwards %s, but answers %s"
+              .formatted(
+                  viewer.name, forwarded(viewer), preferred(viewer.view(HttpWatcher.SERVICE))));
+    }
+  }
+
+  private boolean listsWithdrawnInstance(Host viewer) {
+    ServiceView gossip = viewer.gossipView(HttpWatcher.SERVICE).orElse(null);
+    if (gossip == null || !gossip.freshness().isCurrent()) {
+      return false;
+    }
+    List<String> listed = forwarded(viewer);
+    return !Collections.disjoint(listed, preferred(viewer.view(HttpWatcher.SERVICE)))
+        && endpointsOf(HttpWatcher.SERVICE).stream()
+            .filter(endpoint -> endpoint.owner.filter(viewer::knows).isPresent())
+            .map(Endpoint::toString)
+            .anyMatch(
+                endpoint -> listed.contains(endpoint) && !preferred(gossip).contains(endpoint));
+  }
+
+  private static List<String> forwarded(Host viewer) {
+    return viewer.process().watcher().flatMap(HttpWatcher::endpoints).orElse(List.of());
+  }
+
   private boolean cannotTrustConsul(Host viewer, ServiceView view) {
-    return view.freshness().isStale()
-        || Stream.of(world.consulDown, viewer.partitionedFromConsul)
-            .anyMatch(outage -> outage.isOngoing() && outage.isUnchangedFor(OUTAGE_NOTICED));
+    return view.freshness().isStale() || hasNoticedOutage(viewer);
+  }
+
+  private boolean hasNoticedOutage(Host viewer) {
+    return Stream.of(world.consulDown, viewer.partitionedFromConsul)
+        .anyMatch(outage -> outage.isOngoing() && outage.isUnchangedFor(OUTAGE_NOTICED));
   }
 
   /** A refusal lasts until the member has read from Consul again, even through an outage. */
@@ -343,6 +386,10 @@ final class Guarantees {
                 && offered(view).equals(alive)
                 && unsuspected(view).equals(alive);
         require(Guarantee.VIEWS_BECOME_EQUAL, equal, viewer, view, alive);
+        if (world.forwardsReads && service.equals(HttpWatcher.SERVICE)) {
+          List<String> listed = forwarded(viewer);
+          require(Guarantee.FORWARDED_READS_AGREE, listed.equals(alive), viewer, view, listed);
+        }
       }
       List<String> inConsul =
           array(world.consul.get("health/service/" + service + "?passing")).asList().stream()

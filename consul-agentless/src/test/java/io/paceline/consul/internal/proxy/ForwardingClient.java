@@ -20,8 +20,12 @@ public record ForwardingClient(ConsulProxy proxy, ConsulToken token) {
 
   /** Sends a blocking query. The URL must already have a parameter. */
   public CompletableFuture<RelayedResponse> watch(String url, RelayedResponse last) {
+    return watch(url, last, Duration.ofMinutes(5));
+  }
+
+  public CompletableFuture<RelayedResponse> watch(String url, RelayedResponse last, Duration wait) {
     String blocking = url + "&index=" + last.index().orElseThrow();
-    return proxy.send(request("GET", blocking, ""), Duration.ofMinutes(5));
+    return proxy.send(request("GET", blocking, ""), wait);
   }
 
   private ForwardedRequest request(String method, String url, String body) {
