@@ -25,8 +25,7 @@ public final class EcwidExample {
     billing.setPort(8080);
     consul.agentServiceRegister(billing); // written to the catalog, and kept there
 
-    // A stale read: any server answers it, even while Consul has no leader.
-    // The result is empty until the write above has reached that server.
+    // The leader answers this read, or any server while Consul has no leader.
     var request = HealthServicesRequest.newBuilder().setPassing(true);
     var response = consul.getHealthServices("billing", request.build());
     // endregion

@@ -110,7 +110,7 @@ public final class AgentSettings {
               "Consul",
               "consul-default-token-file",
               FILE,
-              "file with the ACL token to use when an HTTP request has no token")
+              "file with the ACL token for DNS, and for HTTP requests that have no token")
           .details("Consul calls this setting 'acl.tokens.default'.")
           .byDefault("Consul's anonymous token")
           .needs(Settings.CONSUL);

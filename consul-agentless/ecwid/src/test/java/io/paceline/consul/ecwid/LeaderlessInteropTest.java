@@ -16,7 +16,8 @@ import org.junit.jupiter.api.Test;
 @ConsulOverHttp
 final class LeaderlessInteropTest {
   @Test
-  void discovery_works_without_a_leader_where_the_plain_client_fails() throws IOException {
+  void discovery_works_without_a_leader_and_follows_own_changes_without_any_server()
+      throws IOException {
     List<ConsulProcess> cluster = ConsulProcess.startCluster(2);
     try (ConsulProcess lost = cluster.get(0);
         ConsulProcess survivor = cluster.get(1);
@@ -37,6 +38,15 @@ final class LeaderlessInteropTest {
       ConsulClient plain = new ConsulClient(address[0], Integer.parseInt(address[1]));
       assertThatThrownBy(() -> plain.getHealthServices("web", request))
           .hasMessageContaining("No cluster leader");
+
+      survivor.kill();
+      web.setPort(8081);
+      agentless.agentServiceRegister(web);
+      assertThat(agentless.getHealthServices("web", request).getValue())
+          .extracting(moved -> moved.getService().getPort())
+          .containsExactly(8081);
+      agentless.agentServiceDeregister("web");
+      await().until(() -> agentless.getHealthServices("web", request).getValue().isEmpty());
     }
   }
 }
