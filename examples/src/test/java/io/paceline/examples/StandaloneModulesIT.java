@@ -2,7 +2,9 @@ package io.paceline.examples;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.testing.ChildProcess;
 import io.paceline.testing.ConsulProcess;
+import io.paceline.testing.Extended;
 import io.paceline.testing.Interop;
 import io.paceline.testing.Repository;
 import io.paceline.testing.Shell;
@@ -17,6 +19,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -63,10 +66,44 @@ class StandaloneModulesIT {
     List<String> modules = List.of("gossip-core", "dnssd-bridge", "consul-agentless");
     for (String module : modules) {
       assertThat(jars(module))
-          .noneMatch(jar -> jar.matches("(micrometer|httpclient)-.*"))
+          .noneMatch(jar -> jar.matches("(micrometer|httpclient|jmdns)-.*"))
           .filteredOn(jar -> modules.stream().anyMatch(jar::contains))
           .hasSize(1);
     }
+  }
+
+  @Test
+  @Extended
+  void jlink_accepts_paceline() throws IOException {
+    String modulePath =
+        jars("paceline").stream()
+            .map(jar -> TARGET.resolve("lib").resolve(jar).toString())
+            .collect(Collectors.joining(File.pathSeparator));
+    Path image = directory.resolve("image");
+
+    run(
+        "jlink",
+        Path.of(System.getProperty("java.home")),
+        "--module-path=" + modulePath,
+        "--add-modules=io.paceline",
+        "--output=" + image);
+
+    assertThat(
+            run(
+                "java",
+                image,
+                "-cp",
+                TARGET.resolve("classes").toString(),
+                DnsExample.class.getName()))
+        .contains("8080");
+  }
+
+  private String run(String program, Path javaHome, String... arguments) throws IOException {
+    var command = new ProcessBuilder(javaHome.resolve("bin").resolve(program).toString());
+    command.command().addAll(List.of(arguments));
+    ChildProcess process = ChildProcess.start(command, directory.resolve(program + ".log"));
+    assertThat(process.awaitExit()).as(process::output).isZero();
+    return process.output();
   }
 
   private String runAlone(String module, Map<String, String> environment) throws IOException {
@@ -93,7 +130,7 @@ class StandaloneModulesIT {
             .map(Edge::of)
             .toList();
     Set<String> jars = new TreeSet<>();
-    String artifact = "paceline-" + module;
+    String artifact = module.equals("paceline") ? module : "paceline-" + module;
     follow(
         graph.stream().filter(e -> e.to.equals(artifact)).findFirst().orElseThrow(), graph, jars);
     return jars;

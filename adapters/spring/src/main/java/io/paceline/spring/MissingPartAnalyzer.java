@@ -14,7 +14,7 @@ import org.springframework.core.annotation.Order;
 @Order(0) // takes precedence over the generic StartupException analyzer
 final class MissingPartAnalyzer extends AbstractFailureAnalyzer<ClassNotFoundException> {
   private static final List<String> DNS_PACKAGES =
-      List.of("org.xbill.DNS.", "javax.jmdns.", "com.github.benmanes.caffeine.");
+      List.of("org.xbill.DNS.", "com.github.benmanes.caffeine.");
 
   @Override
   protected @Nullable FailureAnalysis analyze(Throwable failure, ClassNotFoundException cause) {

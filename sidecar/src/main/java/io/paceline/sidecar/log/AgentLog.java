@@ -59,7 +59,6 @@ public final class AgentLog extends ContextAwareBase implements Configurator {
     // it signs.
     Logger root = context.getLogger(Logger.ROOT_LOGGER_NAME);
     root.setLevel(Level.WARN);
-    context.getLogger("javax.jmdns").setLevel(Level.ERROR);
     context.getLogger(OURS).setLevel(stderrLevel);
 
     LayoutWrappingEncoder<ILoggingEvent> encoder = new LayoutWrappingEncoder<>();

@@ -116,7 +116,6 @@ class AgentLogTest {
     try {
       assertThat(LoggerFactory.getLogger("org.xbill.DNS.Message").isInfoEnabled()).isFalse();
       assertThat(LoggerFactory.getLogger("io.netty.X").isInfoEnabled()).isFalse();
-      assertThat(LoggerFactory.getLogger("javax.jmdns.X").isWarnEnabled()).isFalse();
     } finally {
       AgentLog.removeAppender(follower);
     }

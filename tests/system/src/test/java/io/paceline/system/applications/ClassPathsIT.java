@@ -161,7 +161,7 @@ class ClassPathsIT {
       throws IOException {
     assertLinksExceptFor(
         new SampleApp("spring", "boot-4,gateway,paceline", "app.Gateway"),
-        " needs (org/xbill|javax/jmdns|com/github/benmanes/caffeine)/");
+        " needs (org/xbill|com/github/benmanes/caffeine)/");
   }
 
   /** Frameworks prefer any of these HTTP clients to the JDK's when they find it (ADR 13). */

@@ -29,7 +29,7 @@ final class Linkage {
   private static final String UNCHECKED = "(\\[|java/|io/paceline/|com/google/auto/value/).*";
 
   /** The packages of optional dependencies, which are checked if the class path has them. */
-  private static final List<String> OPTIONAL = List.of("io/micrometer/core/");
+  private static final List<String> OPTIONAL = List.of("io/micrometer/core/", "javax/jmdns/");
 
   /** Constant pool tags (JVMS section 4.4). */
   private static final int UTF8 = 1,
