@@ -178,7 +178,8 @@ public final class VirtualNode {
 
   /** Returns the number of pending engine timers. */
   public int timers() {
-    return (int) new Internals(process().engine()).get("swim").call("timers").get("size").value();
+    Internals queue = new Internals(process().engine()).get("swim").call("timers");
+    return ((Collection<?>) queue.get("timers").value()).size();
   }
 
   /** Returns the current reading of the node's local clock. */
