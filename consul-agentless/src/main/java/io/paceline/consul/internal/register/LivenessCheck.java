@@ -69,9 +69,12 @@ final class LivenessCheck {
     return find(found).filter(check -> !check.is(HealthStatus.CRITICAL)).isPresent();
   }
 
-  /** Returns whether the check passes but is no session check, as on older servers. */
-  boolean isPassingWithoutSessionIn(List<CheckJson> found) {
-    return !isLostIn(found)
+  /**
+   * Returns whether the check is alive but is no session check, as on older servers. A peer's
+   * warning keeps the type on servers that have such checks, and drops it on the others.
+   */
+  boolean isAliveWithoutSessionIn(List<CheckJson> found) {
+    return isAliveIn(found)
         && find(found).filter(check -> "session".equals(check.type())).isEmpty();
   }
 

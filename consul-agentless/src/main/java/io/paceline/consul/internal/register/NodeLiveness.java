@@ -68,7 +68,7 @@ final class NodeLiveness {
             found -> {
               // Older servers ignore "session" checks, but readers would still trust them, so we
               // stop writing that type.
-              if (check.isPassingWithoutSessionIn(found)) {
+              if (check.isAliveWithoutSessionIn(found)) {
                 check.onSessionCheckIgnored();
               }
               return found;
