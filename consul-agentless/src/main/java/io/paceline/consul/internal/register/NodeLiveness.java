@@ -5,7 +5,6 @@ import io.paceline.consul.internal.driver.DriverFuture;
 import io.paceline.consul.internal.driver.DriverFuture.Done;
 import io.paceline.consul.internal.json.CheckJson;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * Makes the node alive in Consul, and finds out whether it is. A node is alive if it has its {@link
@@ -34,7 +33,7 @@ final class NodeLiveness {
 
   /** Returns whether the {@linkplain #adoptStatus adopted} status passes, and has its session. */
   DriverFuture<Boolean> hasStayedAlive() {
-    return check.isPassing() ? session.find().map(Optional::isPresent) : DriverFuture.of(false);
+    return check.isPassing() ? session.mayExist() : DriverFuture.of(false);
   }
 
   /** Opens the session, and makes the check pass. */
