@@ -2,10 +2,15 @@ package io.paceline.consul.internal.register;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.internal.lookup.DefaultServiceCatalog;
+import io.paceline.catalog.internal.snapshot.InstanceBuilder;
 import io.paceline.catalog.internal.snapshot.Origin;
+import io.paceline.catalog.internal.snapshot.SnapshotBuilder;
 import io.paceline.catalog.internal.source.MemorySource;
+import io.paceline.consul.internal.cluster.SingleNodeCluster;
 import io.paceline.consul.internal.gossip.FakeCluster;
 import java.util.List;
 import java.util.Map;
@@ -44,5 +49,29 @@ final class RegistryReaderTest {
 
     assertThat(selectedIds(first, second)).containsExactly("a");
     assertThat(selectedIds(second)).containsExactly("A");
+  }
+
+  @Test
+  void only_a_change_of_this_member_reads_its_instances_again() {
+    NodeConfig node = NodeConfig.of("a", "10.0.0.1");
+    NodeEntry self = NodeEntry.builder("a", "10.0.0.1", "").build();
+    NodeEntry peer = NodeEntry.builder("b", "10.0.0.2", "").build();
+    try (var cluster = new SingleNodeCluster(self, () -> null, instance -> {})) {
+      cluster.registry().register("web", 80);
+      ServiceInstance own = cluster.registry().registrations().get(0);
+      RegistryReader reader = new RegistryReader(cluster);
+      SnapshotBuilder catalog = new SnapshotBuilder();
+      DesiredState first = reader.read(node, catalog.snapshot());
+
+      catalog.putNode(peer);
+      catalog.put(ServiceEntry.of(InstanceBuilder.from(own).node("b").build(), peer));
+      assertThat(reader.read(node, catalog.snapshot())).isSameAs(first);
+
+      catalog.put(ServiceEntry.of(own, self));
+      assertThat(reader.read(node, catalog.snapshot())).isNotSameAs(first);
+
+      cluster.registry().register("db", 81);
+      assertThat(reader.read(node, catalog.snapshot()).services()).hasSize(2);
+    }
   }
 }
