@@ -1,6 +1,5 @@
 package io.paceline.consul.internal.json;
 
-import com.google.gson.annotations.SerializedName;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,10 +8,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record TxnOpJson(@Nullable NodeOp node, @Nullable CheckOp check) {
   /** A node operation in a transaction (Consul: {@code NodeTxnOp}). */
-  public record NodeOp(String verb, NodeVersion node) {}
-
-  /** Identifies a version of a node by its modify index. */
-  public record NodeVersion(@SerializedName("ID") String id, String node, long modifyIndex) {}
+  public record NodeOp(String verb, NodeJson node) {}
 
   /** A check operation in a transaction (Consul: {@code CheckTxnOp}). */
   public record CheckOp(String verb, CheckJson check) {}
@@ -22,9 +18,13 @@ public record TxnOpJson(@Nullable NodeOp node, @Nullable CheckOp check) {
     return new TxnOpJson(null, new CheckOp("cas", check));
   }
 
+  /** Returns an operation that writes a node only if its {@code ModifyIndex} is unchanged. */
+  public static TxnOpJson compareAndSet(NodeJson node) {
+    return new TxnOpJson(new NodeOp("cas", node), null);
+  }
+
   /** Returns an operation that deletes a node only if its {@code ModifyIndex} is unchanged. */
   public static TxnOpJson compareAndDelete(NodeJson node) {
-    NodeVersion version = new NodeVersion(node.id(), node.node(), node.modifyIndex());
-    return new TxnOpJson(new NodeOp("delete-cas", version), null);
+    return new TxnOpJson(new NodeOp("delete-cas", node), null);
   }
 }

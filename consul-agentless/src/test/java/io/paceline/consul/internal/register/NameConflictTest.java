@@ -6,13 +6,17 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.internal.snapshot.InstanceBuilder;
+import io.paceline.consul.internal.message.ConsulResponse;
 import io.paceline.consul.model.ConsulModel;
+import io.paceline.consul.model.ModelServer;
 import io.paceline.consul.model.VirtualDriver;
+import io.paceline.consul.model.VirtualDriver.Link;
 import io.paceline.testing.Promise;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -45,6 +49,14 @@ final class NameConflictTest {
 
     Twin register() {
       engine.setDesired(DesiredState.of(engine.desired().node(), List.of(web)));
+      return this;
+    }
+
+    /** Registers as an agent does, which needs its node even without services. */
+    Twin registerHost(ServiceInstance... services) {
+      driver.servers().monitor().watch(() -> {}); // the probes that a real agent's reaper starts
+      NodeConfig host = engine.desired().node().toBuilder().isHost(true).build();
+      engine.setDesired(DesiredState.of(host, List.of(services)).withNodeNeeded());
       return this;
     }
 
@@ -250,5 +262,141 @@ final class NameConflictTest {
 
     assertThat(seen).containsExactly(BLUE, "none");
     assertThat(consul.address(NODE)).isEqualTo("10.0.0.2");
+  }
+
+  /** Starts blue as a host on which an application holds a session. */
+  private void startHost() {
+    blue.registerHost(blue.web);
+    consul.time().runFor(Duration.ofMinutes(1));
+    consul.put(
+        "session/create", "{Node:'%s',Name:lock,NodeChecks:['app:liveness']}".formatted(NODE));
+    run(Duration.ofSeconds(1));
+  }
+
+  private void assertHostIsUnharmed() {
+    assertThat(seen).containsExactly(BLUE);
+    assertThat(consul.sessions()).as("the host's own, and the application's").isEqualTo(2);
+    assertThat(blue.engine.isComplete()).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  @Promise("A10")
+  void running_host_keeps_its_node_and_its_clone_says_why(boolean sessionChecks) {
+    if (sessionChecks) {
+      consul.enableSessionChecks();
+    }
+    startHost();
+    Twin clone = new Twin(2);
+    clone.registerHost(clone.web);
+    run(Duration.ofSeconds(10));
+    int settled = consul.raftEntries();
+
+    run(Duration.ofMinutes(2));
+
+    assertHostIsUnharmed();
+    assertThat(consul.raftEntries()).isEqualTo(settled);
+    assertThat(clone.engine.problem()).get().asString().contains("same name, at 10.0.0.1");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {500, 1_100, 1_500, 4_000, 20_000})
+  @Promise("A10")
+  void clone_that_leaves_at_any_time_does_not_remove_the_node(int millis) {
+    startHost();
+    blue.driver.latency = Duration.ofMillis(300);
+    Twin clone = new Twin(2).registerHost();
+    run(Duration.ofMillis(millis));
+
+    clone.engine.leave();
+    run(Duration.ofSeconds(30));
+
+    assertHostIsUnharmed();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1_000, 4_500})
+  void running_host_keeps_its_node_against_many_clones(int millisApart) {
+    startHost();
+    List<Twin> clones = new ArrayList<>();
+    for (int number = 2; number < 8; number++) {
+      clones.add(new Twin(number).registerHost());
+      run(Duration.ofMillis(millisApart));
+    }
+    run(Duration.ofSeconds(30));
+
+    assertHostIsUnharmed();
+    assertThat(clones).allMatch(clone -> clone.engine.hasConflict());
+  }
+
+  @Test
+  void clone_that_may_not_read_sessions_does_not_take_the_node() {
+    startHost();
+    Twin clone = new Twin(2).registerHost();
+    ConsulResponse.Headers filtered =
+        ConsulResponse.Headers.parse(Map.of("X-Consul-Results-Filtered-By-ACLs", "true")::get);
+    clone.driver.refusal =
+        request ->
+            Optional.of(new ConsulResponse(200, "[]", filtered))
+                .filter(hidden -> request.target().startsWith("/v1/session/node/"));
+
+    run(Duration.ofSeconds(30));
+
+    assertHostIsUnharmed();
+  }
+
+  @Test
+  void clone_that_starts_during_an_outage_gives_the_host_time_to_reconnect() {
+    startHost();
+    blue.driver.setLink(Link.REFUSED);
+    new Twin(2).registerHost();
+    consul.servers().forEach(ModelServer::kill);
+    run(Duration.ofSeconds(40));
+    consul.servers().forEach(ModelServer::start);
+    run(ConsulModel.ELECTION_TIME.plusSeconds(8));
+
+    blue.driver.setLink(Link.UP);
+    run(Duration.ofMinutes(1));
+
+    assertHostIsUnharmed();
+  }
+
+  @Test
+  @Promise("A10")
+  void killed_host_that_returns_at_another_address_does_not_wait_for_its_session_to_end() {
+    startHost();
+    blue.driver.close();
+    Twin moved = new Twin(2);
+    moved.registerHost(moved.web);
+
+    run(Duration.ofSeconds(7));
+
+    assertThat(seen).containsExactly(BLUE, GREEN);
+    assertThat(moved.engine.isComplete()).isTrue();
+  }
+
+  @Test
+  void host_that_restarts_at_its_address_takes_its_node_at_once() {
+    startHost();
+    blue.driver.close();
+    Twin again = new Twin(1);
+    again.registerHost(again.web);
+
+    run(Duration.ofSeconds(2));
+
+    assertThat(again.engine.isComplete()).isTrue();
+  }
+
+  @Test
+  void clone_takes_over_once_the_host_is_dead() {
+    startHost();
+    Twin clone = new Twin(2);
+    clone.registerHost(clone.web);
+    run(Duration.ofSeconds(10));
+
+    blue.driver.close();
+    run(Duration.ofSeconds(56));
+
+    assertThat(passing()).isEqualTo(GREEN);
   }
 }
