@@ -27,7 +27,7 @@ public final class MemberNode {
 
   /** The metadata keys that a member adds to its node in Consul. */
   public static final List<String> REGISTRANT_KEYS =
-      List.of("agentless", "member", "gossip", "generation", "incarnation");
+      List.of("agentless", "member", "gossip", "generation", "incarnation", "consul-version");
 
   private MemberNode() {}
 

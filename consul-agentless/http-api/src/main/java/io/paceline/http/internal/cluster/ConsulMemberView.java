@@ -2,6 +2,7 @@ package io.paceline.http.internal.cluster;
 
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.internal.snapshot.MemberNode;
+import io.paceline.consul.internal.message.ConsulVersion;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.http.internal.local.LocalAgent;
 import java.util.Map;
@@ -12,11 +13,6 @@ import java.util.TreeMap;
  * Consul clients expect. These tags are not gossiped. Thread-safe.
  */
 public final class ConsulMemberView {
-  /**
-   * The Consul version we report. The API is tested against responses recorded from this version.
-   */
-  static final String VERSION = "1.22.7";
-
   private final LocalAgent agent;
   private final boolean server;
 
@@ -47,7 +43,7 @@ public final class ConsulMemberView {
     Map<String, String> tags = new TreeMap<>(member.tags());
     tags.putIfAbsent("role", server ? "consul" : "node");
     tags.putIfAbsent("dc", datacenter);
-    tags.putIfAbsent("build", VERSION + ":"); // the format is VERSION:REVISION
+    tags.putIfAbsent("build", ConsulVersion.REPORTED + ":"); // the format is VERSION:REVISION
     tags.putIfAbsent("segment", "");
     return MemberJson.of(member.toBuilder().tags(tags).build());
   }

@@ -3,6 +3,7 @@ package io.paceline.http.internal.cluster;
 import com.google.gson.annotations.SerializedName;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.consul.internal.json.RawJson;
+import io.paceline.consul.internal.message.ConsulVersion;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.internal.message.PeerAddress;
@@ -67,7 +68,7 @@ public final class SelfApi {
 
   private HttpReply version(HttpCall call) {
     return HttpReply.json(
-        call, new Version("", NO_BUILD_DATE, ConsulMemberView.VERSION, "", pacelineVersion));
+        call, new Version("", NO_BUILD_DATE, ConsulVersion.REPORTED, "", pacelineVersion));
   }
 
   private record Self(
@@ -115,7 +116,7 @@ public final class SelfApi {
             /* nodeId= */ "",
             /* revision= */ "",
             view.isServer(),
-            ConsulMemberView.VERSION,
+            ConsulVersion.REPORTED,
             pacelineVersion,
             NO_BUILD_DATE,
             member.addr());
@@ -145,7 +146,7 @@ public final class SelfApi {
                 "checks", agent.registry().checks().size())));
     stats.put(
         "build",
-        section(Map.of("version", ConsulMemberView.VERSION, "paceline_version", pacelineVersion)));
+        section(Map.of("version", ConsulVersion.REPORTED, "paceline_version", pacelineVersion)));
     stats.put(
         "consul",
         section(Map.of("server", view.isServer(), "leader_addr", MembersApi.leader(agent, node))));
