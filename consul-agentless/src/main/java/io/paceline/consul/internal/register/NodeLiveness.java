@@ -36,6 +36,21 @@ final class NodeLiveness {
     return check.isPassing() ? session.mayExist() : DriverFuture.of(false);
   }
 
+  /**
+   * Returns whether an application may create a session on the node. Older servers refuse one on a
+   * critical node. Servers with session checks accept it, but the application would lose its locks
+   * as soon as we write the node again. If the read fails, the application's request gets the
+   * error.
+   */
+  DriverFuture<Boolean> mayHoldSessions() {
+    return check.isSessionBacked()
+        ? client
+            .readChecks(ReadConsistency.CONSISTENT)
+            .map(check::isAliveIn)
+            .recover(e -> DriverFuture.of(true))
+        : DriverFuture.of(true);
+  }
+
   /** Opens the session, and makes the check pass. */
   DriverFuture<Done> turnAlive() {
     return session.open().then(this::ensurePassing);
