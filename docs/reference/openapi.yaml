@@ -493,13 +493,13 @@ paths:
           schema: {type: string}
       responses:
         '200':
-          description: The estimate, which is computed from network coordinates.
+          description: The measured time if one of the members is this agent, and otherwise an estimate from network coordinates.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/RoundTrip'}
         '403': {$ref: '#/components/responses/Forbidden'}
         '404':
-          description: One of the members is unknown, or the agent has no coordinate for it yet.
+          description: One of the members is unknown, or has not responded to a probe from this agent.
           content: {text/plain: {schema: {type: string}}}
         default: {$ref: '#/components/responses/Error'}
 
