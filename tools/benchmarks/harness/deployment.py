@@ -5,6 +5,7 @@ import random
 import resource
 import string
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
 from ipaddress import IPv4Address
 from typing import Any
 
@@ -133,12 +134,12 @@ class Deployment:
         else:
             libraries = (ALTERNATIVES / 'spring-consul.txt').read_text()
             settings = [f'--spring.cloud.consul.host={self.ip}', '--spring.cloud.consul.discovery.query-passing=true',
-                        '--spring.cloud.consul.discovery.catalog-services-watch.enabled=false']
+                        '--spring.cloud.consul.discovery.catalog-services-watch.enabled=false', '--spring.cloud.consul.discovery.register=false']
         command = ['java', '-XX:+UseSerialGC', '-Xmx1g', '-cp', f'{APPLICATIONS}/classes:{libraries.strip()}',
                    'io.paceline.benchmarks.calls.apps.RepeatedOperations', '--spring.main.web-application-type=none', *settings]
         self._application = self._trial.start(f'{self.ip}-application', command, self._on_line)
         self._processes.append(self._application)
-        self._replies.get(timeout=START_SECONDS)
+        self._await_reply()
 
     def _on_line(self, line: str) -> None:
         if line.startswith('done '):
@@ -147,4 +148,10 @@ class Deployment:
     def call(self, operation: str) -> int:
         """Has the application repeat an operation on the agent's own service for a moment, and returns how often it did."""
         print(operation, OWN_SERVICE, file=self._application.stdin)
-        return int(self._replies.get(timeout=START_SECONDS))
+        return self._await_reply()
+
+    def _await_reply(self) -> int:
+        while self._application.poll() is None:
+            with suppress(queue.Empty):
+                return int(self._replies.get(timeout=1))
+        raise RuntimeError(f'the application has exited; see {self._application.log}')
