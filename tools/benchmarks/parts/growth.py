@@ -2,7 +2,8 @@
 
 Four deployments run side by side: each product at each size. Consul is one process, which is both agent and server. A sample lasts until
 the processes are idle again, so it includes the work that they do after responding. A paced operation runs twenty times a second, because
-both products would merge faster changes.
+both products would merge faster changes. Only the agent's start and the commands include JIT compilation, which would otherwise outweigh
+the operations in a run this short.
 """
 import statistics
 import time
@@ -26,6 +27,7 @@ CHART: list[str] = []
 SIZES = 100, 1000
 SAMPLES = 5
 SAMPLE_SECONDS = 0.06
+SAMPLE_RUNS = 8
 WARM_UP_SECONDS = 1.0
 PACE_SECONDS = 0.05
 PACED_CHANGES = 6
@@ -154,11 +156,10 @@ def await_idle(agents: Sequence[Deployment]) -> None:
     raise RuntimeError('the agents do not become idle')
 
 
-def repeat(row: Row, agent: Deployment, seconds: float) -> int:
-    """Runs an operation at least once, and returns how often it ran."""
-    agent.client.disconnect()
+def repeat(row: Row, agent: Deployment, seconds: float, at_least: int) -> int:
+    """Runs an operation for some time, and returns how often it ran."""
     count, end = 0, time.monotonic() + seconds
-    while not count or time.monotonic() < end:
+    while count < at_least or time.monotonic() < end:
         result = row.run(agent)
         count += result if isinstance(result, int) else 1
     return count
@@ -182,15 +183,16 @@ def measure_row(trial: Trial, row: Row, agents: Sequence[Deployment]) -> None:
     with ExitStack() as cleanup:
         followers = {agent: cleanup.enter_context(closing(Followers(agent.ip, row.watched(agent)))) for agent in agents if row.watched}
         for agent in agents:
+            agent.client.disconnect()
             # Only a JVM has code to compile. Consul runs once, which fills its caches.
-            repeat(row, agent, trial.size(WARM_UP_SECONDS, 0) if agent.is_paceline else 0)
+            repeat(row, agent, trial.size(WARM_UP_SECONDS, 0) if agent.is_paceline else 0, 1)
+        await_idle(agents)
         for _ in range(trial.size(3 if row.is_slow else SAMPLES, 1)):
-            await_idle(agents)
-            before = [agent.cpu_seconds() for agent in agents]
-            counts = pace(row, followers) if followers else [repeat(row, agent, SAMPLE_SECONDS) for agent in agents]
+            before = [agent.operations_seconds() for agent in agents]
+            counts = pace(row, followers) if followers else [repeat(row, agent, SAMPLE_SECONDS, 1 if row.is_slow else SAMPLE_RUNS) for agent in agents]
             await_idle(agents)
             for agent, began, count in zip(agents, before, counts, strict=True):
-                record(trial, row.title, agent, (agent.cpu_seconds() - began) / count)
+                record(trial, row.title, agent, (agent.operations_seconds() - began) / count)
 
 
 def measure_rows(trial: Trial, rows: Iterable[Row], agents: Sequence[Deployment]) -> None:
