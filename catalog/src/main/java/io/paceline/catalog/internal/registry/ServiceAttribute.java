@@ -11,7 +11,9 @@ public enum ServiceAttribute {
   /** The ID of any of the service's check results, whether or not that check runs here. */
   CHECK_ID,
   EXTERNAL_NODE,
-  EXTERNAL_NODE_ID;
+  EXTERNAL_NODE_ID,
+  /** The value {@code true} if the service has a Consul token of its own. */
+  HAS_TOKEN;
 
   /** Returns a service's values. The node has only those of its checks. */
   List<String> of(DefaultRegisteredService service) {
@@ -24,6 +26,7 @@ public enum ServiceAttribute {
           instance.externalNode().map(NodeEntry::name).map(List::of).orElse(List.of());
       case EXTERNAL_NODE_ID ->
           instance.externalNode().flatMap(NodeEntry::id).map(List::of).orElse(List.of());
+      case HAS_TOKEN -> service.token().isPresent() ? List.of("true") : List.of();
     };
   }
 }
