@@ -20,6 +20,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +38,9 @@ final class AddressMonitor implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(AddressMonitor.class);
   private static final long INTERVAL_SECONDS = 5;
 
+  /** Short, because a peer that connects before the first move learns the loopback address. */
+  private static final long FIRST_ADDRESS_MILLIS = 200;
+
   private final Optional<InetSocketAddress> advertise;
   private final Optional<String> network;
   private final Predicate<InetAddress> allowed;
@@ -50,6 +55,8 @@ final class AddressMonitor implements AutoCloseable {
 
   /** Whether the node is on loopback only because the host has had no address yet. */
   private boolean isFirstAddressPending;
+
+  private Future<?> fastChecks = CompletableFuture.completedFuture(null);
 
   /** Why the node has no usable address at the moment. Any thread may read it. */
   private volatile Optional<String> problem = Optional.empty();
@@ -69,7 +76,7 @@ final class AddressMonitor implements AutoCloseable {
    *
    * @param seeds the configured seeds, each as {@code HOST:PORT}
    * @param others the hosts whose routes count if no seed has one
-   * @throws IOException if the allow-list excludes all routable addresses of this host
+   * @throws IOException if this host has routable addresses, but the node may use none of them
    */
   synchronized PeerAddress choose(List<String> seeds, List<InetAddress> others) throws IOException {
     int port = driver.address().getPort();
@@ -77,11 +84,12 @@ final class AddressMonitor implements AutoCloseable {
       HostAddress host = host(allowed);
       Optional<InetAddress> first = automatic.first(host, seeds, others);
       isFirstAddressPending = first.isEmpty() && !host(any -> true).isRoutable();
-      InetAddress ip =
-          isFirstAddressPending
-              ? LocalAddress.loopback(port).getAddress()
-              : first.isPresent() ? first.get() : host.guess();
-      current = new PeerAddress(ip, port);
+      InetAddress loopback = LocalAddress.loopback(port).getAddress();
+      if (first.isEmpty() && !isFirstAddressPending) {
+        throw new IOException(
+            "this host has no usable network address in its allow-list or address family; set 'advertise'");
+      }
+      current = new PeerAddress(first.orElse(loopback), port);
       first.ifPresent(
           chosen ->
               log.info(
@@ -128,7 +136,12 @@ final class AddressMonitor implements AutoCloseable {
   }
 
   /** Starts monitoring if the address can change. */
-  void start() {
+  synchronized void start() {
+    if (isFirstAddressPending) {
+      fastChecks =
+          executor.scheduleWithFixedDelay(
+              this::check, 0, FIRST_ADDRESS_MILLIS, TimeUnit.MILLISECONDS);
+    }
     if (isAutomatic()) {
       driver.beforeDialing(this::onResolved);
     }
@@ -167,6 +180,7 @@ final class AddressMonitor implements AutoCloseable {
           move(watched, next.get(), advertised);
         }
         isFirstAddressPending = false;
+        fastChecks.cancel(false);
         problem = Optional.empty();
       } else if (problem.isEmpty()) {
         report(
