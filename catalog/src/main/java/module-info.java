@@ -46,6 +46,7 @@ module io.paceline.catalog {
       io.paceline.gossip,
       io.paceline.probes;
   exports io.paceline.catalog.internal.probe to
+      io.paceline.gossip,
       io.paceline.http,
       io.paceline.probes;
   exports io.paceline.catalog.internal.snapshot to
