@@ -114,6 +114,26 @@ final class KeptConnectionsTest {
         .isInstanceOf(SocketException.class);
   }
 
+  @EachIo
+  void an_idle_connection_is_not_reused_after_the_local_address_changes(EventLoops.Io io)
+      throws Exception {
+    RunningDriver driver = driver(io, Duration.ofMinutes(1));
+    ServerSocket peer = listen();
+    StreamId stream = request(driver, peer);
+    Socket idle = remember(peer.accept());
+    assertThat(read(idle, true)).isEqualTo(REUSABLE);
+    idle.getOutputStream().write(codec.encode(REUSABLE, false));
+    driver.awaitInput(new Streamed(stream, REUSABLE)::equals);
+    driver.act(() -> driver.engine.out.closeStream(stream));
+
+    PeerAddress moved = new PeerAddress(InetAddress.getByName("192.0.2.1"), 1);
+    driver.act(() -> driver.engine.advertise(moved));
+    request(driver, peer);
+
+    assertThat(idle.getInputStream().read()).isEqualTo(-1);
+    assertThat(read(remember(peer.accept()), true)).isEqualTo(REUSABLE);
+  }
+
   @Test
   void an_idle_connection_is_dropped_if_it_expires_closes_or_receives_anything() {
     KeptConnections connections = new KeptConnections();

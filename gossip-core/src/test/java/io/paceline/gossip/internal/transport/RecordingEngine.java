@@ -36,7 +36,7 @@ final class RecordingEngine implements GossipEngine {
   volatile BiConsumer<StreamId, Message> onStream = (stream, message) -> {};
   volatile Consumer<Command> onCommand = command -> {};
 
-  private final List<Member> members;
+  private volatile List<Member> members;
 
   record Packet(PeerAddress from, Message message) {}
 
@@ -50,8 +50,11 @@ final class RecordingEngine implements GossipEngine {
 
   RecordingEngine(Outbox out) {
     this.out = out;
-    PeerAddress address = new PeerAddress(InetAddress.getLoopbackAddress(), 1);
-    this.members =
+    advertise(new PeerAddress(InetAddress.getLoopbackAddress(), 1));
+  }
+
+  void advertise(PeerAddress address) {
+    members =
         List.of(Members.of("a", address, Map.of(), MemberStatus.ALIVE, false, Versions.SERF, 1));
   }
 
