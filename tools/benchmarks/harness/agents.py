@@ -22,6 +22,11 @@ def request(ip, path, body=None):
         return response.headers
 
 
+def read(ip, path):
+    with _CLIENT.open(f'http://{ip}:8500{path}', timeout=60) as response:
+        return json.load(response)
+
+
 def await_result(ip, path, condition):
     """Repeats a blocking query until its result meets the condition. The path must already have a parameter."""
     index = 0

@@ -1,4 +1,4 @@
-"""CPU load that clients put on the Consul servers.
+"""Load that clients put on the Consul servers, and the time until a write reaches a watcher.
 
 Each kind of client has its own datacenter. The datacenters run at once, so that they are measured under the same conditions.
 """
@@ -10,11 +10,11 @@ from harness.cluster import JAVA
 from harness.programs import CLASS_PATH, consul_agent
 from harness.report import BASELINE
 from harness.results import Metric
-from harness.trial import await_true
+from harness.trial import Trial, await_true
 
 DIRECT, PROXIED, LONG_TTL, AGENTS = 'Paceline', 'Paceline behind HAProxy', 'Paceline behind HAProxy with a 25 s TTL', 'Consul agents'
 
-MINUTES = 5
+MINUTES = 6
 SECTION = 'benchmarks.md#load-on-the-consul-servers'
 SYSTEMS = {DIRECT: [], PROXIED: [], LONG_TTL: [], AGENTS: [], BASELINE: []}
 HOSTS = 30
@@ -23,8 +23,10 @@ RATIOS = False
 METRICS = {
     'idle': Metric('Added server CPU time per host while idle', 'ms/s', average=mean, divisor=HOSTS),
     'changing': Metric('Added server CPU time per host with a change every 3 s', 'ms/s', average=mean, divisor=HOSTS),
+    'raft': Metric(f'Added Raft log entries of all {HOSTS} hosts while idle', 'per minute', average=mean),
+    'delivery': Metric('Median time from sending a write until a watcher sees it', 'ms'),
 }
-CHART = list(METRICS)
+CHART = ['idle', 'changing', 'delivery']
 
 WATCHES_PER_HOST = 10
 SERVICES_PER_NODE = 10
@@ -41,7 +43,7 @@ class Datacenter:
     def __init__(self, trial, system, network):
         self.trial, self.system, self.network = trial, system, network
         self.ips = [f'{network}.0.{n + 1}' for n in range(trial.size(3, 1))]
-        self.client_output = []
+        self.client_output = {}  # when each line was last printed
         # Real hosts would connect directly from different addresses, but these share one. Behind HAProxy, Consul's default limit applies.
         limit = f'-hcl=limits{{http_max_conns_per_client={4000 if system == DIRECT else 200}}}'
         self.servers = [self._start_consul(ip, '-server', f'-bootstrap-expect={len(self.ips)}', limit) for ip in self.ips]
@@ -85,11 +87,20 @@ class Datacenter:
             kind, endpoints = 'paceline', [','.join(f'{ip}:8500' for ip in self.ips)] * hosts
         options = ['-DsessionTtl=25'] if self.system == LONG_TTL else []
         command = [*JAVA, *options, '-cp', CLASS_PATH, 'io.paceline.benchmarks.consul.CatalogReaders', kind, WATCHES_PER_HOST, *endpoints]
-        self.trial.start(f'clients-{self.network}', command, self.client_output.append)
+        self.trial.start(f'clients-{self.network}', command, lambda line: self.client_output.update({line: time.monotonic()}))
         await_true(f'the watches of {self.system}', lambda: 'ready' in self.client_output)
 
     def cpu_seconds(self):
         return sum(server.cpu_seconds() for server in self.servers)
+
+    def raft_index(self) -> int:
+        return int(agents.read(self.ips[0], '/v1/agent/self')['Stats']['raft']['last_log_index'])
+
+    def await_change(self, number: int) -> float:
+        """Returns the time at which the watcher of a service saw its change, and forgets that change."""
+        line = f'change svc-{number}'
+        await_true(f'{self.system} to see the {line}', lambda: line in self.client_output)
+        return self.client_output.pop(line)
 
 
 def take_sample(trial, datacenters, metric, step):
@@ -101,8 +112,26 @@ def take_sample(trial, datacenters, metric, step):
         trial.record(each.system, metric, (each.cpu_seconds() - cpu) * 1000 / (time.monotonic() - began))
 
 
+def measure_idle(trial: Trial, datacenters: list[Datacenter], samples: int) -> None:
+    # The servers write a few entries a minute by themselves, so one sample of the Raft log spans the whole phase.
+    began, before = time.monotonic(), [each.raft_index() for each in datacenters]
+    for _ in range(samples):
+        take_sample(trial, datacenters, 'idle', lambda: None)
+    for each, index in zip(datacenters, before):
+        trial.record(each.system, 'raft', (each.raft_index() - index) * 60 / (time.monotonic() - began))
+
+
+def measure_delivery(trial: Trial, datacenters: list[Datacenter], numbers: list[int]) -> None:
+    """Changes each of the watched services once. Only one write is under way at a time."""
+    for number in numbers:
+        for each in datacenters:
+            sent = time.monotonic()
+            each.write(set_service(number, 81))
+            trial.record(each.system, 'delivery', (each.await_change(number) - sent) * 1000)
+
+
 def measure(trial):
-    services, hosts, samples = trial.size((1000, HOSTS, 10), (30, 2, 1))
+    services, hosts, samples, deliveries = trial.size((1000, HOSTS, 10, 30), (30, 2, 1, 3))
     datacenters = [Datacenter(trial, system, f'127.{number}') for number, system in enumerate(trial.systems, 1)]
     with_clients = [each for each in datacenters if each.system != BASELINE]
     for each in datacenters:
@@ -111,15 +140,17 @@ def measure(trial):
         each.start_clients(hosts)
     time.sleep(trial.size(45, 1))  # Paceline's blocking queries are short for the first 40 s
     changes = trial.random.sample(range(services), samples * CHANGES_PER_SAMPLE)
-    watched = sum(number < hosts * WATCHES_PER_HOST for number in changes)
+    watched = [number for number in changes if number < hosts * WATCHES_PER_HOST]
 
     def change():
         operation = set_service(changes.pop(), 80)
         for datacenter in datacenters:
             datacenter.write(operation)
 
-    for metric, step in ('idle', lambda: None), ('changing', change):
-        for _ in range(samples):
-            take_sample(trial, datacenters, metric, step)
+    measure_idle(trial, datacenters, samples)
+    for _ in range(samples):
+        take_sample(trial, datacenters, 'changing', change)
     for each in with_clients:
-        await_true(f'{each.system} to see {watched} changes', lambda: each.client_output.count('change') >= watched)
+        for number in watched:
+            each.await_change(number)
+    measure_delivery(trial, with_clients, trial.random.sample(range(hosts * WATCHES_PER_HOST), deliveries))

@@ -21,7 +21,7 @@ import java.util.concurrent.Semaphore;
  * <p>The arguments are {@code KIND WATCHED ENDPOINT...}, with one endpoint per host. A {@code
  * paceline} host connects to a comma-separated list of servers, and a {@code consul} host sends
  * blocking queries to its Consul agent. The program prints {@code ready} when all watches have
- * loaded, and {@code change} for each later change. The system property {@code sessionTtl}
+ * loaded, and {@code change SERVICE} for each later change. The system property {@code sessionTtl}
  * overrides Paceline's default, in seconds.
  */
 public final class CatalogReaders {
@@ -73,7 +73,7 @@ public final class CatalogReaders {
           if (known.isEmpty()) {
             loaded.release();
           } else {
-            System.out.println("change");
+            System.out.println("change " + service);
           }
           known.clear();
           known.addAll(view.entries());
@@ -104,7 +104,7 @@ public final class CatalogReaders {
         if (index.equals("0")) {
           loaded.release();
         } else if (!next.equals(index)) {
-          System.out.println("change");
+          System.out.println("change " + service);
         }
         index = next;
       }
