@@ -13,7 +13,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [portability, randomized, faults, applications, deploy, benchmarks]
+        part: [portability, randomized, faults, applications, deploy, upgrade, benchmarks]
     runs-on: ubuntu-latest
     timeout-minutes: 90
     # The programs are Debian's packages, and the tests create namespaces and containers. Kubernetes needs the machine's root cgroup.
@@ -23,6 +23,9 @@ jobs:
     steps:
       - run: apt-get update && apt-get install -y bzip2 git maven openjdk-17-jdk-headless procps
       - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0 # the part "upgrade" builds an older commit
+      - run: git config --global --add safe.directory "$PWD" # the container's user does not own the checkout
       - uses: ./.github/actions/setup-peers
         with:
           suite: ${{ matrix.part }}

@@ -36,7 +36,11 @@ final class CatalogCalls {
 
   /** Returns the agent's instances as {@code NODE/ID:PORT}. */
   Set<String> shown(RunningAgent agent) {
-    String path = "/v1/health/service/" + SERVICE;
+    return shown(agent, SERVICE);
+  }
+
+  Set<String> shown(RunningAgent agent, String name) {
+    String path = "/v1/health/service/" + name;
     Set<String> shown = new TreeSet<>();
     for (JsonElement each : JsonParser.parseString(send(agent, "GET", path, "")).getAsJsonArray()) {
       JsonObject service = each.getAsJsonObject().getAsJsonObject("Service");

@@ -1,0 +1,174 @@
+package io.paceline.sidecar.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.paceline.testing.Extended;
+import io.paceline.testing.Http;
+import io.paceline.testing.Ports;
+import io.paceline.testing.Repository;
+import io.paceline.testing.agent.PacelineJar;
+import io.paceline.testing.agent.PacelineJar.Result;
+import io.paceline.testing.agent.RunningAgent;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Upgrades three agents from an older commit under traffic, and rolls them back. The environment
+ * variable {@code UPGRADE_FROM} selects the commit, which the test builds with Git and Maven.
+ */
+@Extended
+@Tag("upgrade")
+final class OlderVersionIT {
+  /** The default is the last release, as in {@code .ci/extended}. */
+  private static final String COMMIT = System.getenv().getOrDefault("UPGRADE_FROM", "70a88277d");
+
+  /** Registers an instance that is critical unless the stored result of its check is restored. */
+  private static final String WEB =
+      """
+      {"Name": "web", "ID": "web-%1$d", "Port": %1$d, "Tags": ["blue"], "Meta": {"city": "Zürich"},
+       "Check": {"TTL": "1h"}}
+      """;
+
+  private final List<RunningAgent> agents = new ArrayList<>();
+  private final List<List<String>> options = new ArrayList<>();
+  private final Set<String> added = new TreeSet<>();
+
+  @TempDir Path directory;
+
+  @AfterEach
+  void close() {
+    for (RunningAgent agent : agents) {
+      agent.close();
+      System.out.println(agent.log());
+    }
+  }
+
+  @Test
+  void an_upgrade_and_a_rollback_lose_no_instance_and_no_key() throws IOException {
+    Path older = build(COMMIT);
+    Path key = newKey("first");
+    for (int i = 0; i < 3; i++) {
+      startWithServices(older, i, key);
+    }
+    try (SteadyLookups lookups = new SteadyLookups(agents, "blue", "web", Set.of(80, 81, 82))) {
+      for (Path jar : List.of(PacelineJar.path(), older)) {
+        // The key file stays as it is, so only the data directories have the key in use.
+        key = rotate(key, newKey(jar.equals(older) ? "third" : "second"));
+        String keys = cli("keys", "list");
+        for (int i = 0; i < agents.size(); i++) {
+          String step = "n" + i + (jar.equals(older) ? "-rolled-back" : "-upgraded");
+          addInstances(step);
+          int index = i;
+          lookups.duringRestart(index, () -> restart(index, jar));
+          awaitAddedInstances();
+          assertThat(cli("keys", "list")).as(step).contains("3 of 3").isEqualTo(keys);
+          assertThat(Http.get(agents.get(i).url("/v1/agent/service/web-8" + i))).contains("Zürich");
+          lookups.verify(step);
+        }
+      }
+    }
+    for (RunningAgent agent : agents) {
+      assertThat(agent.log()).doesNotContain("member-failed", "[ERROR]");
+    }
+  }
+
+  /** Returns the jar of a commit, which stays in {@code target} for later runs. */
+  private Path build(String commit) throws IOException {
+    String id = run(Repository.ROOT, "git", "rev-parse", "--verify", commit + "^{commit}").strip();
+    Path jar = Repository.ROOT.resolve("sidecar/target/older-" + id + ".jar");
+    if (!Files.exists(jar)) {
+      Path source = Files.createDirectory(directory.resolve("source"));
+      run(Repository.ROOT, "git", "archive", "--output", source + ".tar", id);
+      run(source, "tar", "-xf", source + ".tar");
+      run(source, "mvn", "-B", "-q", "package", "-Dmaven.test.skip", "-pl", "sidecar", "-am");
+      Files.move(source.resolve("sidecar/target/paceline.jar"), jar);
+    }
+    return jar;
+  }
+
+  /** Starts an agent that has one healthy instance of {@code web}, and one in maintenance. */
+  private void startWithServices(Path jar, int index, Path key) throws IOException {
+    List<String> own = new ArrayList<>(List.of("--profile", "lan", "--key-file", key.toString()));
+    own.addAll(List.of("--data-dir", directory.resolve("data-" + index).toString()));
+    own.addAll(List.of("--skip-leave-on-interrupt", "true", "--leave-on-terminate", "true"));
+    own.addAll(List.of("--restart-grace", "1m")); // the upgrade guide's advice for slow hosts
+    for (String listener : List.of("--bind", "--dns", "--http")) {
+      own.addAll(List.of(listener, "127.0.0.1:" + Ports.free()));
+    }
+    if (index > 0) {
+      // The first agent has no seed, so it depends on its stored peers after a restart.
+      own.addAll(List.of("--join", agents.get(0).gossip()));
+    }
+    options.add(own);
+    agents.add(start(index, jar));
+    String api = agents.get(index).awaitReady().url("/v1/agent/");
+    Http.put(api + "service/register", WEB.formatted(90 + index));
+    Http.put(api + "service/maintenance/web-9" + index + "?enable=true", "");
+    Http.put(api + "check/pass/service:web-9" + index, "");
+    Http.put(api + "service/register", WEB.formatted(80 + index));
+    Http.put(api + "check/pass/service:web-8" + index, "");
+  }
+
+  private RunningAgent start(int index, Path jar) {
+    String[] own = options.get(index).toArray(String[]::new);
+    return RunningAgent.start(PacelineJar.byJava(jar), directory, "n" + index, own);
+  }
+
+  /** Restarts an agent with SIGINT, as the systemd unit does. */
+  private void restart(int index, Path jar) {
+    run(directory, "kill", "-INT", Long.toString(agents.get(index).pid()));
+    assertThat(agents.get(index).awaitEnd()).isZero();
+    agents.set(index, start(index, jar));
+    agents.get(index).awaitReady();
+  }
+
+  /** Registers an instance on each agent, so that both versions store and replicate new data. */
+  private void addInstances(String step) {
+    for (RunningAgent agent : agents) {
+      String definition = "{\"Name\": \"job\", \"ID\": \"" + step + "\", \"Port\": 1}";
+      new CatalogCalls().register(agent, definition);
+      added.add(agent.name() + "/" + step + ":1");
+    }
+    awaitAddedInstances();
+  }
+
+  private void awaitAddedInstances() {
+    for (RunningAgent agent : agents) {
+      await()
+          .untilAsserted(() -> assertThat(new CatalogCalls().shown(agent, "job")).isEqualTo(added));
+    }
+  }
+
+  private Path newKey(String name) {
+    Path file = directory.resolve(name + ".key");
+    assertThat(PacelineJar.run("keygen", "--file", file.toString()).exitCode()).isZero();
+    return file;
+  }
+
+  private Path rotate(Path old, Path next) {
+    cli("keys", "install", next.toString());
+    cli("keys", "use", next.toString());
+    cli("keys", "remove", old.toString());
+    return next;
+  }
+
+  private String cli(String... words) {
+    Result result = agents.get(0).cli(words);
+    assertThat(result.exitCode()).as("%s", result).isZero();
+    return result.out();
+  }
+
+  private static String run(Path folder, String... command) {
+    return PacelineJar.succeed(new ProcessBuilder(command).directory(folder.toFile()));
+  }
+}
