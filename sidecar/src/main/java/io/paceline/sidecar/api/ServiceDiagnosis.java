@@ -106,11 +106,11 @@ record ServiceDiagnosis(
   }
 
   Status status() {
-    if (freshness.isUnknown() && all(instance -> instance.outcome() == null)) {
+    if (isUnknown()) {
       return Status.UNKNOWN;
     }
-    if (instances.isEmpty() && down.filter(Down::hasFailed).isEmpty()) {
-      return freshness.isCurrent() ? Status.ABSENT : Status.UNKNOWN;
+    if (isUnlisted()) {
+      return Status.ABSENT;
     }
     boolean hasProblem = instances.stream().anyMatch(InstanceDiagnosis::isProblem);
     if (instances.stream().anyMatch(InstanceDiagnosis::isServing)) {
@@ -122,6 +122,17 @@ record ServiceDiagnosis(
     return all(instance -> instance.state() == InstanceState.MAINTENANCE)
         ? Status.MAINTENANCE
         : Status.CRITICAL;
+  }
+
+  /** Returns whether no instance runs, and none went away with a failed member. */
+  boolean isUnlisted() {
+    return instances.isEmpty() && down.filter(Down::hasFailed).isEmpty();
+  }
+
+  private boolean isUnknown() {
+    return isUnlisted()
+        ? !freshness.isCurrent()
+        : freshness.isUnknown() && all(instance -> instance.outcome() == null);
   }
 
   private boolean all(Predicate<InstanceDiagnosis> test) {
@@ -141,7 +152,7 @@ record ServiceDiagnosis(
 
   /** Sums up the diagnosis, in words that follow the service's name. */
   String verdict() {
-    if (status() == Status.UNKNOWN) {
+    if (isUnknown()) {
       return "is not known: " + freshness.reason();
     }
     if (instances.isEmpty()) {

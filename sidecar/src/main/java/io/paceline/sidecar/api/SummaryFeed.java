@@ -64,10 +64,7 @@ final class SummaryFeed {
       ServiceDiagnosis diagnosis = now.diagnose(name);
       // While the catalog is not current, any name at all is unknown, which is no reason to list
       // it.
-      boolean isAbsent =
-          diagnosis.instances().isEmpty()
-              && diagnosis.down().filter(ServiceHistory.Down::hasFailed).isEmpty()
-              && !now.isKnownByName(name);
+      boolean isAbsent = diagnosis.isUnlisted() && !now.isKnownByName(name);
       ServiceSummary summary =
           isAbsent ? ServiceSummary.absent(name) : ServiceSummary.of(diagnosis);
       known.put(name, new Known(summary, isAbsent, version, diagnosis.validUntilEpochMillis()));

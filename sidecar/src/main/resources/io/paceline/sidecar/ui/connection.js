@@ -6,10 +6,8 @@ import { Cluster } from './cluster.js';
 import { askForToken } from './token.js';
 
 const INTERVAL = 1_000;
-const MAX_SILENCE = 4_000;
-
-/** The agent counts a member event just before it records it, so one read can miss the event. */
-const MEMBER_REFRESH = 15_000;
+const INTERVAL_AFTER_CHANGE = 2_000; // a change in a large service costs the agent milliseconds
+const MAX_SILENCE = 5_000;
 
 export class Connection {
   cluster; // undefined until the first contact
@@ -17,7 +15,7 @@ export class Connection {
   #opened = new Date();
   #failure = '';
   #cursor = '';
-  #membersRead = 0;
+  #membersChanged = false;
 
   /** Why the data may be out of date, or the empty string while the page is live or starting. */
   get problem() {
@@ -28,6 +26,7 @@ export class Connection {
   /** Polls until the tab is closed. */
   async run(onChange) {
     for (;;) {
+      const version = this.cluster?.version ?? 1;
       try {
         await this.#poll();
         this.#failure = '';
@@ -40,22 +39,24 @@ export class Connection {
         }
       }
       onChange();
-      await new Promise((resolve) => setTimeout(resolve, INTERVAL));
+      const pause = this.cluster?.version > version ? INTERVAL_AFTER_CHANGE : INTERVAL;
+      await new Promise((resolve) => setTimeout(resolve, pause));
     }
   }
 
   async #poll() {
     const begun = new Date();
     const update = await get(`/v1/paceline/diagnosis?after=${this.#cursor}`);
-    const isDue = update.MemberVersion !== this.cluster?.memberVersion || begun - this.#membersRead > MEMBER_REFRESH;
-    const members = isDue ? await readMembers() : undefined;
+    // The agent may count a member event just before it records it, so each change is read twice.
+    const changed = update.MemberVersion !== this.cluster?.memberVersion;
+    const members = changed || this.#membersChanged ? await readMembers() : undefined;
     // Nothing is applied before this point, because a partial state would look like an outage.
     this.cluster ??= new Cluster();
     this.cluster.update(update);
     if (members) {
       this.cluster.replaceMembers(members, update.MemberVersion);
-      this.#membersRead = begun;
     }
+    this.#membersChanged = changed;
     this.#cursor = update.Cursor;
     this.lastContact = begun;
   }

@@ -31,11 +31,11 @@ export class Seen {
   diagnosis(service, parameters) {
     const query = new URLSearchParams({ service, nowait: '', ...parameters });
     const { services, staleReason } = this.cluster;
-    return this.#read(`/v1/paceline/diagnosis/?${query}`, services.get(serviceKey(service))?.version, staleReason, every(5));
+    return this.#read(`/v1/paceline/diagnosis/?${query}`, services.get(serviceKey(service))?.version, staleReason, every(10));
   }
 
   instances(parameters) {
-    return this.#read(`/v1/paceline/instances?${new URLSearchParams(parameters)}`, this.cluster.version, every(5));
+    return this.#read(`/v1/paceline/instances?${new URLSearchParams(parameters)}`, this.cluster.version, every(10));
   }
 
   /** The members, and the nodes that are no members, with their instance counts and failing checks. */

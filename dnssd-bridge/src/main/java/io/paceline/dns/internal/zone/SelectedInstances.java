@@ -38,19 +38,51 @@ record SelectedInstances(
   /** Ratios above this threshold are treated as 1, to allow for floating-point rounding. */
   private static final double EXACT = 1 - 1e-9;
 
+  /** The selection before it is ordered and weighted, which is all that a diagnosis needs. */
+  record Unordered(TrafficShares weighted, TrafficShares weightless) {
+    static Unordered of(List<ServiceEntry> all, SelectionPolicy policy, SelectionContext context) {
+      List<ServiceEntry> weightless = all.stream().filter(e -> configuredWeight(e) == 0).toList();
+      List<ServiceEntry> weighted =
+          weightless.isEmpty() ? all : all.stream().filter(e -> configuredWeight(e) > 0).toList();
+      return new Unordered(
+          InstanceSelector.select(weighted, policy, context),
+          InstanceSelector.select(weightless, policy, context));
+    }
+
+    /**
+     * Each group was ranked separately. This ranks them together too, so that a suspect or draining
+     * instance is skipped if the other group has a better one. One entry stands for each group,
+     * because a group's entries share their rank.
+     */
+    Predicate<ServiceEntry> isKept() {
+      return Availability.bestAmong(
+          Stream.of(weighted, weightless)
+              .flatMap(group -> group.entries().stream().limit(1))
+              .toList());
+    }
+
+    List<ServiceEntry> entries() {
+      Predicate<ServiceEntry> isKept = isKept();
+      List<ServiceEntry> entries = new ArrayList<>();
+      for (TrafficShares group : List.of(weighted, weightless)) {
+        if (group.size() > 0 && isKept.test(group.entries().get(0))) {
+          entries.addAll(group.entries());
+        }
+      }
+      return entries;
+    }
+
+    long validUntilEpochMillis() {
+      return Math.min(weighted.validUntilEpochMillis(), weightless.validUntilEpochMillis());
+    }
+  }
+
   static SelectedInstances of(
       List<ServiceEntry> all, SelectionPolicy policy, SelectionContext context) {
-    List<ServiceEntry> weightless = all.stream().filter(e -> configuredWeight(e) == 0).toList();
-    List<ServiceEntry> weighted =
-        weightless.isEmpty() ? all : all.stream().filter(e -> configuredWeight(e) > 0).toList();
-    TrafficShares weightedShares = InstanceSelector.select(weighted, policy, context);
-    TrafficShares weightlessShares = InstanceSelector.select(weightless, policy, context);
-    // Each group was ranked separately. Rank them together too, so that a suspect or draining
-    // instance is skipped if the other group has a better one.
-    Predicate<ServiceEntry> isKept =
-        Availability.bestAmong(
-            Stream.concat(weightedShares.entries().stream(), weightlessShares.entries().stream())
-                .toList());
+    Unordered selection = Unordered.of(all, policy, context);
+    TrafficShares weightedShares = selection.weighted();
+    TrafficShares weightlessShares = selection.weightless();
+    Predicate<ServiceEntry> isKept = selection.isKept();
     List<Integer> selectedWeights = weights(weightedShares);
     List<ServiceEntry> entries = new ArrayList<>();
     List<Integer> weights = new ArrayList<>();
@@ -62,9 +94,7 @@ record SelectedInstances(
       entries.add(weightlessShares.entries().get(i));
       weights.add(0);
     }
-    long until =
-        Math.min(weightedShares.validUntilEpochMillis(), weightlessShares.validUntilEpochMillis());
-    return new SelectedInstances(entries, weights, until);
+    return new SelectedInstances(entries, weights, selection.validUntilEpochMillis());
   }
 
   boolean isEmpty() {

@@ -84,13 +84,14 @@ public final class ServiceAnswers {
         view.entries().stream()
             .collect(groupingBy(entry -> Names.lowerCase(hosts.datacenterOf(entry.node()))));
     for (Map.Entry<String, List<ServiceEntry>> datacenter : byDatacenter.entrySet()) {
-      SelectedInstances selected = SelectedInstances.of(datacenter.getValue(), policy, client);
-      validUntil = Math.min(validUntil, selected.validUntilEpochMillis());
+      var selection = SelectedInstances.Unordered.of(datacenter.getValue(), policy, client);
+      validUntil = Math.min(validUntil, selection.validUntilEpochMillis());
       Outcome ofSelected = ofSelected(view, datacenter.getKey());
-      for (ServiceEntry entry : selected.entries()) {
+      List<ServiceEntry> selected = selection.entries();
+      for (ServiceEntry entry : selected) {
         outcomes.put(entry, entry.address().isEmpty() ? Outcome.NO_ADDRESS : ofSelected);
       }
-      Availability best = Availability.best(selected.entries());
+      Availability best = Availability.best(selected);
       for (ServiceEntry entry : datacenter.getValue()) {
         outcomes.computeIfAbsent(entry, omitted -> ofOmitted(omitted, best));
       }
