@@ -1,5 +1,7 @@
 package io.paceline.sidecar.agent;
 
+import io.paceline.common.internal.files.KeptCopies;
+import java.nio.file.Files;
 import io.paceline.common.internal.concurrent.LoggingScheduler;
 import io.paceline.common.internal.concurrent.OwnedThreads;
 import io.paceline.common.internal.tls.PemTls;
@@ -27,7 +29,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Manages the files that the agent reads at run time: the configuration, service files, tokens,
  * keys and certificates. This class reloads the files on request and tracks which ones are invalid.
- * It also detects when the disk that holds the data directory is full. Thread-safe.
+ * It also detects a full disk and kept copies of registrations in the data directory. Thread-safe.
  */
 final class AgentFiles implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(AgentFiles.class);
@@ -50,6 +52,7 @@ final class AgentFiles implements AutoCloseable {
   private volatile List<String> secretErrors = List.of();
   private volatile List<String> configErrors = List.of();
   private volatile Optional<String> diskProblem = Optional.empty();
+  private volatile List<Path> keptCopies = List.of();
 
   AgentFiles(
       AgentOptions options,
@@ -67,8 +70,9 @@ final class AgentFiles implements AutoCloseable {
     }
     Optional<Path> data = options.get(Settings.DATA_DIR);
     if (data.isPresent()) {
+      checkDisk(data.get());
       thread.scheduleWithFixedDelay(
-          () -> checkDisk(data.get().toFile()), 0, CHECK_SECONDS, TimeUnit.SECONDS);
+          () -> checkDisk(data.get()), CHECK_SECONDS, CHECK_SECONDS, TimeUnit.SECONDS);
     }
   }
 
@@ -89,9 +93,19 @@ final class AgentFiles implements AutoCloseable {
     return Stream.of(configErrors, ofServices, secretErrors).flatMap(List::stream).toList();
   }
 
-  /** Returns a message if the disk that holds the data directory was full at the last check. */
-  Optional<String> diskProblem() {
-    return diskProblem;
+  /** Returns a message for a full disk, and one for each kept copy of the registrations. */
+  List<String> diskProblems() {
+    return Stream.concat(
+            diskProblem.stream(),
+            keptCopies.stream().filter(Files::exists).map(AgentFiles::describeCopy))
+        .toList();
+  }
+
+  private static String describeCopy(Path copy) {
+    return ("a start did not restore all registrations, and kept them in %s; to restore them, fix"
+            + " the cause in the log, stop the agent, and run in that directory: cat registrations"
+            + " %2$s > merged && mv merged registrations && rm %2$s; to discard them, delete the copy")
+        .formatted(copy, copy.getFileName());
   }
 
   /** Returns a message for each certificate that has expired or is not yet valid. */
@@ -130,7 +144,13 @@ final class AgentFiles implements AutoCloseable {
     return new ReloadReport(outcome, errors);
   }
 
-  private void checkDisk(File directory) {
+  private void checkDisk(Path data) {
+    try {
+      keptCopies = KeptCopies.of(data.resolve("registrations"));
+    } catch (IOException e) {
+      log.debug("could not list {}", data, e);
+    }
+    File directory = data.toFile();
     // Ignore file systems that report a total size of zero, such as ramfs.
     boolean full = directory.getTotalSpace() > 0 && directory.getUsableSpace() < MIN_FREE_BYTES;
     diskProblem =
