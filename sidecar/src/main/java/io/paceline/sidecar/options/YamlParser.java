@@ -64,7 +64,9 @@ final class YamlParser {
       return yaml.compose(new StringReader(text));
     } catch (MarkedYAMLException e) {
       String context = e.getContext() == null ? "" : e.getContext() + ", ";
-      throw file.invalidAt(e.getProblemMark(), context + e.getProblem());
+      // An editor shows this cause as an ordinary space.
+      String hint = text.indexOf('\u00a0') < 0 ? "" : "; the file has a non-breaking space";
+      throw file.invalidAt(e.getProblemMark(), context + e.getProblem() + hint);
     } catch (YAMLException e) {
       throw file.invalidAt(null, String.valueOf(e.getMessage()));
     }

@@ -74,6 +74,7 @@ class FilesAsTypedTest {
       a.json | {"service": {"name": "a", "name": "b"}}      | :1:27: duplicate key "name"
       a.hcl  | service {¶port = 1¶port = 2¶}                | :3:1: duplicate key "port"
       a.yaml | check:¶  id: a¶  http: 127.0.0.1:80/health   | :3:3: Invalid check: HTTP must begin with http://
+      a.yaml | a:\u00a0b¶c: d                                 | :2:2: mapping values are not allowed here; the file has a non-breaking space
       a.yaml | a: &a [[[[[[[[[x]]]]]]]]]¶b: [[[[[[[[*a      | :2:12: the file has more than 16 levels
       """)
   void an_ambiguous_file_is_refused_with_its_line_and_cause(String name, String text, String error)
