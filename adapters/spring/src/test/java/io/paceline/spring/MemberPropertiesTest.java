@@ -29,7 +29,8 @@ class MemberPropertiesTest {
 
   @Test
   void none_means_no_data_directory() {
-    assertThat(read(Map.of(), Map.of("paceline.data-dir", "none")).get(Settings.DATA_DIR)).isEmpty();
+    assertThat(read(Map.of(), Map.of("paceline.data-dir", "none")).get(Settings.DATA_DIR))
+        .isEmpty();
   }
 
   private static String validText(Setting<?> setting) {

@@ -1,9 +1,8 @@
 package io.paceline.sidecar.agent;
 
-import io.paceline.common.internal.files.KeptCopies;
-import java.nio.file.Files;
 import io.paceline.common.internal.concurrent.LoggingScheduler;
 import io.paceline.common.internal.concurrent.OwnedThreads;
+import io.paceline.common.internal.files.KeptCopies;
 import io.paceline.common.internal.tls.PemTls;
 import io.paceline.internal.settings.ConsulRole;
 import io.paceline.internal.settings.Settings;
@@ -13,6 +12,7 @@ import io.paceline.sidecar.options.AgentOptions;
 import io.paceline.sidecar.options.AgentSettings;
 import java.io.File;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
