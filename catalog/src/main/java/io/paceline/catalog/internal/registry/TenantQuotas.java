@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Prevents a client with limited permissions from exhausting the registry's memory.
@@ -18,7 +19,7 @@ import java.util.Optional;
  * <p>Each record is charged to its tenant: the token that registered it. As in {@link FairBudget},
  * a tenant's usage may not exceed the remaining free memory. Memory for check output and
  * maintenance mode is reserved up front, so those updates succeed no matter how much other tenants
- * register later.
+ * register later. Confined to the timer thread.
  */
 final class TenantQuotas {
   /**
@@ -45,7 +46,19 @@ final class TenantQuotas {
     }
   }
 
-  private TenantQuotas() {}
+  /** What services are charged to their tenant, and what they take from the others. */
+  private record Usage(long charge, long size) {
+    static final Usage NONE = new Usage(0, 0);
+
+    Usage plus(Usage other) {
+      return new Usage(charge + other.charge, size + other.size);
+    }
+  }
+
+  // The sums over the table that was last checked.
+  private ServiceTable counted = ServiceTable.EMPTY;
+  private final Map<Tenant, Usage> byTenant = new HashMap<>();
+  private long totalSize;
 
   /**
    * Verifies that the changes do not push any tenant over its share. Tenants are checked only if
@@ -53,39 +66,46 @@ final class TenantQuotas {
    *
    * @throws IllegalArgumentException if a tenant exceeds its share
    */
-  static void require(
-      ServiceTable before, Map<String, Optional<DefaultRegisteredService>> changes) {
-    Map<Tenant, Long> growth = new HashMap<>();
-    changes.forEach(
-        (id, after) -> {
-          Optional.ofNullable(before.get(id))
-              .ifPresent(old -> growth.merge(Tenant.of(old), -charge(old), Long::sum));
-          after.ifPresent(now -> growth.merge(Tenant.of(now), charge(now), Long::sum));
-        });
+  void require(ServiceTable before, ServiceTable after) {
+    count(before);
+    Map<Tenant, Long> growth = count(after);
     growth.forEach(
         (tenant, bytes) -> {
           if (bytes > 0) {
-            requireShare(tenant, before.with(changes).all());
+            requireShare(byTenant.getOrDefault(tenant, Usage.NONE));
           }
         });
   }
 
-  private static void requireShare(Tenant tenant, List<DefaultRegisteredService> all) {
-    long tenantBytes = 0;
-    long others = 0;
-    for (DefaultRegisteredService service : all) {
-      if (Tenant.of(service).equals(tenant)) {
-        tenantBytes += charge(service);
-      } else {
-        others += size(service.instance());
-      }
+  /** Moves the sums to another version of the table, and returns how the charges have grown. */
+  private Map<Tenant, Long> count(ServiceTable table) {
+    Map<Tenant, Long> growth = new HashMap<>();
+    for (String key : counted.differingKeys(table)) {
+      add(counted.get(key), -1, growth);
+      add(table.get(key), 1, growth);
     }
-    long share = FairBudget.room(0, others, MAX_BYTES);
-    if (tenantBytes > share) {
+    counted = table;
+    return growth;
+  }
+
+  private void add(@Nullable DefaultRegisteredService service, int sign, Map<Tenant, Long> growth) {
+    if (service != null) {
+      Tenant tenant = Tenant.of(service);
+      Usage usage = new Usage(sign * charge(service), sign * size(service.instance()));
+      growth.merge(tenant, usage.charge, Long::sum);
+      byTenant.merge(tenant, usage, Usage::plus);
+      byTenant.remove(tenant, Usage.NONE);
+      totalSize += usage.size;
+    }
+  }
+
+  private void requireShare(Usage tenant) {
+    long share = FairBudget.room(0, totalSize - tenant.size, MAX_BYTES);
+    if (tenant.charge > share) {
       throw new IllegalArgumentException(
           ("the services of this client would take %s bytes of memory, but its share of the"
                   + " agent's memory is %s; deregister those that it no longer needs")
-              .formatted(tenantBytes, share));
+              .formatted(tenant.charge, share));
     }
   }
 

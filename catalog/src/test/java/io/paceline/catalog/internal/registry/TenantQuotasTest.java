@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 class TenantQuotasTest {
   private static final String LARGE = "x".repeat(250);
 
+  private final TenantQuotas quotas = new TenantQuotas();
   private ServiceTable services = ServiceTable.EMPTY;
 
   @Test
@@ -25,11 +26,17 @@ class TenantQuotasTest {
     }
     assertThat(added).isPositive();
     assertThat(adds("bank", "db-0")).isTrue();
+
+    assertThat(adds("shop", "web-a")).isFalse();
+    for (String id : List.of("db-0", "web-0", "web-1")) {
+      services = services.without(id);
+    }
+    assertThat(adds("shop", "web-b")).as("removed and rejected services take no room").isTrue();
   }
 
   private boolean adds(String token, String id) {
     DefaultRegistryTransaction transaction =
-        new DefaultRegistryTransaction("a", () -> 0, instance -> {}, services);
+        new DefaultRegistryTransaction("a", () -> 0, instance -> {}, quotas, services);
     List<String> tags = IntStream.range(0, 100).mapToObj(i -> i + LARGE).toList();
     ServiceInstance instance = ServiceInstance.builder("s").id(id).port(1).tags(tags).build();
     transaction.from(new Origin(Origin.Kind.HTTP, token)).register(instance, List.of());
