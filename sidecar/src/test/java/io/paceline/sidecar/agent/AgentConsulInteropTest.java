@@ -82,7 +82,7 @@ class AgentConsulInteropTest {
     return dig(agent, "+short", service + ".service.consul", "SRV");
   }
 
-  private static String dig(Agent agent, String format, String name, String type) throws Exception {
+  static String dig(Agent agent, String format, String name, String type) throws Exception {
     Process process =
         new ProcessBuilder(
                 RealProgram.DIG.path().toString(),
