@@ -2,6 +2,7 @@ package io.paceline.catalog;
 
 import com.google.auto.value.AutoValue;
 import io.paceline.common.internal.validation.Arguments;
+import io.paceline.common.internal.validation.DisplayText;
 import io.paceline.common.internal.validation.Hosts;
 import io.paceline.common.internal.validation.Names;
 import java.util.regex.Pattern;
@@ -126,7 +127,8 @@ public abstract class HostAndPort {
   }
 
   private static IllegalArgumentException invalid(String text, String what) {
-    String shown = text.replaceFirst("(?s).*@", "***@"); // it may be a URL with a password
+    int at = text.lastIndexOf('@'); // it may be a URL with a password
+    String shown = DisplayText.excerpt(at < 0 ? text : "***" + text.substring(at));
     return new IllegalArgumentException("address \"" + shown + "\" cannot be used: " + what);
   }
 

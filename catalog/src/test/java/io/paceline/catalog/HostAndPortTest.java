@@ -3,6 +3,7 @@ package io.paceline.catalog;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -103,5 +104,11 @@ final class HostAndPortTest {
     assertThatThrownBy(() -> HostAndPort.parse(text, DEFAULT))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("\"" + text + "\"");
+  }
+
+  @Test
+  void an_overlong_address_is_rejected_with_an_excerpt() {
+    assertThatThrownBy(() -> HostAndPort.parse("a".repeat(1_000_000), 80))
+        .hasMessageStartingWith("address \"" + "a".repeat(200) + "...\" cannot be used");
   }
 }
