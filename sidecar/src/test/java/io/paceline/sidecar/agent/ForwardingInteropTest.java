@@ -91,11 +91,12 @@ class ForwardingInteropTest {
   private final Random random = new Random();
 
   private record Request(String method, String target, String body) {
-    /** Returns this request with the agent's default consistency mode spelled out. */
+    /** Returns this request with the mode that the agent gives a blocking query spelled out. */
     Request explicit() {
       boolean staleByDefault =
           method.equals("GET")
               && target.matches("(catalog|health)/.*")
+              && target.contains("index=1")
               && !target.matches(".*[?&](stale|consistent).*");
       return staleByDefault ? with("stale") : this;
     }
