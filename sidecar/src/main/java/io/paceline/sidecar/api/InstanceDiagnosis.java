@@ -66,11 +66,12 @@ record InstanceDiagnosis(
     return remarks;
   }
 
-  /** A member's node in Consul is also demoted if the member has withdrawn the instance. */
+  /** An instance in Consul is also demoted if gossip no longer has it, or has it changed. */
   private String suspicion() {
-    boolean isWithdrawn = since == null && MemberNode.registrant(entry.node()).isPresent();
-    return member()
-        + (isWithdrawn ? " has changed or withdrawn it" : " is suspected to have failed");
+    boolean isUnlikeGossip = since == null && MemberNode.registrant(entry.node()).isPresent();
+    return isUnlikeGossip
+        ? member() + " no longer announces it as Consul lists it"
+        : member() + " is suspected to have failed";
   }
 
   private Optional<String> ofDns() {
