@@ -165,14 +165,14 @@ def repeat(row: Row, agent: Deployment, seconds: float, at_least: int) -> int:
     return count
 
 
-def pace(row: Row, followers: dict[Deployment, Followers]) -> list[int]:
+def pace(row: Row, followers: dict[Deployment, Followers]) -> int:
     for _ in range(PACED_CHANGES):
         for agent in followers:
             row.run(agent)
         time.sleep(PACE_SECONDS)
         for own in followers.values():
             own.renew()
-    return [PACED_CHANGES] * len(followers)
+    return PACED_CHANGES
 
 
 def record(trial: Trial, title: str, agent: Deployment, seconds: float) -> None:
@@ -188,11 +188,13 @@ def measure_row(trial: Trial, row: Row, agents: Sequence[Deployment]) -> None:
             repeat(row, agent, trial.size(WARM_UP_SECONDS, 0) if agent.is_paceline else 0, 1)
         await_idle(agents)
         for _ in range(trial.size(3 if row.is_slow else SAMPLES, 1)):
-            before = [agent.operations_seconds() for agent in agents]
-            counts = pace(row, followers) if followers else [repeat(row, agent, SAMPLE_SECONDS, 1 if row.is_slow else SAMPLE_RUNS) for agent in agents]
-            await_idle(agents)
-            for agent, began, count in zip(agents, before, counts, strict=True):
-                record(trial, row.title, agent, (agent.operations_seconds() - began) / count)
+            # Paced operations share their pauses. Any other gets a sample of its own, which has little idle time.
+            for group in [agents] if followers else [[agent] for agent in agents]:
+                before = [agent.operations_seconds() for agent in group]
+                count = pace(row, followers) if followers else repeat(row, group[0], SAMPLE_SECONDS, 1 if row.is_slow else SAMPLE_RUNS)
+                await_idle(group)
+                for agent, began in zip(group, before, strict=True):
+                    record(trial, row.title, agent, (agent.operations_seconds() - began) / count)
 
 
 def measure_rows(trial: Trial, rows: Iterable[Row], agents: Sequence[Deployment]) -> None:
