@@ -145,7 +145,8 @@ class Deployment:
         else:
             libraries = (ALTERNATIVES / 'spring-consul.txt').read_text()
             settings = [f'--spring.cloud.consul.host={self.ip}', '--spring.cloud.consul.discovery.query-passing=true',
-                        '--spring.cloud.consul.discovery.catalog-services-watch.enabled=false', '--spring.cloud.service-registry.auto-registration.enabled=false']
+                        '--spring.cloud.consul.discovery.catalog-services-watch.enabled=false',
+                        '--spring.cloud.service-registry.auto-registration.enabled=false']
         command = ['java', '-XX:+UseSerialGC', '-Xmx1g', '-cp', f'{APPLICATIONS}/classes:{libraries.strip()}',
                    'io.paceline.benchmarks.calls.apps.RepeatedOperations', '--spring.main.web-application-type=none',
                    '--spring.application.name=growth', *settings]
