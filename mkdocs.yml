@@ -10,28 +10,25 @@ use_directory_urls: false
 nav:
   - Home:
       - index.md
-      - known-limitations.md
       - repository/CHANGELOG.md
   - Tutorials:
       - tutorials/*.md
-  - How-to:
-      - how-to/*.md
+  - Guide:
+      - guide/*.md
   - Reference:
       - reference/*.md
       - Javadoc: javadoc/index.html
-  - Explanation:
-      - explanation/*.md
+      - benchmarks.md
   - Contributing:
       - repository/CONTRIBUTING.md
       - ARCHITECTURE.md
       - specification.md
       - testing.md
       - repository/tools/README.md
-      - adr/README.md
+      - decisions.md
       - repository/SECURITY.md
 
 not_in_nav: |
-  /adr/
   /repository/
 
 validation:

@@ -28,11 +28,11 @@ tests:
           - exp_labels: {severity: critical, job: east, service: billing}
             exp_annotations:
               summary: billing has no healthy instance in east.
-              runbook_url: docs/how-to/troubleshoot.md#pacelineservicedown
+              runbook_url: docs/guide/troubleshooting.md#pacelineservicedown
           - exp_labels: {severity: critical, job: east, service: mail}
             exp_annotations:
               summary: mail has no healthy instance in east.
-              runbook_url: docs/how-to/troubleshoot.md#pacelineservicedown
+              runbook_url: docs/guide/troubleshooting.md#pacelineservicedown
 
   - name: a restart, a scale-down to zero, maintenance mode, and a single isolated agent
     interval: 1m
@@ -78,7 +78,7 @@ tests:
           - exp_labels: {severity: critical, job: east}
             exp_annotations:
               summary: 33.33% of the members in east have failed.
-              runbook_url: docs/how-to/troubleshoot.md#pacelinemanymembersfailed
+              runbook_url: docs/guide/troubleshooting.md#pacelinemanymembersfailed
       - {alertname: PacelineManyMembersFailed, eval_time: 62m, exp_alerts: []}
 
   - name: a file stays invalid, and another is corrected at once
@@ -94,7 +94,7 @@ tests:
           - exp_labels: {severity: warning, node: a}
             exp_annotations:
               summary: a cannot apply a service, token or configuration file.
-              runbook_url: docs/how-to/troubleshoot.md#pacelineinvalidfile
+              runbook_url: docs/guide/troubleshooting.md#pacelineinvalidfile
 
   - name: an agent is down, not a restarted one or another program
     interval: 1m
@@ -110,7 +110,7 @@ tests:
           - exp_labels: {severity: warning, job: paceline, instance: "a:8500"}
             exp_annotations:
               summary: Prometheus cannot scrape the agent at a:8500.
-              runbook_url: docs/how-to/troubleshoot.md#pacelineagentdown
+              runbook_url: docs/guide/troubleshooting.md#pacelineagentdown
 
   - name: all targets have vanished, not just one
     interval: 1m
@@ -125,7 +125,7 @@ tests:
           - exp_labels: {severity: warning}
             exp_annotations:
               summary: Prometheus has no metrics from any Paceline member.
-              runbook_url: docs/how-to/troubleshoot.md#pacelinemetricsmissing
+              runbook_url: docs/guide/troubleshooting.md#pacelinemetricsmissing
 
   - name: applications that use Consul without gossip have metrics too
     interval: 1m
@@ -147,7 +147,7 @@ tests:
           - exp_labels: {severity: warning, node: a, use: http, certificate: own}
             exp_annotations:
               summary: The TLS certificate (own) for http on a has less than 14 days of validity left.
-              runbook_url: docs/how-to/troubleshoot.md#pacelinecertificateexpiring
+              runbook_url: docs/guide/troubleshooting.md#pacelinecertificateexpiring
 
   - name: each limit counts for 15 minutes, and traffic does not
     interval: 1m
@@ -165,19 +165,19 @@ tests:
           - exp_labels: {severity: warning, node: a}
             exp_annotations:
               summary: a has rejected members or instances because of a limit.
-              runbook_url: docs/how-to/troubleshoot.md#pacelinelimitreached
+              runbook_url: docs/guide/troubleshooting.md#pacelinelimitreached
           - exp_labels: {severity: warning, node: b}
             exp_annotations:
               summary: b has rejected members or instances because of a limit.
-              runbook_url: docs/how-to/troubleshoot.md#pacelinelimitreached
+              runbook_url: docs/guide/troubleshooting.md#pacelinelimitreached
           - exp_labels: {severity: warning, node: c}
             exp_annotations:
               summary: c has rejected members or instances because of a limit.
-              runbook_url: docs/how-to/troubleshoot.md#pacelinelimitreached
+              runbook_url: docs/guide/troubleshooting.md#pacelinelimitreached
           - exp_labels: {severity: warning, node: e}
             exp_annotations:
               summary: e has rejected members or instances because of a limit.
-              runbook_url: docs/how-to/troubleshoot.md#pacelinelimitreached
+              runbook_url: docs/guide/troubleshooting.md#pacelinelimitreached
       - {alertname: PacelineLimitReached, eval_time: 18m, exp_alerts: []}
 
   - name: a catalog that fills up warns before anything is rejected
@@ -193,7 +193,7 @@ tests:
           - exp_labels: {severity: warning, node: a, share: replicas}
             exp_annotations:
               summary: The replicas heap share on a is at 75% of its limit.
-              runbook_url: docs/how-to/troubleshoot.md#pacelinelimitalmostreached
+              runbook_url: docs/guide/troubleshooting.md#pacelinelimitalmostreached
 
   - name: the first bug counts, and the fault of a peer does not
     interval: 1m
@@ -210,15 +210,15 @@ tests:
           - exp_labels: {severity: info, node: a}
             exp_annotations:
               summary: a has hit a bug in Paceline since it started.
-              runbook_url: docs/how-to/troubleshoot.md#pacelineinternalerror
+              runbook_url: docs/guide/troubleshooting.md#pacelineinternalerror
           - exp_labels: {severity: info, node: b}
             exp_annotations:
               summary: b has hit a bug in Paceline since it started.
-              runbook_url: docs/how-to/troubleshoot.md#pacelineinternalerror
+              runbook_url: docs/guide/troubleshooting.md#pacelineinternalerror
           - exp_labels: {severity: info, node: c}
             exp_annotations:
               summary: c has hit a bug in Paceline since it started.
-              runbook_url: docs/how-to/troubleshoot.md#pacelineinternalerror
+              runbook_url: docs/guide/troubleshooting.md#pacelineinternalerror
 
   - name: a failed member is one alert for its cluster, and one that left or failed long ago is none
     interval: 1m
@@ -235,7 +235,7 @@ tests:
           - exp_labels: {severity: warning, job: east}
             exp_annotations:
               summary: "Failed members in east: 1."
-              runbook_url: docs/how-to/troubleshoot.md#pacelinemembersfailed
+              runbook_url: docs/guide/troubleshooting.md#pacelinemembersfailed
       - {alertname: PacelineMembersFailed, eval_time: 13m, exp_alerts: []}
 
   - name: two agents have not found each other, and members that are not scraped do no harm
@@ -254,7 +254,7 @@ tests:
           - exp_labels: {severity: critical, job: east}
             exp_annotations:
               summary: An agent in east sees fewer alive members (1) than there are running agents.
-              runbook_url: docs/how-to/troubleshoot.md#pacelineclustersplit
+              runbook_url: docs/guide/troubleshooting.md#pacelineclustersplit
 
   - name: a member refutes every minute, not just once
     interval: 1m
@@ -269,7 +269,7 @@ tests:
           - exp_labels: {severity: warning, node: a, event: refutations}
             exp_annotations:
               summary: a is repeatedly suspected or declared dead, although it is running.
-              runbook_url: docs/how-to/troubleshoot.md#pacelinememberflapping
+              runbook_url: docs/guide/troubleshooting.md#pacelinememberflapping
 
   - name: the health score stays high, not just for a moment
     interval: 1m
@@ -284,7 +284,7 @@ tests:
           - exp_labels: {severity: warning, node: a}
             exp_annotations:
               summary: a is missing acks because its process or network is slow.
-              runbook_url: docs/how-to/troubleshoot.md#pacelinememberslow
+              runbook_url: docs/guide/troubleshooting.md#pacelinememberslow
 
   - name: probes keep needing TCP, not just once
     interval: 1m
@@ -299,7 +299,7 @@ tests:
           - exp_labels: {severity: warning, node: a, event: probes_acked_by_tcp}
             exp_annotations:
               summary: a can only reach a member over TCP.
-              runbook_url: docs/how-to/troubleshoot.md#pacelineudpblocked
+              runbook_url: docs/guide/troubleshooting.md#pacelineudpblocked
 
   - name: a peer keeps using another key, not just during a rotation
     interval: 1m
@@ -316,7 +316,7 @@ tests:
           - exp_labels: {severity: warning, node: a}
             exp_annotations:
               summary: a keeps receiving gossip that none of its keys can decrypt.
-              runbook_url: docs/how-to/troubleshoot.md#pacelineundecryptablegossip
+              runbook_url: docs/guide/troubleshooting.md#pacelineundecryptablegossip
 
   - name: a queue stays long, not just in a burst
     interval: 1m
@@ -331,7 +331,7 @@ tests:
           - exp_labels: {severity: warning, node: a, queue: events}
             exp_annotations:
               summary: a has 1500 broadcasts in its events queue.
-              runbook_url: docs/how-to/troubleshoot.md#pacelinebroadcastbacklog
+              runbook_url: docs/guide/troubleshooting.md#pacelinebroadcastbacklog
 
   - name: a catalog stays stale or unknown, not just during startup
     interval: 1m
@@ -348,11 +348,11 @@ tests:
           - exp_labels: {severity: critical, node: a, state: stale}
             exp_annotations:
               summary: The catalog on a is stale.
-              runbook_url: docs/how-to/troubleshoot.md#pacelinecatalognotcurrent
+              runbook_url: docs/guide/troubleshooting.md#pacelinecatalognotcurrent
           - exp_labels: {severity: critical, node: b, state: unknown}
             exp_annotations:
               summary: The catalog on b is unknown.
-              runbook_url: docs/how-to/troubleshoot.md#pacelinecatalognotcurrent
+              runbook_url: docs/guide/troubleshooting.md#pacelinecatalognotcurrent
 
   - name: many queries get SERVFAIL, not a few, and NXDOMAIN is not a failure
     interval: 1m
@@ -373,7 +373,7 @@ tests:
           - exp_labels: {severity: critical, node: a}
             exp_annotations:
               summary: a answers 25% of DNS queries with SERVFAIL.
-              runbook_url: docs/how-to/troubleshoot.md#pacelinednsfailing
+              runbook_url: docs/guide/troubleshooting.md#pacelinednsfailing
 
   - name: registration keeps failing, not just while a server restarts
     interval: 1m
@@ -388,7 +388,7 @@ tests:
           - exp_labels: {severity: critical, node: a}
             exp_annotations:
               summary: a cannot register all of its services in Consul.
-              runbook_url: docs/how-to/troubleshoot.md#pacelineconsulnotregistered
+              runbook_url: docs/guide/troubleshooting.md#pacelineconsulnotregistered
 
   - name: Consul's data is older than two minutes
     interval: 1m
@@ -403,4 +403,4 @@ tests:
           - exp_labels: {severity: warning, node: a}
             exp_annotations:
               summary: a is serving Consul data that is 3m 0s old.
-              runbook_url: docs/how-to/troubleshoot.md#pacelineconsulstale
+              runbook_url: docs/guide/troubleshooting.md#pacelineconsulstale

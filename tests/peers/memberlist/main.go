@@ -3,7 +3,7 @@
 //	memberlist -name NAME -bind IP [-label TEXT] [-key BASE64] [-delegate=false] [-join HOST:PORT]
 //
 // It prints whether it could join, and then "members:" with the sorted names on a line whenever they change. It exits at the end of
-// standard input. It answers each message from a Paceline member with the payload in upper case (docs/reference/wire.md).
+// standard input. It answers each message from a Paceline member with the payload in upper case (docs/specification.md).
 package main
 
 import (

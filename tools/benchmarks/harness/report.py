@@ -90,7 +90,7 @@ def headline_rows(part, samples):
         if metric.headline:
             ours, theirs = split_averages(metric, series)
             own = [headline_value(metric, ours[system], system.removeprefix('Paceline').strip()) for system in metric.headline.variants if system in ours]
-            yield [f'[{metric.headline.label}](docs/explanation/{part.SECTION})', '<br>'.join(own), headline_alternatives(metric, theirs)]
+            yield [f'[{metric.headline.label}](docs/{part.SECTION})', '<br>'.join(own), headline_alternatives(metric, theirs)]
 
 
 def draw_panel(axes, metric, series):
@@ -146,7 +146,7 @@ def outdated_pages(parts):
         if samples := results.load(results.published_file(name)):
             chart = [f'![The individual samples](../images/benchmark-{name}.svg)'] if part.CHART else []
             blocks = [table(part, samples), *chart, f'Reproduce: `tools/benchmarks/run {name}`']
-            replace(Path('docs/explanation', part.SECTION.split('#')[0]), name, '\n\n'.join(blocks))
+            replace(Path('docs', part.SECTION.split('#')[0]), name, '\n\n'.join(blocks))
             headlines += headline_rows(part, samples)
     if headlines:
         replace(Path('README.md'), 'results', markdown(['Measurement', 'Paceline', 'Alternative'], headlines))

@@ -8,7 +8,7 @@ from harness.results import Metric
 from . import requests
 
 MINUTES = 6
-SECTION = 'load-balancing.md#round-robin-unless-an-instance-is-clearly-worse'
+SECTION = 'benchmarks.md#round-robin-unless-an-instance-is-clearly-worse'
 SYSTEMS = {'Paceline': [], 'Consul': ['spring-consul'], 'HAProxy': ['spring']}
 METRICS = {
     'slow': Metric('Requests sent to the slow instance', '%'),

@@ -3,7 +3,7 @@ from harness.programs import CLASS_PATH, CONSUL
 from harness.results import Metric, product
 
 MINUTES = 5
-SECTION = 'scale.md#the-heap-that-a-cluster-needs'
+SECTION = 'benchmarks.md#the-heap-that-a-cluster-needs'
 SYSTEMS = {'Paceline agent': [], 'Consul server': []}
 SIZES = [10_000, 50_000, 100_000]
 METRICS = {

@@ -1,4 +1,4 @@
-# Prometheus alert rules for Paceline. docs/how-to/monitor.md explains how to install them.
+# Prometheus alert rules for Paceline. docs/guide/agent.md explains how to install them.
 #
 # The rules assume one scrape job for each cluster (datacenter), with "paceline" in its name.
 # Each runbook_url is a path in the Paceline repository. Prefix it with the URL of your copy.
@@ -21,7 +21,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.service }} has no healthy instance in {{ $labels.job }}."
-          runbook_url: docs/how-to/troubleshoot.md#pacelineservicedown
+          runbook_url: docs/guide/troubleshooting.md#pacelineservicedown
 
   - name: paceline-agent
     rules:
@@ -31,7 +31,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: Prometheus cannot scrape the agent at {{ $labels.instance }}.
-          runbook_url: docs/how-to/troubleshoot.md#pacelineagentdown
+          runbook_url: docs/guide/troubleshooting.md#pacelineagentdown
 
       # A target that is no longer discovered has no "up" series, so none of the other rules would fire.
       - alert: PacelineMetricsMissing
@@ -40,7 +40,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: Prometheus has no metrics from any Paceline member.
-          runbook_url: docs/how-to/troubleshoot.md#pacelinemetricsmissing
+          runbook_url: docs/guide/troubleshooting.md#pacelinemetricsmissing
 
       - alert: PacelineInvalidFile
         expr: paceline_agent_file_errors > 0
@@ -48,14 +48,14 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.node }} cannot apply a service, token or configuration file."
-          runbook_url: docs/how-to/troubleshoot.md#pacelineinvalidfile
+          runbook_url: docs/guide/troubleshooting.md#pacelineinvalidfile
 
       - alert: PacelineCertificateExpiring
         expr: paceline_tls_expiry_timestamp_seconds - time() < 14 * 86400
         labels: {severity: warning}
         annotations:
           summary: The TLS certificate ({{ $labels.certificate }}) for {{ $labels.use }} on {{ $labels.node }} has less than 14 days of validity left.
-          runbook_url: docs/how-to/troubleshoot.md#pacelinecertificateexpiring
+          runbook_url: docs/guide/troubleshooting.md#pacelinecertificateexpiring
 
       - alert: PacelineLimitAlmostReached
         expr: paceline_heap_share_utilization_percent > 70
@@ -63,7 +63,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The {{ $labels.share }} heap share on {{ $labels.node }} is at {{ $value }}% of its limit."
-          runbook_url: docs/how-to/troubleshoot.md#pacelinelimitalmostreached
+          runbook_url: docs/guide/troubleshooting.md#pacelinelimitalmostreached
 
       - alert: PacelineLimitReached
         expr: |
@@ -75,7 +75,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.node }} has rejected members or instances because of a limit."
-          runbook_url: docs/how-to/troubleshoot.md#pacelinelimitreached
+          runbook_url: docs/guide/troubleshooting.md#pacelinelimitreached
 
       # A fault counter has no series until its first increment, so increase() would miss the first bug.
       - alert: PacelineInternalError
@@ -88,7 +88,7 @@ groups:
         labels: {severity: info}
         annotations:
           summary: "{{ $labels.node }} has hit a bug in Paceline since it started."
-          runbook_url: docs/how-to/troubleshoot.md#pacelineinternalerror
+          runbook_url: docs/guide/troubleshooting.md#pacelineinternalerror
 
   - name: paceline-gossip
     rules:
@@ -99,7 +99,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Failed members in {{ $labels.job }}: {{ $value }}."
-          runbook_url: docs/how-to/troubleshoot.md#pacelinemembersfailed
+          runbook_url: docs/guide/troubleshooting.md#pacelinemembersfailed
 
       # Detects a zone or switch outage, even if Prometheus cannot reach the affected hosts. The median ignores a single isolated agent.
       - alert: PacelineManyMembersFailed
@@ -112,7 +112,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $value | humanizePercentage }} of the members in {{ $labels.job }} have failed."
-          runbook_url: docs/how-to/troubleshoot.md#pacelinemanymembersfailed
+          runbook_url: docs/guide/troubleshooting.md#pacelinemanymembersfailed
 
       - alert: PacelineClusterSplit
         expr: |
@@ -122,14 +122,14 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: An agent in {{ $labels.job }} sees fewer alive members ({{ $value }}) than there are running agents.
-          runbook_url: docs/how-to/troubleshoot.md#pacelineclustersplit
+          runbook_url: docs/guide/troubleshooting.md#pacelineclustersplit
 
       - alert: PacelineMemberFlapping
         expr: increase(paceline_gossip_swim_events_total{event="refutations"}[15m]) > 5
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.node }} is repeatedly suspected or declared dead, although it is running."
-          runbook_url: docs/how-to/troubleshoot.md#pacelinememberflapping
+          runbook_url: docs/guide/troubleshooting.md#pacelinememberflapping
 
       - alert: PacelineMemberSlow
         expr: avg_over_time(paceline_gossip_health_score[5m]) >= 1
@@ -137,7 +137,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.node }} is missing acks because its process or network is slow."
-          runbook_url: docs/how-to/troubleshoot.md#pacelinememberslow
+          runbook_url: docs/guide/troubleshooting.md#pacelinememberslow
 
       - alert: PacelineUdpBlocked
         expr: increase(paceline_gossip_swim_events_total{event="probes_acked_by_tcp"}[5m]) > 0
@@ -145,7 +145,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.node }} can only reach a member over TCP."
-          runbook_url: docs/how-to/troubleshoot.md#pacelineudpblocked
+          runbook_url: docs/guide/troubleshooting.md#pacelineudpblocked
 
       - alert: PacelineUndecryptableGossip
         expr: |
@@ -156,7 +156,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.node }} keeps receiving gossip that none of its keys can decrypt."
-          runbook_url: docs/how-to/troubleshoot.md#pacelineundecryptablegossip
+          runbook_url: docs/guide/troubleshooting.md#pacelineundecryptablegossip
 
       - alert: PacelineBroadcastBacklog
         expr: paceline_gossip_queued > 1000
@@ -164,7 +164,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.node }} has {{ $value }} broadcasts in its {{ $labels.queue }} queue."
-          runbook_url: docs/how-to/troubleshoot.md#pacelinebroadcastbacklog
+          runbook_url: docs/guide/troubleshooting.md#pacelinebroadcastbacklog
 
   - name: paceline-catalog
     rules:
@@ -174,7 +174,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: The catalog on {{ $labels.node }} is {{ $labels.state }}.
-          runbook_url: docs/how-to/troubleshoot.md#pacelinecatalognotcurrent
+          runbook_url: docs/guide/troubleshooting.md#pacelinecatalognotcurrent
 
       - alert: PacelineDnsFailing
         expr: |
@@ -184,7 +184,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.node }} answers {{ $value | humanizePercentage }} of DNS queries with SERVFAIL."
-          runbook_url: docs/how-to/troubleshoot.md#pacelinednsfailing
+          runbook_url: docs/guide/troubleshooting.md#pacelinednsfailing
 
   - name: paceline-consul
     rules:
@@ -194,11 +194,11 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.node }} cannot register all of its services in Consul."
-          runbook_url: docs/how-to/troubleshoot.md#pacelineconsulnotregistered
+          runbook_url: docs/guide/troubleshooting.md#pacelineconsulnotregistered
 
       - alert: PacelineConsulStale
         expr: paceline_consul_staleness_seconds > 120
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.node }} is serving Consul data that is {{ $value | humanizeDuration }} old."
-          runbook_url: docs/how-to/troubleshoot.md#pacelineconsulstale
+          runbook_url: docs/guide/troubleshooting.md#pacelineconsulstale

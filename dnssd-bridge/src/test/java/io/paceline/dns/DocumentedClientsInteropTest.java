@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests Envoy, nginx, gRPC and the MongoDB driver, using the example configurations in
- * docs/how-to/forward-dns.md.
+ * docs/guide/dns.md.
  */
 @Interop
 class DocumentedClientsInteropTest {
@@ -181,7 +181,7 @@ class DocumentedClientsInteropTest {
   }
 
   private String example(String heading, String language) {
-    return MarkdownPage.read("docs/how-to/forward-dns.md")
+    return MarkdownPage.read("docs/guide/dns.md")
         .block(heading, language)
         .replace("8600", Integer.toString(dnsPort));
   }

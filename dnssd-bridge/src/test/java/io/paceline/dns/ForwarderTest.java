@@ -32,8 +32,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests Paceline behind common DNS forwarders, configured as in docs/how-to/forward-dns.md. One
- * service has 500 instances, and one has instances at host names, which a second server resolves.
+ * Tests Paceline behind common DNS forwarders, configured as in docs/guide/dns.md. One service has
+ * 500 instances, and one has instances at host names, which a second server resolves.
  */
 @Interop
 class ForwarderTest {
@@ -45,7 +45,7 @@ class ForwarderTest {
 
   private static final List<String> NAMED = List.of("1 1 80 n1.node.corp.", "1 1 80 n3.node.corp.");
 
-  private final MarkdownPage guide = MarkdownPage.read("docs/how-to/forward-dns.md");
+  private final MarkdownPage guide = MarkdownPage.read("docs/guide/dns.md");
   private final String dig = RealProgram.DIG.path().toString();
   private final int port = Ports.free();
   private final List<Process> started = new ArrayList<>();

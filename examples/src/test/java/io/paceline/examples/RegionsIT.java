@@ -23,9 +23,9 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Follows docs/how-to/span-regions.md in three regions. Each region is a network namespace with
- * three members: an agent, and the two applications of {@link RegionalShop}. A round trip takes 80
- * ms between eu and us, 160 ms between eu and ap, and 200 ms between us and ap. Needs root.
+ * Follows docs/guide/calls.md in three regions. Each region is a network namespace with three
+ * members: an agent, and the two applications of {@link RegionalShop}. A round trip takes 80 ms
+ * between eu and us, 160 ms between eu and ap, and 200 ms between us and ap. Needs root.
  */
 @Extended
 @Tag("faults")
@@ -159,8 +159,7 @@ class RegionsIT {
     }
 
     void startAgent() throws IOException {
-      String line =
-          MarkdownPage.read("docs/how-to/span-regions.md").block("1. Form one cluster", "sh");
+      String line = MarkdownPage.read("docs/guide/calls.md").block("1. Form one cluster", "sh");
       for (Region region : regions) {
         line = line.replace(region.name + ".example.com", region.address());
       }

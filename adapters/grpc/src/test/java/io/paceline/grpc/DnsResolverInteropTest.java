@@ -21,8 +21,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests grpc-java's built-in DNS resolver, without this adapter, as described in
- * docs/how-to/forward-dns.md.
+ * Tests grpc-java's built-in DNS resolver, without this adapter, as described in docs/guide/dns.md.
  */
 @Interop
 class DnsResolverInteropTest {

@@ -9,7 +9,7 @@ import org.springframework.core.annotation.Order;
 
 /**
  * Tells the user which dependency to add when a configured feature needs libraries that this
- * adapter does not include (ADR 21).
+ * adapter does not include (decision 19).
  */
 @Order(0) // takes precedence over the generic StartupException analyzer
 final class MissingPartAnalyzer extends AbstractFailureAnalyzer<ClassNotFoundException> {

@@ -42,7 +42,7 @@ import reactor.netty.http.client.HttpClient;
 
 /**
  * Configures Spring Cloud LoadBalancer to choose instances from the node's catalog, and its HTTP
- * clients to report call outcomes (ADR 4). Only Spring's default beans are replaced, never the
+ * clients to report call outcomes (decision 4). Only Spring's default beans are replaced, never the
  * application's own.
  */
 @AutoConfiguration(

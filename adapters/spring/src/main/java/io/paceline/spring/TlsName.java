@@ -6,7 +6,7 @@ import io.paceline.common.internal.validation.Names;
 import javax.net.ssl.SSLParameters;
 
 /**
- * The name used for SNI and certificate verification when connecting to an instance (ADR 7).
+ * The name used for SNI and certificate verification when connecting to an instance (decision 7).
  *
  * @param name the host name in the application's original request
  * @param address the instance's host, as it appears in the rewritten URL

@@ -19,7 +19,8 @@ import org.springframework.cloud.client.serviceregistry.Registration;
 import org.springframework.util.ClassUtils;
 
 /**
- * The adapter does not bring Caffeine (ADR 21), but the other tests have it for the sake of DNS.
+ * The adapter does not bring Caffeine (decision 19), but the other tests have it for the sake of
+ * DNS.
  */
 @Interop // each case loads all of Spring again
 class ConsulWithoutCaffeineTest {

@@ -290,7 +290,7 @@ class SpringApplicationTest {
                         "the connection was closed without a response"));
   }
 
-  /** Confirms that this class ran on Spring Boot's Netty version (ADR 21). */
+  /** Confirms that this class ran on Spring Boot's Netty version (decision 19). */
   @Test
   void the_netty_here_is_the_one_that_spring_boot_pins() {
     String pinned = SpringBootVersion.getVersion().startsWith("3.") ? "-4.1." : "-4.2.";

@@ -32,7 +32,7 @@ final class AgentCommand implements Callable<Integer> {
     OutOfMemoryExit.install();
     // The lease is never released. Closing the last node would otherwise wait up to a second for
     // all threads to exit, including the log's, and a restart would keep the ports closed for that
-    // long. The wait only serves applications that outlive their node (ADR 20).
+    // long. The wait only serves applications that outlive their node (decision 18).
     SharedThreads.lease();
     ShutdownSignal signal =
         new ShutdownSignal(options.leavesOnInterrupt(), options.leavesOnTerminate());

@@ -23,8 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Authenticates the user who runs the agent, through a token in a file with mode 0600 (ADR 10). The
- * token has all permissions and is valid until the process exits. Thread-safe.
+ * Authenticates the user who runs the agent, through a token in a file with mode 0600 (decision
+ * 10). The token has all permissions and is valid until the process exits. Thread-safe.
  */
 public final class OwnerToken implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(OwnerToken.class);

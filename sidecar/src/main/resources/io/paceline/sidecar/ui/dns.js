@@ -1,4 +1,4 @@
-// The DNS names of a service (docs/reference/dns.md), each with a button that copies it.
+// The DNS names of a service (docs/guide/dns.md), each with a button that copies it.
 
 import { el } from './dom.js';
 import { badge } from './status.js';

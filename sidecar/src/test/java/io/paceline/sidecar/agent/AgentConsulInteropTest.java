@@ -199,7 +199,7 @@ class AgentConsulInteropTest {
     return "--join 127.0.0.1:" + seed.gossipAddress().getPort();
   }
 
-  /** Follows "Remove the Consul servers" in docs/how-to/use-consul-without-agents.md. */
+  /** Follows "Remove the Consul servers" in docs/guide/consul.md. */
   @Test
   @Promise("A1")
   void hosts_leave_consul_one_at_a_time_and_find_each_other_at_every_step() throws Exception {

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.TestInstance;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class HttpApiReferenceTest {
   private static final Path OPENAPI = Path.of("../docs/reference/openapi.yaml");
-  private static final Path PAGE = Path.of("../docs/reference/http-api.md");
+  private static final Path PAGE = Path.of("../docs/guide/http-api.md");
   private static final String OWN = "/v1/paceline";
   private static final String DOCUMENT_ID = "https://paceline.invalid/openapi.json";
 

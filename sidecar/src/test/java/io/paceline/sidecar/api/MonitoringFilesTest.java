@@ -56,7 +56,7 @@ class MonitoringFilesTest {
 
   @Test
   void each_alert_links_to_its_own_troubleshooting_entry() throws IOException {
-    String guide = "docs/how-to/troubleshoot.md";
+    String guide = "docs/guide/troubleshooting.md";
     List<String> entries =
         groups("(?m)^### (Paceline\\w+)$", Files.readString(Path.of("..", guide)));
     assertThat(entries).containsExactlyInAnyOrderElementsOf(alertNames());

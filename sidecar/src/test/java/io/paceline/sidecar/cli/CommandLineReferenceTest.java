@@ -65,7 +65,7 @@ class CommandLineReferenceTest {
     Stream<String> rows =
         Arrays.stream(ExitCode.values()).map(code -> code.status() + " | " + cell(code.meaning()));
     GeneratedPage.assertCurrent(
-        REFERENCE.resolve("configuration.md"), "exit codes", table("Code | Meaning", rows));
+        Path.of("../docs/guide/agent.md"), "exit codes", table("Code | Meaning", rows));
   }
 
   @Test

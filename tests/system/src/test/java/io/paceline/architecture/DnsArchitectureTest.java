@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Checks the architecture rules of the multicast DNS package (ADR 9). */
+/** Checks the architecture rules of the multicast DNS package (decision 9). */
 final class DnsArchitectureTest {
   private static final JavaClasses CLASSES = CompiledProject.classesOf("dnssd-bridge");
 

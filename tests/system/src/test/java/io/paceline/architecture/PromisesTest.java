@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 class PromisesTest {
   private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
   private static final Path SPECIFICATION = ROOT.resolve("docs/specification.md");
-  private static final Path SECURITY = ROOT.resolve("docs/explanation/security.md");
+  private static final Path SECURITY = ROOT.resolve("docs/guide/security.md");
 
   /** Maps each promise number to the names of the test classes that cover it. */
   private static final Map<String, Set<String>> TESTS = new TreeMap<>();

@@ -36,7 +36,7 @@ final class InstanceLoad {
    * During overload all costs are equal, which gives round robin. Avoiding a faulty instance would
    * only make the queues of the working ones grow, until their calls time out too.
    *
-   * The constants were chosen with the simulator: see docs/explanation/load-balancing.md.
+   * The constants were chosen with the simulator: see docs/benchmarks.md.
    */
 
   /** Differences in error rate up to this value are ignored. */

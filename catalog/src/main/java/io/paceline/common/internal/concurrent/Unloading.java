@@ -9,8 +9,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Prevents static fields in the JDK from pinning Paceline's class loader, so that a container can
- * unload the application (ADR 20). Does nothing if Paceline was loaded by the system class loader.
- * Thread-safe.
+ * unload the application (decision 18). Does nothing if Paceline was loaded by the system class
+ * loader. Thread-safe.
  */
 final class Unloading {
   private static final Logger log = LoggerFactory.getLogger(Unloading.class);

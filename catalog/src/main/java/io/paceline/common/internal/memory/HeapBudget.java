@@ -7,7 +7,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Keeps track of a member's {@linkplain HeapAccount accounts}, to report how much of each
- * {@linkplain HeapShare share} is in use (ADR 2). The accounts do not limit each other.
+ * {@linkplain HeapShare share} is in use (decision 2). The accounts do not limit each other.
  * Thread-safe.
  */
 public final class HeapBudget {

@@ -1,7 +1,7 @@
 package io.paceline.common.internal.memory;
 
 /**
- * The parts of the heap that peers and clients can fill (ADR 2). Each is limited to a fixed
+ * The parts of the heap that peers and clients can fill (decision 2). Each is limited to a fixed
  * percentage of the heap. The percentages add up to 83, which leaves the rest for the program
  * itself, fixed-size buffers and garbage.
  */

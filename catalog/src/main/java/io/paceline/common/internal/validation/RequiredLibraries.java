@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 /**
  * Checks at startup that a component's dependencies are on the class path. The JVM loads classes
  * lazily, so a missing class might otherwise surface hours later, on a thread that can only log the
- * error (ADR 21). Not thread-safe.
+ * error (decision 19). Not thread-safe.
  *
  * <p>Classes are referenced by name, because this module does not depend on the libraries.
  * Relocation tools such as Maven's shade plugin also rewrite these string constants.

@@ -44,7 +44,7 @@ public final class ResponseCache {
     this.heap = heap;
     this.entries =
         Caffeine.newBuilder()
-            .executor(Runnable::run) // no other thread may outlive the server (ADR 20)
+            .executor(Runnable::run) // no other thread may outlive the server (decision 18)
             .ticker(ticker)
             .expireAfterWrite(MAX_AGE)
             .maximumWeight(heap.limit())

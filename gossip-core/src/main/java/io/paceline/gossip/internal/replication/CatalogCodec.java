@@ -21,7 +21,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes and decodes catalog messages; docs/reference/wire.md has an annotated example.
+ * Encodes and decodes catalog messages; docs/specification.md has an annotated example.
  *
  * <pre>{@code
  * +------+---------+------+---------------------------+

@@ -7,7 +7,7 @@ import io.paceline.catalog.internal.footprint.HeapSize;
 public final class MemberSize {
   /**
    * The fixed heap cost of a member, measured with 10,000 members that share their tags. See
-   * docs/explanation/scale.md.
+   * docs/benchmarks.md.
    */
   private static final int MEMBER = 700;
 

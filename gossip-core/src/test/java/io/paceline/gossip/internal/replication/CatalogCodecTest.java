@@ -184,7 +184,7 @@ class CatalogCodecTest {
     }
   }
 
-  /** Checks the encoding byte for byte against the example in docs/reference/wire.md. */
+  /** Checks the encoding byte for byte against the example in docs/specification.md. */
   @Test
   void the_documented_example_is_what_is_sent() throws WireFormatException {
     ServiceInstance web =

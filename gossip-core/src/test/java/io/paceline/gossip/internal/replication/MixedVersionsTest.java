@@ -18,7 +18,7 @@ import java.util.TreeSet;
 
 /**
  * Tests a cluster that mixes this version with a simulated future one. The future version uses
- * every extension that docs/reference/wire.md allows: a new version tag, unknown fields in messages
+ * every extension that docs/specification.md allows: a new version tag, unknown fields in messages
  * and records, and new message kinds for peers that support them.
  */
 class MixedVersionsTest {

@@ -44,7 +44,7 @@ public final class ConsulCluster implements Registrar, Lookup {
   private static final int GOSSIP_PORT = 8301;
   private static final int TLS_PORT = 8443;
 
-  /** The ACL rules from docs/reference/consul.md. */
+  /** The ACL rules from docs/guide/consul.md. */
   private static final String MEMBER_RULES =
       """
       node_prefix "" { policy = "read" }

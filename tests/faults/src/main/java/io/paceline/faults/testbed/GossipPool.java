@@ -52,7 +52,7 @@ public final class GossipPool {
   }
 
   /**
-   * Rotates the key as described in docs/how-to/rotate-keys.md. The key file is not updated, so a
+   * Rotates the key as described in docs/guide/security.md. The key file is not updated, so a
    * restarted member must load the new key from its data directory.
    */
   public void rotateKey() throws IOException {

@@ -15,8 +15,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * The build tests each adapter at one end of the version range in docs/reference/adapters.md. This
- * class tests the other end, and a release before the range.
+ * The build tests each adapter at one end of the version range in docs/guide/calls.md. This class
+ * tests the other end, and a release before the range.
  */
 @Extended
 @Tag("applications")

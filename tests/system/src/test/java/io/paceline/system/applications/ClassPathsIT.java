@@ -31,7 +31,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Runs the libraries on the class paths that Maven and Gradle resolve for applications (ADR 21).
+ * Runs the libraries on the class paths that Maven and Gradle resolve for applications (decision
+ * 19).
  */
 @Extended
 @Tag("applications")
@@ -164,7 +165,7 @@ class ClassPathsIT {
         " needs (org/xbill|com/github/benmanes/caffeine)/");
   }
 
-  /** Frameworks prefer any of these HTTP clients to the JDK's when they find it (ADR 13). */
+  /** Frameworks prefer any of these HTTP clients to the JDK's when they find it (decision 13). */
   @Test
   void brings_no_logging_backend_and_no_http_client() throws IOException {
     assertThat(STANDALONE.libraries())
@@ -279,7 +280,7 @@ class ClassPathsIT {
   /** Returns a command for JDK 25, with the options from a row of the table in the reference. */
   private static List<String> java25(String row, List<String> arguments) throws IOException {
     List<String> options =
-        Files.readAllLines(Repository.ROOT.resolve("docs/reference/java.md")).stream()
+        Files.readAllLines(Repository.ROOT.resolve("docs/guide/java.md")).stream()
             .filter(line -> line.startsWith("| " + row + " |"))
             .flatMap(line -> Pattern.compile("--[^` ]+").matcher(line).results())
             .map(MatchResult::group)

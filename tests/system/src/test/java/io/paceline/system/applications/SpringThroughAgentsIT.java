@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests Spring applications that connect through an agent instead of joining the cluster, as
- * described in docs/how-to/connect-through-an-agent.md.
+ * described in docs/guide/java.md.
  */
 @Extended
 @Tag("applications")

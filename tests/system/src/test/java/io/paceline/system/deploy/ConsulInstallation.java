@@ -62,7 +62,7 @@ final class ConsulInstallation {
         acl { tokens { default = "%s" } }
         """
             .formatted(managementToken));
-    // These ACL rules come from docs/reference/consul.md. They omit the "web" service, which must
+    // These ACL rules come from docs/guide/consul.md. They omit the "web" service, which must
     // be registered with the application's own token.
     createPolicy(
         host.name(),

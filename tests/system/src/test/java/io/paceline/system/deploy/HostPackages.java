@@ -34,7 +34,7 @@ record HostPackages(Path folder, String version) {
           manifest,
           Files.readString(manifest).replaceFirst("Implementation-Version: .*", "$0" + suffix));
     }
-    MarkdownPage guide = MarkdownPage.read("docs/how-to/install.md");
+    MarkdownPage guide = MarkdownPage.read("docs/guide/agent.md");
     Stream.of("Install the Debian package", "Install the tarball")
         .flatMap(heading -> guide.block(heading, "sh").lines())
         .distinct()

@@ -90,17 +90,17 @@ final class ProductionHostsIT {
   @Test
   void no_lookup_fails_while_a_cluster_is_maintained() throws IOException {
     installAndConfigure();
-    hosts.forEach(host -> host.sh(commands("run-in-production", "5. Start the agents").get(0)));
+    hosts.forEach(host -> host.sh(commands("agent", "5. Start the agents").get(0)));
     verifyCluster(current);
     createToken();
-    requireTokens(settings("use-tokens", "Require tokens").get(0));
+    requireTokens(settings("security", "Require tokens").get(0));
     LookupLoad load = finishSetup();
 
     rotateHttpToken(load);
     rotateGossipKey(load);
     renewCertificates(load);
-    replaceVersion(load, next, commands("upgrade", "Upgrade each agent"));
-    replaceVersion(load, current, commands("upgrade", "Roll back to the previous version"));
+    replaceVersion(load, next, commands("agent", "Upgrade each agent"));
+    replaceVersion(load, current, commands("agent", "Roll back to the previous version"));
     rebootEachHost(load, current);
     verifyAlerts();
   }
@@ -108,7 +108,7 @@ final class ProductionHostsIT {
   @Test
   void no_lookup_fails_while_a_cluster_beside_consul_is_maintained() throws IOException {
     installAndConfigure();
-    String api = guide("use-consul-without-agents").block("Open the servers' HTTPS API", "hcl");
+    String api = guide("consul").block("Open the servers' HTTPS API", "hcl");
     ConsulInstallation consul = new ConsulInstallation(server, SERVER_ADDRESS, api);
     for (InitSystem host : hosts) {
       consul.startAgent(host);
@@ -119,12 +119,12 @@ final class ProductionHostsIT {
     createToken();
     first.write("/srv/web-consul.token", consul.createToken("web"));
     distribute("/srv/web-consul.token");
-    requireTokens(String.join("", settings("use-tokens", "Require tokens")));
+    requireTokens(String.join("", settings("security", "Require tokens")));
     LookupLoad load = finishSetup();
 
     rotateConsulTokens(consul, load);
     rotateGossipKey(load);
-    replaceVersion(load, next, commands("upgrade", "Upgrade each agent"));
+    replaceVersion(load, next, commands("agent", "Upgrade each agent"));
     rebootEachHost(load, next);
     assertThat(consul.nodesOf("web"))
         .containsExactly("paceline-web-1", "paceline-web-2", "paceline-web-3");
@@ -142,17 +142,17 @@ final class ProductionHostsIT {
   private void installAndConfigure() throws IOException {
     for (InitSystem host : hosts) {
       String heading = isDebian(host) ? "Install the Debian package" : "Install the tarball";
-      current.runWith(host, commands("install", heading).get(1));
+      current.runWith(host, commands("agent", heading).get(1));
       host.write(
           "/etc/paceline/services/db.json", "{\"service\": {\"name\": \"db\", \"port\": 5432}}");
     }
-    List<String> key = commands("run-in-production", "2. Create the gossip key");
+    List<String> key = commands("agent", "2. Create the gossip key");
     first.sh(key.get(0));
     distribute(KEYRING);
     for (InitSystem host : hosts) {
       host.sh(key.get(1));
-      host.write(CONFIG, settings("run-in-production", "4. Write the configuration").get(0));
-      host.sh(commands("run-in-production", "4. Write the configuration").get(0));
+      host.write(CONFIG, settings("agent", "4. Write the configuration").get(0));
+      host.sh(commands("agent", "4. Write the configuration").get(0));
     }
   }
 
@@ -160,7 +160,7 @@ final class ProductionHostsIT {
     String heading = "Replace the agent on one host";
     host.sh("install -o paceline -m 600 /dev/null /etc/paceline/consul.token");
     host.write("/etc/paceline/consul.token", consul.createToken(host.name()));
-    settings("use-consul-without-agents", heading).forEach(lines -> configure(host, lines));
+    settings("consul", heading).forEach(lines -> configure(host, lines));
     consul.asOperator(host, "consul leave; systemctl disable --now consul");
     host.sh("systemctl enable --now paceline");
     if (host.equals(first)) {
@@ -183,21 +183,21 @@ final class ProductionHostsIT {
   }
 
   private void verifyCluster(HostPackages installed) {
-    List<String> steps = commands("run-in-production", "6. Verify the cluster");
+    List<String> steps = commands("agent", "6. Verify the cluster");
     hosts.forEach(host -> eventually(() -> host.sh(steps.get(1))));
     String members =
-        guide("run-in-production")
+        guide("agent")
             .block("6. Verify the cluster", "text")
             .replaceAll("alive +\\S+", "alive " + installed.version());
     eventually(() -> assertThat(first.sh(steps.get(0))).isEqualToIgnoringWhitespace(members));
   }
 
   private void createToken() {
-    first.sh("umask 077\n" + commands("use-tokens", "Require tokens").get(0));
+    first.sh("umask 077\n" + commands("security", "Require tokens").get(0));
   }
 
   private void requireTokens(String lines) throws IOException {
-    List<String> steps = commands("use-tokens", "Require tokens");
+    List<String> steps = commands("security", "Require tokens");
     distribute(TOKENS);
     distribute("/srv/web.token");
     for (InitSystem host : hosts) {
@@ -218,33 +218,33 @@ final class ProductionHostsIT {
     String monitor = "Scrape the metrics with Prometheus";
     String secondAgent = "Keep resolving names while an agent restarts";
     for (InitSystem host : hosts.subList(0, 2)) {
-      configure(host, settings("forward-dns", secondAgent).get(0));
+      configure(host, settings("dns", secondAgent).get(0));
     }
     for (InitSystem host : hosts) {
       host.copy(ca.file(), "/srv/ca.pem");
       issueCertificate(host);
-      configure(host, settings("use-tokens", "Encrypt the connection").get(0));
-      configure(host, settings("monitor", monitor).get(0));
-      host.sh(commands("monitor", monitor).get(0));
-      startForwarder(host, guide("forward-dns").block(secondAgent, "text"));
+      configure(host, settings("security", "Encrypt the connection").get(0));
+      configure(host, settings("agent", monitor).get(0));
+      host.sh(commands("agent", monitor).get(0));
+      startForwarder(host, guide("dns").block(secondAgent, "text"));
     }
-    assertThat(hosts.get(1).sh(commands("use-tokens", "Encrypt the connection").get(0)))
+    assertThat(hosts.get(1).sh(commands("security", "Encrypt the connection").get(0)))
         .contains("web-3");
 
     server.copy(
         Repository.ROOT.resolve("deploy/helm/paceline/files/alerts.yaml"),
         "/srv/deploy/helm/paceline/files/alerts.yaml");
-    server.sh(commands("monitor", "Add the alerts").get(0));
+    server.sh(commands("agent", "Add the alerts").get(0));
     server.write(
         "/etc/prometheus/prometheus.yml",
         "global: {scrape_interval: 3s, evaluation_interval: 3s}\n"
-            + settings("monitor", monitor).get(1)
-            + settings("monitor", "Add the alerts").get(0));
+            + settings("agent", monitor).get(1)
+            + settings("agent", "Add the alerts").get(0));
     LookupLoad load = new LookupLoad(hosts, addresses(hosts.stream()));
     server.sh("install -d -o prometheus /var/lib/prometheus; systemctl start prometheus");
     eventually(
         () ->
-            assertThat(server.sh(commands("monitor", monitor).get(1)).lines())
+            assertThat(server.sh(commands("agent", monitor).get(1)).lines())
                 .filteredOn(line -> line.contains("=> 1 "))
                 .hasSameSizeAs(hosts));
     return load;
@@ -292,7 +292,7 @@ final class ProductionHostsIT {
   }
 
   private void rotateHttpToken(LookupLoad load) throws IOException {
-    first.sh(commands("rotate-keys", "Rotate an HTTP token").get(0));
+    first.sh(commands("security", "Rotate an HTTP token").get(0));
     distribute(TOKENS);
     distribute("/srv/web-2.token");
     for (InitSystem host : hosts) {
@@ -318,7 +318,7 @@ final class ProductionHostsIT {
   }
 
   private void rotateGossipKey(LookupLoad load) throws IOException {
-    List<String> steps = commands("rotate-keys", "Rotate the gossip key");
+    List<String> steps = commands("security", "Rotate the gossip key");
     String oldKeys = first.sh(steps.get(4));
     steps.subList(0, 4).forEach(first::sh);
     assertThat(first.sh(steps.get(4))).hasLineCount(2).contains("3 of 3").isNotEqualTo(oldKeys);
@@ -347,7 +347,7 @@ final class ProductionHostsIT {
       packages.runWith(host, commands.get(isDebian(host) ? 0 : 1));
       eventually(
           () ->
-              assertThat(host.sh(commands("upgrade", "Upgrade each agent").get(2)))
+              assertThat(host.sh(commands("agent", "Upgrade each agent").get(2)))
                   .contains("version " + packages.version() + "\n"));
       load.verify(
           host.name() + " to " + packages.version(), line -> line.isExplainedByRestartOf(host));
@@ -378,7 +378,7 @@ final class ProductionHostsIT {
   // Helpers for reading the guides and working with hosts.
 
   private static MarkdownPage guide(String name) {
-    return MarkdownPage.read("docs/how-to/" + name + ".md");
+    return MarkdownPage.read("docs/guide/" + name + ".md");
   }
 
   private static List<String> commands(String guide, String heading) {

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
  * be taken only once. Thread-safe.
  */
 final class KubernetesGuide {
-  private static final String HOW_TO = "docs/how-to/operate-in-kubernetes.md";
+  private static final String HOW_TO = "docs/guide/kubernetes.md";
 
   private final List<Block> remaining = new ArrayList<>();
 

@@ -8,8 +8,7 @@ import java.time.Duration;
 import java.util.OptionalLong;
 
 /**
- * Prints the measurements quoted in docs/explanation/scale.md. See {@code
- * tools/benchmarks/scale/fleet}.
+ * Prints the measurements quoted in docs/benchmarks.md. See {@code tools/benchmarks/scale/fleet}.
  */
 public final class FleetReport {
   private static final long SEED = 1;

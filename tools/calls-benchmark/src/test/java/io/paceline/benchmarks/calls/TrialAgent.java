@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/** A Paceline agent configured for zero-downtime restarts, as in docs/how-to/upgrade.md. */
+/** A Paceline agent configured for zero-downtime restarts, as in docs/guide/agent.md. */
 record TrialAgent(ChildProcess process, int gossipPort, int dnsPort, LoopbackHttp http) {
   /** Starts an agent with the given seeds, without waiting for it to be ready. */
   static TrialAgent start(ProcessGroup group, Path jar, List<TrialAgent> seeds) throws IOException {

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 
 /**
  * The {@code scale} command, which measures several cluster sizes in sequence to produce the tables
- * in docs/explanation/scale.md. Not thread-safe.
+ * in docs/benchmarks.md. Not thread-safe.
  */
 public final class ScaleReport {
   /** The minimum cluster size. In a smaller cluster, churn would outpace convergence. */

@@ -14,10 +14,7 @@ import org.junit.jupiter.api.Test;
  */
 @Extended
 class RandomSituationsTest {
-  /**
-   * Paceline is known to do worse than round robin in a few scenarios; see
-   * docs/explanation/load-balancing.md.
-   */
+  /** Paceline is known to do worse than round robin in a few scenarios; see docs/benchmarks.md. */
   @Test
   void paceline_fails_least_over_random_situations_and_is_seldom_worse_than_round_robin() {
     long seed = RandomSeed.replayed().orElse(200_001L);

@@ -1,4 +1,4 @@
-/** Client identities, permissions and audit logging (ADR 10). */
+/** Client identities, permissions and audit logging (decision 10). */
 @NullMarked
 package io.paceline.http.internal.access;
 
