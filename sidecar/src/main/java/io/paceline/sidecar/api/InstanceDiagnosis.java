@@ -56,7 +56,7 @@ record InstanceDiagnosis(
     List<String> remarks = new ArrayList<>();
     if (hasFailed) {
       remarks.add(member() + " failed" + cause.map(text -> ": " + text).orElse(""));
-    } else if (entry.isSuspect()) {
+    } else if (entry.isSuspect() || state == InstanceState.SUSPECT) {
       remarks.add(suspicion());
     }
     if (entry.instance().drainingUntil().isPresent()) {

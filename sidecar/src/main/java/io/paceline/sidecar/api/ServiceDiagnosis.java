@@ -11,6 +11,7 @@ import io.paceline.http.internal.catalog.InstanceState;
 import io.paceline.sidecar.api.ServiceHistory.Down;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -68,9 +69,16 @@ record ServiceDiagnosis(
     Map<InstanceKey, ServiceHistory.Change> lost = new HashMap<>();
     past.lost(view.service()).forEach(change -> lost.put(change.key(), change));
 
+    // Consul's entries show a suspicion only once it moves traffic.
+    Set<InstanceKey> suspects = new HashSet<>();
+    announced.stream().filter(ServiceEntry::isSuspect).map(InstanceKey::of).forEach(suspects::add);
+
     List<InstanceDiagnosis> instances = new ArrayList<>(view.entries().size());
     for (ServiceEntry entry : view.entries()) {
       InstanceState state = InstanceState.of(entry);
+      if (!suspects.isEmpty() && suspects.contains(InstanceKey.of(entry))) {
+        state = Collections.min(List.of(state, InstanceState.SUSPECT));
+      }
       ServiceHistory.Change loss = lost.isEmpty() ? null : lost.get(InstanceKey.of(entry));
       instances.add(
           new InstanceDiagnosis(
