@@ -144,7 +144,7 @@ def outdated_pages(parts):
 
     for name, part in parts.items():
         if samples := results.load(results.published_file(name)):
-            chart = [f'![The individual samples](../images/benchmark-{name}.svg)'] if part.CHART else []
+            chart = [f'![The individual samples](images/benchmark-{name}.svg)'] if part.CHART else []
             blocks = [table(part, samples), *chart, f'Reproduce: `tools/benchmarks/run {name}`']
             replace(Path('docs', part.SECTION.split('#')[0]), name, '\n\n'.join(blocks))
             headlines += headline_rows(part, samples)
