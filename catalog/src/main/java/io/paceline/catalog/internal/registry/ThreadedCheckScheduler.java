@@ -50,7 +50,7 @@ final class ThreadedCheckScheduler implements CheckScheduler {
 
   @Override
   public Pending schedule(long delayNanos, Runnable task) {
-    return timer.schedule(delayNanos, task)::close;
+    return timer.schedule(delayNanos, task)::run;
   }
 
   @Override

@@ -1,6 +1,5 @@
 package io.paceline.common.internal.concurrent;
 
-import io.paceline.catalog.Subscription;
 import java.util.Comparator;
 import java.util.NavigableSet;
 import java.util.TreeSet;
@@ -47,8 +46,8 @@ public final class TaskLoop {
     return add(0, work) != null;
   }
 
-  /** Queues a task, unless the loop is shut down. Closing the result cancels it. */
-  public Subscription schedule(long delayNanos, Runnable work) {
+  /** Queues a task, unless the loop is shut down. Running the result cancels it. */
+  public Runnable schedule(long delayNanos, Runnable work) {
     Task task = add(delayNanos, work);
     return task == null ? () -> {} : () -> remove(task);
   }

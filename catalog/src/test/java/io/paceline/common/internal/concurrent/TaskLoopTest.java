@@ -60,7 +60,7 @@ class TaskLoopTest {
   @Test
   void a_canceled_task_does_not_run() {
     CompletableFuture<Void> released = block();
-    loop.schedule(0, () -> ran.add("canceled")).close();
+    loop.schedule(0, () -> ran.add("canceled")).run();
     loop.schedule(-1, () -> ran.add("kept"));
     released.complete(null);
     finish();
@@ -86,7 +86,7 @@ class TaskLoopTest {
     loop.execute(() -> ran.add("due"));
     loop.shutdown();
     assertThat(loop.execute(() -> ran.add("late"))).isFalse();
-    loop.schedule(0, () -> ran.add("late")).close();
+    loop.schedule(0, () -> ran.add("late")).run();
     released.complete(null);
     threads.join(FOREVER);
     assertThat(ran).containsExactly("due");
