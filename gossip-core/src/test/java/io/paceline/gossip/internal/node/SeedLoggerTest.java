@@ -17,6 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.slf4j.event.EventRecordingLogger;
 import org.slf4j.event.SubstituteLoggingEvent;
+import org.slf4j.helpers.MessageFormatter;
 import org.slf4j.helpers.SubstituteLogger;
 
 class SeedLoggerTest {
@@ -51,6 +52,19 @@ class SeedLoggerTest {
       nowNanos += Duration.ofSeconds(5).toNanos();
     }
     assertThat(lines).extracting(SubstituteLoggingEvent::getLevel).containsExactly(INFO, WARN);
+  }
+
+  @Test
+  void shared_seed_that_leads_to_no_peer_is_logged_with_the_cause() {
+    log.add(Map.of("mdns", SeedKind.SHARED_LIST));
+    log.onTried(new SeedTried("mdns", ADDRESS, Optional.of("no route to host"), 0));
+
+    assertThat(lines)
+        .map(line -> MessageFormatter.basicArrayFormat(line.getMessage(), line.getArgumentArray()))
+        .singleElement()
+        .asString()
+        .endsWith(": no route to host")
+        .doesNotContain("key");
   }
 
   @Test
