@@ -102,7 +102,8 @@ final class AddressMonitor implements AutoCloseable {
     if (isFirstAddressPending) {
       report(
           network.orElse("this host")
-              + " has no network address yet; waiting for one; check its network");
+              + " has no network address yet; waiting for one; check its network, and without"
+              + " DHCP give it a static or an IPv4 link-local address");
     }
     return current;
   }
