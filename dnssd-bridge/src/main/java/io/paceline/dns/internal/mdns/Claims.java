@@ -1,6 +1,7 @@
 package io.paceline.dns.internal.mdns;
 
 import io.paceline.catalog.Bytes;
+import io.paceline.dns.internal.records.Labels;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -161,8 +162,8 @@ final class Claims {
     if (claim.isProbing()) {
       if (!claim.isRenamed()) {
         log.warn(
-            "the mDNS name {} is already used on the link; appending a number to it; to avoid that, rename one of the two",
-            claim.name());
+            "the mDNS name \"{}\" is already used on the link; appending a number to it; to avoid that, rename one of the two",
+            String.join(".", Labels.before(claim.name(), Name.root)));
       }
       byName.remove(claim.name());
       claim.rename();
