@@ -4,6 +4,7 @@ import io.paceline.common.internal.concurrent.OwnedThreads;
 import io.paceline.common.internal.concurrent.SharedThreads;
 import io.paceline.common.internal.validation.DisplayText;
 import io.paceline.sidecar.agent.Agent;
+import io.paceline.sidecar.agent.ProcessSignal;
 import io.paceline.sidecar.log.AgentLog;
 import io.paceline.sidecar.options.AgentOptions;
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -20,6 +22,8 @@ import picocli.CommandLine.Mixin;
  */
 @Command(name = "agent", description = "Run an agent, a cluster member that serves DNS and HTTP.")
 final class AgentCommand implements Callable<Integer> {
+  private static final long ADDRESS_POLL_MILLIS = 500;
+
   @Mixin private final AgentOptions options = new AgentOptions();
 
   @Override
@@ -36,6 +40,9 @@ final class AgentCommand implements Callable<Integer> {
     SharedThreads.lease();
     ShutdownSignal signal =
         new ShutdownSignal(options.leavesOnInterrupt(), options.leavesOnTerminate());
+    ProcessSignal.HUP.handle(() -> log().info("ignored SIGHUP: the agent is still starting"));
+    awaitAddresses();
+    signal.onStarting();
     @Nullable Agent agent = null;
     try {
       agent = Agent.start(options);
@@ -58,12 +65,34 @@ final class AgentCommand implements Callable<Integer> {
   }
 
   /**
+   * Waits until every listener has an address, for example from DHCP. Unlike gossip, they cannot
+   * begin on loopback and move later, because the address decides how they must be secured.
+   */
+  private void awaitAddresses() throws IOException, InterruptedException {
+    Optional<String> listener = options.listenerWithoutAddress();
+    if (listener.isPresent()) {
+      log()
+          .warn(
+              "the interface or block in {} has no address yet; waiting for one before starting; check its network",
+              listener.get());
+      do {
+        Thread.sleep(ADDRESS_POLL_MILLIS);
+      } while (options.listenerWithoutAddress().isPresent());
+    }
+  }
+
+  /** Not a constant, because this class is loaded before logging is initialized. */
+  private static Logger log() {
+    return LoggerFactory.getLogger(Agent.class);
+  }
+
+  /**
    * Prints the startup banner, from which scripts read the agent's addresses. Standard output is
    * written on a separate thread, so that a stalled reader cannot block the agent.
    */
   private static void announce(String banner) {
     if (AgentLog.isStructured()) {
-      LoggerFactory.getLogger(Agent.class).info(banner);
+      log().info(banner);
     } else {
       OwnedThreads.daemon("paceline-banner", () -> System.out.println(banner)).start();
     }

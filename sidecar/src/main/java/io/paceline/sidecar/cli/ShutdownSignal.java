@@ -25,6 +25,7 @@ final class ShutdownSignal {
   private static final long TIMEOUT_SECONDS = 14;
 
   private volatile boolean leave;
+  private volatile boolean hasBegunStartup;
   private final CompletableFuture<Optional<Agent>> started = new CompletableFuture<>();
   private final Thread hook = new Thread(this::end, "paceline-shutdown");
 
@@ -42,6 +43,11 @@ final class ShutdownSignal {
   private void terminate(boolean leaveFirst) {
     leave = leaveFirst;
     Runtime.getRuntime().exit(ExitCode.OK.status());
+  }
+
+  /** Reports that startup begins. Until then, a signal has no agent to wait for. */
+  void onStarting() {
+    hasBegunStartup = true;
   }
 
   /** Reports that startup has finished. The agent is null if startup failed. */
@@ -63,10 +69,12 @@ final class ShutdownSignal {
   }
 
   private void end() {
-    started
-        .completeOnTimeout(Optional.empty(), START_TIMEOUT_SECONDS, TimeUnit.SECONDS)
-        .join()
-        .ifPresent(this::end);
+    if (hasBegunStartup) {
+      started
+          .completeOnTimeout(Optional.empty(), START_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+          .join()
+          .ifPresent(this::end);
+    }
     AgentLog.flush();
   }
 

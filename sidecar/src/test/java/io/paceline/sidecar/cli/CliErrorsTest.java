@@ -4,8 +4,10 @@ import static io.paceline.sidecar.cli.Agents.run;
 import static io.paceline.sidecar.cli.CliErrors.agentArguments;
 import static io.paceline.sidecar.cli.CliErrors.assertFailure;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.sun.net.httpserver.HttpServer;
+import io.paceline.common.internal.net.HostAddress;
 import io.paceline.sidecar.agent.Agent;
 import io.paceline.testing.Interop;
 import io.paceline.testing.Promise;
@@ -52,8 +54,13 @@ class CliErrorsTest {
 
   @Test
   void a_non_local_bind_address_exits_with_3() {
-    assertFailure(agent("--http", "240.0.0.0/4"), 3, "--http: \"240.0.0.0/4\" is not an address");
     assertFailure(agent("--dns", "192.0.2.1:0"), 3, "192.0.2.1:0 (TCP): this host does not have");
+  }
+
+  @Test
+  void a_block_that_misses_the_hosts_addresses_exits_with_3() throws IOException {
+    assumeTrue(HostAddress.among(any -> true).isRoutable(), "without a network, the agent waits");
+    assertFailure(agent("--http", "240.0.0.0/4"), 3, "--http: \"240.0.0.0/4\" is not an address");
   }
 
   @Test
