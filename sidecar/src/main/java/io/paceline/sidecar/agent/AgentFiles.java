@@ -101,10 +101,16 @@ final class AgentFiles implements AutoCloseable {
         .toList();
   }
 
+  /**
+   * In the merged file, the last line of a service wins, so the current registrations come last.
+   * {@code cp -p} keeps the owner and the mode, and {@code awk} ends a truncated line.
+   */
   private static String describeCopy(Path copy) {
     return ("a start did not restore all registrations, and kept them in %s; to restore them, fix"
-            + " the cause in the log, stop the agent, and run in that directory: cat registrations"
-            + " %2$s > merged && mv merged registrations && rm %2$s; to discard them, delete the copy")
+            + " the cause in the log, stop the agent, and run in that directory: cp -p registrations"
+            + " merged && awk 1 %2$s registrations > merged && mv merged registrations && rm %2$s;"
+            + " this also brings back services that were deregistered since, but not damaged lines,"
+            + " whose services must register again; to discard them, delete the copy")
         .formatted(copy, copy.getFileName());
   }
 

@@ -6,6 +6,7 @@ import io.paceline.gossip.internal.serf.KeyManager;
 import io.paceline.gossip.internal.wire.KeyFingerprint;
 import io.paceline.gossip.internal.wire.Keyring;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -86,6 +87,14 @@ public final class StoredKeys implements KeyManager {
     StoredKeys keys = new StoredKeys(ring, hash, directory);
     keys.storeAtStart();
     return Optional.of(keys);
+  }
+
+  /**
+   * Returns whether keys were stored in a data directory, without opening it. If so, a node either
+   * has keys or refuses to start.
+   */
+  public static boolean existIn(Path directory) {
+    return DataDirectory.hasKeys(directory);
   }
 
   private static Keyring storedRing(DataDirectory directory) throws IOException {
