@@ -170,6 +170,16 @@ final class DefinitionFile {
   }
 
   private Registration service(MappingNode node) {
+    // Terraform's labels and Compose's mappings both name a service in this way.
+    NodeTuple first = node.getValue().get(0);
+    if (first.getValueNode() instanceof MappingNode
+        && !isField(file.key(first))
+        && entries(node, "name").findAny().isEmpty()) {
+      throw file.invalid(
+          first.getKeyNode(),
+          "unknown field \"%s\"; give a service's name in its field \"name\", not as a key or a label"
+              .formatted(file.key(first)));
+    }
     if (strings(node, "address").stream().anyMatch(AddressFamily::isUnspecified)) {
       // Reject this early. A Consul agent would start with such a file, but the servers would never
       // accept the service.

@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -76,14 +77,14 @@ final class DefinitionFiles {
   /**
    * Reads all definitions.
    *
-   * @throws IllegalArgumentException if a file is invalid; the message gives the file, line and
-   *     column
+   * @throws IllegalArgumentException if a file is invalid; the message has one line for each such
+   *     file
    */
   Definitions read() {
     List<String> mistakes = new ArrayList<>();
     Definitions all = reread(mistakes, /* acceptsScripts= */ true);
     if (!mistakes.isEmpty()) {
-      throw new IllegalArgumentException(mistakes.get(0));
+      throw new IllegalArgumentException(String.join("\n", mistakes));
     }
     return all;
   }
@@ -99,12 +100,13 @@ final class DefinitionFiles {
     warnings = new HashSet<>();
     Map<Path, Content> now = new LinkedHashMap<>();
     Map<String, Registration> services = new LinkedHashMap<>();
+    Map<String, Path> origins = new HashMap<>();
     boolean isFull = false;
     for (Path file : files()) {
       Content content = byFile.getOrDefault(file, Content.EMPTY);
       try {
         // Any number of files may follow, so don't spend time and memory on them.
-        Content next = isFull ? content : readFile(file, content, services.keySet());
+        Content next = isFull ? content : readFile(file, content, origins);
         if (!isFull && services.size() + next.services().size() > MAX_SERVICES) {
           isFull = true;
           mistakes.add(
@@ -119,9 +121,10 @@ final class DefinitionFiles {
         mistakes.add(String.valueOf(e.getMessage()));
       }
       now.put(file, content);
-      content
-          .services()
-          .forEach(registration -> services.put(registration.instance().id(), registration));
+      for (Registration registration : content.services()) {
+        services.put(registration.instance().id(), registration);
+        origins.put(registration.instance().id(), file);
+      }
     }
     byFile = now;
     if (acceptsScripts) {
@@ -130,7 +133,7 @@ final class DefinitionFiles {
     return withChecks(services, mistakes);
   }
 
-  private Content readFile(Path file, Content before, Set<String> takenIds) {
+  private Content readFile(Path file, Content before, Map<String, Path> origins) {
     if (isEmpty(file)) {
       // Like Consul, accept an empty file. But if it previously had definitions, treat it as
       // invalid, because it is probably in the middle of being rewritten.
@@ -145,10 +148,11 @@ final class DefinitionFiles {
     Content content = isConfig(file) ? parser.read(ConfigFile.definitions(file)) : parser.read();
     Set<String> ids = new HashSet<>();
     for (Registration registration : content.services()) {
-      if (takenIds.contains(registration.instance().id())
-          || !ids.add(registration.instance().id())) {
+      String id = registration.instance().id();
+      if (origins.containsKey(id) || !ids.add(id)) {
         throw new IllegalArgumentException(
-            file + ": service id \"" + registration.instance().id() + "\" is defined twice");
+            "%s: service id \"%s\" is defined twice, first in %s; give each instance its own id"
+                .formatted(file, id, origins.getOrDefault(id, file)));
       }
     }
     if (!content.ignoredKeys().isEmpty()) {

@@ -51,6 +51,11 @@ final class FieldReader {
         throw duplicate(entry);
       }
       Node value = entry.getValueNode();
+      if (SourceFile.isBlank(value)
+          && field.isPresent()
+          && field.get().shape().type() == int.class) {
+        throw file.invalid(entry.getKeyNode(), key + " has no value; give a number, or remove it");
+      }
       json.add(
           key,
           field.isPresent() && !SourceFile.isNull(value)

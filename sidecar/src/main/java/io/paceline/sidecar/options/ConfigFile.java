@@ -2,6 +2,7 @@ package io.paceline.sidecar.options;
 
 import io.paceline.internal.settings.Setting;
 import io.paceline.internal.settings.Settings;
+import io.paceline.internal.settings.ValueType;
 import io.paceline.internal.settings.ValueType.Shape;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -60,7 +61,8 @@ public final class ConfigFile {
   }
 
   /**
-   * Returns the values in the file, keyed by setting. A key without a value is left out.
+   * Returns the values in the file, keyed by setting. A key without a value is left out, unless it
+   * should name a file.
    *
    * @throws IllegalArgumentException if the file is invalid; the message gives the file, line and
    *     column
@@ -149,6 +151,10 @@ public final class ConfigFile {
   }
 
   private List<String> values(String key, Setting<?> setting, Node value) {
+    // Without its key, token or certificate file, the agent would run unprotected.
+    if (SourceFile.isBlank(value) && setting.type().equals(ValueType.FILE)) {
+      throw file.invalid(value, "\"" + key + "\" has no value; name a file, or remove it");
+    }
     if (value instanceof ScalarNode) {
       return value.getTag().equals(Tag.NULL) ? List.of() : List.of(scalar(value));
     }

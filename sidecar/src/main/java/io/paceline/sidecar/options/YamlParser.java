@@ -61,7 +61,7 @@ final class YamlParser {
     try {
       // Measure first, because composing copies the entries that a merge key refers to.
       yaml.parse(new StringReader(text)).forEach(this::measure);
-      return yaml.compose(new StringReader(text));
+      return onlyDocument(yaml.composeAll(new StringReader(text)));
     } catch (MarkedYAMLException e) {
       String context = e.getContext() == null ? "" : e.getContext() + ", ";
       // An editor shows this cause as an ordinary space.
@@ -72,9 +72,29 @@ final class YamlParser {
     }
   }
 
+  /** Skips empty documents, which templates leave before and after a separator. */
+  private @Nullable Node onlyDocument(Iterable<Node> documents) {
+    Node only = null;
+    for (Node document : documents) {
+      if (SourceFile.isNull(document)) {
+        continue;
+      }
+      if (only != null) {
+        throw file.invalid(
+            document, "a second document follows \"---\"; merge the two, or use two files");
+      }
+      only = document;
+    }
+    return only;
+  }
+
   private void measure(Event event) {
     Mark at = event.getStartMark();
     if (event instanceof ScalarEvent scalar) {
+      // Text that is copied from a web page looks indented, but its keys are at the top level.
+      if (scalar.isPlain() && scalar.getValue().startsWith("\u00a0")) {
+        throw file.invalidAt(at, "this is a non-breaking space; replace it with an ordinary one");
+      }
       Size size = new Size(1, scalar.getValue().length(), 0);
       add(size, at);
       complete(scalar.getAnchor(), size);

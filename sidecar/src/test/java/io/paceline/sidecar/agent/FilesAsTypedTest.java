@@ -36,6 +36,7 @@ class FilesAsTypedTest {
       A.YML  | service: {name: web, port: "80", tags: v1, meta: {v: 1.10, city: Köln}}
       a.yaml | x: &t [v1]¶meta: &m {v: 1.10}¶service: {name: web, port: 80, tags: *t, meta: {<<: *m, city: Köln}}
       a.yaml | base: &b {port: 1, tags: v1}¶service: {<<: *b, name: web, port: 80, meta: {v: 1.10, city: Köln}}
+      a.yaml | ---¶# x¶---¶service: {name: web, port: 80, tags: v1, meta: {v: 1.10, city: Köln}}¶---¶
       A.JSON | {"Service": {"Name": "web", "Port": "80", "Tags": "v1", "Meta": {"v": 1.10, "city": "Köln"}}}
       a.json | {"service": {"name": "web", "port": 80, "tags": ["v1"], "meta": {"v": 1.10, "city": "Köln"}}, "service": {}}
       a.Hcl  | tagged_addresses {}¶# x¶service {¶name = "web"¶port = 0x50¶tags = "v1"¶meta {v = 1.10, city = "Köln"}}
@@ -75,6 +76,11 @@ class FilesAsTypedTest {
       a.hcl  | service {¶port = 1¶port = 2¶}                | :3:1: duplicate key "port"
       a.yaml | check:¶  id: a¶  http: 127.0.0.1:80/health   | :3:3: Invalid check: HTTP must begin with http://
       a.yaml | a:\u00a0b¶c: d                                 | :2:2: mapping values are not allowed here; the file has a non-breaking space
+      a.yaml | service:¶\u00a0\u00a0name: web                 | :2:1: this is a non-breaking space
+      a.yaml | service:¶  name: web¶  port:                 | :3:3: port has no value
+      a.yaml | service: {name: a}¶---¶service: {name: b}    | :3:1: a second document follows
+      a.yaml | services:¶  web:¶    port: 80                | :2:3: unknown field "web"; give a service's name
+      a.hcl  | service "web" { port = 80 }                  | :1:9: unknown field "web"; give a service's name
       a.yaml | a: &a [[[[[[[[[x]]]]]]]]]¶b: [[[[[[[[*a      | :2:12: the file has more than 16 levels
       """)
   void an_ambiguous_file_is_refused_with_its_line_and_cause(String name, String text, String error)
@@ -99,6 +105,31 @@ class FilesAsTypedTest {
       write("a.yaml", "service: {name: a, " + field.formatted(huge) + "}", UTF_8);
       assertThatThrownBy(this::read).message().hasLineCount(1).hasSizeLessThan(500);
     }
+  }
+
+  @Test
+  void every_invalid_file_is_reported_and_a_duplicate_names_the_other_file() throws IOException {
+    Path first = write("a.yaml", "service: {name: web}", UTF_8);
+    write("b.yaml", "service: {name: web}", UTF_8);
+    write("c.yaml", "port: 80", UTF_8);
+    assertThatThrownBy(this::read)
+        .message()
+        .hasLineCount(2)
+        .contains("first in " + first, "c.yaml");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "'data-dir: ~/paceline', must not begin with ~",
+    "'http-tokens:', \"http-tokens\" has no value",
+    "'key-file: ', \"key-file\" has no value"
+  })
+  void a_path_that_a_shell_or_template_did_not_expand_is_refused(String text, String error)
+      throws IOException {
+    Path file = write("paceline.yaml", text, UTF_8);
+    assertThatThrownBy(() -> Agents.options("--config " + file))
+        .hasMessageStartingWith(file + ":1:")
+        .hasMessageContaining(error);
   }
 
   @Test
