@@ -19,12 +19,14 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
+import io.paceline.catalog.Freshness;
 import io.paceline.catalog.ServiceFilter;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.balancer.CallOutcome;
 import io.paceline.catalog.balancer.Routing;
 import io.paceline.catalog.balancer.ServiceChooser;
 import io.paceline.catalog.internal.balancer.Balancer;
+import io.paceline.catalog.internal.snapshot.FreshnessCause;
 import io.paceline.testing.Ports;
 import io.paceline.testing.fakes.FakeSource;
 import java.io.IOException;
@@ -313,6 +315,27 @@ class ChooserLoadBalancerTest {
         .extracting(it -> it.getClass().getName())
         .asString()
         .startsWith("io.grpc.");
+  }
+
+  @Test
+  void a_call_with_a_routing_key_waits_until_the_catalog_has_loaded() throws Exception {
+    catalog.freshness(FreshnessCause.LOADING.unknown("joining"));
+    instance("a");
+    awaitAnswers("a");
+    List<Future<String>> calls = new ArrayList<>();
+    for (int i = 0; i < 40; i++) {
+      calls.add(WhoService.ask(channel, "", TIMEOUT, Routing.key("user-" + i)));
+    }
+    instance("b");
+    awaitAnswers("a", "b");
+    assertThat(calls).noneMatch(Future::isDone);
+
+    catalog.freshness(Freshness.CURRENT);
+    List<String> owners = new ArrayList<>();
+    for (Future<String> call : calls) {
+      owners.add(call.get());
+    }
+    assertThat(owners).contains("a", "b");
   }
 
   @Test

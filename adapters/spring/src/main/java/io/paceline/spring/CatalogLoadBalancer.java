@@ -77,7 +77,7 @@ final class CatalogLoadBalancer implements ReactorServiceInstanceLoadBalancer {
   }
 
   private Mono<Response<ServiceInstance>> afterLoading(Request<?> request, Routing routing) {
-    CompletableFuture<Void> loaded = balancer.get().catalog().load(service.name());
+    CompletableFuture<Void> loaded = balancer.get().loaded(routing);
     return Mono.fromFuture(loaded, /* suppressCancel= */ true)
         .then(
             Mono.defer(

@@ -69,8 +69,8 @@ public final class ServiceChoosers {
 
   /**
    * Chooses an instance and begins the first attempt of a call. This method blocks only if the
-   * service has no instances yet and is still {@linkplain io.paceline.catalog.ServiceCatalog#load
-   * loading}, which takes at most 15 seconds.
+   * service is still {@linkplain io.paceline.catalog.ServiceCatalog#load loading}, which takes at
+   * most 15 seconds, and either has no instances yet or the call has a hash key.
    *
    * @param routing the hash key or filter for the call and its retries, or {@link Routing#DEFAULT}
    * @param timeout limits the wait for the catalog; usually the request's own timeout
@@ -87,7 +87,7 @@ public final class ServiceChoosers {
           return chosen.get().begin(); // fast path: only one catalog read
         }
       }
-      loaded(service, timeout).get();
+      loaded(service, routing, timeout).get();
     } catch (ExecutionException | IllegalStateException e) {
       throw failure(service, e);
     }
@@ -100,7 +100,7 @@ public final class ServiceChoosers {
    */
   public CompletableFuture<Attempt> beginAsync(String service, Routing routing, Duration timeout) {
     CompletableFuture<Attempt> result = new CompletableFuture<>();
-    loaded(service, timeout)
+    loaded(service, routing, timeout)
         .whenComplete(
             (done, never) -> {
               try {
@@ -128,10 +128,10 @@ public final class ServiceChoosers {
    * Returns a future that completes when a call can begin, or at the timeout. If there is no usable
    * chooser, it completes normally, and {@link #beginNow} throws.
    */
-  private CompletableFuture<Void> loaded(String service, Duration timeout) {
+  private CompletableFuture<Void> loaded(String service, Routing routing, Duration timeout) {
     CompletableFuture<Void> loaded;
     try {
-      loaded = Balancer.of(get(service)).loaded();
+      loaded = Balancer.of(get(service)).loaded(routing);
     } catch (RuntimeException e) {
       return Futures.DONE;
     }

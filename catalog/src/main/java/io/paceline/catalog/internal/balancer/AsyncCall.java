@@ -30,7 +30,7 @@ final class AsyncCall<T extends @Nullable Object> {
   }
 
   CompletableFuture<T> start(Balancer balancer, Routing routing) {
-    Futures.attempt(balancer::loaded)
+    Futures.attempt(() -> balancer.loaded(routing))
         .thenRun(
             () ->
                 balancer

@@ -44,7 +44,7 @@ public class DefaultServiceCatalog implements ServiceCatalog, AutoCloseable {
    * The default load timeout. Loads normally succeed or fail much sooner, but this gives a cold JVM
    * time to fail over from an unreachable server to the next one.
    */
-  private static final Duration DEFAULT_DEADLINE = Duration.ofSeconds(15);
+  public static final Duration DEFAULT_DEADLINE = Duration.ofSeconds(15);
 
   private final SnapshotSource source;
   private final CatalogWatches watches;

@@ -51,6 +51,11 @@ public enum FreshnessCause {
     return freshness instanceof NotCurrent notCurrent && notCurrent.cause == this;
   }
 
+  /** Returns whether the data is loading for the first time, so that waiting for it is useful. */
+  public static boolean isFirstLoad(Freshness freshness) {
+    return freshness.isUnknown() && LOADING.explains(freshness);
+  }
+
   private record NotCurrent(
       FreshnessCause cause,
       Freshness.State state,

@@ -1,7 +1,6 @@
 package io.paceline.gossip.internal.node;
 
 import io.paceline.catalog.CatalogSnapshot;
-import io.paceline.catalog.Freshness;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.Subscription;
@@ -56,7 +55,7 @@ final class GossipSource implements SnapshotSource {
   @Override
   public boolean request(String service) {
     CatalogSnapshot snapshot = snapshot();
-    return isStarting(snapshot.freshness())
+    return FreshnessCause.isFirstLoad(snapshot.freshness())
         && snapshot.service(service).entries().stream()
             .allMatch(entry -> entry.instance().health() == HealthStatus.CRITICAL);
   }
@@ -68,12 +67,7 @@ final class GossipSource implements SnapshotSource {
 
   @Override
   public boolean requestAll() {
-    return isStarting(snapshot().freshness());
-  }
-
-  /** Returns whether the member is loading and not yet ready. Once ready, it serves what it has. */
-  private static boolean isStarting(Freshness freshness) {
-    return freshness.isUnknown() && FreshnessCause.LOADING.explains(freshness);
+    return FreshnessCause.isFirstLoad(snapshot().freshness());
   }
 
   @Override
