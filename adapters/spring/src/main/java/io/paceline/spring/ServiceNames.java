@@ -4,6 +4,7 @@ import io.paceline.Paceline;
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.internal.lookup.DefaultServiceCatalog;
+import io.paceline.catalog.internal.snapshot.FreshnessCause;
 import io.paceline.catalog.internal.snapshot.UnreachableServices;
 import io.paceline.common.internal.concurrent.SharedThreads;
 import io.paceline.internal.wiring.ConsulIntegration;
@@ -76,12 +77,23 @@ final class ServiceNames {
     CatalogSnapshot snapshot = catalog.snapshot();
     // The list cannot fail, and a gateway would drop its routes to the services that it omits.
     List<String> visible =
-        Stream.concat(snapshot.services().stream(), UnreachableServices.in(snapshot))
+        Stream.concat(snapshot.services().stream(), unreachableIn(snapshot))
             .map(ServiceView::service)
             .toList();
     if (snapshot.freshness().isCurrent()) {
       last = visible;
     }
     return union(visible, last);
+  }
+
+  /**
+   * Returns the services that may be running although no instance is known. An agent does not say
+   * why it cannot tell, so all of those count, as long as the agent itself responds.
+   */
+  private static Stream<ServiceView> unreachableIn(CatalogSnapshot snapshot) {
+    return snapshot.freshness().isCurrent()
+        ? snapshot.unknownServices().stream()
+            .filter(view -> FreshnessCause.UNAVAILABLE.explains(view.freshness()))
+        : UnreachableServices.in(snapshot);
   }
 }

@@ -70,6 +70,22 @@ class CatalogReaderTest {
   }
 
   @Test
+  void a_service_that_the_agent_cannot_tell_about_is_listed_while_the_agent_responds() {
+    SnapshotBuilder builder = new SnapshotBuilder();
+    MemorySource catalog = new MemorySource();
+    CatalogReader reader = readerOf(DefaultServiceCatalog.open(catalog));
+    builder.freshness("web", FreshnessCause.UNAVAILABLE.unknown("the agent is not up to date"));
+    catalog.publish(builder.snapshot());
+    assertThat(reader.services().join()).containsExactly("web");
+
+    Freshness down = FreshnessCause.UNAVAILABLE.unknown("the agent does not respond");
+    builder.freshness(down);
+    builder.freshness("mistyped", down);
+    catalog.publish(builder.snapshot());
+    assertThat(reader.services().join()).containsExactly("web");
+  }
+
+  @Test
   void unknown_service_keeps_its_instances_or_else_is_empty() {
     SnapshotBuilder builder = new SnapshotBuilder();
     MemorySource catalog = new MemorySource();

@@ -1,8 +1,10 @@
 package io.paceline.dns.internal.zone;
 
+import io.paceline.catalog.Freshness;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.Transport;
 import io.paceline.catalog.internal.eligibility.SelectionPolicy;
+import io.paceline.catalog.internal.snapshot.UnreachableServices;
 import io.paceline.common.internal.validation.Names;
 import io.paceline.dns.DnsConfig;
 import io.paceline.dns.internal.records.CacheDependency;
@@ -114,6 +116,12 @@ final class BrowsingNames {
     boolean isForwarded = lookup.forwarded().isAvailable();
     if (isForwarded && !domain.isLocal()) {
       return NameRecords.NONE;
+    }
+    Freshness omitted = UnreachableServices.freshness(lookup.catalog());
+    if (!omitted.isCurrent()) {
+      // A browser would drop the missing types. We cannot list them without their transports.
+      lookup.read().add(omitted);
+      return null;
     }
     List<ServiceType> types = isForwarded ? lookup.forwarded().serviceTypes() : typesIn(domain);
     CacheDependency dependency = isForwarded ? null : CacheDependency.of(lookup.catalog());
