@@ -183,7 +183,8 @@ public interface GossipNode extends AutoCloseable {
    *
    * <p>A confirmation takes one round trip, and one more to connect after 30 idle seconds. Messages
    * that are queued before the confirmation are sent together, so send a whole burst before you
-   * wait for its futures.
+   * wait for its futures. On a node that is still joining, a message to a member that it does not
+   * know yet waits until the catalog is {@linkplain ServiceCatalog#ready ready}.
    *
    * <p>The future fails with an {@link IOException} if the recipient is not among the {@link
    * #members}, has no listener with room for the message, or does not confirm it. In the last case,

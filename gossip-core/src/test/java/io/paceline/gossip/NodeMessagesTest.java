@@ -137,6 +137,23 @@ final class NodeMessagesTest {
   }
 
   @Test
+  void messages_of_a_joining_member_wait_until_it_knows_the_cluster() throws Exception {
+    GossipNode a = nodes.start(config("a"));
+    BlockingQueue<String> atA = messagesAt(a);
+    CompletableFuture<List<String>> seeds = new CompletableFuture<>();
+    GossipNode b = nodes.start(config("b").seedProviders(List.of(self -> seeds.get())));
+
+    CompletableFuture<Void> first = b.send("a", HELLO);
+    CompletableFuture<Void> lost = b.send("absent", HELLO);
+    seeds.complete(List.of(LoopbackNodes.seedOf(a)));
+    b.send("a", Bytes.utf8("again")).join();
+    first.join();
+
+    assertThat(List.of(atA.take(), atA.take())).containsExactly("b: hello", "b: again");
+    assertFails(lost, "absent: the cluster has no such member");
+  }
+
+  @Test
   void a_message_that_no_listener_will_get_fails() throws Exception {
     GossipNode a = nodes.start(config("a"));
     GossipNode b = peerOf(a);
