@@ -109,11 +109,11 @@ public interface ServiceCatalog {
   CatalogSnapshot snapshot();
 
   /**
-   * Watches the whole catalog. The listener receives the current snapshot, then the latest one
-   * after each change. Snapshots are delivered one at a time on the executor, and a slow listener
-   * may miss intermediate ones. Listener exceptions are logged and do not stop the watch. A
-   * snapshot may lack services unless its {@linkplain CatalogSnapshot#freshness freshness} is
-   * current.
+   * Watches the whole catalog. The listener receives a snapshot as soon as the catalog has loaded
+   * and either lists a service or knows that there is none, and then the latest one after each
+   * change. Snapshots are delivered one at a time on the executor, and a slow listener may miss
+   * intermediate ones. Listener exceptions are logged and do not stop the watch. A snapshot may
+   * lack services unless its {@linkplain CatalogSnapshot#freshness freshness} is current.
    *
    * <p>The watch requests every service. This is expensive with Consul, because the servers resend
    * their entire catalog after each change.

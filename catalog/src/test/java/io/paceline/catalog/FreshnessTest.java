@@ -3,6 +3,7 @@ package io.paceline.catalog;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.balancer.ServiceChooser;
+import io.paceline.catalog.internal.lookup.DefaultServiceCatalog;
 import io.paceline.catalog.internal.snapshot.FreshnessCause;
 import io.paceline.testing.Promise;
 import java.time.Duration;
@@ -87,6 +88,32 @@ class FreshnessTest {
 
     source.freshness(Freshness.CURRENT);
     assertThat(views).singleElement().matches(ServiceView::isAbsent);
+  }
+
+  @Test
+  void a_watch_of_all_services_is_silent_during_the_first_load() {
+    source.freshness(FreshnessCause.LOADING.unknown("joining"));
+    List<CatalogSnapshot> all = new ArrayList<>();
+    List<CatalogSnapshot> unfiltered = new ArrayList<>();
+    catalog.watchAll(all::add, Runnable::run);
+    DefaultServiceCatalog.of(catalog).watchUnfiltered(unfiltered::add, Runnable::run);
+    source.put("own", 80);
+    assertThat(all).isEmpty();
+    assertThat(unfiltered).hasSize(2);
+
+    source.freshness(Freshness.CURRENT);
+    assertThat(all).containsExactly(catalog.snapshot());
+  }
+
+  @Test
+  void a_watch_of_all_services_begins_with_the_first_one_during_an_outage() {
+    source.freshness(ISOLATED);
+    List<CatalogSnapshot> all = new ArrayList<>();
+    catalog.watchAll(all::add, Runnable::run);
+    source.put("w1", 80);
+    source.remove("w1");
+
+    assertThat(all).extracting(snapshot -> snapshot.services().size()).containsExactly(1, 0);
   }
 
   @Test

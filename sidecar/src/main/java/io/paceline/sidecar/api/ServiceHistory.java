@@ -6,8 +6,10 @@ import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.ServiceView;
+import io.paceline.catalog.internal.lookup.DefaultServiceCatalog;
 import io.paceline.catalog.internal.snapshot.Difference;
 import io.paceline.catalog.internal.snapshot.InstanceBuilder;
+import io.paceline.common.internal.concurrent.SharedThreads;
 import io.paceline.common.internal.validation.Names;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
@@ -165,7 +167,8 @@ public final class ServiceHistory {
                 .map(status -> status == MemberStatus.LEFT || status == MemberStatus.LEAVING)
                 .orElse(true);
     ServiceHistory history = new ServiceHistory(gossip::snapshot, hasLeft, InstantSource.system());
-    gossip.watchAll(changed -> history.update());
+    DefaultServiceCatalog.of(gossip)
+        .watchUnfiltered(changed -> history.update(), SharedThreads.EXECUTOR);
     return history;
   }
 

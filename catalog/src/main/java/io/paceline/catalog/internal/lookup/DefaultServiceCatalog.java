@@ -3,9 +3,11 @@ package io.paceline.catalog.internal.lookup;
 import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.Freshness;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.Subscription;
+import io.paceline.catalog.internal.snapshot.FreshnessCause;
 import io.paceline.catalog.internal.source.RoundTrips;
 import io.paceline.catalog.internal.source.SnapshotSource;
 import io.paceline.catalog.internal.source.SourceListener;
@@ -20,6 +22,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -252,13 +255,41 @@ public class DefaultServiceCatalog implements ServiceCatalog, AutoCloseable {
 
   @Override
   public Subscription watchAll(Consumer<? super CatalogSnapshot> listener, Executor executor) {
+    requireNonNull(listener, "listener");
+    AtomicBoolean hasBegun = new AtomicBoolean();
+    return watchUnfiltered(
+        snapshot -> {
+          if (hasBegun.get() || isAnswer(snapshot)) {
+            hasBegun.set(true);
+            listener.accept(snapshot);
+          }
+        },
+        executor);
+  }
+
+  /**
+   * Returns whether an application may start from this list of services. During the first load, it
+   * has little more than the member's own.
+   */
+  private static boolean isAnswer(CatalogSnapshot snapshot) {
+    Freshness freshness = snapshot.freshness();
+    return freshness.isCurrent()
+        || (!FreshnessCause.isFirstLoad(freshness) && !snapshot.services().isEmpty());
+  }
+
+  /**
+   * Like {@link #watchAll(Consumer, Executor)}, but also delivers the snapshots of a catalog that
+   * is still loading. Paceline's own listeners need those to follow the member's own instances.
+   */
+  public Subscription watchUnfiltered(
+      Consumer<? super CatalogSnapshot> listener, Executor executor) {
     requireOpen();
     return watchLoaded(listener, executor).and(retainAll());
   }
 
   /**
-   * Like {@link #watchAll(Consumer, Executor)}, but does not load any services. Snapshots may omit
-   * services that have not been requested elsewhere.
+   * Like {@link #watchUnfiltered}, but does not load any services. Snapshots may omit services that
+   * have not been requested elsewhere.
    */
   public Subscription watchLoaded(Consumer<? super CatalogSnapshot> listener, Executor executor) {
     return watches.watchAll(listener, new ListenerExecutor(executor));

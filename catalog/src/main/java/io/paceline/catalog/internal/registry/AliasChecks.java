@@ -10,6 +10,7 @@ import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Subscription;
+import io.paceline.catalog.internal.lookup.DefaultServiceCatalog;
 import io.paceline.catalog.internal.probe.CheckSource;
 import io.paceline.catalog.internal.snapshot.InstanceBuilder;
 import io.paceline.catalog.registry.CheckResult;
@@ -59,7 +60,9 @@ final class AliasChecks {
     if (running.source() instanceof CheckSource.Alias alias) {
       aliases.add(running);
       if (watch == null && !isLocal(alias)) {
-        watch = catalog.get().watchAll(snapshot -> onChange(), scheduler::execute);
+        watch =
+            DefaultServiceCatalog.of(catalog.get())
+                .watchUnfiltered(snapshot -> onChange(), scheduler::execute);
       }
       onChange();
     }

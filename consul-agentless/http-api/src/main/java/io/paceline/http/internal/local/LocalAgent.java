@@ -46,7 +46,10 @@ public record LocalAgent(
   public void watch(Runnable listener) {
     services.watchLoaded(snapshot -> listener.run(), SharedThreads.EXECUTOR);
 
-    gossip.ifPresent(node -> node.catalog().watchAll(snapshot -> listener.run()));
+    gossip.ifPresent(
+        node ->
+            DefaultServiceCatalog.of(node.catalog())
+                .watchUnfiltered(snapshot -> listener.run(), SharedThreads.EXECUTOR));
   }
 
   /** Returns the nodes owned by Paceline agents. With gossip, Consul-only nodes are excluded. */
