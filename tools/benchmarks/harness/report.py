@@ -76,8 +76,6 @@ def headline_value(metric, value, label):
 
 
 def headline_alternatives(metric, averages):
-    if not averages:
-        return 'none was measured'
     named, fastest = metric.headline.alternative, min(averages, key=averages.get)
     cell = headline_value(metric, averages[named], named)
     if averages[fastest] < averages[named]:

@@ -9,13 +9,13 @@ from .programs import HERE
 
 @dataclass(frozen=True)
 class Headline:
-    """A row of the README's table, which compares the given variants of Paceline with one alternative, if there is any.
+    """A row of the README's table, which compares the given variants of Paceline with one alternative.
 
     The row also names the fastest alternative, if that is another one.
     """
     label: str
+    alternative: str
     variants: tuple[str, ...] = ('Paceline',)
-    alternative: str | None = None
 
 
 @dataclass(frozen=True)

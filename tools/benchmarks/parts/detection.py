@@ -30,8 +30,9 @@ SYSTEMS = {'Paceline embedded': [], 'Paceline agent': [], 'Serf': [], 'ScaleCube
            'JGroups tuned': ['jgroups'], 'JGroups defaults': ['jgroups']}
 METRICS = {
     'crash': Metric('An application crashes', 'ms', Headline(
-        'Time until all other members have dropped a killed application (six members)', ('Paceline embedded', 'Paceline agent'), 'JGroups defaults')),
-    'agent-crash': Metric('An agent crashes', 'ms'),
+        'Time until all other members have dropped a killed program that embeds the library (six members)', 'JGroups defaults', ('Paceline embedded',))),
+    'agent-crash': Metric('An agent crashes', 'ms', Headline(
+        'Time until all other members have dropped a killed agent (six members)', 'Serf', ('Paceline agent',))),
     'power-loss': Metric('Power loss', 's'),
 }
 CHART = list(METRICS)

@@ -11,7 +11,7 @@ import time
 
 from harness.cluster import new_cluster
 from harness.quota import CpuQuota
-from harness.results import Headline, Metric
+from harness.results import Metric
 from harness.trial import await_true
 
 MINUTES = 27
@@ -20,10 +20,9 @@ SYSTEMS = {'Paceline': [], 'memberlist': ['memberlist'], 'Paceline no-quota': []
 COLUMNS = {'Paceline no-quota': 'Paceline', 'memberlist no-quota': 'memberlist'}
 METRICS = {
     'idle': Metric('CPU time of the idle cluster', 'ms/s'),
-    'false-failures': Metric('False failures', 'events', Headline(
-        'False failure reports during 30 s of CPU starvation (100 members)', alternative='memberlist')),
+    'false-failures': Metric('False failures', 'events'),
     'recovery': Metric('Time until all member lists are complete', 's'),
-    'services-recovery': Metric('Time until all catalogs are complete', 's'),
+    'services-recovery': Metric('Time until every lookup returns all instances', 's'),
     'pause-false-failures': Metric('Ten members pause: false failures of the others', 'events'),
     'pause-recovery': Metric('Ten members pause: time until all member lists are complete', 's'),
     'pause-services-recovery': Metric('Ten members pause: time until all catalogs are complete', 's'),

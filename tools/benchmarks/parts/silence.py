@@ -18,7 +18,7 @@ from harness.agents import SRV, await_catalog, count_answers, request
 from harness.cluster import JAVA, NO_DNS
 from harness.hosts import Host
 from harness.programs import JAR, paceline_agent
-from harness.results import Headline, Metric
+from harness.results import Metric
 from harness.trial import await_true, ip
 
 MINUTES = 9
@@ -27,7 +27,7 @@ SYSTEMS = {'Paceline': [], 'Paceline tuned': []}
 OPTIONS = {'Paceline': [], 'Paceline tuned': ['--probe-interval=250ms', '--suspicion-timeout=4s']}
 RATIOS = False
 METRICS = {
-    'skipped': Metric('DNS skips a host that lost power', 's', Headline('Time until DNS skips a host that lost power (six agents)')),
+    'skipped': Metric('DNS skips a host that lost power', 's'),
     'interruption-empty': Metric('Empty lookups after a 2 s interruption', 'total', average=sum),
     'pause-empty': Metric('Empty lookups after a 3 s pause', 'total', average=sum),
     'loss-empty': Metric('Empty lookups with 10 % loss for 15 s', 'total', average=sum),

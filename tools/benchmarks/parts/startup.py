@@ -21,7 +21,7 @@ SYSTEMS = dict.fromkeys(['Paceline packaged', 'Paceline plain jar', WITH_ARCHIVE
 METRICS = {
     'response': Metric('Time to the first response', 'ms'),
     'lookup': Metric('Time to the first successful lookup', 'ms', Headline(
-        "Time from an agent's start to its first successful lookup", ('Paceline packaged', 'Paceline plain jar'), 'Consul')),
+        "Time from an agent's start to its first successful lookup", 'Consul', ('Paceline packaged', 'Paceline plain jar'))),
     'closed': Metric('Time with closed ports during a restart', 'ms'),
     'resident': Metric('Resident memory', 'MiB'),
     'private': Metric('Private memory', 'MiB'),
