@@ -23,6 +23,7 @@ export class Cluster {
   datacenter = '';
   members = [];
   memberVersion = '';
+  memberReads = 0;
   services = new Map(); // by serviceKey
   staleReason = ''; // why the services may be incomplete or out of date
   isLoaded = false; // whether the agent has the list of services, current or not
@@ -59,6 +60,7 @@ export class Cluster {
     this.members = named('member').map(member).sort(worstFirst);
     this.#memberEvents = named('history').map(historyEntry);
     this.memberVersion = version;
+    this.memberReads++;
   }
 
   serviceList() {

@@ -13,7 +13,8 @@ import { notLive } from './verdict.js';
 import * as views from './views.js';
 import { clockTime } from './words.js';
 
-const CLOCK = 1_000; // notices a hung agent, and refreshes times such as "2 minutes ago"
+const CLOCK = 1_000; // notices a hung agent
+const IDLE_REDRAW = 5_000; // refreshes times such as "2 minutes ago", and responses that change without an event
 
 const VIEWS = { '': 'Overview', services: 'Services', members: 'Members', history: 'History' };
 const [nav, main, search, status, announcements, dialog] = [
@@ -23,6 +24,7 @@ const [nav, main, search, status, announcements, dialog] = [
 );
 
 let drawing = false;
+let drawnState;
 let announced; // the time of the newest event that has been considered
 let beforeSearch = '#/';
 
@@ -37,6 +39,16 @@ function draw() {
       drawing = false;
       drawNow();
     }, 50);
+  }
+}
+
+/** Spares the browser, which needs about 70 ms to render a table of 200 instances. */
+function drawIfChanged() {
+  const { cluster, problem } = connection;
+  const state = [problem, cluster?.version, cluster?.memberReads, Math.floor(Date.now() / IDLE_REDRAW)].join();
+  if (state !== drawnState) {
+    drawnState = state;
+    draw();
   }
 }
 
@@ -149,6 +161,6 @@ window.addEventListener('keydown', (event) => {
     search.focus();
   }
 });
-setInterval(draw, CLOCK);
+setInterval(drawIfChanged, CLOCK);
 onNavigation();
-connection.run(draw);
+connection.run(drawIfChanged);

@@ -40,7 +40,7 @@ export class Seen {
 
   /** The members, and the nodes that are no members, with their instance counts and failing checks. */
   hosts() {
-    const { answer, failure } = this.#read('/v1/paceline/hosts', every(3));
+    const { answer, failure } = this.#read('/v1/paceline/hosts', every(5));
     const nodes = new Map((failure ? [] : (answer ?? [])).map((host) => [host.Name, host]));
     const members = new Set(this.members.map(({ name }) => name));
     const others = [...nodes.values()]
