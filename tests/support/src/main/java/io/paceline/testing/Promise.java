@@ -6,9 +6,9 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Links a test to the numbered promises it verifies, which are the rules in {@code
- * docs/specification.md} and {@code docs/guide/security.md}. The build fails if a promise has no
- * test, or if a test refers to an unknown promise.
+ * Links a test to the numbered promises it verifies, which are the rules and security promises in
+ * {@code docs/specification.md}. The build fails if a promise has no test, or if a test refers to
+ * an unknown promise.
  */
 @Retention(RetentionPolicy.SOURCE)
 @Target(ElementType.METHOD)

@@ -25,7 +25,6 @@ import org.junit.jupiter.api.Test;
 class PromisesTest {
   private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
   private static final Path SPECIFICATION = ROOT.resolve("docs/specification.md");
-  private static final Path SECURITY = ROOT.resolve("docs/guide/security.md");
 
   /** Maps each promise number to the names of the test classes that cover it. */
   private static final Map<String, Set<String>> TESTS = new TreeMap<>();
@@ -65,7 +64,7 @@ class PromisesTest {
 
     assertThat(promises).doesNotHaveDuplicates();
     assertThat(TESTS.keySet())
-        .as("the numbers in @Promise annotations, compared with %s and %s", SPECIFICATION, SECURITY)
+        .as("the numbers in @Promise annotations, compared with %s", SPECIFICATION)
         .containsExactlyInAnyOrderElementsOf(promises);
   }
 
@@ -94,9 +93,9 @@ class PromisesTest {
   }
 
   private static List<String> promises() throws IOException {
-    List<String> numbers = new ArrayList<>();
-    numbers.addAll(find("(?m)^### ([A-Z]\\d+)\\.", Files.readString(SPECIFICATION)));
-    numbers.addAll(find("\\*\\*([A-Z]\\d+)\\.\\*\\*", Files.readString(SECURITY)));
+    String page = Files.readString(SPECIFICATION);
+    List<String> numbers = new ArrayList<>(find("(?m)^### ([A-Z]\\d+)\\.", page));
+    numbers.addAll(find("\\*\\*([A-Z]\\d+)\\.\\*\\*", page));
     return numbers;
   }
 

@@ -1,9 +1,7 @@
 /**
  * Building blocks for DNS responses: service names, records and response sections.
  *
- * <p>The numbered rules that comments cite are in {@code docs/guide/security.md}.
- *
- * <p>The numbered rules that comments cite are in {@code docs/guide/security.md}.
+ * <p>The numbered rules that comments cite are in {@code docs/specification.md}.
  */
 @NullMarked
 package io.paceline.dns.internal.records;
