@@ -5,7 +5,7 @@ site_dir: target/site
 # A page is then in the same folder as its source, so relative links in raw HTML stay valid.
 use_directory_urls: false
 
-# A pattern stands for the matching pages in the order of docs/index.md, so a new page needs no entry here.
+# A pattern stands for the matching pages in the order of docs/index.md, so a new page in those folders needs no entry here.
 # repository/ has the Markdown files outside docs/.
 nav:
   - Home:

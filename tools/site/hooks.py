@@ -50,7 +50,7 @@ def on_files(files, config):
 
 def on_page_markdown(markdown, page, config, files):
     anchors.clear()
-    # Keep decision records and module READMEs from crowding user pages out of search results.
+    # Keep module READMEs from crowding user pages out of search results.
     if page.file.src_uri not in entries(config.nav):
         page.meta["search"] = {"exclude": True}
 
