@@ -60,6 +60,11 @@ public record CheckJson(
     @Nullable Long createIndex,
     @Nullable Long modifyIndex) {
 
+  /** The type of a check that the servers turn critical when its session ends. */
+  public static final String SESSION_TYPE = "session";
+
+  private static final String SESSION_NAME = "SessionName";
+
   /** Returns the HTTP API representation of a node check. */
   public static CheckJson ofNode(String node, CheckReport check) {
     return create(node, "", "", List.of(), check);
@@ -127,9 +132,12 @@ public record CheckJson(
   public static CheckJson forServers(
       String node, String id, String name, HealthStatus status, @Nullable String session) {
     CheckReport check =
-        CheckReport.builder(id, status).name(name).type(session == null ? "" : "session").build();
+        CheckReport.builder(id, status)
+            .name(name)
+            .type(session == null ? "" : SESSION_TYPE)
+            .build();
     RawJson definition =
-        session == null ? null : new RawJson(ConsulJson.write(Map.of("SessionName", session)));
+        session == null ? null : new RawJson(ConsulJson.write(Map.of(SESSION_NAME, session)));
     return ofNode(node, check).writable(status, "", definition, null);
   }
 
@@ -163,6 +171,18 @@ public record CheckJson(
   /** Returns whether the check has exactly this status. */
   public boolean is(HealthStatus expected) {
     return status.equals(expected.text());
+  }
+
+  /**
+   * Returns whether the servers turn this check critical when a session ends. The type alone does
+   * not tell: servers before Consul 1.21 store it without the session's name, and so does a peer's
+   * mark on newer ones.
+   */
+  public boolean followsSession() {
+    return SESSION_TYPE.equals(type)
+        && definition != null
+        && JsonText.parse(definition.text()) instanceof JsonObject fields
+        && fields.has(SESSION_NAME);
   }
 
   /** Returns whether this is a node check rather than a service check. */
@@ -233,15 +253,17 @@ public record CheckJson(
   }
 
   /**
-   * Converts a check from a server response. An unknown status counts as critical.
+   * Converts a check from a server response. An unknown status counts as critical. Only a check
+   * that {@link #followsSession} keeps the session type.
    *
    * @throws IllegalArgumentException if the catalog model rejects it
    */
   public CheckReport toReport() {
+    boolean isUnlinked = SESSION_TYPE.equals(type) && !followsSession();
     CheckReport check =
         CheckReport.builder(checkId, known(status).orElse(HealthStatus.CRITICAL))
             .name(name)
-            .type(requireNonNullElse(type, ""))
+            .type(isUnlinked ? "" : requireNonNullElse(type, ""))
             .notes(notes)
             .output(output)
             .build();

@@ -14,7 +14,6 @@ import java.util.Optional;
 final class LivenessCheck {
   private final NodeConfig config;
   private boolean passing;
-  private boolean sessionBacked = true;
 
   LivenessCheck(NodeConfig config) {
     this.config = config;
@@ -38,23 +37,14 @@ final class LivenessCheck {
     passing = value;
   }
 
-  /** Returns whether the servers turn the check critical when the session ends. */
-  boolean isSessionBacked() {
-    return sessionBacked;
-  }
-
-  /** Records that the servers are too old for session checks. */
-  void onSessionCheckIgnored() {
-    sessionBacked = false;
-  }
-
+  /** The check always names its session, because the servers may have been upgraded. */
   CheckJson toJson() {
     return CheckJson.forServers(
         config.node(),
         id(),
         "liveness of " + config.member(),
         passing ? HealthStatus.PASSING : HealthStatus.CRITICAL,
-        sessionBacked ? config.sessionName() : null);
+        config.sessionName());
   }
 
   // What Consul has, given the node's checks.
@@ -69,13 +59,9 @@ final class LivenessCheck {
     return find(found).filter(check -> !check.is(HealthStatus.CRITICAL)).isPresent();
   }
 
-  /**
-   * Returns whether the check is alive but is no session check, as on older servers. A peer's
-   * warning keeps the type on servers that have such checks, and drops it on the others.
-   */
-  boolean isAliveWithoutSessionIn(List<CheckJson> found) {
-    return isAliveIn(found)
-        && find(found).filter(check -> "session".equals(check.type())).isEmpty();
+  /** Returns whether the servers turn the check critical when the session ends. */
+  boolean followsSessionIn(List<CheckJson> found) {
+    return find(found).filter(CheckJson::followsSession).isPresent();
   }
 
   private Optional<CheckJson> find(List<CheckJson> found) {

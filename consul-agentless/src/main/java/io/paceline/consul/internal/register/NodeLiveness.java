@@ -14,6 +14,7 @@ final class NodeLiveness {
   private final Session session;
   private final LivenessCheck check;
   private final NodeClient client;
+  private boolean sessionBacked = true;
 
   NodeLiveness(Session session, LivenessCheck check, NodeClient client) {
     this.session = session;
@@ -43,11 +44,8 @@ final class NodeLiveness {
    * error.
    */
   DriverFuture<Boolean> mayHoldSessions() {
-    return check.isSessionBacked()
-        ? client
-            .readChecks(ReadConsistency.CONSISTENT)
-            .map(check::isAliveIn)
-            .recover(e -> DriverFuture.of(true))
+    return sessionBacked
+        ? readChecks().map(check::isAliveIn).recover(e -> DriverFuture.of(true))
         : DriverFuture.of(true);
   }
 
@@ -56,36 +54,42 @@ final class NodeLiveness {
     return session.open().then(this::ensurePassing);
   }
 
+  /** Returns whether the check followed the session when the node last turned alive. */
+  boolean isSessionBacked() {
+    return sessionBacked;
+  }
+
   private DriverFuture<Done> ensurePassing(boolean sessionIsNew) {
     return readChecks()
-        .then(found -> check.isLostIn(found) ? turnPassing(sessionIsNew) : DriverFuture.done());
+        .then(
+            found -> {
+              sessionBacked = check.followsSessionIn(found);
+              return check.isLostIn(found) ? turnPassing(sessionIsNew) : DriverFuture.done();
+            });
   }
 
   /**
    * Consul marks the check as passing only when a session is created, so a reused session is
-   * replaced. If a new session has no effect either, the servers are too old for session checks,
-   * and this process writes the status itself.
+   * replaced. If the check follows no session, this process writes the status itself. Either the
+   * servers are too old for session checks, or a peer's mark has cut the link, which the write
+   * restores.
    */
   private DriverFuture<Done> turnPassing(boolean sessionIsNew) {
-    if (check.isSessionBacked() && !sessionIsNew) {
+    if (sessionBacked && !sessionIsNew) {
       return session.destroy().then(done -> session.open()).then(isNew -> ensurePassing(true));
     }
-    check.onSessionCheckIgnored();
     check.setPassing(true);
-    return client.writeNode(check, null);
+    return client
+        .writeNode(check, null)
+        .then(done -> readChecks())
+        .map(
+            found -> {
+              sessionBacked = check.followsSessionIn(found);
+              return Done.DONE;
+            });
   }
 
   private DriverFuture<List<CheckJson>> readChecks() {
-    return client
-        .readChecks(ReadConsistency.CONSISTENT)
-        .map(
-            found -> {
-              // Older servers ignore "session" checks, but readers would still trust them, so we
-              // stop writing that type.
-              if (check.isAliveWithoutSessionIn(found)) {
-                check.onSessionCheckIgnored();
-              }
-              return found;
-            });
+    return client.readChecks(ReadConsistency.CONSISTENT);
   }
 }
