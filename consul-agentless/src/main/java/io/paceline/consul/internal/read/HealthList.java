@@ -4,12 +4,6 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParseException;
 import io.paceline.catalog.ServiceEntry;
-import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.internal.snapshot.DrainCheck;
-import io.paceline.catalog.internal.snapshot.InstanceBuilder;
-import io.paceline.consul.internal.json.CheckJson;
-import io.paceline.consul.internal.json.ConsulJson;
-import io.paceline.consul.internal.json.HealthEntryJson;
 import io.paceline.consul.internal.json.JsonText;
 import io.paceline.consul.internal.mapping.HealthResponse;
 import java.util.ArrayList;
@@ -19,8 +13,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The body of a {@code /v1/health/service} response. It keeps each entry's JSON, so that an edited
- * list loses none of the fields that we don't model.
+ * The body of a response that lists a service's instances. It keeps each entry's JSON, so that an
+ * edited list loses none of the fields that we don't model.
  */
 final class HealthList {
   private record Key(String node, String id) {
@@ -33,14 +27,17 @@ final class HealthList {
 
   private final Map<Key, Listed> listed = new LinkedHashMap<>();
   private final List<JsonElement> unreadable = new ArrayList<>();
+  private final ListFormat format;
 
-  private HealthList() {}
+  private HealthList(ListFormat format) {
+    this.format = format;
+  }
 
   /** Returns empty if the body is not a JSON array. */
-  static Optional<HealthList> parse(String body) {
+  static Optional<HealthList> parse(ListFormat format, String body) {
     try {
       if (JsonText.parse(body) instanceof JsonArray array) {
-        HealthList list = new HealthList();
+        HealthList list = new HealthList(format);
         array.forEach(list::add);
         return Optional.of(list);
       }
@@ -52,7 +49,7 @@ final class HealthList {
 
   private void add(JsonElement json) {
     List<ServiceEntry> valid = new ArrayList<>(1);
-    HealthResponse.addIfValid(ConsulJson.readResponse(json, HealthEntryJson.class), valid);
+    HealthResponse.addIfValid(format.read(json), valid);
     if (valid.isEmpty()) {
       unreadable.add(json);
     } else {
@@ -86,18 +83,8 @@ final class HealthList {
       return Optional.empty();
     }
     JsonArray array = new JsonArray();
-    entries.forEach(entry -> array.add(original(entry).orElseGet(() -> toJson(entry))));
+    entries.forEach(entry -> array.add(original(entry).orElseGet(() -> format.write(entry))));
     unreadable.forEach(array::add);
     return Optional.of(array);
-  }
-
-  private static JsonElement toJson(ServiceEntry entry) {
-    ServiceInstance instance =
-        DrainCheck.addedTo(
-            InstanceBuilder.from(entry.instance()).node(entry.node().name()).build());
-    List<CheckJson> checks =
-        instance.checks().stream().map(check -> CheckJson.of(instance, check)).toList();
-    return JsonText.parse(
-        ConsulJson.write(HealthEntryJson.of(ServiceEntry.of(instance, entry.node()), checks)));
   }
 }

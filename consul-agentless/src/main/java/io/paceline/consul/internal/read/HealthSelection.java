@@ -6,14 +6,14 @@ import io.paceline.catalog.ServiceFilter;
 import java.util.List;
 
 /**
- * The instances that a client has asked {@code /v1/health/service} for.
+ * The instances that a client has asked for, and their format.
  *
  * @param passing whether all of an instance's checks must pass. In Consul, a drain is a check too
  * @param tags the tags that an instance must have
  * @param isComplete whether the request has no other condition, such as a filter expression
  */
 public record HealthSelection(
-    String service, boolean passing, List<String> tags, boolean isComplete) {
+    ListFormat format, String service, boolean passing, List<String> tags, boolean isComplete) {
   /** Returns whether the servers would list this version of an instance. */
   boolean admits(ServiceEntry entry) {
     boolean isPassing =

@@ -1,0 +1,70 @@
+package io.paceline.consul.internal.read;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.internal.snapshot.DrainCheck;
+import io.paceline.catalog.internal.snapshot.InstanceBuilder;
+import io.paceline.consul.internal.json.CheckJson;
+import io.paceline.consul.internal.json.ConsulJson;
+import io.paceline.consul.internal.json.HealthEntryJson;
+import io.paceline.consul.internal.json.JsonText;
+import io.paceline.consul.internal.json.ServiceNodeJson;
+import java.util.List;
+
+/** The two formats in which Consul's HTTP API lists the instances of a service. */
+public enum ListFormat {
+  /** Each entry has a node, a service and their checks. */
+  HEALTH("/v1/health/service/"),
+  /** Each entry has the fields of its node and its service side by side, and no checks. */
+  CATALOG("/v1/catalog/service/");
+
+  private final String path;
+
+  ListFormat(String path) {
+    this.path = path;
+  }
+
+  /** Returns the endpoint's path, up to the service's name. */
+  public String path() {
+    return path;
+  }
+
+  HealthEntryJson read(JsonElement entry) {
+    boolean isFlat = this == CATALOG && entry.isJsonObject();
+    return ConsulJson.readResponse(
+        isFlat ? nested(entry.getAsJsonObject()) : entry, HealthEntryJson.class);
+  }
+
+  private static JsonObject nested(JsonObject flat) {
+    JsonObject node = new JsonObject();
+    JsonObject service = new JsonObject();
+    flat.asMap()
+        .forEach(
+            (name, value) -> {
+              if (name.startsWith("Service")) {
+                String field = name.substring("Service".length());
+                service.add(field.equals("Name") ? "Service" : field, value);
+              } else {
+                node.add(name.equals("NodeMeta") ? "Meta" : name, value);
+              }
+            });
+    JsonObject entry = new JsonObject();
+    entry.add("Node", node);
+    entry.add("Service", service);
+    return entry;
+  }
+
+  JsonElement write(ServiceEntry entry) {
+    ServiceInstance instance =
+        DrainCheck.addedTo(
+            InstanceBuilder.from(entry.instance()).node(entry.node().name()).build());
+    ServiceEntry shown = ServiceEntry.of(instance, entry.node());
+    List<CheckJson> checks =
+        instance.checks().stream().map(check -> CheckJson.of(instance, check)).toList();
+    return JsonText.parse(
+        ConsulJson.write(
+            this == HEALTH ? HealthEntryJson.of(shown, checks) : ServiceNodeJson.of(shown)));
+  }
+}
