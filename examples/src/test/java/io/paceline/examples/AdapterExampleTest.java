@@ -27,7 +27,10 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Runs the guide's outline of an adapter, with {@link HttpURLConnection} as the client. */
+/**
+ * Runs the adapter that {@link ServiceChoosers} shows, with {@link HttpURLConnection} as the
+ * client.
+ */
 class AdapterExampleTest {
   private record Response(int status, String body) {}
 
@@ -35,9 +38,7 @@ class AdapterExampleTest {
     private final ServiceChoosers choosers;
 
     Adapter(ServiceCatalog catalog) {
-      // region choosers
       choosers = new ServiceChoosers(service -> ServiceChooser.builder(catalog, service).build());
-      // endregion
     }
 
     // region adapter

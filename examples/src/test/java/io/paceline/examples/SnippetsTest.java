@@ -75,7 +75,8 @@ class SnippetsTest {
   @ValueSource(
       strings = {
         "tools/site/overview.html",
-        "catalog/src/main/java/io/paceline/catalog/ServiceInstance.java"
+        "catalog/src/main/java/io/paceline/catalog/ServiceInstance.java",
+        "catalog/src/main/java/io/paceline/catalog/balancer/ServiceChoosers.java"
       })
   void javadoc_snippet_is_the_region_that_it_names(String file) throws IOException {
     String text = Files.readString(ROOT.resolve(file)).replaceAll("(?m)^ \\* ?", "");

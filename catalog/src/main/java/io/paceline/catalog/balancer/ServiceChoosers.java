@@ -25,6 +25,48 @@ import org.jspecify.annotations.Nullable;
  * the last known instances during a catalog outage. Only services with instances are cached, up to
  * the 4,096 most recently used, so the names may come from untrusted input. There is nothing to
  * close. Thread-safe.
+ *
+ * <h2>Writing an adapter</h2>
+ *
+ * <p>An adapter needs only {@code paceline-catalog}, and one {@code ServiceChoosers} per client.
+ * For each request, it finds the service, and makes attempts until one gets a response. Here,
+ * {@code send} stands for the client:
+ * <!-- AdapterExampleTest#adapter -->
+ *
+ * <pre>{@code
+ * Response intercept(String method, URI url, Duration timeout)
+ *     throws IOException, InterruptedException {
+ *   Optional<String> service =
+ *       ServiceHosts.DEFAULT.serviceOf(url.getScheme(), url.getHost(), url.getPort());
+ *   if (service.isEmpty()) {
+ *     return send(method, url, url.getHost(), url.getPort()); // an ordinary host
+ *   }
+ *   Attempt next = choosers.begin(service.get(), Routing.DEFAULT, timeout);
+ *   while (true) {
+ *     try (Attempt attempt = next) {
+ *       try {
+ *         ServiceEntry instance = attempt.entry();
+ *         Response response = send(method, url, instance.address(), instance.port());
+ *         attempt.end(response.status());
+ *         return response;
+ *       } catch (IOException e) {
+ *         next = attempt.retry(e, Attempt.Delivery.ofMethod(method)).orElseThrow(() -> e);
+ *       }
+ *     }
+ *   }
+ * }
+ * }</pre>
+ *
+ * <ul>
+ *   <li>End or close every attempt. If the application cancels the request, only close it, so that
+ *       the instance is not ejected.
+ *   <li>To retry a POST, pass {@link Attempt.Delivery#UNSENT}, but only if the client has written
+ *       nothing. A connect failure alone does not prove this.
+ *   <li>Put the adapter outside the client's own retries and redirects.
+ *   <li>With HTTPS, verify the certificate against the URL's host, not the instance's address.
+ * </ul>
+ *
+ * <p>{@code paceline-okhttp} and {@code paceline-jdk-http} are complete examples.
  */
 public final class ServiceChoosers {
   private static final int MAX_NAMES = 4_096;
