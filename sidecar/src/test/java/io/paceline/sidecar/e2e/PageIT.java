@@ -284,7 +284,9 @@ class PageIT {
       }
       api.register(busy, "{\"Name\": \"Worker\"}");
       open(busy, "#/search?q=worker.service.consul");
-      browser.awaitText("main", text -> text.contains("Showing the first 100 of 102."));
+      // The services and the instances arrive separately: 2 and 102.
+      browser.awaitText("h1", "104 matches"::equals);
+      assertThat(browser.text("main")).contains("Showing the first 100 of 102.");
       assertThat(browser.text("tbody th")).isEqualTo("Worker");
       assertThat(browser.text("tbody th.id")).isEqualTo("Worker");
       browser.open("about:blank");
