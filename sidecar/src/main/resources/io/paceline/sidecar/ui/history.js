@@ -14,7 +14,7 @@ const WORDS = {
   'member-failed': ['failed', 'failed'],
   'member-leave': ['left', 'left'],
   'member-reap': ['left', 'was removed from the member list'],
-  'service-registered': ['passing', 'was registered'],
+  'service-registered': ['event', 'was registered'], // it may be critical from the start
   'service-deregistered': ['left', 'was deregistered'],
   'service-passing': ['passing', 'became passing'],
   'service-warning': ['warning', 'changed to warning'],

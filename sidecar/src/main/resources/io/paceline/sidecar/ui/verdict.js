@@ -11,7 +11,8 @@ const MAX_NAMES = 3;
 
 /**
  * Returns the problems, each with its `status` and its `words`. A service that suffers only from
- * failed members is part of their problem. The agent's own come first, because they may cause the rest.
+ * failed members is part of their problem, unless it is critical: its other instances are then out of
+ * service too. The agent's own come first, because they may cause the rest.
  */
 export function problems(seen) {
   const { cluster } = seen;
@@ -19,7 +20,10 @@ export function problems(seen) {
   const names = new Set(members.map(({ name }) => name));
   const isExplained = ({ status, troubledMembers, failedMembers }) =>
     (status === 'unknown' && cluster.staleReason) ||
-    (troubledMembers.length === 0 && failedMembers.length > 0 && failedMembers.every((name) => names.has(name)));
+    (status !== 'critical' &&
+      troubledMembers.length === 0 &&
+      failedMembers.length > 0 &&
+      failedMembers.every((name) => names.has(name)));
   const own = [
     ...(seen.overview.answer?.Problems ?? []),
     seen.overview.failure && `the list of problems could not be read (${seen.overview.failure})`,
@@ -55,7 +59,7 @@ function memberProblem({ name, status }, seen) {
   const since = seen.history.find((one) => one.name === name && one.type === `member-${status}`);
   const affected = seen.services.filter(({ failedMembers }) => failedMembers.includes(name));
   const down = affected.filter((service) => service.status === 'down').map((service) => service.name);
-  const weakened = affected.length - down.length;
+  const weakened = affected.filter((service) => service.status !== 'down').map((service) => service.name);
   return {
     key: `member ${name}`,
     status: down.length > 0 ? 'failed' : status,
@@ -67,7 +71,11 @@ function memberProblem({ name, status }, seen) {
         some(down, serviceLink),
         ')',
       ],
-      weakened > 0 && `; ${count(weakened, 'service has', 'services have')} lost an instance`,
+      weakened.length > 0 && [
+        `; ${count(weakened.length, 'service has', 'services have')} lost an instance (`,
+        some(weakened, serviceLink),
+        ')',
+      ],
       since && [' · ', ago(since.at)],
     ],
   };

@@ -75,7 +75,15 @@ class PageIT {
     // The failure is also announced to screen readers.
     browser.awaitText("#announcements", text -> text.contains("b failed"));
     browser.go("#/");
-    browser.awaitText(".troubles", text -> text.startsWith("b failed; 1 service has lost an"));
+    browser.awaitText(
+        ".troubles", text -> text.startsWith("b failed; 1 service has lost an instance (web)"));
+    assertThat(browser.count(".troubles li")).isOne();
+    // Maintenance alone is no problem, but here it takes away the last instance.
+    agent.cli("maint", "--service", "web-1");
+    browser.awaitText(
+        ".troubles",
+        text -> text.contains("web has no available instance (1 lost, 1 maintenance)"));
+    agent.cli("maint", "--service", "web-1", "--off");
     browser.go("#/members/b");
     browser.awaitText(
         "main", text -> text.contains("declared dead") && text.contains("b failed: "));
@@ -155,6 +163,16 @@ class PageIT {
     agent.cli("register", "--name", "mail", "--port", "25");
     browser.awaitText("h1", "No problems"::equals);
     agent.cli("deregister", "mail");
+  }
+
+  @Test
+  void history_does_not_show_a_critical_registration_as_passing() {
+    CatalogCalls api = new CatalogCalls();
+    open("#/history");
+    api.register(agent, "{\"Name\": \"ill\", \"Check\": {\"TTL\": \"1h\"}}");
+    browser.awaitText(".timeline", text -> text.startsWith("ill was registered"));
+    assertThat(browser.count(".timeline li:first-child .passing")).isZero();
+    api.deregister(agent, "ill");
   }
 
   @Test
