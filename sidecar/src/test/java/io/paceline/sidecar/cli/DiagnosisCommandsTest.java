@@ -51,6 +51,11 @@ class DiagnosisCommandsTest {
             .containsPattern("b-1 +a +127.0.0.1:0 +no +critical +20\\S+Z +.*disk full\n")
             .containsPattern("b-2 +d +127.0.0.1:0 +no +lost +20\\S+Z +d failed: ")
             .contains("billing has no available instance (1 lost, 1 critical).");
+        await().until(() -> run(a, "why mail").out().contains("(1 lost)"));
+        assertThat(run(a, "services").err())
+            .contains("lost instances of billing, mail are not listed; see 'paceline why billing'");
+        assertThat(run(a, "services bill*").err()).contains("of billing are not listed");
+        assertThat(run(a, "services --node a").err()).doesNotContain("not listed");
         assertThat(run(a, "why billing --json").out()).contains("\"Status\":\"lost\"");
         assertThat(run(a, "why " + b.name() + "-unknown").exitCode()).isEqualTo(6);
         await().until(() -> run(a, "status").out().contains("1 service down (mail)"));
@@ -107,6 +112,18 @@ class DiagnosisCommandsTest {
                         .containsPattern("web +b .* b is suspected"));
         assertThat(run(a, "services --node b").out()).containsPattern("web +web +b ");
       }
+    }
+  }
+
+  @Test
+  @Interop
+  void services_names_the_services_whose_instances_are_not_in_consul() throws Exception {
+    try (ConsulProcess consul = ConsulProcess.startDev();
+        Agent a = Agents.start("a", "--consul " + consul.http());
+        Agent b = Agents.start("b", "--join " + Agents.gossip(a))) {
+      Agents.put(b, "service/register", "{'Name':'web'}");
+      await().until(() -> run(a, "why web").out().contains("(1 unpublished)"));
+      assertThat(run(a, "services").err()).contains("unpublished instances of web are not listed");
     }
   }
 
