@@ -38,10 +38,6 @@ public final class EcwidExample {
       String address = instance.getNode().getAddress() + ":" + instance.getService().getPort();
       System.out.println("billing is at " + address + " on node " + instance.getNode().getNode());
     }
-    System.out.println(
-        "Stale read: the server heard from the leader "
-            + response.getConsulLastContact()
-            + " ms ago.");
   }
 
   /** Exits with a hint if Consul isn't running. The library itself would keep retrying. */

@@ -16,14 +16,14 @@ class ConsulExamplesIT {
 
   @Test
   @Interop
-  void the_ecwid_client_registers_in_the_catalog_and_reads_stale() throws IOException {
+  void the_ecwid_client_registers_in_the_catalog_and_reads_from_the_leader() throws IOException {
     try (ConsulProcess consul = ConsulProcess.startDev();
         Shell shell = shell(consul.http())) {
       assertThat(start(shell, EcwidExample.class).awaitExit(0))
           .contains("billing is at 127.0.0.1:8080 on node paceline-");
 
       assertThat(consul.log())
-          .containsPattern("/v1/health/service/billing\\?\\S*stale")
+          .containsPattern("/v1/health/service/billing\\?(?!\\S*stale)")
           .doesNotContain("/v1/agent/service/register");
       assertThat(consul.get("/v1/catalog/services")).doesNotContain("billing");
     }
