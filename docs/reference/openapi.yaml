@@ -856,7 +856,7 @@ components:
 
     Overview:
       type: object
-      required: [DNSDomain, Encrypted, Catalog, Problems, Warnings, Failed, Down, Lost, Unhealthy, Events]
+      required: [DNSDomain, Encrypted, Catalog, Problems, Warnings, Failed, Down, Unavailable, Lost, Unhealthy, Events]
       properties:
         DNSDomain: {type: string, description: The domain that the agent answers DNS queries for.}
         Encrypted: {type: boolean, description: Whether the agent has a gossip key.}
@@ -900,6 +900,10 @@ components:
               Service: {type: string}
               Node: {type: string, description: The member that had the last instance.}
               Since: {type: string, format: date-time}
+        Unavailable:
+          type: array
+          description: The services that lost an instance with a failed member, and whose other instances serve no caller.
+          items: {type: string}
 
     InstanceChange:
       type: object

@@ -76,6 +76,7 @@ public final class OverviewApi {
       List<String> warnings,
       List<FailureJson> failed,
       List<DownJson> down,
+      List<String> unavailable,
       List<ChangeJson> lost,
       List<ChangeJson> unhealthy,
       List<ChangeJson> events) {}
@@ -131,6 +132,12 @@ public final class OverviewApi {
             .filter(
                 item -> evidence.diagnose(item.service()).status() == ServiceDiagnosis.Status.DOWN)
             .map(item -> new DownJson(item.service(), item.node(), item.since().toString()))
+            .toList(),
+        evidence.past().missingServices().stream()
+            .sorted()
+            .map(evidence::diagnose)
+            .filter(diagnosis -> diagnosis.status() == ServiceDiagnosis.Status.CRITICAL)
+            .map(ServiceDiagnosis::service)
             .toList(),
         ChangeJson.of(history.lost()),
         ChangeJson.of(history.unhealthy()),

@@ -59,6 +59,7 @@ class DiagnosisCommandsTest {
         assertThat(run(a, "why billing --json").out()).contains("\"Status\":\"lost\"");
         assertThat(run(a, "why " + b.name() + "-unknown").exitCode()).isEqualTo(6);
         await().until(() -> run(a, "status").out().contains("1 service down (mail)"));
+        assertThat(run(a, "status").out()).contains("1 with no healthy instance left (billing)");
         await().until(() -> run(a, "status").exitCode() == 0);
         assertThat(run(a, "status").out())
             .contains(
