@@ -249,15 +249,47 @@ final class Guarantees {
       }
     }
     if (mustBeAnswered(viewer, truth)) {
+      List<String> excused = awaitingRefutation(viewer, view.service());
       require(
           Guarantee.ALWAYS_AN_ANSWER,
-          current && offered.equals(alive(truth)) && unsuspected(view).equals(offered),
+          current
+              && offered.equals(alive(truth))
+              && agreeExceptFor(excused, unsuspected(view), offered),
           viewer,
           view,
           alive(truth));
       List<String> wanted = alive(truth.stream().filter(one -> !one.isWithdrawn()).toList());
-      require(Guarantee.ALWAYS_AN_ANSWER, preferred(view).equals(wanted), viewer, view, wanted);
+      boolean prefersWanted = agreeExceptFor(excused, preferred(view), wanted);
+      require(Guarantee.ALWAYS_AN_ANSWER, prefersWanted, viewer, view, wanted);
     }
+  }
+
+  /**
+   * Returns the instances that gossip has begun to suspect since the previous check, if a partition
+   * has healed recently. A member that returns from one spreads its old suspicions. The answer must
+   * still list those instances, and their owners must have refuted by the next check.
+   */
+  private List<String> awaitingRefutation(Host viewer, String service) {
+    ServiceView before = gossipBefore.get(new Lookup(viewer, service));
+    boolean hasHealed =
+        world.hosts.stream()
+            .map(host -> host.partitionedFromPeers)
+            .anyMatch(outage -> !outage.isOngoing() && !outage.isUnchangedFor(ANSWER_BOUND));
+    if (before == null || !hasHealed) {
+      return List.of();
+    }
+    ServiceView now = viewer.gossipView(service).orElseThrow();
+    return without(
+        without(offered(now), unsuspected(now)), without(offered(before), unsuspected(before)));
+  }
+
+  private static boolean agreeExceptFor(
+      List<String> excused, List<String> found, List<String> wanted) {
+    return wanted.containsAll(found) && without(found, excused).equals(without(wanted, excused));
+  }
+
+  private static List<String> without(List<String> all, List<String> omitted) {
+    return all.stream().filter(one -> !omitted.contains(one)).toList();
   }
 
   private boolean mustBeKnown(Host viewer, Endpoint endpoint) {
