@@ -52,6 +52,14 @@ public record LocalOverlay(DesiredState desired, String datacenter, boolean conf
   }
 
   /**
+   * An agent needs 5 s to learn whether it has moved, or is a clone of a running host (rule A10).
+   * Until it has written its address, the node's other instances therefore stay as a last resort.
+   */
+  private boolean mayBeOfAnotherHost(NodeEntry copy) {
+    return desired.node().isHost() && !copy.address().equals(address());
+  }
+
+  /**
    * Returns the given Consul entry with this process's pending writes applied, or empty if the
    * entry is being removed.
    */
@@ -61,7 +69,9 @@ public record LocalOverlay(DesiredState desired, String datacenter, boolean conf
     }
     ServiceInstance local = desired.services().get(copy.instance().id());
     if (local == null || !Names.equal(local.service(), copy.instance().service())) {
-      return Optional.empty();
+      return mayBeOfAnotherHost(copy.node())
+          ? Optional.of(GossipOverlay.asSuspect(copy))
+          : Optional.empty();
     }
     List<CheckReport> checks = new ArrayList<>();
     copy.instance().checks().stream()
@@ -96,15 +106,13 @@ public record LocalOverlay(DesiredState desired, String datacenter, boolean conf
     }
   }
 
-  /** Returns the names of the services with an added, changed or removed instance. */
+  /** Returns the services with an added, changed or removed instance, given the same address. */
   List<String> changedSince(LocalOverlay before) {
     return Stream.concat(missingIn(before), before.missingIn(this)).distinct().toList();
   }
 
   private Stream<String> missingIn(LocalOverlay other) {
-    boolean all =
-        !address().equals(other.address())
-            || !desired.nodeChecks().equals(other.desired.nodeChecks());
+    boolean all = !desired.nodeChecks().equals(other.desired.nodeChecks());
     return desired.services().values().stream()
         .filter(instance -> all || !instance.equals(other.desired.services().get(instance.id())))
         .map(ServiceInstance::service);
