@@ -6,17 +6,18 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.internal.lookup.DefaultServiceCatalog;
+import io.paceline.catalog.internal.snapshot.Difference;
 import io.paceline.common.internal.concurrent.LoggingScheduler;
 import io.paceline.internal.wiring.PacelineInternals;
 import java.time.Duration;
-import java.util.Comparator;
-import java.util.HashMap;
+import java.util.Collection;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.client.discovery.event.HeartbeatEvent;
 import org.springframework.context.ApplicationEventPublisher;
@@ -86,15 +87,15 @@ final class PacelineHeartbeats implements SmartLifecycle {
   private final class Pacer {
     final ScheduledExecutorService thread = new LoggingScheduler(PacelineHeartbeats::thread);
 
-    private Map<String, Availability> available = Map.of();
+    private Collection<ServiceView> services = List.of();
     private List<String> listed = List.of();
     private long lastBeatNanos = System.nanoTime() - INTERVAL.toNanos();
     private @Nullable Future<?> nextBeat;
 
     void onChange(CatalogSnapshot snapshot) {
-      Map<String, Availability> before = available;
-      available = availableServices(snapshot);
-      if (!available.equals(before)) {
+      Collection<ServiceView> before = services;
+      services = snapshot.services();
+      if (differInAvailability(before, services)) {
         scheduleBeat(AVAILABILITY_INTERVAL);
       } else if (nextBeat == null) {
         scheduleBeat(INTERVAL);
@@ -133,23 +134,28 @@ final class PacelineHeartbeats implements SmartLifecycle {
    * How well an instance can take calls, best first. A suspect instance is still discovered if it
    * is the last one, so its later removal needs an event of its own.
    */
-  enum Availability {
+  private enum Availability {
     PASSING,
     WARNING,
     SUSPECT
   }
 
-  /** Returns the availability of each service's best instance. Critical ones do not count. */
-  static Map<String, Availability> availableServices(CatalogSnapshot snapshot) {
-    Map<String, Availability> available = new HashMap<>();
-    for (ServiceView service : snapshot.services()) {
-      service.entries().stream()
-          .filter(entry -> entry.instance().health() != HealthStatus.CRITICAL)
-          .map(PacelineHeartbeats::availability)
-          .min(Comparator.naturalOrder())
-          .ifPresent(best -> available.put(service.service(), best));
-    }
-    return available;
+  /** Compares each service's best instance. Only the services that have changed cost any time. */
+  static boolean differInAvailability(Collection<ServiceView> before, Collection<ServiceView> now) {
+    return Difference.ofServices(before, now).stream()
+        .anyMatch(service -> !best(service.before()).equals(best(service.after())));
+  }
+
+  /** Returns the availability of a service's best instance. Critical ones do not count. */
+  private static Optional<Availability> best(@Nullable ServiceView service) {
+    List<ServiceEntry> entries = service == null ? List.of() : service.entries();
+    return Stream.of(Availability.values())
+        .filter(
+            wanted ->
+                entries.stream()
+                    .filter(entry -> entry.instance().health() != HealthStatus.CRITICAL)
+                    .anyMatch(entry -> availability(entry) == wanted))
+        .findFirst();
   }
 
   private static Availability availability(ServiceEntry entry) {

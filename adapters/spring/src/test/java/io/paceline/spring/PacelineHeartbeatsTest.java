@@ -1,6 +1,6 @@
 package io.paceline.spring;
 
-import static io.paceline.spring.PacelineHeartbeats.availableServices;
+import static io.paceline.spring.PacelineHeartbeats.differInAvailability;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.ServiceInstance;
@@ -17,12 +17,25 @@ class PacelineHeartbeatsTest {
     FakeSource source = new FakeSource().node("n", "10.0.0.1", Map.of());
     ServiceInstance web = InstanceBuilder.of("web").node("n").port(80).build();
 
-    var alive = availableServices(source.instance(web).snapshot());
+    var alive = source.instance(web).snapshot().services();
     var suspect =
-        availableServices(
-            source.instance(InstanceBuilder.from(web), SuspicionLevel.SUSPECTED).snapshot());
-    var removed = availableServices(source.remove(web).snapshot());
+        source.instance(InstanceBuilder.from(web), SuspicionLevel.SUSPECTED).snapshot().services();
+    var removed = source.remove(web).snapshot().services();
 
-    assertThat(List.of(alive, suspect, removed)).doesNotHaveDuplicates();
+    assertThat(differInAvailability(List.of(), alive)).isTrue();
+    assertThat(differInAvailability(alive, suspect)).isTrue();
+    assertThat(differInAvailability(suspect, removed)).isTrue();
+  }
+
+  @Test
+  void a_change_beside_a_passing_instance_leaves_the_availability_alone() {
+    FakeSource source = new FakeSource().node("n", "10.0.0.1", Map.of());
+    InstanceBuilder web = InstanceBuilder.of("web").node("n").port(80);
+
+    var one = source.instance(web.id("web-2").build()).snapshot().services();
+    var two = source.instance(web.id("web-1"), SuspicionLevel.SUSPECTED).snapshot().services();
+
+    assertThat(two).isNotEqualTo(one);
+    assertThat(differInAvailability(one, two)).isFalse();
   }
 }
