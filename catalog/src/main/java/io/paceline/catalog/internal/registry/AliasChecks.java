@@ -6,6 +6,7 @@ import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
@@ -13,6 +14,7 @@ import io.paceline.catalog.Subscription;
 import io.paceline.catalog.internal.lookup.DefaultServiceCatalog;
 import io.paceline.catalog.internal.probe.CheckSource;
 import io.paceline.catalog.internal.snapshot.InstanceBuilder;
+import io.paceline.catalog.internal.snapshot.SnapshotBuilder;
 import io.paceline.catalog.registry.CheckResult;
 import io.paceline.common.internal.validation.Names;
 import java.util.ArrayList;
@@ -150,11 +152,9 @@ final class AliasChecks {
 
   private Optional<Stream<CheckReport>> remoteChecks(String node, String id) {
     CatalogSnapshot snapshot = catalog.get().snapshot();
+    String asListed = snapshot.node(node).map(NodeEntry::name).orElse(node);
     Stream<ServiceInstance> atNode =
-        snapshot.services().stream()
-            .flatMap(view -> view.entries().stream())
-            .map(ServiceEntry::instance)
-            .filter(instance -> Names.equal(instance.node().orElseThrow(), node));
+        SnapshotBuilder.instancesAt(snapshot, asListed).stream().map(ServiceEntry::instance);
     if (!id.isEmpty()) {
       return atNode.filter(i -> i.id().equals(id)).findFirst().map(i -> i.checks().stream());
     }
