@@ -11,6 +11,7 @@ import io.paceline.gossip.internal.node.DefaultGossipNode;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * The local agent's state, shared by all endpoints. Thread-safe.
@@ -44,12 +45,10 @@ public record LocalAgent(
 
   /** Runs the listener whenever the catalog or this node's registrations change. */
   public void watch(Runnable listener) {
-    services.watchLoaded(snapshot -> listener.run(), SharedThreads.EXECUTOR);
-
-    gossip.ifPresent(
-        node ->
-            DefaultServiceCatalog.of(node.catalog())
-                .watchUnfiltered(snapshot -> listener.run(), SharedThreads.EXECUTOR));
+    Stream.concat(Stream.of(services), gossip.stream().map(DefaultGossipNode::catalog))
+        .distinct() // without Consul, they are the same catalog
+        .forEach(
+            catalog -> catalog.watchLoaded(snapshot -> listener.run(), SharedThreads.EXECUTOR));
   }
 
   /** Returns the nodes owned by Paceline agents. With gossip, Consul-only nodes are excluded. */
