@@ -38,14 +38,14 @@ final class MembersCommand implements Runnable {
     }
     String json = agent.client().get("/v1/paceline/members");
     agent.print(
-        AgentJson.filter(
-            json, member -> status(member).startsWith(status) && tags(member).containsAll(tags)),
+        json,
+        member -> status(member).startsWith(status) && tags(member).containsAll(tags),
         MembersCommand::table);
   }
 
-  static String table(String json) {
+  static String table(List<JsonObject> members) {
     Table table = new Table("NAME", "ADDRESS", "STATUS", "VERSION", "TAGS");
-    for (JsonObject member : AgentJson.objects(json)) {
+    for (JsonObject member : members) {
       table.row(
           member.get("Name").getAsString(),
           address(member),

@@ -19,7 +19,6 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -27,7 +26,6 @@ import org.slf4j.LoggerFactory;
  * 10). The token has all permissions and is valid until the process exits. Thread-safe.
  */
 public final class OwnerToken implements AutoCloseable {
-  private static final Logger log = LoggerFactory.getLogger(OwnerToken.class);
   private static final String FILE_NAME = "owner-token";
 
   /** The JSON content of the token file: the token, and the address that the agent listens on. */
@@ -64,7 +62,10 @@ public final class OwnerToken implements AutoCloseable {
       try {
         publish(http);
       } catch (IOException e) {
-        log.warn("could not write the owner's token; retrying at each command: {}", e.getMessage());
+        // The logger is no constant, because commands use this class and need not load logging.
+        LoggerFactory.getLogger(OwnerToken.class)
+            .warn(
+                "could not write the owner's token; retrying at each command: {}", e.getMessage());
       }
     }
   }

@@ -47,7 +47,7 @@ class TableTest {
             + "\"pl\":\"1\",\"pl_v\":\"0.2.0\"},"
             + "\"Status\":1,\"Suspect\":true},"
             + "{\"Name\":\"b\",\"Addr\":\"10.0.0.2\",\"Port\":1,\"Tags\":{},\"Status\":3}]";
-    assertThat(MembersCommand.table(json))
+    assertThat(MembersCommand.table(AgentJson.objects(json)))
         .isEqualTo(
             """
             NAME  ADDRESS     STATUS           VERSION  TAGS
@@ -62,7 +62,7 @@ class TableTest {
         "[{\"Service\":\"web\",\"ID\":\"w1\",\"Member\":\"a\",\"Address\":\"10.0.0.1\","
             + "\"Port\":80,\"Tags\":[\"v1\",\"v2\"],\"Meta\":{\"path\":\"/\",\"tls\":\"\"},"
             + "\"Status\":\"passing\",\"State\":\"passing\"}]";
-    assertThat(ServicesCommand.table(json, Set.of()))
+    assertThat(ServicesCommand.table(AgentJson.objects(json), Set.of()))
         .isEqualTo(
             """
             SERVICE  ID  NODE  ADDRESS      STATUS   DNS  TAGS   META
