@@ -28,7 +28,7 @@ SIZES = 100, 1000
 SAMPLES = 5
 SAMPLE_SECONDS = 0.06
 SAMPLE_RUNS = 8
-WARM_UP_SECONDS = 1.0
+WARM_UP_SECONDS = 2.5
 PACE_SECONDS = 0.05
 PACED_CHANGES = 6
 IDLE_CORES = 0.1
@@ -126,11 +126,18 @@ AGENT_ROWS = [
     Row('HTTP: list all nodes, unchanged*', get('/v1/catalog/nodes')),
     Row('HTTP: list the own services*', get('/v1/agent/services')),
     Row('HTTP: list the own checks*', get('/v1/agent/checks')),
+    Row('HTTP: fire an event', lambda agent: agent.client.put('/v1/event/fire/deploy', agent.random.random())),
+    Row('HTTP: list the members', get('/v1/agent/members')),
+    Row('HTTP: diagnose any small service', lambda agent: agent.client.get(f'/v1/paceline/diagnosis/{agent.random.choice(agent.services)}'),
+        in_consul=False),
+    Row("HTTP: change a check and read the status page's service list*", after(change_health, get('/v1/paceline/diagnosis')), in_consul=False),
+    Row("HTTP: read the status page's overview", get('/v1/paceline/overview'), in_consul=False),
     Row('HTTP: scrape the metrics*', get('/metrics'), in_consul=False),
     Row('DNS: A of any small service', lambda agent: agent.client.resolve(f'{agent.random.choice(agent.services)}.service.consul', A)),
     Row('DNS: SRV of the large service, unchanged', resolve_own_service),
     Row('DNS: change a check and ask for SRV of the large service*', after(change_health, resolve_own_service)),
     Row('DNS: SRV of any DNS-SD instance of the large service', resolve_own_instance, in_consul=False),
+    Row('DNS: browse the large service with DNS-SD', lambda agent: agent.client.resolve(f'_{OWN_SERVICE}._tcp.service.consul', PTR), in_consul=False),
     Row('DNS: PTR of any address', resolve_address),
     Row('Files: reload with one changed service*', reload, is_slow=True),
     Row('Command: register a service', lambda agent: agent.run_command('register --name=other --port=80', 'services register -name=other -port=80'),
