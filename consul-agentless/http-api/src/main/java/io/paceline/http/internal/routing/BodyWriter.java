@@ -32,7 +32,8 @@ final class BodyWriter extends Writer {
 
   @Override
   public void write(String text, int offset, int length) {
-    pending.append(text, offset, offset + length);
+    // A whole string is copied as an array, but a range one character at a time.
+    pending.append(text.substring(offset, offset + length));
     encodeIfFull();
   }
 
