@@ -10,8 +10,8 @@ import java.nio.ByteBuffer;
 import java.util.function.Predicate;
 
 /**
- * Limits the number of concurrent incoming streams and the memory used by all streams. Confined to
- * the stream loop, except that the stream count and memory total may be read from any thread.
+ * Limits the number of concurrent incoming streams and the memory used by all streams. Thread-safe,
+ * except that only the stream loop may acquire and release slots.
  *
  * <p>Members and the local host are exempt from the per-address limit, because they have already
  * joined and many of them may share an address. Some slots are also reserved for them, so that
