@@ -124,8 +124,9 @@ final class DirectMessagesTest {
         .containsExactly(new MessagesReceived("b", List.of(Bytes.utf8("x")), Optional.empty()));
   }
 
+  /** Sends once the recipient is known to be near, so that the first message does not linger. */
   private void send(int count, int bytes) {
-    net.until(() -> a.sees("b") == MemberStatus.ALIVE, 5);
+    net.until(() -> a.engine.measuredRoundTripNanos().containsKey("b"), 5);
     for (int token = 0; token < count; token++) {
       a.command(new Command.Send(token, "b", Bytes.wrap(new byte[bytes])));
     }

@@ -29,12 +29,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a few complete engines on one thread in virtual time. The network delivers encoded bytes
- * after one millisecond, so each node can have its own keys and label. Seeds are resolved by node
+ * after a fixed delay, so each node can have its own keys and label. Seeds are resolved by node
  * name.
  */
 final class EngineNet {
-  private static final Duration DELAY = Duration.ofMillis(1);
-
   /** The receiving side of a stream. */
   private record Incoming(Node opener, StreamId theirs) {}
 
@@ -42,9 +40,18 @@ final class EngineNet {
   private final Map<String, Node> nodes = new LinkedHashMap<>();
   private final SplittableRandom random = new SplittableRandom(1);
   private final Map<String, Integer> places = new LinkedHashMap<>();
+  private final Duration delay;
+
+  EngineNet() {
+    this(Duration.ofMillis(1));
+  }
+
+  EngineNet(Duration delay) {
+    this.delay = delay;
+  }
 
   private void later(Runnable action) {
-    time.after(DELAY, action);
+    time.after(delay, action);
   }
 
   Node start(String name, String... seeds) {
