@@ -213,9 +213,14 @@ final class Guarantees {
     return view.freshness().isStale() || hasNoticedOutage(viewer);
   }
 
+  /** A refused token cuts a member off too, but that is no outage (promise C1). */
   private boolean hasNoticedOutage(Host viewer) {
-    return Stream.of(world.consulDown, viewer.partitionedFromConsul)
-        .anyMatch(outage -> outage.isOngoing() && outage.isUnchangedFor(OUTAGE_NOTICED));
+    return isNoticed(world.consulDown)
+        || (isNoticed(viewer.partitionedFromConsul) && !viewer.refused.isOngoing());
+  }
+
+  private static boolean isNoticed(ConsulOutage outage) {
+    return outage.isOngoing() && outage.isUnchangedFor(OUTAGE_NOTICED);
   }
 
   /** A refusal lasts until the member has read from Consul again, even through an outage. */
