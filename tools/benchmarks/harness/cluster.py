@@ -119,8 +119,7 @@ class AgentCluster(Cluster):
 
     def start(self, names, bind, seeds, prefix=(), jvm_options=()):
         [name] = names
-        command = paceline_agent(bind, '--allow-unencrypted', '--http-anonymous=operate', '--data-dir=none',
-                                 *(f'--join={seed}' for seed in seeds),
+        command = paceline_agent(bind, '--allow-unencrypted', '--http-anonymous=operate', *(f'--join={seed}' for seed in seeds),
                                  program=(*prefix, *JAVA, NO_DNS, *jvm_options, '-jar', JAR))
         self._start_process(names, command, lambda line: self._on_line(name, line))
 

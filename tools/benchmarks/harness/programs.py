@@ -80,8 +80,9 @@ def alternative(name):
     return f'{ALTERNATIVES}:{(ALTERNATIVES / f"{name}.txt").read_text()}', LIBRARIES[name][1]
 
 
-def paceline_agent(ip, *options, program=(LAUNCHER,)):
-    return [*program, 'agent', '--node=n' + ip.replace('.', '-'), f'--bind={ip}:7946', f'--dns={ip}:8600', f'--http={ip}:8500', *options]
+def paceline_agent(ip, *options, program=(LAUNCHER,), data_dir='none'):
+    return [*program, 'agent', '--node=n' + ip.replace('.', '-'), f'--bind={ip}:7946', f'--dns={ip}:8600', f'--http={ip}:8500',
+            f'--data-dir={data_dir}', *options]
 
 
 def consul_agent(ip, *options):

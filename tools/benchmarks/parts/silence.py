@@ -80,7 +80,7 @@ class Agents:
         self.processes = {}
         for host in hosts:
             command = paceline_agent(host.address, f'--join={hosts[0].address}', '--allow-unencrypted', '--http-anonymous=operate', *options,
-                                     '--data-dir=none', program=(*JAVA, NO_DNS, '-Xmx128m', '-jar', JAR))
+                                     program=(*JAVA, NO_DNS, '-Xmx128m', '-jar', JAR))
             self.processes[host.address] = trial.start(host.address, [*host.enter, *command])
         self._sizes = {}
         for number, address in enumerate(self.addresses):

@@ -43,8 +43,8 @@ def accepts(ip, *ports):
 
 def restartable_agent(trial, ip, program):
     """Returns the command of an agent that has the data directory and the restart behavior of the systemd unit."""
-    return paceline_agent(ip, f'--join={GOSSIP_SEED}', f'--data-dir={trial.scratch / ip}', '--skip-leave-on-interrupt=true', '--restart-grace=30s',
-                          program=program)
+    return paceline_agent(ip, f'--join={GOSSIP_SEED}', '--skip-leave-on-interrupt=true', '--restart-grace=30s',
+                          program=program, data_dir=trial.scratch / ip)
 
 
 def jar_agent(trial, ip, *jvm_options):
