@@ -18,7 +18,7 @@ from harness.clients import PTR, SRV, A, Followers
 from harness.deployment import OWN_SERVICE, Deployment
 from harness.trial import Trial
 
-MINUTES = 6
+MINUTES = 7
 SECTION = 'benchmarks.md#growth'
 SYSTEMS = {'Paceline': ['launcher'], 'Consul': ['spring-consul']}
 METRICS: dict[str, Any] = {}  # The rows are in `table`.
