@@ -71,6 +71,18 @@ class SimulatedGuaranteesTest {
     assertGuarantees(seed);
   }
 
+  @Test
+  void a_member_whose_peers_are_all_partitioned_is_cut_off_too() {
+    assertGuarantees(921_972);
+  }
+
+  /** Twelve watch connections, whose end a partition has hidden, have yet to expire. */
+  @Test
+  @Extended
+  void connections_that_outlive_a_partition_stay_within_the_tolerance() {
+    assertGuarantees(921_579);
+  }
+
   /** In the last seed, the member needs that period although its other peer is punctual. */
   @ParameterizedTest
   @ValueSource(longs = {700_061, 700_575, 701_231, 701_833, 702_501})

@@ -212,7 +212,7 @@ final class SimulatedHistory {
 
   /**
    * Records a node's resource usage. In the simulator, timers stand in for threads and open
-   * connections for file descriptors.
+   * connections for file descriptors. A connection's own timer is no thread, so it is left out.
    */
   private void measure(VirtualNode node) {
     recorder.add(
@@ -220,7 +220,7 @@ final class SimulatedHistory {
             recorder.nowMillis(),
             node.name(),
             node.heapBytes() / 1024,
-            node.timers(),
+            node.timers() - node.openStreams(),
             node.openStreams()));
   }
 

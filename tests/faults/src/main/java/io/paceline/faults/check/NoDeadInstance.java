@@ -257,14 +257,20 @@ final class NoDeadInstance implements Guarantee {
     /**
      * Returns whether the outage leaves the observer to find out by itself that the owner is
      * unreachable. That takes longer if its suspicions wait for confirmations, which they do from
-     * three peers on.
+     * three peers on. Partitions of the others can leave it as alone as one of its own.
      */
     private boolean cutsOff(Outage outage) {
       return outage.kind() == Outage.Kind.PARTITIONED
-          && outage.host().equals(observer.host())
-          && !outage.host().equals(instance.owner())
+          && !isOwner()
+          && (outage.host().equals(observer.host()) || isLeftAloneBy(outage))
           && !reliesOnConsul()
           && truth.peers(observer.host()).size() > 2;
+    }
+
+    private boolean isLeftAloneBy(Outage outage) {
+      long millis = outage.atMillis();
+      return truth.peers(observer.host()).stream()
+          .allMatch(peer -> truth.hasOutage(peer, PARTITIONED, millis, millis));
     }
 
     private boolean delays(Outage outage, Notice notice, String cause) {
