@@ -12,6 +12,7 @@ import io.paceline.consul.internal.json.HealthEntryJson;
 import io.paceline.consul.internal.json.JsonText;
 import io.paceline.consul.internal.json.ServiceNodeJson;
 import java.util.List;
+import java.util.Map;
 
 /** The two formats in which Consul's HTTP API lists the instances of a service. */
 public enum ListFormat {
@@ -40,16 +41,15 @@ public enum ListFormat {
   private static JsonObject nested(JsonObject flat) {
     JsonObject node = new JsonObject();
     JsonObject service = new JsonObject();
-    flat.asMap()
-        .forEach(
-            (name, value) -> {
-              if (name.startsWith("Service")) {
-                String field = name.substring("Service".length());
-                service.add(field.equals("Name") ? "Service" : field, value);
-              } else {
-                node.add(name.equals("NodeMeta") ? "Meta" : name, value);
-              }
-            });
+    for (Map.Entry<String, JsonElement> member : flat.entrySet()) {
+      String name = member.getKey();
+      if (name.startsWith("Service")) {
+        String field = name.substring("Service".length());
+        service.add(field.equals("Name") ? "Service" : field, member.getValue());
+      } else {
+        node.add(name.equals("NodeMeta") ? "Meta" : name, member.getValue());
+      }
+    }
     JsonObject entry = new JsonObject();
     entry.add("Node", node);
     entry.add("Service", service);
