@@ -3,23 +3,32 @@ package io.paceline.gossip.internal.message;
 import io.paceline.common.internal.net.HostAddress;
 import io.paceline.common.internal.validation.Arguments;
 import io.paceline.common.internal.validation.DisplayText;
+import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
  * An IP address and a port. It never holds a host name, so it never causes a DNS lookup. An
- * IPv4-mapped IPv6 address is treated as the plain IPv4 address. Immutable. This class is not a
- * record because it caches its text form, which a cluster view needs for every member.
+ * IPv4-mapped IPv6 address is treated as the plain IPv4 address, except by {@link #ipBytes}.
+ * Immutable. This class is not a record because it caches its text form, which a cluster view needs
+ * for every member.
  */
 public final class PeerAddress implements Comparable<PeerAddress> {
 
   /** The default port of memberlist and Serf. */
   public static final int DEFAULT_PORT = 7946;
 
+  private static final int IPV6_BYTES = 16;
+
   private final InetAddress ip;
   private final int port;
+
+  /** Whether this IPv4 address was received in its IPv4-mapped form. */
+  private final boolean mapped;
 
   /** The hash code, cached because an address is looked up for every packet. */
   private final int hash;
@@ -36,7 +45,12 @@ public final class PeerAddress implements Comparable<PeerAddress> {
    * @param port 0 to 65535; 0 stands for "the receiver's own port" in messages
    */
   public PeerAddress(InetAddress ip, int port) {
+    this(ip, port, false);
+  }
+
+  private PeerAddress(InetAddress ip, int port, boolean mapped) {
     this.ip = HostAddress.withoutZone(ip);
+    this.mapped = mapped;
     this.port = Arguments.uint16("port", port);
     this.hash = 31 * ip.hashCode() + port;
   }
@@ -53,8 +67,31 @@ public final class PeerAddress implements Comparable<PeerAddress> {
     return new PeerAddress(address.getAddress(), address.getPort());
   }
 
+  /**
+   * Creates an address from the fields of a message.
+   *
+   * @throws UnknownHostException if the IP address has neither 4 nor 16 bytes
+   */
+  public static PeerAddress fromBytes(byte[] ipBytes, int port) throws UnknownHostException {
+    InetAddress ip = InetAddress.getByAddress(ipBytes);
+    return new PeerAddress(ip, port, ip instanceof Inet4Address && ipBytes.length == IPV6_BYTES);
+  }
+
   public InetAddress ip() {
     return ip;
+  }
+
+  /**
+   * Returns the IP address for a message, in the form in which it was received. A Serf agent that
+   * listens on 0.0.0.0 announces its IPv4 address in 16 bytes, and memberlist compares the bytes.
+   * If we passed on 4, that agent would believe that another node has its name, and might shut
+   * down.
+   */
+  public byte[] ipBytes() {
+    byte[] plain = ip.getAddress();
+    return mapped
+        ? ByteBuffer.allocate(IPV6_BYTES).putLong(0).putInt(0xffff).put(plain).array()
+        : plain;
   }
 
   /** Returns the port, from 0 to 65535. In messages, 0 stands for the receiver's own port. */
@@ -83,7 +120,7 @@ public final class PeerAddress implements Comparable<PeerAddress> {
 
   /** Returns this address, substituting {@code defaultPort} if the port is 0. */
   public PeerAddress withDefaultPort(int defaultPort) {
-    return port == 0 ? new PeerAddress(ip, defaultPort) : this;
+    return port == 0 ? new PeerAddress(ip, defaultPort, mapped) : this;
   }
 
   /**

@@ -14,7 +14,6 @@ import io.paceline.gossip.internal.message.MessageType;
 import io.paceline.gossip.internal.message.PeerAddress;
 import io.paceline.gossip.internal.message.Versions;
 import io.paceline.gossip.internal.wire.WireFormatException.Reason;
-import java.net.InetAddress;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -142,9 +141,9 @@ public final class MessageCodec {
     private long seqNo;
     private String node = "";
     private String sourceNode = "";
-    private @Nullable InetAddress sourceIp;
+    private byte @Nullable [] sourceIp;
     private int sourcePort;
-    private @Nullable InetAddress targetIp;
+    private byte @Nullable [] targetIp;
     private int targetPort;
     private boolean watch;
     private boolean nack;
@@ -170,7 +169,7 @@ public final class MessageCodec {
       }
     }
 
-    Ping ping() {
+    Ping ping() throws WireFormatException {
       PeerAddress target = SharedFields.source(targetIp, targetPort);
       return new Ping(seqNo, node, sourceNode, source(), target, watch);
     }
@@ -180,11 +179,11 @@ public final class MessageCodec {
       return new IndirectPing(seqNo, target, node, nack, sourceNode, source());
     }
 
-    Ack ack() {
+    Ack ack() throws WireFormatException {
       return new Ack(seqNo, payload, source(), uptimeMillis);
     }
 
-    private @Nullable PeerAddress source() {
+    private @Nullable PeerAddress source() throws WireFormatException {
       return SharedFields.source(sourceIp, sourcePort);
     }
   }
@@ -204,7 +203,7 @@ public final class MessageCodec {
   private static Alive readAlive(MsgpackReader in) throws WireFormatException {
     long incarnation = 0;
     String node = "";
-    @Nullable InetAddress ip = null;
+    byte @Nullable [] ip = null;
     int port = 0;
     Bytes meta = Bytes.EMPTY;
     Versions versions = Versions.UNKNOWN;

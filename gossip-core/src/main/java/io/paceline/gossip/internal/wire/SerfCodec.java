@@ -20,7 +20,6 @@ import io.paceline.gossip.internal.message.SerfMessageType;
 import io.paceline.gossip.internal.message.Vector;
 import io.paceline.gossip.internal.message.Versions;
 import io.paceline.gossip.internal.wire.WireFormatException.Reason;
-import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -201,7 +200,7 @@ public final class SerfCodec {
   private static QueryMessage readQuery(MsgpackReader in) throws WireFormatException {
     long lTime = 0;
     long id = 0;
-    @Nullable InetAddress ip = null;
+    byte @Nullable [] ip = null;
     int port = 0;
     String sourceNode = "";
     List<Bytes> filters = List.of();
@@ -317,7 +316,7 @@ public final class SerfCodec {
   }
 
   private static PeerAddress readAddress(MsgpackReader in) throws WireFormatException {
-    @Nullable InetAddress ip = null;
+    byte @Nullable [] ip = null;
     int port = 0;
     for (int entries = in.mapHeader(); entries > 0; entries--) {
       switch (in.fieldName()) {

@@ -4,7 +4,6 @@ import io.paceline.catalog.Bytes;
 import io.paceline.gossip.internal.message.PeerAddress;
 import io.paceline.gossip.internal.message.Versions;
 import io.paceline.gossip.internal.wire.WireFormatException.Reason;
-import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -19,11 +18,8 @@ final class SharedFields {
 
   private SharedFields() {}
 
-  /**
-   * Reads an IP address of 4 or 16 bytes, or returns null if the value is empty. An IPv4-mapped
-   * address is converted to IPv4.
-   */
-  static @Nullable InetAddress ip(MsgpackReader in) throws WireFormatException {
+  /** Reads an IP address of 4 or 16 bytes, or returns null if the value is empty. */
+  static byte @Nullable [] ip(MsgpackReader in) throws WireFormatException {
     int length = in.skipBytes();
     if (length == 0) {
       return null;
@@ -31,25 +27,24 @@ final class SharedFields {
     if (length != 4 && length != 16) {
       throw invalid("address of " + length + " bytes");
     }
-    try {
-      return InetAddress.getByAddress(
-          Arrays.copyOfRange(in.array(), in.position() - length, in.position()));
-    } catch (UnknownHostException e) {
-      throw invalid("address of " + length + " bytes");
-    }
+    return Arrays.copyOfRange(in.array(), in.position() - length, in.position());
   }
 
   /** Returns the address, or throws if the IP address is missing. */
-  static PeerAddress address(@Nullable InetAddress ip, int port) throws WireFormatException {
+  static PeerAddress address(byte @Nullable [] ip, int port) throws WireFormatException {
     if (ip == null) {
       throw invalid("no address");
     }
-    return new PeerAddress(ip, port);
+    try {
+      return PeerAddress.fromBytes(ip, port);
+    } catch (UnknownHostException e) {
+      throw invalid("address of " + ip.length + " bytes");
+    }
   }
 
   /** Returns the reply address, or null if the IP address or the port is missing. */
-  static @Nullable PeerAddress source(@Nullable InetAddress ip, int port) {
-    return ip == null || port == 0 ? null : new PeerAddress(ip, port);
+  static @Nullable PeerAddress source(byte @Nullable [] ip, int port) throws WireFormatException {
+    return ip == null || port == 0 ? null : address(ip, port);
   }
 
   static Bytes meta(MsgpackReader in) throws WireFormatException {
@@ -93,7 +88,7 @@ final class SharedFields {
   }
 
   static void writeIp(MsgpackWriter out, String key, PeerAddress address) {
-    out.string(key).bytes(address.ip().getAddress());
+    out.string(key).bytes(address.ipBytes());
   }
 
   /** Returns how many of the three source fields {@link #writeSource} will write. */

@@ -3,10 +3,8 @@ package io.paceline.gossip.internal.wire;
 import io.paceline.catalog.Bytes;
 import io.paceline.gossip.internal.message.ConflictResponse;
 import io.paceline.gossip.internal.message.Versions;
-import java.net.InetAddress;
 import java.util.Map;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Decodes name conflict responses the way a Serf agent does. Paceline only sends these responses,
@@ -22,7 +20,7 @@ public final class ConflictResponses {
 
   private static ConflictResponse readMember(MsgpackReader in) throws WireFormatException {
     String name = "";
-    @Nullable InetAddress ip = null;
+    byte[] ip = null;
     int port = 0;
     Map<String, String> tags = Map.of();
     int status = 0;

@@ -25,6 +25,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class PacketCodecTest {
   private static final Bytes KEY = Bytes.wrap(new byte[16]);
@@ -194,6 +195,14 @@ class PacketCodecTest {
         + name
         + "a4506f7274cd461aa356736e"
         + versions;
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"a40a000001", "b000000000000000000000ffff0a000001"})
+  void an_address_is_passed_on_in_the_form_that_its_member_chose(String address) throws Exception {
+    String packet = alive(address, "a16e", "a0", "a6010502020505");
+
+    assertThat(hex(encode(PLAIN, packets.decode(packet).get(0)))).isEqualTo(packet);
   }
 
   @Test

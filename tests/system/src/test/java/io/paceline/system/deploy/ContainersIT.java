@@ -77,6 +77,8 @@ class ContainersIT {
 
       await().atMost(TIMEOUT).until(() -> ports(a), List.of("8002")::equals);
       await().atMost(TIMEOUT).until(() -> members(serf, "failed"), failed -> failed == 1);
+      // Serf listens on 0.0.0.0 here, and so announces an IPv4-mapped address.
+      assertThat(serf.getLogs()).doesNotContain("Conflicting address");
     }
   }
 
