@@ -61,6 +61,7 @@ class CliErrorsTest {
   void a_block_that_misses_the_hosts_addresses_exits_with_3() throws IOException {
     assumeTrue(HostAddress.among(any -> true).isRoutable(), "without a network, the agent waits");
     assertFailure(agent("--http", "240.0.0.0/4"), 3, "--http: \"240.0.0.0/4\" is not an address");
+    assertFailure(agent("--bind", "240.0.0.0/4"), 3, "--bind: \"240.0.0.0/4\" is not an address");
   }
 
   @Test

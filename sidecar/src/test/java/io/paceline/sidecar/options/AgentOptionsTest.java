@@ -196,7 +196,7 @@ class AgentOptionsTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "--bind 240.0.0.0/4",
+        "--bind " + Unresolvable.HOST,
         "--http " + Unresolvable.HOST + ":1",
         "--dns " + Unresolvable.HOST
       })
