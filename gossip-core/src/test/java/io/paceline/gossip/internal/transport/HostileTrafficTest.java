@@ -149,8 +149,12 @@ final class HostileTrafficTest {
   @Promise("L5")
   void of_500_connections_128_are_kept_and_the_others_rejected() throws IOException {
     RunningEngine node = node(WireOptions.plain(), LONG);
-    List<Socket> crowd = connect(node, 500);
-    await().until(() -> node.faults("stream refused: too many at once") >= 372);
+    List<Socket> crowd = new ArrayList<>();
+    // In batches, because a full accept queue loses connections that the node then never counts.
+    while (crowd.size() < 500) {
+      crowd.addAll(connect(node, 100));
+      await().until(() -> node.faults("stream refused: too many at once") >= crowd.size() - 128);
+    }
     assertThat(node.driver.peerStreams()).isLessThanOrEqualTo(128);
     node.assertAnswers();
     for (Socket socket : crowd) {
