@@ -150,12 +150,14 @@ final class HostileTrafficTest {
   void of_500_connections_128_are_kept_and_the_others_rejected() throws IOException {
     RunningEngine node = node(WireOptions.plain(), LONG);
     List<Socket> crowd = new ArrayList<>();
-    // In batches, because a full accept queue loses connections that the node then never counts.
+    // Each begins a message, because a silent connection would give up its slot after 2 s.
     while (crowd.size() < 500) {
-      crowd.addAll(connect(node, 100));
-      await().until(() -> node.faults("stream refused: too many at once") >= crowd.size() - 128);
+      Socket socket = remember(node.connect());
+      socket.getOutputStream().write(promiseOfUserMessage(1));
+      crowd.add(socket);
     }
-    assertThat(node.driver.peerStreams()).isLessThanOrEqualTo(128);
+    await().until(() -> node.faults("stream refused: too many at once") >= 372);
+    assertThat(node.driver.peerStreams()).isEqualTo(128);
     node.assertAnswers();
     for (Socket socket : crowd) {
       socket.close();
