@@ -8,8 +8,6 @@ updates:
       minor-and-patch:
         update-types: [minor, patch]
     ignore:
-      # Later releases do not run on JDK 17.
-      - dependency-name: com.google.errorprone:error_prone_core
       # The adapters are built for Spring Boot 3, and tested with 4.
       - dependency-name: org.springframework*
         update-types: [version-update:semver-major]

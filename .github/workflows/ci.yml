@@ -13,10 +13,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        os: [ubuntu-latest, macos-latest, windows-latest]
-        java: [17, 25]
-        exclude:
-          - {os: ubuntu-latest, java: 17} # part of .ci/run
+        os: [macos-latest, windows-latest] # Linux is part of .ci/run
     runs-on: ${{ matrix.os }}
     timeout-minutes: 30
     steps:
@@ -24,7 +21,7 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: ${{ matrix.java }}
+          java-version: 25
           cache: maven
       - run: mvn -B verify
 
@@ -36,7 +33,7 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           cache: maven
       - run: .ci/coverage
 
@@ -48,7 +45,7 @@ jobs:
       image: debian:12
       options: --privileged --init
     steps:
-      - run: apt-get update && apt-get install -y bzip2 git maven openjdk-17-jdk-headless procps
+      - run: apt-get update && apt-get install -y bzip2 ca-certificates git procps
       - uses: actions/checkout@v5
       - uses: ./.github/actions/setup-peers
         with:

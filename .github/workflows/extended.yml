@@ -21,7 +21,7 @@ jobs:
       image: debian:12
       options: --privileged --init --cgroupns=host
     steps:
-      - run: apt-get update && apt-get install -y bzip2 git maven openjdk-17-jdk-headless procps
+      - run: apt-get update && apt-get install -y bzip2 ca-certificates git procps
       - uses: actions/checkout@v5
         with:
           fetch-depth: 0 # the part "upgrade" builds an older commit
@@ -49,7 +49,7 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           cache: maven
       - run: mvn -B verify -Pconsul-docker -pl consul-agentless/ecwid -am
 
@@ -62,7 +62,7 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           cache: maven
       - uses: mamba-org/setup-micromamba@v2
       - run: micromamba create -qy -p "$RUNNER_TEMP/osv" --override-channels -c conda-forge osv-scanner=2.2.2

@@ -3,7 +3,7 @@
 // 1.14.11 is the newest version that is open source (MPL-2.0) with all of its modules.
 module paceline.io/ci/consul
 
-go 1.26
+go 1.27
 
 tool github.com/hashicorp/consul
 

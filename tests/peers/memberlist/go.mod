@@ -1,7 +1,7 @@
 // Builds a bare memberlist peer for the tests: .ci/install-peers memberlist. It is no part of Paceline.
 module paceline.io/ci/memberlist
 
-go 1.24
+go 1.27
 
 require github.com/hashicorp/memberlist v0.5.2
 

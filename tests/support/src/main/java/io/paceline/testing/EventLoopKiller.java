@@ -29,7 +29,7 @@ public final class EventLoopKiller {
     Thread thread =
         Thread.getAllStackTraces().keySet().stream()
             .filter(running -> running.getName().startsWith(threadName))
-            .max(Comparator.comparingLong(EventLoopKiller::id))
+            .max(Comparator.comparingLong(Thread::threadId))
             .orElseThrow();
     Executor loop = loopOf(thread);
     CompletableFuture<Void> queued = new CompletableFuture<>();
@@ -42,11 +42,6 @@ public final class EventLoopKiller {
     }
     queued.complete(null);
     thread.join();
-  }
-
-  @SuppressWarnings("deprecation") // JDK 17 has no threadId()
-  private static long id(Thread thread) {
-    return thread.getId();
   }
 
   /** Netty keeps a thread's loop in one of that thread's fast thread-locals. */

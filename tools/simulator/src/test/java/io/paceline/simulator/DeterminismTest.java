@@ -4,9 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.simulator.cli.SimulatorMain;
 import io.paceline.simulator.swarm.Swarm;
-import io.paceline.testing.Interop;
 import io.paceline.testing.Randomized;
-import io.paceline.testing.RealProgram;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -20,22 +18,12 @@ import org.junit.jupiter.api.Test;
  * dependency on {@code Set.of} iteration order or identity hash codes.
  */
 class DeterminismTest {
-  private static final Path THIS_JAVA = Path.of(System.getProperty("java.home"), "bin", "java");
-  private static final long[] SEEDS = {11, 12, 13, 14};
+  private static final Path JAVA = Path.of(System.getProperty("java.home"), "bin", "java");
 
   @Randomized(firstSeed = 11, budgetSeconds = 10)
   void a_seed_has_the_same_trace_in_two_processes(long seed)
       throws IOException, InterruptedException {
-    assertThat(trace(THIS_JAVA, seed)).isEqualTo(trace(THIS_JAVA, seed));
-  }
-
-  @Test
-  @Interop
-  void a_seed_has_the_same_trace_on_java_25() throws IOException, InterruptedException {
-    Path java25 = RealProgram.JDK_25.path().resolve("bin/java");
-    for (long seed : SEEDS) {
-      assertThat(trace(java25, seed)).isEqualTo(trace(THIS_JAVA, seed));
-    }
+    assertThat(trace(seed)).isEqualTo(trace(seed));
   }
 
   @Test
@@ -48,12 +36,12 @@ class DeterminismTest {
   }
 
   /** Returns the command's full output: options, trace hash, event count and result. */
-  private static String trace(Path java, long seed) throws IOException, InterruptedException {
+  private static String trace(long seed) throws IOException, InterruptedException {
     Path out = Files.createTempFile("simulator", ".txt");
     try {
       Process process =
           new ProcessBuilder(
-                  java.toString(),
+                  JAVA.toString(),
                   "-XX:+UseSerialGC",
                   "-XX:TieredStopAtLevel=1",
                   "-cp",

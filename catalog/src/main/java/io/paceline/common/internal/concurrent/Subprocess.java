@@ -23,10 +23,7 @@ public final class Subprocess {
    * a process without a locale.
    */
   public static void requireEncodable(List<String> command) {
-    Charset charset =
-        Runtime.version().feature() < 18
-            ? Charset.defaultCharset()
-            : Charset.forName(System.getProperty("sun.jnu.encoding"));
+    Charset charset = Charset.forName(System.getProperty("sun.jnu.encoding"));
     boolean passesUtf16 = System.getProperty("os.name").startsWith("Windows");
     if (!passesUtf16 && !command.stream().allMatch(charset.newEncoder()::canEncode)) {
       throw new IllegalArgumentException(

@@ -122,15 +122,12 @@ public final class RequiredLibraries {
   }
 
   /**
-   * Checks that the JDK can load its host name resolver. On JDK 18 and later, this fails if dnsjava
+   * Checks that the JDK can load its host name resolver. This fails if dnsjava
    * was relocated, or shaded into a jar that is not a multi-release jar.
    *
    * @throws IllegalStateException if the resolver cannot be loaded
    */
   public static void requireHostResolver() {
-    if (Runtime.version().feature() < 18) {
-      return;
-    }
     try {
       InetAddress unused = InetAddress.getByName("localhost");
     } catch (UnknownHostException e) {

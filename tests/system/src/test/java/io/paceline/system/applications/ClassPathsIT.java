@@ -71,7 +71,7 @@ class ClassPathsIT {
         .filteredOn(jar -> jar.contains("/io/netty/"))
         .isNotEmpty()
         .allMatch(jar -> jar.contains("/4.1."));
-    assertWorks(java25("class path with Netty 4.1", BOOT_3.javaArguments()));
+    assertWorks(java("class path with Netty 4.1", BOOT_3.javaArguments()));
   }
 
   @Test
@@ -103,7 +103,7 @@ class ClassPathsIT {
 
   @Test
   void runs_in_a_shaded_jar() throws IOException {
-    assertWorks(java25("class path", List.of("-jar", STANDALONE.build() + "/shaded.jar")));
+    assertWorks(java("class path", List.of("-jar", STANDALONE.build() + "/shaded.jar")));
   }
 
   @Test
@@ -114,7 +114,7 @@ class ClassPathsIT {
             "--module-path=" + STANDALONE.classPath(STANDALONE.libraries()),
             "--add-modules=io.netty.transport.epoll.linux." + architecture,
             "--module=app/app.Application");
-    assertWorks(java25("module path", arguments));
+    assertWorks(java("module path", arguments));
   }
 
   @Test
@@ -230,7 +230,7 @@ class ClassPathsIT {
       Files.write(to.getPath(services), Files.readAllBytes(from.getPath(services)));
     }
     assertFailsToStart(
-        java25("class path", List.of("-jar", merged.toString())), "exclude " + services);
+        java("class path", List.of("-jar", merged.toString())), "exclude " + services);
   }
 
   private void assertWorks(List<String> command) throws IOException {
@@ -277,8 +277,8 @@ class ClassPathsIT {
     return command;
   }
 
-  /** Returns a command for JDK 25, with the options from a row of the table in the reference. */
-  private static List<String> java25(String row, List<String> arguments) throws IOException {
+  /** Returns a command with the options from a row of the table in the reference. */
+  private static List<String> java(String row, List<String> arguments) throws IOException {
     List<String> options =
         Files.readAllLines(Repository.ROOT.resolve("docs/guide/java.md")).stream()
             .filter(line -> line.startsWith("| " + row + " |"))
@@ -286,7 +286,6 @@ class ClassPathsIT {
             .map(MatchResult::group)
             .toList();
     List<String> command = java(arguments);
-    command.set(0, RealProgram.JDK_25.path() + "/bin/java");
     command.addAll(1, options);
     return command;
   }

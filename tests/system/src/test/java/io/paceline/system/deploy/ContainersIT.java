@@ -35,7 +35,7 @@ import org.xbill.DNS.SimpleResolver;
 import org.xbill.DNS.Type;
 
 /** Builds and runs the shipped Dockerfile. */
-@EnabledOnJre(value = JRE.JAVA_17, disabledReason = "the image brings a Java of its own")
+@EnabledOnJre(value = JRE.JAVA_25, disabledReason = "the image brings a Java of its own")
 @Interop
 class ContainersIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(90);

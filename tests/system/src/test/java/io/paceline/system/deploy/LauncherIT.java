@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Exercises rarely used features to check that packaging hasn't stripped them. The launcher's Java
  * runtime includes only selected modules.
  */
-@EnabledOnJre(value = JRE.JAVA_17, disabledReason = "the launcher brings a Java of its own")
+@EnabledOnJre(value = JRE.JAVA_25, disabledReason = "the launcher brings a Java of its own")
 @Interop
 class LauncherIT {
 
