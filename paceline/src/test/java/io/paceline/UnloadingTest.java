@@ -92,6 +92,7 @@ class UnloadingTest {
       return new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
     }
 
+    @SuppressWarnings("ReferenceEquality") // a class loader has only its identity
     private static WeakReference<ClassLoader> deployAndUndeploy() throws Exception {
       Thread thread = Thread.currentThread();
       ClassLoader before = thread.getContextClassLoader();

@@ -46,8 +46,8 @@ final class NamedTlsClients {
   static synchronized HttpClient of(HttpClient client, String name) {
     Map<String, HttpClient> byName =
         clients.computeIfAbsent(
-            client, unused -> new LinkedHashMap<>(16, 0.75f, /* accessOrder= */ true));
-    HttpClient named = byName.computeIfAbsent(name, unused -> copy(client, name));
+            client, _ -> new LinkedHashMap<>(16, 0.75f, /* accessOrder= */ true));
+    HttpClient named = byName.computeIfAbsent(name, _ -> copy(client, name));
     if (byName.size() > MAX_NAMES) {
       byName.remove(byName.keySet().iterator().next());
     }

@@ -50,7 +50,7 @@ final class RestAttempts extends LoadBalancerRequestFactory {
             });
       }
 
-      /** Delegates to Spring, which rewrites the URL for the instance and runs the transformers. */
+      // Delegates to Spring, which rewrites the URL for the instance and runs the transformers.
       private ClientHttpResponse send(ServiceInstance instance) throws IOException {
         try {
           return RestAttempts.super.createRequest(request, body, next).apply(instance);

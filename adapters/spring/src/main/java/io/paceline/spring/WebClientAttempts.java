@@ -93,10 +93,8 @@ final class WebClientAttempts {
             .doOnNext(response -> attempt.end(response.statusCode().value()));
       }
 
-      /**
-       * Returns whether the failed request was addressed to the target. Later filters may make
-       * requests of their own, for example to fetch a token.
-       */
+      // Returns whether the failed request was addressed to the target. Later filters may make
+      // requests of their own, for example to fetch a token.
       @Override
       boolean isOfInstance(Throwable failure, ServiceInstance target) {
         return failure instanceof WebClientRequestException transport

@@ -188,7 +188,7 @@ class ClientsContractTest {
       // As in Spring Boot, the connector creates its client lazily on the first call.
       return post(
           request,
-          new ReactorClientHttpConnector(new ReactorResourceFactory(), unused -> reactor(request)));
+          new ReactorClientHttpConnector(new ReactorResourceFactory(), _ -> reactor(request)));
     }
   }
 

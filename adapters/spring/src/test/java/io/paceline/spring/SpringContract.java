@@ -144,6 +144,7 @@ abstract class SpringContract extends AdapterContract {
   @Test
   @Interop // makes over 160 calls through each client
   @Override
+  @SuppressWarnings("JUnitMethodInvoked") // overridden only to move it to another suite
   protected void a_key_sticks_to_its_instance_and_moves_only_if_that_fails() throws Exception {
     super.a_key_sticks_to_its_instance_and_moves_only_if_that_fails();
   }

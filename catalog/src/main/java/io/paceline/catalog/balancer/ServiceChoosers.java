@@ -201,7 +201,7 @@ public final class ServiceChoosers {
    * first calls share it.
    */
   private synchronized ServiceChooser remember(String service, ServiceChooser chooser) {
-    ServiceChooser first = known.computeIfAbsent(service, unused -> chooser);
+    ServiceChooser first = known.computeIfAbsent(service, _ -> chooser);
     if (known.size() > MAX_NAMES) {
       known.remove(known.keySet().iterator().next());
     }

@@ -1,6 +1,5 @@
 package io.paceline.internal.seeds;
 
-import io.paceline.catalog.HostAndPort;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.internal.node.SeedForm;
 import java.util.ArrayList;
@@ -40,7 +39,7 @@ public final class SeedSyntax {
         case SRV -> gossip.seedProvider(new SrvSeeds(rest));
         case EXEC -> gossip.seedProvider(new CommandSeeds(rest));
         case HOST -> {
-          HostAndPort unused = SeedForm.parseHost(seed);
+          var _ = SeedForm.parseHost(seed);
           hosts.add(seed);
         }
       }

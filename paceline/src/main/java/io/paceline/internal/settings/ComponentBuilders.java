@@ -34,8 +34,7 @@ final class ComponentBuilders {
   void recursors(List<String> servers) throws BindException {
     for (String server : servers) {
       try {
-        InetAddress unused =
-            InetAddress.getByName(HostAndPort.parse(server, DnsConfig.RECURSOR_PORT).host());
+        var _ = InetAddress.getByName(HostAndPort.parse(server, DnsConfig.RECURSOR_PORT).host());
       } catch (UnknownHostException e) {
         BindException failure = new BindException("\"" + server + "\" cannot be resolved");
         failure.initCause(e);

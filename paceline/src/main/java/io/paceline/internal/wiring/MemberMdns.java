@@ -47,7 +47,7 @@ record MemberMdns(MdnsConfig config, List<LinkLocator> links, Optional<MdnsSeeds
               ? new LinkLocator(text, () -> addressOf(network.get()))
               : LinkLocator.of(values.localAddress(Settings.MDNS, text, 0).getAddress()));
     }
-    return links;
+    return List.copyOf(links);
   }
 
   private static Optional<InetAddress> addressOf(String network) {

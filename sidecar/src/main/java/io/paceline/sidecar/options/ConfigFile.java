@@ -92,7 +92,7 @@ public final class ConfigFile {
    */
   public static MappingNode definitions(Path file) {
     ConfigFile config = new ConfigFile(file, key -> true);
-    Map<Setting<?>, Value> unused = config.options();
+    var _ = config.options();
     return new MappingNode(Tag.MAP, config.definitions, FlowStyle.AUTO);
   }
 
@@ -106,7 +106,7 @@ public final class ConfigFile {
   private Map<Setting<?>, Value> options() {
     Node root = file.read("configuration file");
     if (root == null || SourceFile.isNull(root)) {
-      return Map.of();
+      return options;
     }
     if (!(root instanceof MappingNode mapping)) {
       throw file.invalid(root, "the file must be a mapping of options");

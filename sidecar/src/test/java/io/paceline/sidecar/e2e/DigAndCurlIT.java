@@ -241,7 +241,7 @@ class DigAndCurlIT {
             .map(check -> check.getAsJsonObject())
             .filter(check -> !check.get("CheckID").getAsString().startsWith("_service_drain:"))
             .map(check -> check.get("Status").getAsString())
-            .max(Comparator.comparing(STATES::indexOf))
+            .max(Comparator.comparingInt(STATES::indexOf))
             .orElse("passing"),
         service.has("DrainingUntil"));
   }

@@ -102,7 +102,7 @@ final class SteadyLookups implements AutoCloseable {
             violations.add(protocol + " of agent " + agent + ": " + outcome);
           }
         };
-    var unused = clients.scheduleWithFixedDelay(once, 0, 50, TimeUnit.MILLISECONDS);
+    var _ = clients.scheduleWithFixedDelay(once, 0, 50, TimeUnit.MILLISECONDS);
   }
 
   private static Answer byHttp(RunningAgent agent, String query) throws IOException {

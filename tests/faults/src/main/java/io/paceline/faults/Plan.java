@@ -116,7 +116,7 @@ final class Plan {
    */
   private void addPair(String datacenter, List<Strike> strikes) {
     Optional<Choice> first =
-        choose(datacenter, strikes, Comparator.comparing(this::usesOf), Set.of());
+        choose(datacenter, strikes, Comparator.comparingInt(this::usesOf), Set.of());
     if (first.isEmpty()) {
       return;
     }

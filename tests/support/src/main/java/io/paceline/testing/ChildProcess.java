@@ -107,7 +107,7 @@ public final class ChildProcess {
     int logOffset = output().length();
     Process process = command.start();
     CompletableFuture<Integer> exit =
-        process.onExit().thenCombine(readOutput(process), (ended, unused) -> ended.exitValue());
+        process.onExit().thenCombine(readOutput(process), (ended, _) -> ended.exitValue());
     return new Run(process, logOffset, exit);
   }
 

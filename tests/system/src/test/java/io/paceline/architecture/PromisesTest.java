@@ -50,7 +50,7 @@ class PromisesTest {
     String className = file.getFileName().toString().replace(".java", "");
     for (String arguments : find("(?m)^ *@Promise\\(([^)]*)\\)", source)) {
       for (String number : find("\"([^\"]*)\"", arguments)) {
-        TESTS.computeIfAbsent(number, unused -> new TreeSet<>()).add(className);
+        TESTS.computeIfAbsent(number, _ -> new TreeSet<>()).add(className);
       }
     }
     for (String citation : find("[Rr]ules?[\\s*/]+([A-Z]\\d+(?: and [A-Z]\\d+)?)\\b", source)) {

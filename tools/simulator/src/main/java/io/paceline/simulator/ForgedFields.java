@@ -79,25 +79,21 @@ final class ForgedFields {
   }
 
   private @Nullable Object field(@Nullable Object value) {
-    if (value instanceof Long number) {
-      return number(number);
-    } else if (value instanceof Integer number) {
-      return random.happens(probability / 8) ? number + 1 : number;
-    } else if (value instanceof Boolean flag) {
-      return flag ^ changes();
-    } else if (value instanceof String name) {
-      return changes() ? name() : name;
-    } else if (value instanceof PeerAddress address) {
-      return changes() ? anyNode().address() : address;
-    } else if (value instanceof Enum<?> state) {
-      Object[] states = state.getDeclaringClass().getEnumConstants();
-      return changes() ? states[random.nextInt(states.length)] : state;
-    } else if (value instanceof Bytes bytes) {
-      return Bytes.wrap(bytes(bytes.toByteArray()));
-    } else if (value instanceof List<?> list) {
-      return list.stream().map(this::field).toList();
-    }
-    return value instanceof Record nested ? record(nested) : value;
+    return switch (value) {
+      case Long number -> number(number);
+      case Integer number -> random.happens(probability / 8) ? number + 1 : number;
+      case Boolean flag -> flag ^ changes();
+      case String name -> changes() ? name() : name;
+      case PeerAddress address -> changes() ? anyNode().address() : address;
+      case Enum<?> state -> {
+        Object[] states = state.getDeclaringClass().getEnumConstants();
+        yield changes() ? states[random.nextInt(states.length)] : state;
+      }
+      case Bytes bytes -> Bytes.wrap(bytes(bytes.toByteArray()));
+      case List<?> list -> list.stream().map(this::field).toList();
+      case Record nested -> record(nested);
+      case null, default -> value;
+    };
   }
 
   private long number(long value) {

@@ -167,6 +167,7 @@ final class VirtualProcess implements Outbox {
     }
   }
 
+  @SuppressWarnings("ReferenceEquality") // an unchanged value is the same object
   private void compareCatalog() {
     CatalogSnapshot before = catalog;
     CatalogSnapshot after = engine.catalog();

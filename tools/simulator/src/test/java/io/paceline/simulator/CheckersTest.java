@@ -275,7 +275,7 @@ class CheckersTest {
 
   private CatalogSnapshot with(CatalogSnapshot before, ServiceInstance... instances) {
     NodeEntry owner = NodeEntry.builder("b", "10.0.0.2", "dc1").build();
-    SnapshotBuilder builder = builders.computeIfAbsent(before, unused -> new SnapshotBuilder());
+    SnapshotBuilder builder = builders.computeIfAbsent(before, _ -> new SnapshotBuilder());
     builder.replace("web", Stream.of(instances).map(i -> ServiceEntry.of(i, owner)).toList());
     CatalogSnapshot after = builder.snapshot();
     builders.put(after, builder);

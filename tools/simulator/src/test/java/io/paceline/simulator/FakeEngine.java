@@ -33,7 +33,7 @@ final class FakeEngine implements GossipEngine {
   long incarnation = 1;
   CatalogSnapshot catalog = new SnapshotBuilder().snapshot();
   long deadline = Long.MAX_VALUE;
-  Consumer<Outbox> onCommand = unused -> {};
+  Consumer<Outbox> onCommand = _ -> {};
   boolean answersStreams;
   boolean ignoresDeadlines;
 

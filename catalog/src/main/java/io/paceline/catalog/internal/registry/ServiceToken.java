@@ -31,7 +31,6 @@ public abstract class ServiceToken {
   /** Returns the secret ID. */
   public abstract String secret();
 
-  /** Returns a string with the secret redacted. */
   /** Compares the secret with another, in a time that does not reveal where they differ. */
   public boolean hasSecret(String other) {
     return MessageDigest.isEqual(

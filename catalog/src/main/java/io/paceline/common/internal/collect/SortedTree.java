@@ -48,6 +48,7 @@ public final class SortedTree<K extends Comparable<K>, V> {
    * Builds a map from values that are already sorted by key, with no duplicate keys. Takes constant
    * time when passed the {@link #values()} view of another tree with the same keys.
    */
+  @SuppressWarnings("ReferenceEquality") // unchanged parts are the same objects
   public static <K extends Comparable<K>, V> SortedTree<K, V> of(
       Collection<V> values, Function<V, K> key) {
     if (values instanceof Values<?, ?> view && view.part == Function.identity()) {
@@ -118,6 +119,7 @@ public final class SortedTree<K extends Comparable<K>, V> {
    * Compares two elements, skipping the comparator in the common case where they are the same
    * object.
    */
+  @SuppressWarnings("ReferenceEquality") // unchanged parts are the same objects
   private static <T> int compare(T a, T b, Comparator<? super T> order) {
     return a == b ? 0 : order.compare(a, b);
   }
@@ -126,6 +128,7 @@ public final class SortedTree<K extends Comparable<K>, V> {
    * Returns the size of the shared subtree that starts at the given position in each list, or 0 if
    * there is none.
    */
+  @SuppressWarnings("ReferenceEquality") // unchanged parts are the same objects
   private static int shared(List<?> first, int firstAt, List<?> second, int secondAt) {
     if (!(first instanceof Values<?, ?> one
         && second instanceof Values<?, ?> other
@@ -322,6 +325,7 @@ public final class SortedTree<K extends Comparable<K>, V> {
       return of(leaf, splice(keys, at, removed, newKeys), splice(items, at, removed, newItems));
     }
 
+    @SuppressWarnings("ReferenceEquality") // unchanged parts are the same objects
     private static Object[] splice(Object[] old, int at, int removed, Object[] inserted) {
       if (removed == 1 && inserted.length == 1 && old[at] == inserted[0]) {
         // Reuse the array if nothing changed, which is usually the case for keys.

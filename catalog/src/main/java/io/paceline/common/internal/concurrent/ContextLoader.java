@@ -18,6 +18,7 @@ public final class ContextLoader {
   }
 
   /** Runs a task with this context class loader, then restores the previous one. */
+  @SuppressWarnings("ReferenceEquality") // a class loader has only its identity
   public void run(Runnable task) {
     Thread thread = Thread.currentThread();
     ClassLoader before = thread.getContextClassLoader();

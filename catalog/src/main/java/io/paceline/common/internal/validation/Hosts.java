@@ -58,7 +58,7 @@ public final class Hosts {
     }
     try {
       // The brackets prevent a DNS lookup, even if the literal is malformed.
-      InetAddress unused = InetAddress.getByName("[" + address.group(1) + "]");
+      var _ = InetAddress.getByName("[" + address.group(1) + "]");
       return true;
     } catch (UnknownHostException e) {
       return false;

@@ -39,7 +39,7 @@ public final class RequiredLibraries {
   /** Returns whether a class and its supertypes can be loaded. */
   public static boolean isPresent(Supplier<Class<?>> type) {
     try {
-      Class<?> unused = type.get();
+      var _ = type.get();
       return true;
     } catch (NoClassDefFoundError e) {
       return false;
@@ -69,7 +69,7 @@ public final class RequiredLibraries {
   public RequiredLibraries requireDnsjava() {
     require("dnsjava", "dnsjava", "org.xbill.DNS.Name");
     try {
-      Class<?> unused = load("org.xbill.DNS.ExtendedErrorCodeOption"); // added in 3.4.0
+      var _ = load("org.xbill.DNS.ExtendedErrorCodeOption"); // added in 3.4.0
       return this;
     } catch (ClassNotFoundException e) {
       // Without the cause, which Spring would report as a missing dependency.
@@ -107,7 +107,7 @@ public final class RequiredLibraries {
   }
 
   private void requireOneVersion(String group, Found found) {
-    Found first = firstByGroup.computeIfAbsent(group, unused -> found);
+    Found first = firstByGroup.computeIfAbsent(group, _ -> found);
     if (!first.minorVersion().equals(found.minorVersion())) {
       throw new IllegalStateException(
           "%s needs one version of %s, but found %s %s and %s %s; import the BOM of the newer version"
@@ -122,14 +122,14 @@ public final class RequiredLibraries {
   }
 
   /**
-   * Checks that the JDK can load its host name resolver. This fails if dnsjava
-   * was relocated, or shaded into a jar that is not a multi-release jar.
+   * Checks that the JDK can load its host name resolver. This fails if dnsjava was relocated, or
+   * shaded into a jar that is not a multi-release jar.
    *
    * @throws IllegalStateException if the resolver cannot be loaded
    */
   public static void requireHostResolver() {
     try {
-      InetAddress unused = InetAddress.getByName("localhost");
+      var _ = InetAddress.getByName("localhost");
     } catch (UnknownHostException e) {
       // The lookup failed, but we only care that the resolver loaded.
     } catch (ServiceConfigurationError e) {

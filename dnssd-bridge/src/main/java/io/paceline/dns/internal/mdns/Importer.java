@@ -159,6 +159,6 @@ final class Importer {
 
   /** Deregisters all imports, including pending ones. */
   void close() {
-    var unused = registry.deregisterAll();
+    var _ = registry.deregisterAll();
   }
 }

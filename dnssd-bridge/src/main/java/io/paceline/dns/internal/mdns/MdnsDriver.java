@@ -125,7 +125,7 @@ public final class MdnsDriver implements AutoCloseable {
 
   /** Deregisters instances imported by a previous run. */
   public static void deregisterImports(ManagedRegistry registry) {
-    var unused = new OriginRegistry(registry, Origin.Kind.MDNS).deregisterRestored();
+    var _ = new OriginRegistry(registry, Origin.Kind.MDNS).deregisterRestored();
   }
 
   private MdnsDriver(

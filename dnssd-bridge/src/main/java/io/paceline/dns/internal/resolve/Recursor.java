@@ -171,6 +171,7 @@ public final class Recursor {
               });
     }
 
+    @SuppressWarnings("ReferenceEquality") // a channel has only its identity
     private void send(Channel opened, boolean connected) {
       if (opened != channel) {
         return; // this attempt has already timed out
@@ -188,6 +189,7 @@ public final class Recursor {
      * Handles a response. Responses that do not match the query are ignored, because they may be
      * forged.
      */
+    @SuppressWarnings("ReferenceEquality") // a channel has only its identity
     private void onMessage(Channel from, byte[] received) {
       if (from != channel) {
         return;
@@ -205,6 +207,7 @@ public final class Recursor {
       }
     }
 
+    @SuppressWarnings("ReferenceEquality") // a channel has only its identity
     private void onFailure(Channel from) {
       if (from == channel) {
         tryNext();

@@ -259,6 +259,7 @@ public final class DnsResponder {
         .build();
   }
 
+  @SuppressWarnings("ReferenceEquality") // a snapshot is replaced only when it changes
   private CatalogIndex indexOf(CatalogSnapshot catalog) {
     CatalogIndex known = index;
     if (known == null || known.catalog() != catalog) {
@@ -340,7 +341,7 @@ public final class DnsResponder {
           }
         }
       }
-      return found;
+      return List.copyOf(found);
     }
 
     private static boolean isAddress(Record each) {

@@ -52,7 +52,7 @@ public final class Diagnosis {
   /** Returns the problems that an operator has to fix. */
   List<String> problems() {
     List<String> problems = new ArrayList<>();
-    whyAlone().filter(unused -> seeds.isAloneByMistake()).ifPresent(problems::add);
+    whyAlone().filter(_ -> seeds.isAloneByMistake()).ifPresent(problems::add);
     swim.addressProblem().ifPresent(problems::add);
     problems.addAll(firewalls());
     return problems;

@@ -92,6 +92,7 @@ final class NodeEvents implements EngineListener {
   }
 
   @Override
+  @SuppressWarnings("ReferenceEquality") // an unchanged part is the same object
   public void onState(EngineSnapshot newState) {
     EngineSnapshot last = state;
     state = newState;
@@ -107,22 +108,18 @@ final class NodeEvents implements EngineListener {
 
   @Override
   public void onEvent(EngineEvent event) {
-    if (event instanceof EngineEvent.Membership membership) {
-      feeds.forEach(feed -> feed.offer(membership.event()));
-    } else if (event instanceof EngineEvent.UserEventReceived received) {
-      userEvents.offer(received.event());
-    } else if (event instanceof EngineEvent.MessagesReceived received) {
-      onMessages(received);
-    } else if (event instanceof EngineEvent.Sent sent) {
-      sends.onSent(sent);
-    } else if (event instanceof EngineEvent.KeysOperated operated) {
-      keyOperations.onFinished(operated.token(), operated.report());
-    } else if (event instanceof EngineEvent.Acknowledged acknowledged) {
-      requireNonNull(acks).onAcknowledged(acknowledged.token(), acknowledged.outcome());
-    } else if (event instanceof EngineEvent.DeliveryAwaited) {
-      requireNonNull(acks).onDeliveryAwaited();
-    } else {
-      onLifecycleEvent(event);
+    switch (event) {
+      case EngineEvent.Membership membership ->
+          feeds.forEach(feed -> feed.offer(membership.event()));
+      case EngineEvent.UserEventReceived received -> userEvents.offer(received.event());
+      case EngineEvent.MessagesReceived received -> onMessages(received);
+      case EngineEvent.Sent sent -> sends.onSent(sent);
+      case EngineEvent.KeysOperated operated ->
+          keyOperations.onFinished(operated.token(), operated.report());
+      case EngineEvent.Acknowledged acknowledged ->
+          requireNonNull(acks).onAcknowledged(acknowledged.token(), acknowledged.outcome());
+      case EngineEvent.DeliveryAwaited _ -> requireNonNull(acks).onDeliveryAwaited();
+      default -> onLifecycleEvent(event);
     }
   }
 

@@ -80,6 +80,7 @@ final class AntiEntropy {
   }
 
   /** Returns the digest of all logs; its encoding is cached until the next change. */
+  @SuppressWarnings("ReferenceEquality") // the checksums are replaced only when they change
   Bytes digestOfAll() {
     List<Long> checksums = replicas.checksums(HashRange.ALL);
     if (checksums != encodedChecksums) {
@@ -405,7 +406,7 @@ final class AntiEntropy {
         blocks.add(block);
       }
     }
-    return blocks;
+    return List.copyOf(blocks);
   }
 
   /** Returns whether this replica can supply changes that the peer is missing. */

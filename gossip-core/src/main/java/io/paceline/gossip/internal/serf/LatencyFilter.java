@@ -22,7 +22,7 @@ final class LatencyFilter {
   /** Records a round-trip time to a peer and returns the one to use in its place. */
   long filter(String peer, long rttNanos) {
     Deque<Long> history =
-        histories.computeIfAbsent(peer, unused -> new ArrayDeque<>(HISTORY_SAMPLES + 1));
+        histories.computeIfAbsent(peer, _ -> new ArrayDeque<>(HISTORY_SAMPLES + 1));
     history.addLast(rttNanos);
     if (history.size() > HISTORY_SAMPLES) {
       history.removeFirst();

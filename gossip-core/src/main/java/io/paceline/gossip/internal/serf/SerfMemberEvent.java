@@ -23,21 +23,15 @@ public abstract sealed class SerfMemberEvent {
 
   /** Returns the Serf name for the event, or a Paceline-specific name if Serf has no equivalent. */
   public final String word() {
-    if (this instanceof Joined) {
-      return "member-join";
-    } else if (this instanceof Updated) {
-      return "member-update";
-    } else if (this instanceof SuspicionChanged) {
-      if (member.crashed()) {
-        return "member-crashed";
-      }
-      return member.suspect() ? "member-suspect" : "member-cleared";
-    } else if (this instanceof Failed) {
-      return "member-failed";
-    } else if (this instanceof Left) {
-      return "member-leave";
-    }
-    return "member-reap";
+    return switch (this) {
+      case Joined _ -> "member-join";
+      case Updated _ -> "member-update";
+      case SuspicionChanged _ when member.crashed() -> "member-crashed";
+      case SuspicionChanged _ -> member.suspect() ? "member-suspect" : "member-cleared";
+      case Failed _ -> "member-failed";
+      case Left _ -> "member-leave";
+      case Reaped _ -> "member-reap";
+    };
   }
 
   @Override

@@ -22,7 +22,7 @@ public record WireOptions(
     boolean verifyIncoming,
     boolean verifyOutgoing) {
   public WireOptions {
-    Label unused = Label.of(label); // rejects a label that is too long
+    var _ = Label.of(label); // rejects a label that is too long
   }
 
   /**

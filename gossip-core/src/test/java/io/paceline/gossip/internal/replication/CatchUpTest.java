@@ -25,12 +25,12 @@ class CatchUpTest {
   void a_summary_requests_no_log_that_a_page_will_bring() {
     Node joiner = join();
     long before = pagesSent();
-    cluster.runUntil(unused -> pagesSent() > before, LONG);
+    cluster.runUntil(_ -> pagesSent() > before, LONG);
     List<Bytes> summaries = List.copyOf(joiner.received);
-    cluster.runUntil(unused -> joiner.showing() > 0, LONG);
+    cluster.runUntil(_ -> joiner.showing() > 0, LONG);
 
     summaries.forEach(summary -> cluster.inject(joiner, cluster.node("n1").address, summary));
-    cluster.runUntil(unused -> !joiner.catalog.isCatchingUp(), LONG);
+    cluster.runUntil(_ -> !joiner.catalog.isCatchingUp(), LONG);
 
     assertThat(joiner.showing()).isEqualTo(OWNERS * INSTANCES_EACH);
     assertThat(pagesSent() - before).isEqualTo(OWNERS);
@@ -44,7 +44,7 @@ class CatchUpTest {
     Bytes partial =
         CatalogCodec.encode(new Summary("n1", List.of(), List.of(), Completeness.PARTIAL));
     cluster.inject(joiner, cluster.node("n1").address, partial);
-    cluster.runUntil(unused -> joiner.showing() > 0, LONG);
+    cluster.runUntil(_ -> joiner.showing() > 0, LONG);
 
     cluster.inject(joiner, cluster.node("n1").address, partial);
     cluster.runFor(Duration.ofMillis(500));
@@ -83,7 +83,7 @@ class CatchUpTest {
   @Test
   void a_lost_page_is_requested_again() {
     Node joiner = join();
-    cluster.runUntil(unused -> joiner.showing() > 0, LONG);
+    cluster.runUntil(_ -> joiner.showing() > 0, LONG);
     cluster.maxStreamBytes = 0;
     cluster.runFor(Duration.ofMillis(500));
     assertThat(joiner.catalog.isCatchingUp()).isTrue();
@@ -104,7 +104,7 @@ class CatchUpTest {
     for (int outage = 0; outage < 2; outage++) {
       int visible = joiner.showing();
       cluster.maxStreamBytes = Integer.MAX_VALUE;
-      cluster.runUntil(unused -> joiner.showing() > visible, LONG);
+      cluster.runUntil(_ -> joiner.showing() > visible, LONG);
       cluster.maxStreamBytes = 0;
       cluster.runFor(Duration.ofSeconds(9));
     }
@@ -119,7 +119,7 @@ class CatchUpTest {
     cluster.maxStreamBytes = 0;
     for (int i = 0; i < 100 && joiner.catalog.isCatchingUp(); i++) {
       long sent = pagesSent();
-      cluster.runUntil(unused -> pagesSent() > sent, LONG);
+      cluster.runUntil(_ -> pagesSent() > sent, LONG);
       joiner.catalog.onStreamTooLarge(cluster.now());
     }
     assertThat(joiner.catalog.isCatchingUp()).isFalse();
@@ -157,7 +157,7 @@ class CatchUpTest {
     Node joiner = cluster.start("joiner", 0);
     cluster.announce(joiner);
     joiner.catalog.catchUp(cluster.now());
-    cluster.runUntil(unused -> !joiner.catalog.isCatchingUp(), Duration.ofSeconds(30));
+    cluster.runUntil(_ -> !joiner.catalog.isCatchingUp(), Duration.ofSeconds(30));
 
     assertThat(joiner.showing()).isEqualTo(10_000);
     assertThat(joiner.bytesReceived).isBetween(10_000 * 100L, 10_000 * 160L);

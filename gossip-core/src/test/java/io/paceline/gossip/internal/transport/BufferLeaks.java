@@ -47,6 +47,7 @@ final class BufferLeaks implements AutoCloseable {
   /**
    * Runs the garbage collector until a weakly referenced canary has been collected and enqueued.
    */
+  @SuppressWarnings("ReferenceEquality") // a reference has only its identity
   private static void collectGarbage() {
     ReferenceQueue<Object> collected = new ReferenceQueue<>();
     WeakReference<Object> canary = new WeakReference<>(new Object(), collected);

@@ -63,21 +63,19 @@ public final class Timeline {
 
   private static boolean explains(Fact fact, Violation violation) {
     Fact evidence = violation.evidence();
-    if (fact instanceof Answered answer) {
-      return evidence instanceof Answered wrong
-          && answer.observer().equals(wrong.observer())
-          && answer.service().equals(wrong.service());
-    } else if (fact instanceof Changed change) {
-      return fact.equals(evidence) || violation.instances().contains(change.instance());
-    } else if (fact instanceof Measured measured) {
-      return evidence instanceof Measured wrong && measured.host().equals(wrong.host());
-    } else if (fact instanceof Sent sent) {
-      return evidence instanceof Sent wrong && sent.host().equals(wrong.host());
-    }
-    return fact.equals(evidence)
-        || fact instanceof Injected
-        || fact instanceof Outage
-        || fact instanceof Phase
-        || (fact instanceof Addressed && evidence instanceof Answered);
+    return switch (fact) {
+      case Answered answer ->
+          evidence instanceof Answered wrong
+              && answer.observer().equals(wrong.observer())
+              && answer.service().equals(wrong.service());
+      case Changed change ->
+          fact.equals(evidence) || violation.instances().contains(change.instance());
+      case Measured measured ->
+          evidence instanceof Measured wrong && measured.host().equals(wrong.host());
+      case Sent sent -> evidence instanceof Sent wrong && sent.host().equals(wrong.host());
+      case Injected _, Outage _, Phase _ -> true;
+      case Addressed _ when evidence instanceof Answered -> true;
+      default -> fact.equals(evidence);
+    };
   }
 }

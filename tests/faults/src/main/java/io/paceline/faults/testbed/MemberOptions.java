@@ -69,7 +69,7 @@ record MemberOptions(Set<Mode> modes, ConsulCluster consul, Path directory) {
     if (modes.contains(Mode.DEAD_ADDRESSES)) {
       seeds.add(Lan.endpoint(machine.lan().unusedAddress(), GOSSIP_PORT));
     }
-    return seeds;
+    return List.copyOf(seeds);
   }
 
   private List<String> ofAgent(GossipPool pool, Role role, Machine machine) throws IOException {

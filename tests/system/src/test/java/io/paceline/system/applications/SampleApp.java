@@ -27,7 +27,7 @@ record SampleApp(String project, String profiles, String mainClass) {
   /** Builds the application unless it is up to date, and returns the output directory. */
   Path build() {
     var script = new ProcessBuilder(Repository.ROOT + "/tests/apps/build", project, profiles);
-    return built.computeIfAbsent(this, unused -> Path.of(PacelineJar.succeed(script).strip()));
+    return built.computeIfAbsent(this, _ -> Path.of(PacelineJar.succeed(script).strip()));
   }
 
   /** Returns the {@code java} command-line arguments for running the application. */

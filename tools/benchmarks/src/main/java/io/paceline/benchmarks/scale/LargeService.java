@@ -105,7 +105,7 @@ final class LargeService {
 
   private static long otherThreadsNanos() {
     return Arrays.stream(THREADS.getAllThreadIds())
-        .filter(id -> id != Thread.currentThread().getId())
+        .filter(id -> id != Thread.currentThread().threadId())
         .map(THREADS::getThreadCpuTime)
         .sum();
   }

@@ -177,6 +177,7 @@ final class ChangeFeed {
    *
    * @param only the service to include; empty for all
    */
+  @SuppressWarnings("ReferenceEquality") // an unchanged value is the same object
   private static Stream<Bytes> ofServices(
       CatalogSnapshot before, CatalogSnapshot now, String only) {
     if (before == now) {

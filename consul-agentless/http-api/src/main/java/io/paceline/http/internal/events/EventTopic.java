@@ -42,7 +42,7 @@ record EventTopic(String name, String node, String service, String tag) {
   private static String filter(HttpCall call, String name) {
     String expression = call.parameter(name).orElse("");
     try {
-      Predicate<String> unused = new BoundedPattern().compile(expression);
+      var _ = new BoundedPattern().compile(expression);
     } catch (IllegalArgumentException e) {
       throw new HttpProblem(
           400,

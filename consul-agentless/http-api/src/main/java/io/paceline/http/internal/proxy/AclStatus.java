@@ -23,7 +23,7 @@ final class AclStatus {
     this.servers = servers;
     this.nanoTime = nanoTime;
     // Ask now, so that the answer is known if the servers fail before the first request.
-    CompletableFuture<Boolean> unused = isEnabled();
+    var _ = isEnabled();
   }
 
   /** Asks the servers. The future fails if they don't respond and no answer is cached. */

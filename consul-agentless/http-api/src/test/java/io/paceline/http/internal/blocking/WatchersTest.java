@@ -16,8 +16,7 @@ final class WatchersTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   private static void query(Watchers watchers, String query, CompletableFuture<HttpReply> reply) {
-    var unused =
-        watchers.tracking(call -> reply).handle(TestAgent.call("GET", "/read?" + query, ""));
+    var _ = watchers.tracking(call -> reply).handle(TestAgent.call("GET", "/read?" + query, ""));
   }
 
   private static CompletableFuture<HttpReply> atOnce() {
@@ -61,7 +60,7 @@ final class WatchersTest {
               .build();
       assertThat(agent.node.catalog().ready()).succeedsWithin(TIMEOUT);
 
-      var unused = router.handle(TestAgent.call("GET", "/v1/health/service/web?watcher=a", ""));
+      var _ = router.handle(TestAgent.call("GET", "/v1/health/service/web?watcher=a", ""));
 
       assertThat(unfiltered).succeedsWithin(TIMEOUT);
       assertThat(watchers.caughtUp()).isNotDone();

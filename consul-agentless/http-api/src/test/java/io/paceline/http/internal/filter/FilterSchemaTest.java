@@ -161,7 +161,7 @@ class FilterSchemaTest {
       }
       text.setLength(random.nextInt(text.length() + 1));
       try {
-        boolean unused = ENTRY.compile(text.toString()).test(WEB);
+        var _ = ENTRY.compile(text.toString()).test(WEB);
       } catch (FilterException expected) {
         // rejection is a valid outcome
       } catch (RuntimeException e) {
