@@ -96,7 +96,7 @@ class ContainersIT {
                 DockerClientFactory.instance().getTransportConfig().getDockerHost().getPath(),
                 "--upload-file",
                 RealProgram.JDK_ROOT.path().toString(),
-                "http://localhost/images/create?fromSrc=-&repo=eclipse-temurin&tag=17-jdk"
+                "http://localhost/images/create?fromSrc=-&repo=eclipse-temurin&tag=25-jdk"
                     + "&changes=ENV+JAVA_HOME=/opt/java/openjdk+PATH=/opt/java/openjdk/bin:/usr/bin"));
     assertThat(result.out()).as(result.err()).contains("sha256:");
   }

@@ -52,7 +52,7 @@ class ReleaseIT {
         """
         gpg --batch --passphrase '' --quick-generate-key test ed25519
         docker import -c 'ENV JAVA_HOME=/opt/java/openjdk PATH=/opt/java/openjdk/bin:/usr/bin' \
-          "$JDK_ROOT" eclipse-temurin:17-jdk
+          "$JDK_ROOT" eclipse-temurin:25-jdk
         git init -q $WORK/clone
         tar -c --exclude=.git --exclude=target . | tar -x --no-same-owner -C $WORK/clone
         git -C $WORK/clone add -A
