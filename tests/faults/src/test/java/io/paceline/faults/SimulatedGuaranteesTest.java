@@ -76,6 +76,12 @@ class SimulatedGuaranteesTest {
     assertGuarantees(921_972);
   }
 
+  @Test
+  @Extended
+  void a_host_that_loses_power_after_a_sweep_of_99_peers_is_found_in_time() {
+    assertGuarantees(950_154);
+  }
+
   /** Twelve watch connections, whose end a partition has hidden, have yet to expire. */
   @Test
   @Extended

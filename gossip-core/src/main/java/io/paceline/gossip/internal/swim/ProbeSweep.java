@@ -39,7 +39,8 @@ final class ProbeSweep {
       return;
     }
     for (SwimMember target : context.table.random(MAX_PEERS, filter)) {
-      PendingPing ping = pings.add(target.name(), target.address());
+      // A plain ping would move us to the back of every peer's probe order at once.
+      PendingPing ping = pings.addForAddress(target.name(), target.address());
       ping.whenAcked((now, from, ack) -> onAck(target, ping));
       pending.add(target.name());
       step(nowNanos, target, ping, 0);
