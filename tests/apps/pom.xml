@@ -13,7 +13,6 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <maven.test.skip>true</maven.test.skip>
     <maven.compiler.parameters>true</maven.compiler.parameters>
-    <gateway.starter>spring-cloud-starter-gateway-server-webflux</gateway.starter>
   </properties>
 
   <dependencyManagement>
@@ -84,16 +83,15 @@
     <profile>
       <id>boot-oldest</id>
       <properties>
-        <boot.version>3.1.0</boot.version>
-        <cloud.version>2022.0.3</cloud.version>
-        <gateway.starter>spring-cloud-starter-gateway</gateway.starter>
+        <boot.version>3.5.0</boot.version>
+        <cloud.version>2025.0.0</cloud.version>
       </properties>
     </profile>
     <profile>
       <id>boot-unsupported</id>
       <properties>
-        <boot.version>2.7.18</boot.version>
-        <cloud.version>2021.0.9</cloud.version>
+        <boot.version>3.1.0</boot.version>
+        <cloud.version>2022.0.3</cloud.version>
       </properties>
     </profile>
   </profiles>

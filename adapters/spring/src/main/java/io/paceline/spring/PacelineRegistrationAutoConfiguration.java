@@ -91,10 +91,7 @@ public class PacelineRegistrationAutoConfiguration {
     };
   }
 
-  /**
-   * Makes the only other bean of the type primary. This has the effect of {@code @Fallback}, which
-   * needs Spring Boot 3.4.
-   */
+  /** Makes the only other bean of the type primary. */
   private static void yieldToOther(
       ConfigurableListableBeanFactory beans, Class<?> type, String own) {
     List<String> others =

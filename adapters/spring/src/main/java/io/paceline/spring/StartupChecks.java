@@ -10,14 +10,14 @@ import org.springframework.core.env.Environment;
 
 /**
  * Reports why Paceline cannot or will not run. The checks run before any configuration class is
- * loaded, because on Spring Boot 2 those fail with a {@code NoClassDefFoundError}. Spring Cloud
- * checks its own compatibility with Spring Boot.
+ * loaded, because an older Spring Boot cannot read the class files of Java 25. Spring Cloud checks
+ * its own compatibility with Spring Boot.
  */
 final class StartupChecks implements ApplicationContextInitializer<ConfigurableApplicationContext> {
   private static final Logger log = LoggerFactory.getLogger(StartupChecks.class);
 
-  private static final Version OLDEST_POSSIBLE = Version.parse("3.0");
-  private static final Version OLDEST_TESTED = Version.parse("3.1");
+  private static final Version OLDEST_POSSIBLE = Version.parse("3.4.4");
+  private static final Version OLDEST_TESTED = Version.parse("3.5");
 
   @Override
   public void initialize(ConfigurableApplicationContext context) {

@@ -33,10 +33,7 @@ class AdapterVersionsIT {
     assertTestsPass("okhttp", "DiscoveryInterceptorTest", "-Dokhttp.version=5.4.0");
   }
 
-  /**
-   * This release reports a timeout of the JDK client differently. It is also the oldest that can
-   * run the adapter's tests, so {@link SpringStarterIT} covers the oldest supported one.
-   */
+  /** The oldest supported release reports a timeout of the JDK client differently. */
   @Test
   void the_spring_adapter_works_with_the_rest_client_of_spring_boot_3_5_0() throws IOException {
     assertTestsPass(

@@ -115,9 +115,9 @@ class SpringStarterIT {
   }
 
   @Test
-  void spring_boot_2_is_rejected_at_startup() throws IOException {
+  void an_old_spring_boot_is_rejected_at_startup() throws IOException {
     assertThat(finish(start(app("boot-unsupported,servlet,paceline", "app.Servlet")), 1))
-        .contains("Paceline needs Spring Boot 3.1 or later");
+        .contains("Paceline needs Spring Boot 3.5 or later");
   }
 
   private String runWithEurekaProperties(SampleApp app) throws IOException {
