@@ -270,11 +270,9 @@ class ClassPathsIT {
     return STANDALONE.javaArguments(libraries);
   }
 
-  private static List<String> java(List<String> arguments) {
-    List<String> command = ChildProcess.java("-Xmx256m");
-    command.addAll(arguments);
-    command.add(CONSUL);
-    return command;
+  /** Returns a command with the options that suit either line of Netty. */
+  private static List<String> java(List<String> arguments) throws IOException {
+    return java("class path with Netty 4.1", arguments);
   }
 
   /** Returns a command with the options from a row of the table in the reference. */
@@ -285,8 +283,10 @@ class ClassPathsIT {
             .flatMap(line -> Pattern.compile("--[^` ]+").matcher(line).results())
             .map(MatchResult::group)
             .toList();
-    List<String> command = java(arguments);
-    command.addAll(1, options);
+    List<String> command = ChildProcess.java("-Xmx256m");
+    command.addAll(options);
+    command.addAll(arguments);
+    command.add(CONSUL);
     return command;
   }
 
