@@ -138,7 +138,8 @@ class LaptopIT {
   }
 
   private ChildProcess startCaller(String name, String... variables) throws IOException {
-    List<String> command = new ArrayList<>(List.of("env"));
+    List<String> command =
+        new ArrayList<>(List.of("env", "JDK_JAVA_OPTIONS=--enable-native-access=ALL-UNNAMED"));
     command.addAll(List.of(variables));
     command.addAll(List.of(IsolatedHost.java(Caller.class)));
     return laptop.start(command, directory.resolve(name + ".log"));
