@@ -142,7 +142,7 @@ class ReleaseIT {
         """
         mkdir $WORK/project; cd $WORK/project
         sed -n '/^<project>/,/^<.project>/p' $WORK/clone/docs/tutorials/embed.md >pom.xml
-        find $WORK/clone/examples/src -name Orders.java -exec cp {} . ';'
+        find $WORK/clone/examples/src -name Orders.java -exec sed '/^package /d' {} + >Orders.java
         mvn -B -q -Dmaven.repo.local=$WORK/repository dependency:copy-dependencies -DoutputDirectory=lib
         """);
     // Run in a separate network namespace because the program uses fixed ports.
