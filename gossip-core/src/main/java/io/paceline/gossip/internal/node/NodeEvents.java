@@ -119,7 +119,26 @@ final class NodeEvents implements EngineListener {
       case EngineEvent.Acknowledged acknowledged ->
           requireNonNull(acks).onAcknowledged(acknowledged.token(), acknowledged.outcome());
       case EngineEvent.DeliveryAwaited _ -> requireNonNull(acks).onDeliveryAwaited();
-      default -> onLifecycleEvent(event);
+      case EngineEvent.SeedTried tried -> {
+        joins.onTried(tried);
+        seeds.onTried(tried);
+      }
+      case EngineEvent.SeedUnresolved unresolved -> {
+        joins.onUnresolved(unresolved.seed());
+        seeds.onUnresolved(unresolved.seed());
+      }
+      case EngineEvent.SeedIsLocal local -> {
+        joins.onLocal(local.seed());
+        seeds.onLocal(local.seed());
+      }
+      case EngineEvent.LeaveFinished _ -> {
+        store.onLeft();
+        leftOrClosed.countDown();
+        SharedThreads.complete(left, null);
+      }
+      case EngineEvent.NameLost lost -> onNameLost.accept(lost.winner());
+      case EngineEvent.EpochChosen chosen -> store.keepEpoch(chosen.epoch());
+      case EngineEvent.TransportBlocked blocked -> warn(blocked);
     }
   }
 
@@ -133,29 +152,6 @@ final class NodeEvents implements EngineListener {
     }
     if (received.stream().isPresent()) {
       answers.accept(new Command.AnswerMessage(received.stream().get(), queued));
-    }
-  }
-
-  private void onLifecycleEvent(EngineEvent event) {
-    if (event instanceof EngineEvent.SeedTried tried) {
-      joins.onTried(tried);
-      seeds.onTried(tried);
-    } else if (event instanceof EngineEvent.SeedUnresolved unresolved) {
-      joins.onUnresolved(unresolved.seed());
-      seeds.onUnresolved(unresolved.seed());
-    } else if (event instanceof EngineEvent.SeedIsLocal local) {
-      joins.onLocal(local.seed());
-      seeds.onLocal(local.seed());
-    } else if (event instanceof EngineEvent.LeaveFinished) {
-      store.onLeft();
-      leftOrClosed.countDown();
-      SharedThreads.complete(left, null);
-    } else if (event instanceof EngineEvent.NameLost lost) {
-      onNameLost.accept(lost.winner());
-    } else if (event instanceof EngineEvent.EpochChosen chosen) {
-      store.keepEpoch(chosen.epoch());
-    } else if (event instanceof EngineEvent.TransportBlocked blocked) {
-      warn(blocked);
     }
   }
 
