@@ -1,21 +1,17 @@
 package io.paceline.spring;
 
-import java.util.List;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.BeanPostProcessor;
-import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
-import org.springframework.cloud.client.serviceregistry.AutoServiceRegistration;
 import org.springframework.cloud.client.serviceregistry.AutoServiceRegistrationAutoConfiguration;
 import org.springframework.cloud.client.serviceregistry.AutoServiceRegistrationConfiguration;
 import org.springframework.cloud.client.serviceregistry.Registration;
@@ -32,7 +28,7 @@ import org.springframework.core.env.ConfigurableEnvironment;
  * Configures the service registry and automatic registration.
  *
  * <p>Spring Cloud injects only one registry and one registration. If the application also uses
- * Eureka or Consul, that starter's beans become primary, so that the application keeps using them.
+ * Eureka or Consul, ours are only fallbacks, so that the application keeps using that starter's.
  */
 @AutoConfiguration(
     after = PacelineAutoConfiguration.class,
@@ -82,32 +78,14 @@ public class PacelineRegistrationAutoConfiguration {
       if (beans.getBeanNamesForType(ServiceRegistry.class, true, false).length > 1) {
         ProcessMark.addTo(environment);
       }
-      yieldToOther(beans, ServiceRegistry.class, "pacelineServiceRegistry");
-      yieldToOther(beans, Registration.class, REGISTRATION);
-      yieldToOther(beans, AutoServiceRegistration.class, "pacelineAutoServiceRegistration");
+      // Unlike @Fallback, this also covers a registration that the application declares instead.
+      Stream.of("pacelineServiceRegistry", REGISTRATION, "pacelineAutoServiceRegistration")
+          .filter(beans::containsBeanDefinition)
+          .forEach(name -> beans.getBeanDefinition(name).setFallback(true));
       if ("false".equalsIgnoreCase(environment.getProperty(AUTO_REGISTRATION))) {
         log.info("the application is not registered, because {} is false", AUTO_REGISTRATION);
       }
     };
-  }
-
-  /** Makes the only other bean of the type primary. */
-  private static void yieldToOther(
-      ConfigurableListableBeanFactory beans, Class<?> type, String own) {
-    List<String> others =
-        Stream.of(beans.getBeanNamesForType(type, true, false))
-            // Eureka's registration is a proxy for a refresh-scoped bean.
-            .map(
-                name ->
-                    ScopedProxyUtils.isScopedTarget(name)
-                        ? ScopedProxyUtils.getOriginalBeanName(name)
-                        : name)
-            .filter(name -> !name.equals(own) && beans.containsBeanDefinition(name))
-            .distinct()
-            .toList();
-    if (others.size() == 1) {
-      beans.getBeanDefinition(others.get(0)).setPrimary(true);
-    }
   }
 
   @Configuration(proxyBeanMethods = false)

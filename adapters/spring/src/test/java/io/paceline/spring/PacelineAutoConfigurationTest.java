@@ -8,6 +8,7 @@ import io.paceline.Paceline;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceFilter;
+import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.internal.node.GossipConfig;
 import io.paceline.testing.Interop;
@@ -22,6 +23,7 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
+import org.springframework.cloud.client.serviceregistry.Registration;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.test.util.ReflectionTestUtils;
 import org.springframework.util.ClassUtils;
@@ -82,6 +84,23 @@ class PacelineAutoConfigurationTest {
                     .hasNotFailed()
                     .hasSingleBean(PacelineServiceRegistry.class)
                     .doesNotHaveBean(PacelineAutoServiceRegistration.class));
+  }
+
+  @Test
+  void another_registration_is_injected_instead_of_ours_even_if_the_application_declares_ours() {
+    Registration other =
+        PacelineRegistration.of(ServiceInstance.builder("other").port(80).build(), "localhost");
+    PacelineRegistration declared =
+        PacelineRegistration.of(ServiceInstance.builder("own").port(81).build(), "localhost");
+    ApplicationContextRunner withOther = runner.withBean("other", Registration.class, () -> other);
+
+    for (ApplicationContextRunner each :
+        List.of(
+            withOther,
+            withOther.withBean(
+                "pacelineRegistration", PacelineRegistration.class, () -> declared))) {
+      each.run(context -> assertThat(context.getBean(Registration.class)).isSameAs(other));
+    }
   }
 
   @Test
