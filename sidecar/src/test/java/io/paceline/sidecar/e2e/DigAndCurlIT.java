@@ -118,8 +118,9 @@ class DigAndCurlIT {
   }
 
   /**
-   * Waits for the HTTP API to show the expected instances, then asserts that DNS agrees
-   * immediately.
+   * Waits for the HTTP API to show the expected instances as current, then asserts that DNS agrees
+   * immediately. Gossip may show them before Consul does, but that answer is stale, so a tag that
+   * matches none of them is an error instead of an empty list.
    */
   private void compareService(RunningAgent agent, String service) {
     List<Instance> expected =
@@ -127,7 +128,9 @@ class DigAndCurlIT {
     await()
         .pollDelay(Duration.ZERO)
         .untilAsserted(
-            () -> assertThat(curl(agent, service)).containsExactlyInAnyOrderElementsOf(expected));
+            () ->
+                assertThat(curl(agent, service + "?consistent"))
+                    .containsExactlyInAnyOrderElementsOf(expected));
     assertThat(dig(agent, service))
         .as("%s, seed %d", service, SEED)
         .containsExactlyInAnyOrderElementsOf(served(expected));
