@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
  * {@link Interop}.
  */
 public enum RealProgram {
-  // These versions must match .ci/install-peers.
+  // RealProgramTest compares these versions with .ci/install-peers.
   SERF("serf", "0.11.0", "SERF_BIN"),
   SERF_OLD("serf", "0.9.4", "SERF_OLD_BIN"),
   CONSUL("consul", "1.14.11", "CONSUL_BIN"),
@@ -36,7 +36,7 @@ public enum RealProgram {
   ENVOY("envoy", "1.40.0", "ENVOY_BIN"),
   NGINX("nginx", "1.31.1", "NGINX_BIN"),
   /** A Python interpreter with grpcio, pymongo and dnspython. */
-  PYTHON_CLIENTS("python-clients", "1", "PYTHON_CLIENTS_BIN"),
+  PYTHON_CLIENTS("python-clients", "2", "PYTHON_CLIENTS_BIN"),
   PROMTOOL("promtool", "any", "PROMTOOL_BIN"),
   /** Prometheus from conda-forge. The Debian build lacks Consul discovery. */
   PROMETHEUS("prometheus", "2.34.0", "PROMETHEUS_BIN"),
@@ -71,8 +71,8 @@ public enum RealProgram {
   KUBERNETES("kubernetes", "1.34.3", "KUBERNETES_DIR"),
   SYSTEMD_ANALYZE("systemd-analyze", "any", "SYSTEMD_ANALYZE_BIN");
 
-  private final String command;
-  private final String version;
+  final String command;
+  final String version;
   private final String variable;
 
   RealProgram(String command, String version, String variable) {
