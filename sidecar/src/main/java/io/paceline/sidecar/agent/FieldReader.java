@@ -51,9 +51,7 @@ final class FieldReader {
         throw duplicate(entry);
       }
       Node value = entry.getValueNode();
-      if (SourceFile.isBlank(value)
-          && field.isPresent()
-          && field.get().shape().type() == int.class) {
+      if (SourceFile.isBlank(value) && field.isPresent() && isNumber(field.get().shape().type())) {
         throw file.invalid(entry.getKeyNode(), key + " has no value; give a number, or remove it");
       }
       json.add(
@@ -92,14 +90,20 @@ final class FieldReader {
       return map(name, mapping(name, node), shape.element());
     } else if (type.isRecord()) {
       return record(mapping(name, node), type, key -> false);
-    } else if (type == int.class) {
+    } else if (isNumber(type)) {
       return integer(name, scalar(name, node));
     } else if (type == boolean.class || type == Boolean.class) {
       return bool(name, scalar(name, node));
     } else if (type == Duration.class) {
       return duration(name, scalar(name, node));
+    } else if (type == String.class) {
+      return new JsonPrimitive(text(name, node));
     }
-    return new JsonPrimitive(text(name, node));
+    throw new IllegalStateException("files have no reader for the type of " + name);
+  }
+
+  private static boolean isNumber(Class<?> type) {
+    return type == int.class || type == Integer.class;
   }
 
   private List<Node> elements(String name, Node node) {

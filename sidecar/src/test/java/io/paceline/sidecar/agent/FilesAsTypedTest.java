@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.Weights;
 import io.paceline.http.internal.registration.Registration;
 import io.paceline.internal.settings.Settings;
 import io.paceline.sidecar.cli.Agents;
@@ -57,6 +58,21 @@ class FilesAsTypedTest {
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
+      textBlock =
+          """
+      a.yaml | service: {name: web, weights: {passing: 10, warning: "2"}}
+      a.json | {"service": {"name": "web", "weights": {"passing": 10, "warning": 2}}}
+      a.hcl  | service {¶name = "web"¶weights {¶passing = 10¶warning = 2¶}¶}
+      """)
+  void weights_are_read_as_numbers(String name, String text) throws IOException {
+    write(name, text.replace("¶", "\n"), UTF_8);
+
+    assertThat(read().get("web").instance().weights()).isEqualTo(Weights.of(10, 2));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
       quoteCharacter = '`',
       textBlock =
           """
@@ -78,6 +94,7 @@ class FilesAsTypedTest {
       a.yaml | a:\u00a0b¶c: d                                 | :2:2: mapping values are not allowed here; the file has a non-breaking space
       a.yaml | service:¶\u00a0\u00a0name: web                 | :2:1: this is a non-breaking space
       a.yaml | service:¶  name: web¶  port:                 | :3:3: port has no value
+      a.yaml | service:¶  name: web¶  weights:¶    passing: | :4:5: passing has no value
       a.yaml | service: {name: a}¶---¶service: {name: b}    | :3:1: a second document follows
       a.yaml | services:¶  web:¶    port: 80                | :2:3: unknown field "web"; give a service's name
       a.hcl  | service "web" { port = 80 }                  | :1:9: unknown field "web"; give a service's name
