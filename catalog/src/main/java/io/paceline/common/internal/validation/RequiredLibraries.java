@@ -72,11 +72,26 @@ public final class RequiredLibraries {
       var _ = load("org.xbill.DNS.ExtendedErrorCodeOption"); // added in 3.4.0
       return this;
     } catch (ClassNotFoundException e) {
-      // Without the cause, which Spring would report as a missing dependency.
-      throw new IllegalStateException(
-          user
-              + " needs dnsjava:dnsjava 3.4.0 or newer, but the class path has an older version; declare a newer one in the application's build");
+      throw tooOld("dnsjava:dnsjava 3.4.0");
     }
+  }
+
+  /** Checks for a Gson that reads records and limits nesting. Ecwid's client brings 2.8.2. */
+  public RequiredLibraries requireGson() {
+    require("com.google.code.gson", "gson", "com.google.gson.JsonElement");
+    try {
+      var _ = load("com.google.gson.stream.JsonReader").getMethod("getNestingLimit");
+      return this;
+    } catch (ReflectiveOperationException e) {
+      throw tooOld("com.google.code.gson:gson 2.13.1");
+    }
+  }
+
+  /** The exception has no cause, which Spring would report as a missing dependency. */
+  private IllegalStateException tooOld(String oldestSupported) {
+    return new IllegalStateException(
+        "%s needs %s or newer, but the class path has an older version; declare a newer one in the application's build"
+            .formatted(user, oldestSupported));
   }
 
   private static Class<?> load(String className) throws ClassNotFoundException {
