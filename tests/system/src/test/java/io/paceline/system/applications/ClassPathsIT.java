@@ -49,10 +49,6 @@ class ClassPathsIT {
   private static final String COMPLAINT =
       "(?m)^WARNING:|^SLF4J|ERROR|NoClassDefFound|NoSuch(Method|Field)|instead of epoll";
 
-  /** Only the agent has an HTTP server, and the probe has a fallback. */
-  private static final String NEEDS_NETTY_4_1_101 =
-      "^\\S+/(server/HttpServer|HttpProbe.*HttpDecoderConfig)";
-
   @AutoClose private final IsolatedHost host = new IsolatedHost();
 
   ClassPathsIT() throws IOException {
@@ -107,6 +103,14 @@ class ClassPathsIT {
   }
 
   @Test
+  void runs_without_a_jvm_option_and_without_a_warning() throws IOException {
+    List<String> command = ChildProcess.java("-Xmx256m");
+    command.addAll(STANDALONE.javaArguments());
+    command.add(CONSUL);
+    assertWorks(command);
+  }
+
+  @Test
   void runs_on_the_module_path() throws IOException {
     String architecture = System.getProperty("os.arch").equals("aarch64") ? "aarch_64" : "x86_64";
     List<String> arguments =
@@ -149,7 +153,7 @@ class ClassPathsIT {
 
   @Test
   void references_resolve_with_the_oldest_supported_libraries() throws IOException {
-    assertLinksExceptFor(OLDEST, NEEDS_NETTY_4_1_101);
+    assertThat(Linkage.unresolved(OLDEST.libraries())).isEmpty();
   }
 
   @Test
@@ -175,6 +179,12 @@ class ClassPathsIT {
         .noneMatch(jar -> jar.matches("(httpclient|httpcore|okhttp|jetty|reactor-netty|vertx).*"));
   }
 
+  @Test
+  void brings_neither_the_protobuf_nor_the_marshalling_codec() throws IOException {
+    assertThat(STANDALONE.libraries())
+        .noneMatch(jar -> jar.matches(".*/netty-codec-(protobuf|marshalling)/.*"));
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"netty-codec-http2", "gson", "caffeine"})
   void a_missing_library_is_named_at_startup(String artifact) throws IOException {
@@ -190,6 +200,15 @@ class ClassPathsIT {
     assertThat(run(java(app.javaArguments()), 1))
         .containsPattern("IllegalStateException: .*needs dnsjava:dnsjava 3.4.0 or newer")
         .doesNotContain("DNS runs");
+  }
+
+  @Test
+  void the_gson_of_ecwids_client_is_rejected_at_startup() throws IOException {
+    SampleApp app = new SampleApp("clients", "gson-of-ecwid", "app.Clients");
+
+    assertThat(run(java(OLDEST.javaArguments(withFirst(jar(app, "gson"), OLDEST))), 1))
+        .containsPattern("IllegalStateException: .*needs com.google.code.gson:gson 2.13.1 or newer")
+        .doesNotContain("registered");
   }
 
   @ParameterizedTest
@@ -265,9 +284,13 @@ class ClassPathsIT {
 
   /** Returns the arguments for the standalone application, with a jar before its own libraries. */
   private static List<String> withFirst(String jar) throws IOException {
-    List<String> libraries = new ArrayList<>(STANDALONE.libraries());
+    return STANDALONE.javaArguments(withFirst(jar, STANDALONE));
+  }
+
+  private static List<String> withFirst(String jar, SampleApp app) throws IOException {
+    List<String> libraries = new ArrayList<>(app.libraries());
     libraries.add(0, jar);
-    return STANDALONE.javaArguments(libraries);
+    return libraries;
   }
 
   /** Returns a command with the options that suit either line of Netty. */
