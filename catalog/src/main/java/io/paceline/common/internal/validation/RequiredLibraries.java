@@ -94,7 +94,7 @@ public final class RequiredLibraries {
             .formatted(user, oldestSupported));
   }
 
-  private static Class<?> load(String className) throws ClassNotFoundException {
+  static Class<?> load(String className) throws ClassNotFoundException {
     return Class.forName(className, false, RequiredLibraries.class.getClassLoader());
   }
 

@@ -303,7 +303,7 @@ class ClassPathsIT {
     List<String> options =
         Files.readAllLines(Repository.ROOT.resolve("docs/guide/java.md")).stream()
             .filter(line -> line.startsWith("| " + row + " |"))
-            .flatMap(line -> Pattern.compile("--[^` ]+").matcher(line).results())
+            .flatMap(line -> Pattern.compile("--(?!add-modules)[^` ]+").matcher(line).results())
             .map(MatchResult::group)
             .toList();
     List<String> command = ChildProcess.java("-Xmx256m");
