@@ -1,19 +1,14 @@
-package io.paceline.examples;
-
 // region file
 import io.paceline.Paceline;
-import java.time.Duration;
 
-public class QuickStart {
-  public static void main(String[] args) throws Exception {
-    // Two members of a cluster. Normally, each is in a different application.
-    try (Paceline orders = Paceline.builder().join("localhost").start();
-        Paceline shop = Paceline.builder().join("localhost").start()) {
-      orders.register("orders", 8080);
+void main() throws Exception {
+  // Two members of a cluster. Normally, each is in a different application.
+  try (Paceline orders = Paceline.builder().join("localhost").start();
+      Paceline shop = Paceline.builder().join("localhost").start()) {
+    orders.register("orders", 8080);
 
-      var instance = shop.service("orders").await(Duration.ofSeconds(30));
-      System.out.println(instance.uri("http")); // http://127.0.0.1:8080/
-    }
+    var instance = shop.service("orders").await(Duration.ofSeconds(30));
+    IO.println(instance.uri("http")); // http://127.0.0.1:8080/
   }
 }
 // endregion

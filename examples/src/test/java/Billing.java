@@ -1,19 +1,14 @@
-package io.paceline.examples;
-
 // region file
 import io.paceline.Paceline;
-import java.nio.file.Path;
 
-public class Billing {
-  public static void main(String[] args) throws Exception {
-    Paceline paceline =
-        Paceline.builder()
-            .join("10.0.0.1")
-            .keyFile(Path.of("cluster.key"))
-            .consul("10.0.0.9:8500") // your Consul servers
-            .start();
-    paceline.register("billing", 8082); // in both gossip and Consul
-    Thread.currentThread().join();
-  }
+void main() throws Exception {
+  Paceline paceline =
+      Paceline.builder()
+          .join("10.0.0.1")
+          .keyFile(Path.of("cluster.key"))
+          .consul("10.0.0.9:8500") // your Consul servers
+          .start();
+  paceline.register("billing", 8082); // in both gossip and Consul
+  Thread.currentThread().join();
 }
 // endregion

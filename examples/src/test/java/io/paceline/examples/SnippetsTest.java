@@ -96,8 +96,8 @@ class SnippetsTest {
     List<String> options = List.of("-proc:none", "-cp", libraries, "-d", classes.toString());
     // Share the file manager, so that the libraries are opened only once.
     try (StandardJavaFileManager manager = javac.getStandardFileManager(null, null, UTF_8);
-        Stream<Path> files = Files.list(source("QuickStart").getParent())) {
-      for (Path file : files.toList()) {
+        Stream<Path> files = Files.walk(ROOT.resolve("examples/src/main/java"))) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
         var task =
             javac.getTask(null, manager, null, options, null, manager.getJavaFileObjects(file));
         assertThat(task.call()).as("javac %s", file).isTrue();
