@@ -37,7 +37,7 @@ securityContext:
   runAsNonRoot: true
   # Whether a process may gain privileges.
   allowPrivilegeEscalation: false
-  # The agent writes only to its data directory.
+  # The agent writes only to its data directory and to `/tmp`, which are volumes.
   readOnlyRootFilesystem: true
   # The agent does not need any Linux capabilities.
   capabilities: {drop: [ALL]}

@@ -39,6 +39,24 @@ class HelmChartTest {
         .contains("automountServiceAccountToken: false");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"templates/daemonset.yaml", "templates/sidecar.yaml"})
+  void an_agent_has_a_temporary_directory_and_no_record_limit(String file) throws Exception {
+    assertThat(template("image=a", "-s", file).output())
+        .contains("mountPath: /tmp}", "{name: PACELINE_DNS_RECORD_LIMIT, value: \"0\"}");
+  }
+
+  /** Kubernetes rejects a second mount at one path, and server-side apply a repeated variable. */
+  @Test
+  void the_users_own_temporary_directory_and_record_limit_replace_the_charts() throws Exception {
+    String values =
+        "image=a,agent.extraEnv[0].name=PACELINE_DNS_RECORD_LIMIT,"
+            + "agent.extraVolumeMounts[0].name=tmp,agent.extraVolumeMounts[0].mountPath=/tmp";
+    assertThat(template(values, "-s", "templates/daemonset.yaml").output())
+        .containsOnlyOnce("PACELINE_DNS_RECORD_LIMIT")
+        .containsOnlyOnce("/tmp");
+  }
+
   @Test
   void names_stay_strings_if_they_look_like_a_number_or_a_boolean() throws Exception {
     String values = "image=a,networkPolicy.enabled=true,podMonitor.enabled=true";
