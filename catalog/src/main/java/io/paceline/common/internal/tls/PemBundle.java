@@ -9,6 +9,8 @@ import java.security.PrivateKey;
 import java.security.Signature;
 import java.security.SignatureException;
 import java.security.cert.Certificate;
+import java.security.cert.X509Certificate;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
@@ -24,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A snapshot of the files behind a {@link PemTls}.
  *
- * @param ca the CA file, or null to use the JVM's default trust store
+ * @param ca the CA file, or null to use the JVM's trust store or {@link HostTrust}
  * @param certificate the certificate file. Both it and the key are null if a client has no
  *     certificate
  */
@@ -37,11 +39,12 @@ record PemBundle(@Nullable PemFile ca, @Nullable PemFile certificate, @Nullable 
   /** Parses the files. If one is invalid, the exception message identifies it. */
   LoadedTls load() throws IOException {
     try {
-      X509TrustManager trust = ca == null ? null : trust(ca);
+      X509TrustManager trust = ca == null ? null : trust(ca.certificates());
+      X509TrustManager verifier = trust == null ? HostTrust.installed() : trust;
       SSLContext context = SSLContext.getInstance("TLS");
       context.init(
           certificate == null || key == null ? null : keys(certificate, key),
-          trust == null ? null : new TrustManager[] {trust},
+          verifier == null ? null : new TrustManager[] {verifier},
           null);
       context.getServerSessionContext().setSessionCacheSize(MAX_SESSIONS);
       return new LoadedTls(
@@ -51,9 +54,10 @@ record PemBundle(@Nullable PemFile ca, @Nullable PemFile certificate, @Nullable 
     }
   }
 
-  private static X509TrustManager trust(PemFile ca) throws IOException, GeneralSecurityException {
+  static X509TrustManager trust(Collection<X509Certificate> authorities)
+      throws IOException, GeneralSecurityException {
     KeyStore trusted = emptyStore();
-    for (Certificate authority : ca.certificates()) {
+    for (Certificate authority : authorities) {
       trusted.setCertificateEntry("ca-" + trusted.size(), authority);
     }
     var factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());

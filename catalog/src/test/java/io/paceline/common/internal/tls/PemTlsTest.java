@@ -184,7 +184,7 @@ final class PemTlsTest {
     return handshake(PemTls.client(ca.file()).context().createSSLEngine(), server);
   }
 
-  private static String handshake(SSLEngine client, PemTls server) throws SSLException {
+  static String handshake(SSLEngine client, PemTls server) throws SSLException {
     return handshake(client, server.serverEngine());
   }
 
