@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 record AgentTrust(SSLSocketFactory sockets, HostnameVerifier names) {
   /**
    * Trusts any certificate that the given CA has issued for the agent's address. If the file is
-   * null, the JVM trust store is used.
+   * null, the default CAs are used.
    */
   static AgentTrust ofAuthority(@Nullable Path file) throws IOException {
     return new AgentTrust(sockets(file), HttpsURLConnection.getDefaultHostnameVerifier());

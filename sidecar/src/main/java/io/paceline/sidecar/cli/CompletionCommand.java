@@ -1,16 +1,20 @@
 package io.paceline.sidecar.cli;
 
 import java.io.PrintWriter;
+import java.util.List;
 import picocli.AutoComplete;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.Spec;
 
 @Command(
     name = "generate-completion",
     description = {
       "Print a completion script for bash and zsh.",
-      "The script completes commands, options and member names. Member names come from"
+      "The script completes commands, options, their values and member names. Member names come from"
           + " the agent that 'paceline members' connects to by default. To enable completion in"
           + " the current shell, run `source <(paceline generate-completion)`."
     })
@@ -40,8 +44,24 @@ final class CompletionCommand implements Runnable {
 
   @Override
   public void run() {
+    spec.root().subcommands().values().forEach(each -> declareValues(each.getCommandSpec()));
     PrintWriter out = spec.commandLine().getOut();
     out.print(AutoComplete.bash(spec.root().name(), spec.root().commandLine()) + "\n" + MEMBERS);
     out.flush();
+  }
+
+  /** Lets picocli complete each argument whose label lists its values, as in {@code tcp|udp}. */
+  private static void declareValues(CommandSpec command) {
+    for (ArgSpec argument : List.copyOf(command.args())) {
+      List<String> values = List.of(argument.paramLabel().split("\\|"));
+      if (values.size() > 1) {
+        command.remove(argument);
+        command.add(
+            argument instanceof OptionSpec option
+                ? option.toBuilder().completionCandidates(values).build()
+                : ((PositionalParamSpec) argument)
+                    .toBuilder().completionCandidates(values).build());
+      }
+    }
   }
 }

@@ -18,8 +18,8 @@ final class MembersCommand implements Runnable {
 
   @Option(
       names = "--status",
-      paramLabel = "STATUS",
-      description = "list only the members that are 'alive', 'leaving', 'left' or 'failed'")
+      paramLabel = "alive|leaving|left|failed",
+      description = "list only the members with this status")
   private String status = "";
 
   @Option(

@@ -26,8 +26,13 @@ final class OutOfMemoryExit extends AppenderBase<ILoggingEvent> {
    *    throws, which wakes a thread; that thread then tests whether memory is left.
    */
 
-  private static final byte[] MESSAGE =
-      Journal.asError("out of memory; exiting. Give the agent a larger heap.\n").getBytes(US_ASCII);
+  private static final String MESSAGE = "out of memory; exiting. Give the agent a larger heap.";
+
+  // The lines are encoded while there is memory, so they have no timestamp.
+  private static final byte[] TEXT_LINE = line(MESSAGE);
+  private static final byte[] JSON_LINE =
+      line("{\"@level\":\"error\",\"@message\":\"" + MESSAGE + "\",\"@module\":\"Agent\"}");
+
   // The same exit status that the JVM uses for -XX:+ExitOnOutOfMemoryError.
   private static final int STATUS = ExitCode.UNAVAILABLE.status();
   private static final int PROBE_PIECES = 32;
@@ -36,6 +41,10 @@ final class OutOfMemoryExit extends AppenderBase<ILoggingEvent> {
   private static boolean installed; // guarded by OutOfMemoryExit.class
 
   private OutOfMemoryExit() {}
+
+  private static byte[] line(String text) {
+    return Journal.asError(text + "\n").getBytes(US_ASCII);
+  }
 
   static synchronized void install() {
     if (!installed) {
@@ -104,7 +113,8 @@ final class OutOfMemoryExit extends AppenderBase<ILoggingEvent> {
 
   private static void exit() {
     try {
-      System.err.write(MESSAGE, 0, MESSAGE.length);
+      byte[] line = AgentLog.isJson() ? JSON_LINE : TEXT_LINE;
+      System.err.write(line, 0, line.length);
       AgentLog.flush();
     } finally {
       Runtime.getRuntime().halt(STATUS);

@@ -163,7 +163,7 @@ final class WatchCommand implements Runnable {
       List<String> row = Arrays.stream(cells).map(DisplayText::line).toList();
       // Skip the last cell when sizing the columns, because it may span several of them.
       for (int i = 0; i < row.size() - 1; i++) {
-        widths[i] = Math.max(widths[i], row.get(i).length());
+        widths[i] = Math.max(widths[i], TerminalWidth.of(row.get(i)));
       }
       pending.add(row);
     }
@@ -171,7 +171,8 @@ final class WatchCommand implements Runnable {
     private void print(List<String> row) {
       StringBuilder line = new StringBuilder(row.get(0));
       for (int i = 1; i < row.size(); i++) {
-        line.append(" ".repeat(widths[i - 1] - row.get(i - 1).length() + 2)).append(row.get(i));
+        line.append(" ".repeat(widths[i - 1] - TerminalWidth.of(row.get(i - 1)) + 2));
+        line.append(row.get(i));
       }
       out.accept(line.toString().stripTrailing());
     }

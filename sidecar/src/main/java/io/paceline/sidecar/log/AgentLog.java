@@ -130,7 +130,11 @@ public final class AgentLog extends ContextAwareBase implements Configurator {
    * must use the log format.
    */
   public static boolean isStructured() {
-    return stderrFormat == LogFormat.JSON || Journal.isStderr();
+    return isJson() || Journal.isStderr();
+  }
+
+  public static boolean isJson() {
+    return stderrFormat == LogFormat.JSON;
   }
 
   /** Parses a level name, ignoring case. */

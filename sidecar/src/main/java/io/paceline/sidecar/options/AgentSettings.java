@@ -171,8 +171,8 @@ public final class AgentSettings {
       add(
           "Files and logging",
           "log-level",
-          single("LEVEL", AgentSettings::level),
-          "log level: trace, debug, info, warn or error");
+          single("trace|debug|info|warn|error", AgentSettings::level),
+          "lowest level to log");
 
   static final Setting<LogFormat> LOG_FORMAT =
       add(

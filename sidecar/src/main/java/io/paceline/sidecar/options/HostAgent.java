@@ -28,7 +28,8 @@ public record HostAgent(InetSocketAddress address, Optional<Path> certificate) {
    * @return the local agent's endpoint, or empty if that file is missing, unreadable or invalid
    */
   public static Optional<HostAgent> find(Map<String, String> environment) {
-    Path config = Path.of(environment.getOrDefault(AgentSettings.CONFIG.variable(), CONFIG));
+    String named = environment.getOrDefault(AgentSettings.CONFIG.variable(), "");
+    Path config = Path.of(named.isEmpty() ? CONFIG : named);
     if (!Files.isReadable(config)) {
       return Optional.empty();
     }

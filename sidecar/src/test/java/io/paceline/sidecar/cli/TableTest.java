@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine.Help.Ansi;
 
 class TableTest {
@@ -15,6 +17,15 @@ class TableTest {
     table.row("a-long-name", "x=1");
     table.row("b", "");
     assertThat(table.toString()).isEqualTo("NAME         TAGS\na-long-name  x=1\nb\n");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"库存", "カナ", "서울", "ＡＢ", "a，b", "𠮷ab", "🚀ab", "🇩🇪ab", "cafe\u0301", "ｶﾅ±é"})
+  void a_cell_is_as_wide_as_a_terminal_shows_it(String fourColumns) {
+    Table table = new Table("ID", "NODE");
+    table.row(fourColumns, "a");
+    assertThat(table.toString()).isEqualTo("ID    NODE\n" + fourColumns + "  a\n");
   }
 
   @Test

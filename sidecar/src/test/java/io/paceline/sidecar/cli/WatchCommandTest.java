@@ -55,4 +55,17 @@ class WatchCommandTest {
             "TIME       WHAT     NAME                    ADDRESS        STATUS",
             "12:00:00Z  present  orders-7d9f8b6c5-x2x4z  10.0.0.1:7946  alive");
   }
+
+  @Test
+  void a_chinese_character_takes_two_columns() {
+    List<String> lines = new ArrayList<>();
+    WatchCommand.WatchTable table = new WatchCommand.WatchTable("members", lines::add);
+    String member = "{'Name': '华东库存服务', 'Addr': '10.0.0.1', 'Port': 7946, 'Status': 1}";
+
+    table.onEvent("member", JsonParser.parseString(member).getAsJsonObject());
+    table.onEvent("ready", new JsonObject());
+
+    assertThat(lines.getFirst()).contains("NAME          ADDRESS");
+    assertThat(lines.getLast()).contains("华东库存服务  10.0.0.1");
+  }
 }

@@ -2,12 +2,23 @@ package io.paceline.sidecar.e2e;
 
 import static io.paceline.sidecar.cli.CliErrors.agentArguments;
 import static io.paceline.sidecar.cli.CliErrors.assertFailure;
+import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import io.paceline.testing.Interop;
 import io.paceline.testing.RealProgram;
 import io.paceline.testing.agent.PacelineJar;
+import io.paceline.testing.agent.PacelineJar.Result;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Verifies that the process reports its command's failure. CliErrorsTest has the other errors. */
 class CliErrorsIT {
@@ -21,6 +32,34 @@ class CliErrorsIT {
   @Test
   void an_agent_that_cannot_start_prints_the_reason_before_it_exits() {
     assertFailure(PacelineJar.run(agentArguments("--bind", "0.0.0.0:0")), 7, "--allow-unencrypted");
+  }
+
+  @Test
+  void an_agent_that_logs_json_reports_an_invalid_option_as_json(@TempDir Path directory)
+      throws IOException {
+    Path config = Files.writeString(directory.resolve("a.yaml"), "log-format: json\nzork: 1\n");
+
+    Result result = PacelineJar.run("agent", "--config", config.toString());
+
+    assertThat(result.exitCode()).isEqualTo(2);
+    JsonObject line = JsonParser.parseString(result.err()).getAsJsonObject();
+    assertThat(line.get("@level").getAsString()).isEqualTo("error");
+    assertThat(line.get("@message").getAsString()).contains("zork");
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void a_command_fails_if_its_output_is_lost_but_not_if_its_reader_has_stopped() throws Exception {
+    Process full =
+        PacelineJar.command(List.of("keygen")).redirectOutput(new File("/dev/full")).start();
+    Process unread = PacelineJar.command(List.of("generate-completion")).start();
+    unread.getInputStream().close();
+
+    assertThat(full.errorReader().readAllAsString())
+        .startsWith("paceline: could not write to standard output: ");
+    assertThat(full.waitFor()).isEqualTo(1);
+    assertThat(unread.errorReader().readAllAsString()).isEmpty();
+    assertThat(unread.waitFor()).isZero();
   }
 
   /**

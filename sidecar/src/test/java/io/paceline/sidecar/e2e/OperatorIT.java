@@ -73,13 +73,15 @@ class OperatorIT {
 
   @Test
   @Interop
-  void the_shell_completes_the_names_of_members() {
+  void the_shell_completes_options_their_values_and_the_names_of_members() {
     String script =
         """
         program=("$@")
         paceline() { "${program[@]}" "$@"; }
         source <(paceline generate-completion)
-        for COMP_LINE in 'paceline why b' 'paceline services --node a' 'paceline why --js'; do
+        for COMP_LINE in 'paceline why b' 'paceline services --node a' 'paceline why --js' \\
+            'paceline keys in' 'paceline watch ev' 'paceline members --status le' \\
+            'paceline agent --log-level w' 'paceline agent --log-format j'; do
           COMP_WORDS=($COMP_LINE) COMPREPLY=()
           COMP_CWORD=$((${#COMP_WORDS[@]} - 1))
           $(complete -p paceline | grep -o '_complete\\w*')
@@ -91,7 +93,8 @@ class OperatorIT {
     command.addAll(PacelineJar.program());
     ProcessBuilder bash = PacelineJar.process(command);
     bash.environment().put("PACELINE_HTTP_ADDR", a.http());
-    assertThat(PacelineJar.succeed(bash).lines()).containsExactly("b", "a", "--json");
+    assertThat(PacelineJar.succeed(bash).lines())
+        .containsExactly("b", "a", "--json", "install", "events", "leaving left", "warn", "json");
   }
 
   @Test
