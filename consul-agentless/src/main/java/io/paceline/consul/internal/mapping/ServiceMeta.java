@@ -62,6 +62,13 @@ public final class ServiceMeta {
    * @throws IllegalArgumentException if the metadata breaks Consul's rules
    */
   public static Map<String, String> write(ServiceInstance instance) {
+    Map<String, String> meta = encode(instance);
+    check(meta);
+    return meta;
+  }
+
+  /** Like {@link #write}, but also for an instance that Consul would reject. */
+  public static Map<String, String> encode(ServiceInstance instance) {
     Map<String, String> meta = new LinkedHashMap<>();
     instance.meta().forEach((key, value) -> meta.put(escape(key), value));
     if (instance.transport() != Transport.TCP) {
@@ -75,7 +82,6 @@ public final class ServiceMeta {
       meta.put(WARM_UP, instance.warmUp().toString());
     }
     instance.startedAt().ifPresent(start -> meta.put(STARTED, Long.toString(start.toEpochMilli())));
-    check(meta);
     return meta;
   }
 
@@ -140,7 +146,8 @@ public final class ServiceMeta {
     duration(meta.get(WARM_UP)).ifPresent(into::warmUp);
   }
 
-  private static String escape(String key) {
+  /** Returns the key under which Consul stores the given one. */
+  public static String escape(String key) {
     if (KEY_CHARACTERS.matcher(key).matches()) {
       return key;
     }

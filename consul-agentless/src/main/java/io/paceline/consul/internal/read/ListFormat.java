@@ -11,6 +11,7 @@ import io.paceline.consul.internal.json.ConsulJson;
 import io.paceline.consul.internal.json.HealthEntryJson;
 import io.paceline.consul.internal.json.JsonText;
 import io.paceline.consul.internal.json.ServiceNodeJson;
+import io.paceline.consul.internal.mapping.ServiceMeta;
 import java.util.List;
 import java.util.Map;
 
@@ -28,7 +29,7 @@ public enum ListFormat {
   }
 
   /** Returns the endpoint's path, up to the service's name. */
-  public String path() {
+  String path() {
     return path;
   }
 
@@ -63,8 +64,19 @@ public enum ListFormat {
     ServiceEntry shown = ServiceEntry.of(instance, entry.node());
     List<CheckJson> checks =
         instance.checks().stream().map(check -> CheckJson.of(instance, check)).toList();
-    return JsonText.parse(
-        ConsulJson.write(
-            this == HEALTH ? HealthEntryJson.of(shown, checks) : ServiceNodeJson.of(shown)));
+    JsonObject json =
+        JsonText.parse(
+                ConsulJson.write(
+                    this == HEALTH ? HealthEntryJson.of(shown, checks) : ServiceNodeJson.of(shown)))
+            .getAsJsonObject();
+    // A client must find the keys that it finds in the servers' responses.
+    JsonObject meta = new JsonObject();
+    ServiceMeta.encode(instance).forEach(meta::addProperty);
+    if (this == HEALTH) {
+      json.getAsJsonObject("Service").add("Meta", meta);
+    } else {
+      json.add("ServiceMeta", meta);
+    }
+    return json;
   }
 }

@@ -28,6 +28,11 @@ public record ForwardingClient(ConsulProxy proxy, ConsulToken token) {
     return proxy.send(request("GET", blocking, ""), wait);
   }
 
+  /** Does to this token's stored responses what a lack of memory would. */
+  public void evictResponses() {
+    proxy.records.forget(token.secret());
+  }
+
   private ForwardedRequest request(String method, String url, String body) {
     QueryStringDecoder parts = new QueryStringDecoder("/v1/" + url);
     return ForwardedRequest.of(

@@ -1,0 +1,180 @@
+package io.paceline.consul.internal.proxy;
+
+import io.paceline.catalog.Bytes;
+import java.util.zip.CRC32C;
+
+/**
+ * Decides what a forwarded catalog or health read returns (rule A9): which list, with which index,
+ * and when a blocking query ends. The methods are pure functions, which {@code
+ * docs/ARCHITECTURE.md} shows as a table. As there, an outage includes the 20 s after it.
+ */
+final class ReplyStrategy {
+  private ReplyStrategy() {}
+
+  // 1. Which list does the client get?
+
+  enum Outcome {
+    LIST,
+    /** A list with a lower index than the stored one. */
+    OLDER_LIST,
+    DENIAL,
+    OTHER_STATUS,
+    /** All servers have failed, or none has responded in time. */
+    FAILURE
+  }
+
+  enum Reply {
+    RECEIVED_AND_STORED,
+    /** The stored list is dropped, or a revoked token could read it in the next outage. */
+    RECEIVED_AND_FORGOTTEN,
+    /** The response or the failure, as it is. */
+    RECEIVED,
+    STORED,
+    STORED_AS_STALE,
+    /** A list from the watched copy and gossip, if they know the service. */
+    REBUILT
+  }
+
+  /**
+   * What is known about one request.
+   *
+   * @param mayReplay whether a list is stored, and is young enough for this client
+   * @param wasOvertaken whether the stored list arrived while this request was in flight
+   * @param mayRebuild whether no list is stored, and the client accepts one of unknown age
+   */
+  record ReadFacts(boolean isOutage, boolean mayReplay, boolean wasOvertaken, boolean mayRebuild) {}
+
+  static Reply reply(Outcome outcome, ReadFacts read) {
+    return switch (outcome) {
+      case LIST -> Reply.RECEIVED_AND_STORED;
+      case OLDER_LIST -> {
+        // A restarted server answers from the past while it replays its log.
+        if (read.isOutage()) {
+          yield read.mayReplay() ? Reply.STORED_AS_STALE : Reply.RECEIVED;
+        }
+        yield read.wasOvertaken() ? Reply.STORED : Reply.RECEIVED_AND_STORED;
+      }
+      case DENIAL -> Reply.RECEIVED_AND_FORGOTTEN;
+      case OTHER_STATUS -> Reply.RECEIVED;
+      case FAILURE -> {
+        if (read.mayReplay()) {
+          yield Reply.STORED_AS_STALE;
+        }
+        yield read.isOutage() && read.mayRebuild() ? Reply.REBUILT : Reply.RECEIVED;
+      }
+    };
+  }
+
+  // 2. Which index does that list have?
+
+  /**
+   * A list as the clients know it. Many notice only a higher index, so ours runs ahead of the
+   * servers' while gossip changes the list. Theirs soon catches up, because it counts every write.
+   *
+   * @param reached the highest index that the servers seem to have reached
+   */
+  record Version(long index, long serversIndex, long reached, long checksum, boolean isCorrected) {
+    static final Version NONE = new Version(0, 0, 0, 0, false);
+
+    boolean isAhead() {
+      return index > serversIndex;
+    }
+
+    /**
+     * Returns the version that continues from an index that we did not hand out. After a restart,
+     * we don't know which indexes the clients have, so the step depends on the list. Two different
+     * lists then rarely get the same index.
+     */
+    Version above(long unknown) {
+      return new Version(unknown + 1 + checksum % 16, serversIndex, unknown, checksum, isCorrected);
+    }
+  }
+
+  /**
+   * What is known about the list that a client is about to get.
+   *
+   * @param endsOutage whether it is the servers' first response after an outage
+   */
+  record ListFacts(
+      long serversIndex, Bytes body, boolean isCorrected, boolean isOutage, boolean endsOutage) {}
+
+  static Version version(Version before, ListFacts list) {
+    long theirs = list.serversIndex();
+    boolean corrected = list.isCorrected();
+    // The bodies are not compared here, because the servers list some things in random order.
+    if (theirs == before.serversIndex()
+        && !(corrected || before.isCorrected() || list.endsOutage())) {
+      return before;
+    }
+    CRC32C checksum = new CRC32C();
+    checksum.update(list.body().asByteBuffer());
+    Version plain = new Version(theirs, theirs, theirs, checksum.getValue(), corrected);
+    if (before.equals(Version.NONE)) {
+      return corrected ? plain.above(theirs) : plain;
+    }
+    boolean hasLostData = list.endsOutage() && theirs < before.reached();
+    boolean isUndisturbed =
+        !(corrected || list.isOutage() || list.endsOutage() || before.isAhead());
+    if (hasLostData || isUndisturbed) {
+      return plain;
+    }
+    boolean isSame = theirs == before.serversIndex() && plain.checksum() == before.checksum();
+    long index = Math.max(before.index() + (isSame ? 0 : 1), theirs + (corrected ? 1 : 0));
+    return new Version(
+        index, theirs, Math.max(before.reached(), theirs), plain.checksum(), corrected);
+  }
+
+  // 3. What happens to a blocking query? A server ends it only if its own index rises above the
+  // client's. It knows nothing of gossip, and an outage may have taken its index back.
+
+  enum Step {
+    WAIT,
+    /** Reads the list without blocking, and asks {@link #ends} about the response. */
+    REREAD,
+    /** Moves our index {@linkplain Version#above above} the client's, and then rereads. */
+    OVERTAKE
+  }
+
+  /**
+   * What is known about a waiting query.
+   *
+   * @param index the client's index
+   * @param predatesRecovery whether that index dates from before the end of an outage
+   * @param isCorrecting whether there is an outage, and gossip can correct this list
+   * @param isUnverified whether gossip has changed, and no list is stored to apply the change to
+   * @param isUnconfirmed whether an outage has ended since the servers last sent the list
+   */
+  record QueryFacts(
+      long index,
+      boolean predatesRecovery,
+      boolean isCorrecting,
+      boolean isUnverified,
+      boolean isUnconfirmed) {}
+
+  static Step step(Version ours, QueryFacts query) {
+    if (query.isCorrecting() ? query.isUnverified() : query.isUnconfirmed() || ours.isCorrected()) {
+      return Step.REREAD;
+    }
+    if (Long.compareUnsigned(query.index(), ours.index()) <= 0) {
+      return query.index() < ours.index() && ours.isAhead() ? Step.REREAD : Step.WAIT;
+    }
+    // No server gets to 2^53, and a JavaScript client could not count on from there.
+    if (query.isCorrecting() && query.index() >>> 53 == 0) {
+      return Step.OVERTAKE;
+    }
+    return query.predatesRecovery() ? Step.REREAD : Step.WAIT;
+  }
+
+  /**
+   * Returns whether a response with the index {@code found} ends a query. A lower index may just
+   * come from a follower that lags, so it counts only if the index is known to have gone back.
+   */
+  static boolean ends(long index, long found, boolean hasGoneBack) {
+    return hasGoneBack ? found != index : Long.compareUnsigned(found, index) > 0;
+  }
+
+  /** Returns the index at which a server must hold a query, so that it reports its next change. */
+  static long indexForServers(Version ours, long index) {
+    return ours.serversIndex() < index && index <= ours.index() ? ours.serversIndex() : index;
+  }
+}
