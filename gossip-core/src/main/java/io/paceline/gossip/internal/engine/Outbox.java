@@ -17,6 +17,9 @@ public interface Outbox extends SwimOutbox {
    */
   void resolve(String seed);
 
+  /** Closes the connection that is kept for the next stream to a peer, if the driver keeps any. */
+  default void closeIdleConnection(PeerAddress peer) {}
+
   /**
    * Counts a peer fault and logs it, subject to rate limiting.
    *

@@ -64,6 +64,14 @@ final class KeptConnections {
     return idle.channel;
   }
 
+  /** Closes the idle connection to a peer, if there is one. */
+  void close(PeerAddress peer) {
+    Idle idle = outgoing.remove(peer);
+    if (idle != null) {
+      idle.channel.close();
+    }
+  }
+
   void closeOutgoing() {
     List.copyOf(outgoing.values()).forEach(idle -> idle.channel.close());
   }

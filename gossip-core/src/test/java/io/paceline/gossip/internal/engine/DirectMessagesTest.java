@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.paceline.catalog.Bytes;
+import io.paceline.catalog.internal.snapshot.FreshnessCause;
 import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.internal.engine.EngineEvent.MessagesReceived;
 import io.paceline.gossip.internal.engine.EngineEvent.Sent;
+import io.paceline.gossip.internal.message.Message;
 import io.paceline.gossip.internal.message.Message.UserMessage;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -122,6 +124,74 @@ final class DirectMessagesTest {
     assertThat(a.emitted)
         .filteredOn(MessagesReceived.class::isInstance)
         .containsExactly(new MessagesReceived("b", List.of(Bytes.utf8("x")), Optional.empty()));
+  }
+
+  @Test
+  void the_connection_to_a_member_is_kept_until_it_is_suspected() {
+    send(1, 1);
+    answerNext(1);
+    net.run(20);
+    assertThat(a.closedIdleConnections).isEmpty();
+
+    net.crash(b);
+    net.until(() -> !a.closedIdleConnections.isEmpty(), 5);
+    assertThat(a.closedIdleConnections).containsExactly(b.address);
+  }
+
+  @Test
+  void a_restart_that_changes_no_membership_still_ends_the_connection() {
+    send(1, 1);
+    answerNext(1);
+    net.run(5);
+    a.emitted.clear();
+
+    net.crash(b);
+    net.start("b", "a");
+    net.run(1);
+
+    assertThat(a.emitted).noneMatch(EngineEvent.Membership.class::isInstance);
+    assertThat(a.closedIdleConnections).containsExactly(b.address);
+  }
+
+  @Test
+  void a_message_to_a_later_incarnation_takes_a_new_connection() {
+    send(1, 1);
+    answerNext(1);
+    b.receive(a.address, new Message.Suspect(b.engine.localMember().incarnation(), "b", "a"));
+    net.run(1);
+    assertThat(a.closedIdleConnections).isEmpty();
+
+    send(1, 1);
+    assertThat(a.closedIdleConnections).containsExactly(b.address);
+  }
+
+  @Test
+  void the_reply_to_a_restarted_sender_takes_a_new_connection() {
+    send(1, 1);
+    answerNext(1);
+    Bytes fromB = Bytes.wrap(HexFormat.of().parseHex("c101620161"));
+    for (long number : List.of(7L, 9L)) {
+      a.receive(b.address, new UserMessage(fromB, true, number, false));
+    }
+    assertThat(a.closedIdleConnections).isEmpty();
+
+    a.receive(b.address, new UserMessage(fromB, true, 1L << 50, false));
+    assertThat(a.closedIdleConnections).containsExactly(b.address);
+  }
+
+  @Test
+  void a_postponed_message_leaves_when_its_recipient_appears() {
+    // Its search does not begin before it is given its seeds, so its catalog stays unknown.
+    EngineNet.Node early = net.start("early");
+    early.command(new Command.ExpectCluster(true, PreviousRun.NONE));
+    early.command(new Command.Send(1, "late", Bytes.utf8("x")));
+    net.run(1);
+    assertThat(early.emitted).noneMatch(Sent.class::isInstance);
+
+    EngineNet.Node late = net.start("late", "early");
+    net.until(() -> late.emitted.stream().anyMatch(MessagesReceived.class::isInstance), 5);
+
+    assertThat(FreshnessCause.isFirstLoad(early.engine.catalog().sourceFreshness())).isTrue();
   }
 
   /** Sends once the recipient is known to be near, so that the first message does not linger. */

@@ -143,6 +143,7 @@ final class EngineNet {
     final GossipEngine engine;
     final List<EngineEvent> emitted = new ArrayList<>();
     final List<String> faults = new ArrayList<>();
+    final List<PeerAddress> closedIdleConnections = new ArrayList<>();
     int packetsSent;
 
     /** The number of packets and streams that this node failed to decode. */
@@ -246,6 +247,11 @@ final class EngineNet {
         refused++;
         return false;
       }
+    }
+
+    @Override
+    public void closeIdleConnection(PeerAddress peer) {
+      closedIdleConnections.add(peer);
     }
 
     @Override

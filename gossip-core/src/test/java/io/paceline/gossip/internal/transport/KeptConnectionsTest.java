@@ -27,6 +27,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -120,6 +121,17 @@ final class KeptConnectionsTest {
   @EachIo
   void an_idle_connection_is_not_reused_after_the_local_address_changes(EventLoops.Io io)
       throws Exception {
+    PeerAddress moved = new PeerAddress(InetAddress.getByName("192.0.2.1"), 1);
+    assertEndsReuse(io, (driver, _) -> driver.engine.advertise(moved));
+  }
+
+  @EachIo
+  void the_engine_can_close_an_idle_connection(EventLoops.Io io) throws Exception {
+    assertEndsReuse(io, (driver, peer) -> driver.engine.out.closeIdleConnection(peer));
+  }
+
+  private void assertEndsReuse(EventLoops.Io io, BiConsumer<RunningDriver, PeerAddress> action)
+      throws Exception {
     RunningDriver driver = driver(io, Duration.ofMinutes(1));
     ServerSocket peer = listen();
     StreamId stream = request(driver, peer);
@@ -129,8 +141,8 @@ final class KeptConnectionsTest {
     driver.awaitInput(new Streamed(stream, REUSABLE)::equals);
     driver.act(() -> driver.engine.out.closeStream(stream));
 
-    PeerAddress moved = new PeerAddress(InetAddress.getByName("192.0.2.1"), 1);
-    driver.act(() -> driver.engine.advertise(moved));
+    PeerAddress address = PeerAddress.of((InetSocketAddress) peer.getLocalSocketAddress());
+    driver.act(() -> action.accept(driver, address));
     request(driver, peer);
 
     assertThat(idle.getInputStream().read()).isEqualTo(-1);
