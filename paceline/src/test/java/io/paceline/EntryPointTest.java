@@ -193,7 +193,11 @@ class EntryPointTest {
         .isThrownBy(ServiceInstance.builder("web")::build)
         .withMessageContaining("port");
     try (Paceline paceline = member().start()) {
-      assertThatIllegalArgumentException().isThrownBy(() -> paceline.register("web", 0));
+      for (int port : new int[] {-1, 0, 65_536}) {
+        assertThatIllegalArgumentException()
+            .isThrownBy(() -> paceline.register("web", port))
+            .withMessageEndingWith("from 1 to 65535");
+      }
       assertThat(paceline.registry().registrations()).isEmpty();
     }
   }

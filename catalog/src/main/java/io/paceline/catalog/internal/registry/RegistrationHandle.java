@@ -43,7 +43,11 @@ final class RegistrationHandle implements ServiceRegistration {
   }
 
   static ServiceRegistration register(LocalRegistry registry, String service, int port) {
-    Arguments.require(port != 0, "port", port, "be the one that the server has bound");
+    Arguments.require(
+        port >= 1 && port <= 65_535,
+        "port",
+        port,
+        "be the one that the server has bound, from 1 to 65535");
     ServiceInstance instance = ServiceInstance.builder(service).port(port).build();
     return register(
         registry,
