@@ -53,6 +53,7 @@ public class DefaultServiceCatalog implements ServiceCatalog, AutoCloseable {
   private final CatalogWatches watches;
   private final HeapBudget heap;
   private final AnswerWaits waits;
+  private final SharedWatches sharedWatches;
   private final List<Subscription> closedWithThis = new CopyOnWriteArrayList<>();
 
   private final List<Supplier<CompletableFuture<Void>>> receivers = new CopyOnWriteArrayList<>();
@@ -72,6 +73,7 @@ public class DefaultServiceCatalog implements ServiceCatalog, AutoCloseable {
     this.source = source;
     this.waits = new AnswerWaits(this::isPending);
     this.watches = new CatalogWatches(source::snapshot);
+    this.sharedWatches = new SharedWatches((service, wake) -> watch(service, _ -> wake.run()));
   }
 
   /** Returns a catalog that reads from the source. Closing it closes the source. */
@@ -246,6 +248,14 @@ public class DefaultServiceCatalog implements ServiceCatalog, AutoCloseable {
       String service, Consumer<? super ServiceView> listener, Executor executor) {
     requireOpen();
     return watches.watch(service, listener, new ListenerExecutor(executor)).and(retain(service));
+  }
+
+  /**
+   * Runs an action now, and after each change of a service. The action must not block, because all
+   * actions for a service share one watch.
+   */
+  public Subscription wakeOnChange(String service, Runnable wake) {
+    return sharedWatches.add(service, wake);
   }
 
   @Override
