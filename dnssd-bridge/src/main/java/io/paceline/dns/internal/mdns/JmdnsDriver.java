@@ -67,20 +67,36 @@ public final class JmdnsDriver implements AutoCloseable {
   }
 
   private void update() {
-    long now = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+    if (changed.getAndSet(false) || publisher.hasPostponed()) {
+      publish();
+    }
+    if (!config.browse().isEmpty()) {
+      browse();
+    }
+  }
+
+  private void publish() {
     try {
-      if (changed.getAndSet(false) || publisher.hasPostponed()) {
-        publisher.publish(new Publications(config, local, List.of(address), catalog.snapshot()));
-      }
-      if (!config.browse().isEmpty()) {
-        importer.onOwnHost(jmdns.getHostName());
-        importer.reconcile(now, browser.scan(now));
-      }
+      publisher.publish(new Publications(config, local, List.of(address), catalog.snapshot()));
     } catch (IOException | RuntimeException e) {
       changed.set(true);
-      if (failureLogs.isNew(e, System.nanoTime())) {
-        log.error("could not publish or browse through JmDNS; retrying", e);
-      }
+      logFailure("publish", e);
+    }
+  }
+
+  private void browse() {
+    long now = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+    try {
+      importer.onOwnHost(jmdns.getHostName());
+      importer.reconcile(now, browser.scan(now));
+    } catch (RuntimeException e) {
+      logFailure("browse", e);
+    }
+  }
+
+  private void logFailure(String action, Exception cause) {
+    if (failureLogs.isNew(cause, System.nanoTime())) {
+      log.error("could not {} through JmDNS; retrying", action, cause);
     }
   }
 

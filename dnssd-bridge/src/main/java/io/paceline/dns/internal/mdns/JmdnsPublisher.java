@@ -128,7 +128,8 @@ final class JmdnsPublisher implements AutoCloseable {
 
   /** Unregisters in parallel, because each call blocks for two seconds of goodbye packets. */
   private void unregister(List<Name> names) {
-    OwnedThreads threads = new OwnedThreads("paceline-jmdns-goodbye");
+    OwnedThreads threads =
+        new OwnedThreads(Thread.ofVirtual().name("paceline-jmdns-goodbye").factory());
     Map<Name, ServiceInfo> leaving = new HashMap<>();
     names.forEach(name -> leaving.put(name, registered.remove(name)));
     leaving
