@@ -92,14 +92,8 @@ final class CallerPath {
   }
 
   private CompletableFuture<Result> start(Target target) {
-    return CompletableFuture.supplyAsync(() -> connect(target), CallerPath::runAsDaemon)
+    return CompletableFuture.supplyAsync(() -> connect(target), Thread::startVirtualThread)
         .completeOnTimeout(Result.TIMED_OUT, DEADLINE.toMillis(), TimeUnit.MILLISECONDS);
-  }
-
-  private static void runAsDaemon(Runnable task) {
-    Thread thread = new Thread(task, "paceline-connect");
-    thread.setDaemon(true);
-    thread.start();
   }
 
   private Result connect(Target target) {
