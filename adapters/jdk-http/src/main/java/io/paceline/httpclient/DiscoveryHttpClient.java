@@ -15,6 +15,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandler;
 import java.net.http.HttpResponse.PushPromiseHandler;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -33,8 +34,9 @@ import org.jspecify.annotations.Nullable;
  * so give the client a shorter connect timeout. If no instance is available, the call fails with a
  * {@link NoInstanceException}. See {@link ServiceChooser} for balancing and ejection.
  *
- * <p>Share one wrapper across the application. The wrapper closes neither the underlying client nor
- * the catalog. Thread-safe.
+ * <p>Share one wrapper across the application. Closing it or shutting it down does the same to the
+ * wrapped client, and to the copies of that client that carry the HTTPS calls. The catalog stays
+ * open. Thread-safe.
  */
 public final class DiscoveryHttpClient {
   private DiscoveryHttpClient() {}
@@ -73,13 +75,13 @@ public final class DiscoveryHttpClient {
   }
 
   private static final class Wrapped extends ForwardingHttpClient {
-    private final HttpClient client;
+    private final OwnedClients clients;
     private final ServiceChoosers choosers;
     private final ServiceHosts hosts;
 
     Wrapped(HttpClient client, ServiceChoosers choosers, ServiceHosts hosts) {
       super(client);
-      this.client = client;
+      this.clients = new OwnedClients(client);
       this.choosers = choosers;
       this.hosts = hosts;
     }
@@ -88,18 +90,47 @@ public final class DiscoveryHttpClient {
     public <T> HttpResponse<T> send(HttpRequest request, BodyHandler<T> handler)
         throws IOException, InterruptedException {
       String service = serviceOf(request);
-      return service == null
-          ? client.send(request, handler)
-          : new HttpServiceCall<>(client, choosers, service, request, handler).send();
+      if (service != null) {
+        return new HttpServiceCall<>(clients, choosers, service, request, handler).send();
+      }
+      clients.requireOpen();
+      return clients.original().send(request, handler);
     }
 
     @Override
     public <T> CompletableFuture<HttpResponse<T>> sendAsync(
         HttpRequest request, BodyHandler<T> handler, @Nullable PushPromiseHandler<T> pushes) {
       String service = serviceOf(request);
-      return service == null
-          ? client.sendAsync(request, handler, pushes)
-          : new HttpServiceCall<>(client, choosers, service, request, handler).sendAsync(pushes);
+      if (service != null) {
+        return new HttpServiceCall<>(clients, choosers, service, request, handler)
+            .sendAsync(pushes);
+      }
+      try {
+        clients.requireOpen();
+      } catch (IOException e) {
+        return CompletableFuture.failedFuture(e);
+      }
+      return clients.original().sendAsync(request, handler, pushes);
+    }
+
+    @Override
+    public void shutdown() {
+      clients.shutdown();
+    }
+
+    @Override
+    public void shutdownNow() {
+      clients.shutdownNow();
+    }
+
+    @Override
+    public boolean awaitTermination(Duration timeout) throws InterruptedException {
+      return clients.awaitTermination(timeout);
+    }
+
+    @Override
+    public boolean isTerminated() {
+      return clients.isTerminated();
     }
 
     private @Nullable String serviceOf(HttpRequest request) {

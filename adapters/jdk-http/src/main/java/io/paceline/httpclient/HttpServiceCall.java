@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /** One request to a service, including its retries. */
 final class HttpServiceCall<T> {
-  private final HttpClient client;
+  private final OwnedClients clients;
   private final ServiceChoosers choosers;
   private final HttpRequest request;
   private final BodyHandler<T> handler;
@@ -39,12 +39,12 @@ final class HttpServiceCall<T> {
   private volatile boolean isSent;
 
   HttpServiceCall(
-      HttpClient client,
+      OwnedClients clients,
       ServiceChoosers choosers,
       String service,
       HttpRequest request,
       BodyHandler<T> handler) {
-    this.client = client;
+    this.clients = clients;
     this.choosers = choosers;
     this.request = request;
     this.handler = requireNonNull(handler, "handler");
@@ -52,6 +52,16 @@ final class HttpServiceCall<T> {
   }
 
   HttpResponse<T> send() throws IOException, InterruptedException {
+    CompletableFuture<Void> ended = new CompletableFuture<>();
+    try {
+      clients.admit(ended);
+      return sendWithRetries();
+    } finally {
+      ended.complete(null);
+    }
+  }
+
+  private HttpResponse<T> sendWithRetries() throws IOException, InterruptedException {
     Attempt next = choosers.begin(service, RoutedRequest.routingOf(request), timeout());
     while (true) {
       try (Attempt attempt = next) {
@@ -72,6 +82,20 @@ final class HttpServiceCall<T> {
 
   CompletableFuture<HttpResponse<T>> sendAsync(@Nullable PushPromiseHandler<T> pushes) {
     CompletableFuture<HttpResponse<T>> result = new CallFuture<>(null);
+    try {
+      clients.admit(result);
+      begin(pushes, result);
+    } catch (IOException e) {
+      result.completeExceptionally(e);
+    } catch (RuntimeException e) {
+      result.completeExceptionally(e); // or a shutdown would wait for it indefinitely
+      throw e;
+    }
+    return result;
+  }
+
+  private void begin(
+      @Nullable PushPromiseHandler<T> pushes, CompletableFuture<HttpResponse<T>> result) {
     choosers
         .beginAsync(service, RoutedRequest.routingOf(request), timeout())
         .whenComplete(
@@ -82,7 +106,6 @@ final class HttpServiceCall<T> {
                 result.completeExceptionally(failure);
               }
             });
-    return result;
   }
 
   private void sendAsync(
@@ -148,8 +171,8 @@ final class HttpServiceCall<T> {
     }
   }
 
-  private HttpClient sender() {
-    return isHttps() ? NamedTlsClients.of(client, request.uri().getHost()) : client;
+  private HttpClient sender() throws IOException {
+    return isHttps() ? clients.named(request.uri().getHost()) : clients.original();
   }
 
   private boolean isHttps() {
@@ -165,6 +188,10 @@ final class HttpServiceCall<T> {
   }
 
   private Optional<Attempt> retry(Attempt failed, IOException failure) {
+    if (clients.isStopped()) {
+      failed.close(); // other clients may share the chooser, and the instance is not at fault
+      return Optional.empty();
+    }
     if (isSent && CallOutcome.ofFailure(failure) == CallOutcome.CONNECT_FAILURE) {
       // The request was already sent, so this was a second connection, probably for a redirect.
       failed.close();

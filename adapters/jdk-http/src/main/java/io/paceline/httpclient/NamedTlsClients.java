@@ -5,9 +5,6 @@ import io.paceline.catalog.balancer.ServiceHosts;
 import java.net.http.HttpClient;
 import java.security.KeyManagementException;
 import java.security.SecureRandom;
-import java.util.LinkedHashMap;
-import java.util.Map;
-import java.util.WeakHashMap;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLContextSpi;
@@ -19,8 +16,8 @@ import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
 
 /**
- * Provides clients that connect to an instance's address but use the service's host name for SNI
- * and certificate verification. Thread-safe.
+ * Creates clients that connect to an instance's address but use the service's host name for SNI and
+ * certificate verification.
  */
 final class NamedTlsClients {
   /*
@@ -34,31 +31,14 @@ final class NamedTlsClients {
    * which the JDK uses only if the URI has an IP address, and NamingContext sets the peer host.
    */
 
-  /** The cache size limit. Each cached client holds a thread until it is garbage collected. */
-  private static final int MAX_NAMES = 256;
-
-  // Guarded by the class lock. Values never reference their weak keys. Names are in LRU order.
-  private static final Map<HttpClient, Map<String, HttpClient>> clients = new WeakHashMap<>();
-
   private NamedTlsClients() {}
-
-  /** Returns a copy of {@code client} for making HTTPS calls to {@code name}. */
-  static synchronized HttpClient of(HttpClient client, String name) {
-    Map<String, HttpClient> byName =
-        clients.computeIfAbsent(
-            client, _ -> new LinkedHashMap<>(16, 0.75f, /* accessOrder= */ true));
-    HttpClient named = byName.computeIfAbsent(name, _ -> copy(client, name));
-    if (byName.size() > MAX_NAMES) {
-      byName.remove(byName.keySet().iterator().next());
-    }
-    return named;
-  }
 
   static boolean isIpAddress(String host) {
     return HostAndPort.of(host, 0).isIpAddress();
   }
 
-  private static HttpClient copy(HttpClient client, String name) {
+  /** Returns a copy of {@code client} for making HTTPS calls to {@code name}. */
+  static HttpClient copy(HttpClient client, String name) {
     SSLParameters parameters = client.sslParameters(); // returns a copy, so it is safe to modify
     parameters.setServerNames(ServiceHosts.serverNames(name));
     SSLContext tls = client.sslContext();
