@@ -25,9 +25,7 @@ final class CatalogReader {
     this.names = names;
     this.catalog = catalog;
     this.rules = rules;
-    this.choosers =
-        new ServiceChoosers(
-            service -> rules.restrict(ServiceChooser.builder(catalog, service)).build());
+    this.choosers = new ServiceChoosers(service -> rules.chooser(catalog, service).build());
   }
 
   /** Returns a supplier that creates a new reader whenever the node restarts. */

@@ -1,13 +1,17 @@
 package io.paceline.spring;
 
+import io.paceline.catalog.ServiceCatalog;
+import io.paceline.catalog.ServiceFilter;
 import io.paceline.catalog.balancer.ServiceChooser;
 import io.paceline.common.internal.validation.Names;
 import java.util.Locale;
 
-/** The discovery rules configured by {@code paceline.discovery.*} and {@code paceline.zone}. */
-record DiscoveryRules(PacelineProperties properties) {
-  /** Applies the configured zone preference and health filter to a chooser. */
-  ServiceChooser.Builder restrict(ServiceChooser.Builder chooser) {
+/** The discovery rules: {@code paceline.discovery.*}, {@code paceline.zone} and Consul's tags. */
+record DiscoveryRules(PacelineProperties properties, QueryTags tags) {
+  /** Returns a builder with the configured tags, zone preference and health filter. */
+  ServiceChooser.Builder chooser(ServiceCatalog catalog, String service) {
+    ServiceChooser.Builder chooser = ServiceChooser.builder(catalog, service);
+    tags.of(service).forEach(tag -> chooser.filter(ServiceFilter.tag(tag)));
     if (properties.discovery().preferZone()) {
       chooser.zone(properties.zone());
     }

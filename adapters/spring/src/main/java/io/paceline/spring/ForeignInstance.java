@@ -11,6 +11,7 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -25,10 +26,15 @@ record ForeignInstance(ServiceEntry entry, Set<String> endpoints) {
   /**
    * Converts a Spring Cloud instance. Blocks while resolving its host name.
    *
+   * @param tags the {@link QueryTags}. Spring's instances have no tags, but Consul's client has
+   *     already selected them by these
    * @throws IllegalArgumentException if the instance cannot be represented in a catalog
    */
   static ForeignInstance of(
-      String service, org.springframework.cloud.client.ServiceInstance listed, String datacenter) {
+      String service,
+      org.springframework.cloud.client.ServiceInstance listed,
+      String datacenter,
+      List<String> tags) {
     String host = requireNonNullElse(listed.getHost(), "").replaceAll("^\\[|]$", "");
     Map<String, String> meta =
         new LinkedHashMap<>(requireNonNullElse(listed.getMetadata(), Map.of()));
@@ -39,6 +45,7 @@ record ForeignInstance(ServiceEntry entry, Set<String> endpoints) {
             .id(requireNonNullElse(listed.getInstanceId(), service + ":" + listed.getPort()))
             .port(listed.getPort())
             .zone(meta.getOrDefault(PacelineServiceInstance.ZONE, ""))
+            .tags(tags)
             .meta(meta)
             .build();
     NodeEntry node = NodeEntry.builder(host, Hosts.require("host", host), datacenter).build();

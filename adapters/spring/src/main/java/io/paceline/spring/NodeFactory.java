@@ -34,6 +34,7 @@ final class NodeFactory {
   private final String application;
   private final List<PacelineCustomizer> customizers;
   private final Supplier<Optional<String>> remoteRegistry;
+  private final QueryDatacenters datacenters;
 
   private volatile Optional<String> reasonIfAlone = Optional.empty();
   private volatile String randomName = "";
@@ -47,11 +48,13 @@ final class NodeFactory {
       MemberProperties properties,
       String application,
       List<PacelineCustomizer> customizers,
-      Supplier<Optional<String>> remoteRegistry) {
+      Supplier<Optional<String>> remoteRegistry,
+      QueryDatacenters datacenters) {
     this.properties = properties;
     this.application = application;
     this.customizers = customizers;
     this.remoteRegistry = remoteRegistry;
+    this.datacenters = datacenters;
   }
 
   /**
@@ -60,6 +63,17 @@ final class NodeFactory {
    * @throws StartupException if a property is invalid, or a port or file is unusable
    */
   Paceline prepare() {
+    Paceline node = build();
+    try {
+      datacenters.requireOnly(node.dc());
+    } catch (StartupException e) {
+      node.abort();
+      throw e;
+    }
+    return node;
+  }
+
+  private Paceline build() {
     try {
       SettingValues values = properties.read();
       // Skip the shutdown hook, because Spring closes the node after destroying the beans that use
@@ -70,6 +84,7 @@ final class NodeFactory {
       reasonIfAlone =
           values.has(Settings.JOIN) ? Optional.of("no peer is alive") : Optional.empty();
       addDefaultName(values);
+      datacenters.addDefaultTo(values);
       if (Stream.of(Settings.JOIN, Settings.CONSUL, Settings.AGENT).noneMatch(values::has)) {
         handleMissingSeeds(builder, values);
       }
@@ -88,7 +103,11 @@ final class NodeFactory {
           FAILED, e, "Check the addresses and the files in the paceline.* properties.");
     } catch (IllegalArgumentException e) {
       throw new StartupException(
-          FAILED, e, "Correct the paceline.* properties as described above.");
+          FAILED,
+          e,
+          String.valueOf(e.getMessage()).contains(QueryDatacenters.PROPERTY)
+              ? QueryDatacenters.REMEDY
+              : "Correct the paceline.* properties as described above.");
     }
   }
 

@@ -13,12 +13,14 @@ import org.springframework.cloud.client.discovery.simple.SimpleDiscoveryClient;
 /** The registries that the application uses alongside Paceline, such as Eureka. Thread-safe. */
 final class OtherRegistries {
   private final ObjectProvider<DiscoveryClient> clients;
+  private final QueryTags tags;
 
   private volatile @Nullable UnionSource union;
   private volatile boolean stopped;
 
-  OtherRegistries(ObjectProvider<DiscoveryClient> clients) {
+  OtherRegistries(ObjectProvider<DiscoveryClient> clients, QueryTags tags) {
     this.clients = clients;
+    this.tags = tags;
   }
 
   /**
@@ -37,7 +39,7 @@ final class OtherRegistries {
       return primary;
     }
     UnionSource source =
-        new UnionSource(primary.source(), others, paceline.dc(), UnionSource.POLL_INTERVAL);
+        new UnionSource(primary.source(), others, paceline.dc(), tags, UnionSource.POLL_INTERVAL);
     union = source;
     return primary.withSource(source);
   }
@@ -55,7 +57,7 @@ final class OtherRegistries {
    * Returns whether the client represents another registry. Built-in clients don't count, including
    * {@code SimpleDiscoveryClient}, whose static addresses are only a last resort.
    */
-  private static boolean isOtherRegistry(DiscoveryClient client) {
+  static boolean isOtherRegistry(DiscoveryClient client) {
     return !(client instanceof PacelineDiscoveryClient
         || client instanceof CompositeDiscoveryClient
         || client instanceof SimpleDiscoveryClient);

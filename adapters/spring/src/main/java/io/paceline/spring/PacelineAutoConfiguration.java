@@ -13,13 +13,12 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
-import org.springframework.cloud.client.ConditionalOnDiscoveryEnabled;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
 
@@ -28,8 +27,7 @@ import org.springframework.core.env.Environment;
  * application is ready.
  */
 @AutoConfiguration
-@ConditionalOnDiscoveryEnabled
-@ConditionalOnProperty(value = "paceline.enabled", matchIfMissing = true)
+@Conditional(Switches.PacelineIsOn.class)
 @EnableConfigurationProperties(PacelineProperties.class)
 public class PacelineAutoConfiguration {
   private static final Logger log = LoggerFactory.getLogger(PacelineAutoConfiguration.class);
@@ -60,8 +58,10 @@ public class PacelineAutoConfiguration {
     }
     Supplier<Optional<String>> remoteRegistry =
         isolated ? Optional::empty : new StarterProperties(environment)::remoteRegistry;
+    QueryDatacenters datacenters =
+        isolated ? QueryDatacenters.NONE : QueryDatacenters.read(environment);
     return new PacelineLifecycle(
-        context, new NodeFactory(properties, application, changes, remoteRegistry));
+        context, new NodeFactory(properties, application, changes, remoteRegistry, datacenters));
   }
 
   @Bean

@@ -8,6 +8,7 @@ import org.springframework.cloud.client.CommonsClientAutoConfiguration;
 import org.springframework.cloud.client.discovery.simple.SimpleDiscoveryClientAutoConfiguration;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.core.env.Environment;
 
 /** Configures the discovery client and its change events. */
 @AutoConfiguration(
@@ -16,8 +17,8 @@ import org.springframework.context.annotation.Bean;
 @ConditionalOnBean(PacelineLifecycle.class)
 public class PacelineDiscoveryAutoConfiguration {
   @Bean
-  DiscoveryRules pacelineDiscoveryRules(PacelineProperties properties) {
-    return new DiscoveryRules(properties);
+  DiscoveryRules pacelineDiscoveryRules(PacelineProperties properties, Environment environment) {
+    return new DiscoveryRules(properties, QueryTags.read(environment));
   }
 
   @Bean

@@ -35,8 +35,8 @@ record PacelineProperties(
    * With Actuator, the application receives no traffic while a health group is DOWN or
    * OUT_OF_SERVICE.
    *
-   * @param group Actuator health group that decides whether this instance receives traffic. By
-   *     default, only the readiness state is used.
+   * @param group Actuator health group that decides whether this instance receives traffic, or "*"
+   *     for all health indicators. By default, only the readiness state is used.
    * @param interval Interval between application health checks. It must be at least 100 ms.
    */
   record Health(@DefaultValue("") String group, @DefaultValue("10s") Duration interval) {}
@@ -56,7 +56,8 @@ record PacelineProperties(
    *     application without a web server is registered only if you set a port.
    * @param secure Whether clients should use HTTPS.
    * @param tags Instance tags that clients can filter by.
-   * @param metadata Instance metadata.
+   * @param metadata Instance metadata. Put a key in brackets unless it has only ASCII letters,
+   *     digits, dots and dashes, or Spring drops the other characters.
    * @param weight Share of the requests that this instance gets, relative to the other instances.
    *     The value must be between 0 and 65535.
    * @param warmUp How long the instance takes to ramp up to its full share of requests after
@@ -82,7 +83,8 @@ record PacelineProperties(
    * @param preferZone Whether to omit instances in other zones when the local zone (paceline.zone)
    *     has enough healthy instances.
    * @param order Position of Paceline among the application's discovery clients. Lower values come
-   *     first. The Eureka and Consul clients have order 0.
+   *     first. The Eureka and Consul clients have order 0. If such a registry comes first, Spring's
+   *     load balancer chooses the instances instead of Paceline's.
    * @param domains Domains whose host names map to services. For example, if you list
    *     svc.example.com, a load-balanced call to orders.svc.example.com goes to the orders service.
    * @param aliases Map from host names to service names. Use an alias if the name in a service's

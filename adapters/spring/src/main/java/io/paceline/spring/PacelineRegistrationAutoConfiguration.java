@@ -1,8 +1,6 @@
 package io.paceline.spring;
 
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
@@ -11,7 +9,6 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.cloud.client.serviceregistry.AutoServiceRegistrationAutoConfiguration;
 import org.springframework.cloud.client.serviceregistry.AutoServiceRegistrationConfiguration;
 import org.springframework.cloud.client.serviceregistry.Registration;
@@ -39,12 +36,7 @@ import org.springframework.core.env.ConfigurableEnvironment;
 @Import(AutoServiceRegistrationConfiguration.class)
 @ConditionalOnBean(PacelineLifecycle.class)
 public class PacelineRegistrationAutoConfiguration {
-  private static final Logger log =
-      LoggerFactory.getLogger(PacelineRegistrationAutoConfiguration.class);
-
   private static final String REGISTRATION = "pacelineRegistration";
-  private static final String AUTO_REGISTRATION =
-      "spring.cloud.service-registry.auto-registration.enabled";
 
   @Bean
   @ConditionalOnMissingBean
@@ -61,7 +53,6 @@ public class PacelineRegistrationAutoConfiguration {
 
   @Bean
   @ConditionalOnMissingBean
-  @ConditionalOnProperty(value = AUTO_REGISTRATION, matchIfMissing = true)
   PacelineAutoServiceRegistration pacelineAutoServiceRegistration(
       PacelineLifecycle lifecycle,
       PacelineServiceRegistry registry,
@@ -82,9 +73,6 @@ public class PacelineRegistrationAutoConfiguration {
       Stream.of("pacelineServiceRegistry", REGISTRATION, "pacelineAutoServiceRegistration")
           .filter(beans::containsBeanDefinition)
           .forEach(name -> beans.getBeanDefinition(name).setFallback(true));
-      if ("false".equalsIgnoreCase(environment.getProperty(AUTO_REGISTRATION))) {
-        log.info("the application is not registered, because {} is false", AUTO_REGISTRATION);
-      }
     };
   }
 

@@ -23,7 +23,8 @@ final class PropertyDefaults implements BeanFactoryPostProcessor, Ordered {
   public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {
     StarterProperties starters = new StarterProperties(environment);
     Map<String, Object> defaults = new LinkedHashMap<>(starters.defaults());
-    if (!Isolation.appliesTo(environment)) {
+    if (!Isolation.appliesTo(environment) && !FixedSwitches.isBuilding()) {
+      starters.requireHealthCheckIsReplaced();
       starters.warnAboutIgnoredProperties();
     }
     // Otherwise Spring's health indicator lists the services, and so every application with

@@ -5,6 +5,8 @@ import static java.util.Objects.requireNonNull;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -14,7 +16,6 @@ import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.cache.support.NoOpCacheManager;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
-import org.springframework.cloud.client.discovery.composite.CompositeDiscoveryClient;
 import org.springframework.cloud.loadbalancer.cache.LoadBalancerCacheManager;
 import org.springframework.cloud.loadbalancer.core.ReactorServiceInstanceLoadBalancer;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -30,6 +31,8 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
  * is public only because Spring's ahead-of-time processing generates code that names it.
  */
 public final class ServiceContextConfiguration {
+  private static final Logger log = LoggerFactory.getLogger(ServiceContextConfiguration.class);
+
   /** Spring's default supplier bean. It is absent if the application configures another one. */
   private static final String DEFAULT_SUPPLIER = "discoveryClientServiceInstanceListSupplier";
 
@@ -58,12 +61,16 @@ public final class ServiceContextConfiguration {
         BeanFactoryUtils.beansOfTypeIncludingAncestors(context, DiscoveryClient.class)
             .values()
             .stream()
-            .filter(client -> !(client instanceof CompositeDiscoveryClient))
+            .filter(OtherRegistries::isOtherRegistry)
             .anyMatch(client -> client.getOrder() < rules.order());
+    CalledService service = new CalledService(context);
     if (anotherComesFirst) {
+      log.info(
+          "Spring's load balancer calls {}, without Paceline's retries and host names, because"
+              + " another registry comes before paceline.discovery.order",
+          service.name());
       return balancer;
     }
-    CalledService service = new CalledService(context);
     List<ChooserCustomizer> customizers =
         context.getBeanProvider(ChooserCustomizer.class).orderedStream().toList();
     return new CatalogLoadBalancer(

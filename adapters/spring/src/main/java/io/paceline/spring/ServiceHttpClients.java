@@ -40,8 +40,7 @@ public final class ServiceHttpClients {
       String service,
       DiscoveryRules rules,
       List<ChooserCustomizer> customizers) {
-    ServiceChooser.Builder builder =
-        rules.restrict(ServiceChooser.builder(lifecycle.catalog(), service));
+    ServiceChooser.Builder builder = rules.chooser(lifecycle.catalog(), service);
     customizers.forEach(customizer -> customizer.customize(service, builder));
     return builder.build();
   }

@@ -9,9 +9,9 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.Environment;
 
 /**
- * Reports why Paceline cannot or will not run. The checks run before any configuration class is
- * loaded, because an older Spring Boot cannot read the class files of Java 25. Spring Cloud checks
- * its own compatibility with Spring Boot.
+ * Reports why Paceline cannot or will not run. The version is checked before any configuration
+ * class is loaded, because an older Spring Boot cannot read the class files of Java 25. Spring
+ * Cloud checks its own compatibility with Spring Boot.
  */
 final class StartupChecks implements ApplicationContextInitializer<ConfigurableApplicationContext> {
   private static final Logger log = LoggerFactory.getLogger(StartupChecks.class);
@@ -22,17 +22,17 @@ final class StartupChecks implements ApplicationContextInitializer<ConfigurableA
   @Override
   public void initialize(ConfigurableApplicationContext context) {
     Environment environment = context.getEnvironment();
-    if (isFalse(environment, "paceline.enabled")) {
-      log.info("Paceline is disabled, because paceline.enabled is false");
-    } else if (isFalse(environment, "spring.cloud.discovery.enabled")) {
-      log.info("Paceline is disabled, because spring.cloud.discovery.enabled is false");
-    } else if (SpringBootVersion.getVersion() != null) {
+    if (Switches.disabledBy(environment).isEmpty() && SpringBootVersion.getVersion() != null) {
       checkVersion(Version.parse(SpringBootVersion.getVersion()));
     }
-  }
-
-  private static boolean isFalse(Environment environment, String property) {
-    return "false".equalsIgnoreCase(environment.getProperty(property));
+    // By then, the environment has all its property sources, but no node has started.
+    context.addBeanFactoryPostProcessor(
+        beans -> {
+          FixedSwitches.storeOrVerify(beans, environment);
+          Switches.disabledBy(environment)
+              .ifPresent(
+                  property -> log.info("Paceline is disabled, because {} is false", property));
+        });
   }
 
   private static void checkVersion(Version version) {

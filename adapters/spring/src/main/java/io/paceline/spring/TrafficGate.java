@@ -70,6 +70,11 @@ final class TrafficGate
     this.availability = availability;
     this.health = properties.health().group().isEmpty() ? Optional.empty() : health;
     this.properties = properties;
+    if (health.isEmpty() && !properties.health().group().isEmpty()) {
+      log.warn(
+          "paceline.health.group has no effect without Actuator; add the dependency"
+              + " spring-boot-starter-actuator");
+    }
   }
 
   /** Makes all instances critical. A node starts in this state. */

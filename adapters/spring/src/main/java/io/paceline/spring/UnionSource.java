@@ -51,6 +51,7 @@ final class UnionSource implements SnapshotSource {
   private final SnapshotSource primary;
   private final List<DiscoveryClient> clients;
   private final String datacenter;
+  private final QueryTags tags;
   private final Duration interval;
 
   private final TaskLoop poller = TaskLoop.start(new OwnedThreads("paceline-registries"));
@@ -59,10 +60,15 @@ final class UnionSource implements SnapshotSource {
   private final AtomicReference<UnionSnapshot> latest;
 
   UnionSource(
-      SnapshotSource primary, List<DiscoveryClient> clients, String datacenter, Duration interval) {
+      SnapshotSource primary,
+      List<DiscoveryClient> clients,
+      String datacenter,
+      QueryTags tags,
+      Duration interval) {
     this.primary = primary;
     this.clients = clients;
     this.datacenter = datacenter;
+    this.tags = tags;
     this.interval = interval;
     this.latest = new AtomicReference<>(new UnionSnapshot(primary.snapshot(), Map.of(), 0));
   }
@@ -188,7 +194,7 @@ final class UnionSource implements SnapshotSource {
       for (DiscoveryClient client : clients) {
         for (ServiceInstance listed : client.getInstances(service)) {
           try {
-            instances.add(ForeignInstance.of(service, listed, datacenter));
+            instances.add(ForeignInstance.of(service, listed, datacenter, tags.of(service)));
           } catch (IllegalArgumentException e) {
             log.debug("ignoring an invalid instance of {}: {}", service, e.getMessage());
           }

@@ -1,6 +1,7 @@
 package io.paceline.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.Paceline;
@@ -69,6 +70,16 @@ class AgentlessApplicationTest {
       assertThat(NodeHealth.of(lifecycle, "up", "unknown", "down").status()).isEqualTo("up");
     }
     assertThat(consul.get("/v1/catalog/node/paceline-alone")).isEqualToIgnoringWhitespace("null");
+  }
+
+  @Test
+  void the_datacenters_of_consuls_starter_are_compared_with_that_of_the_servers() {
+    String entry = "spring.cloud.consul.discovery.datacenters.legacy";
+    try (ConfigurableApplicationContext local = start("local", entry + "=dc1")) {
+      awaitPort(local, "legacy", 70);
+    }
+    assertThatThrownBy(() -> start("remote", entry + "=dc2").close())
+        .hasMessageContainingAll("the Consul servers are in dc1", entry);
   }
 
   @Test

@@ -18,6 +18,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -78,6 +79,7 @@ class ApplicationLifecycleTest {
   }
 
   @Test
+  @EffectOf("paceline.health.group")
   void is_discoverable_only_while_it_accepts_traffic_and_its_health_group_is_up() {
     // Use the liveness indicator, because it exists in both Actuator versions.
     try (var context =
@@ -106,6 +108,33 @@ class ApplicationLifecycleTest {
       AvailabilityChangeEvent.publish(context, LivenessState.CORRECT);
       await("offered when UP").until(() -> isOffered(discovery));
     }
+  }
+
+  @Test
+  @EffectOf("eureka.client.healthcheck.enabled")
+  void with_eurekas_health_check_any_failing_indicator_removes_the_application() {
+    try (var context =
+        orders(
+                "spring.main.web-application-type=none",
+                "paceline.registration.port=9090",
+                "management.health.livenessstate.enabled=true",
+                "eureka.client.healthcheck.enabled=true",
+                "paceline.health.interval=100ms")
+            .run()) {
+      DiscoveryClient discovery = context.getBean(DiscoveryClient.class);
+      assertThat(isOffered(discovery)).isTrue();
+
+      AvailabilityChangeEvent.publish(context, LivenessState.BROKEN);
+      await("hidden while DOWN").until(() -> !isOffered(discovery));
+      AvailabilityChangeEvent.publish(context, LivenessState.CORRECT);
+      await("offered when UP").until(() -> isOffered(discovery));
+    }
+  }
+
+  @Test
+  void the_status_in_another_registry_does_not_count_as_the_applications_health() {
+    assertThat(ApplicationHealth.statusOfAll(Map.of("discoveryComposite", "DOWN"), it -> it))
+        .isEqualTo("UP");
   }
 
   @Test

@@ -116,6 +116,8 @@ class CatalogReaderTest {
 
   private CatalogReader readerOf(DefaultServiceCatalog catalog) {
     return new CatalogReader(
-        catalog, new ServiceNames(catalog, Optional.empty()), new DiscoveryRules(properties));
+        catalog,
+        new ServiceNames(catalog, Optional.empty()),
+        new DiscoveryRules(properties, QueryTags.NONE));
   }
 }

@@ -31,6 +31,7 @@ import reactor.netty.DisposableServer;
 import reactor.netty.http.server.HttpServer;
 
 /** Runs the adapter contract against requests that Spring Cloud Gateway forwards. */
+@EffectOf("paceline.discovery.verify-instance-address")
 class GatewayContractTest extends ForwardingContract {
   // The routes, keyed by ID.
   private static final Map<String, Route> routes = new ConcurrentHashMap<>();

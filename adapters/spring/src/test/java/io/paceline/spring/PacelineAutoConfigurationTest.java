@@ -45,8 +45,14 @@ class PacelineAutoConfigurationTest {
           .withPropertyValues("paceline.bind=127.0.0.1:0", "paceline.profile=local");
 
   @Test
+  @EffectOf({"paceline.enabled", "spring.cloud.discovery.enabled"})
   void no_beans_are_created_when_disabled() {
-    for (String off : List.of("paceline.enabled=false", "spring.cloud.discovery.enabled=false")) {
+    for (String off :
+        List.of(
+            "paceline.enabled=false",
+            "paceline.enabled=off",
+            "paceline.enabled=0",
+            "spring.cloud.discovery.enabled=false")) {
       runner
           .withPropertyValues(off)
           .run(
@@ -72,18 +78,6 @@ class PacelineAutoConfigurationTest {
                     .hasNotFailed()
                     .hasSingleBean(PacelineDiscoveryClient.class)
                     .hasSingleBean(PacelineServiceRegistry.class));
-  }
-
-  @Test
-  void auto_registration_can_be_off_while_the_registry_stays() {
-    runner
-        .withPropertyValues("spring.cloud.service-registry.auto-registration.enabled=false")
-        .run(
-            context ->
-                assertThat(context)
-                    .hasNotFailed()
-                    .hasSingleBean(PacelineServiceRegistry.class)
-                    .doesNotHaveBean(PacelineAutoServiceRegistration.class));
   }
 
   @Test

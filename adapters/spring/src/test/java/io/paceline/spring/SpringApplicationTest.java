@@ -249,6 +249,7 @@ class SpringApplicationTest {
   }
 
   @Test
+  @EffectOf("paceline.discovery.prefer-zone")
   void prefer_zone_omits_the_instances_of_other_zones() {
     var paceline = shop.getBean(PacelineLifecycle.class).paceline();
     var stock = io.paceline.catalog.ServiceInstance.builder("stock");

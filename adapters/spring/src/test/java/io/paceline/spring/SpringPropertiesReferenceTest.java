@@ -183,7 +183,7 @@ class SpringPropertiesReferenceTest {
    * Resolves a path against the repository root. This test also runs from the Spring Boot 4 module,
    * which is one directory deeper.
    */
-  private static Path inRepository(String name) {
+  static Path inRepository(String name) {
     Path file = Path.of("../..", name);
     return Files.exists(file) ? file : Path.of("..").resolve(file);
   }

@@ -31,7 +31,7 @@ class UnionSourceTest {
   private final FakeSource primary = new FakeSource();
   private final FakeRegistry other = new FakeRegistry();
   private final UnionSource source =
-      new UnionSource(primary, List.of(other), "dc1", Duration.ofMillis(5));
+      new UnionSource(primary, List.of(other), "dc1", QueryTags.NONE, Duration.ofMillis(5));
   private final DefaultServiceCatalog union = primary.serviceCatalog().withSource(source);
 
   @AfterEach

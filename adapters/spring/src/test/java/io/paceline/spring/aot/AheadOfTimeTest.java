@@ -54,6 +54,13 @@ class AheadOfTimeTest {
 
     assertThat(java("run.log", "-Dspring.aot.enabled=true", APPLICATION))
         .contains("called with generated code: true", "looked up at shutdown");
+    assertThat(refusal("--paceline.enabled=false"))
+        .contains("cannot apply paceline.enabled=false")
+        .doesNotContain("Paceline is disabled", "callers reach");
+  }
+
+  private String refusal(String property) throws IOException {
+    return java(1, "refusal.log", "-Dspring.aot.enabled=true", APPLICATION, property);
   }
 
   @Test
@@ -87,13 +94,17 @@ class AheadOfTimeTest {
   }
 
   private String java(String log, String... arguments) throws IOException {
+    return java(0, log, arguments);
+  }
+
+  private String java(int exitCode, String log, String... arguments) throws IOException {
     List<String> command = ChildProcess.java("-cp", classPath);
     command.addAll(List.of(arguments));
     command.addAll(PROPERTIES);
     ChildProcess process = ChildProcess.start(new ProcessBuilder(command), directory.resolve(log));
     try {
       assertThat(process.endsWithin(Duration.ofMinutes(5))).as(process::output).isTrue();
-      assertThat(process.awaitExit()).as(process::output).isZero();
+      assertThat(process.awaitExit()).as(process::output).isEqualTo(exitCode);
       return process.output();
     } finally {
       process.kill();
