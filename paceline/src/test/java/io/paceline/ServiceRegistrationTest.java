@@ -176,6 +176,7 @@ class ServiceRegistrationTest {
         paceline.register(
             ServiceInstance.builder("web").port(9010).build(),
             HealthCheck.ttl(Duration.ofHours(1)).deregisterAfter(Duration.ofMillis(1)).build());
+    web.report(CheckResult.critical("down"));
     await().until(() -> paceline.registry().registrations().isEmpty());
 
     assertThatIllegalStateException()

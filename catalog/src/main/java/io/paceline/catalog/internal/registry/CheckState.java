@@ -8,24 +8,24 @@ import java.util.Optional;
 
 /**
  * Tracks a check's current status and output. The status changes only when a streak of results
- * reaches the success or failure threshold. The output is taken from the latest run with the
- * current status. This class does not depend on time.
+ * reaches the success or failure threshold. As in Consul, a warning is a success, because the
+ * service is overloaded but works. The output is taken from the latest run with the current status.
+ * This class does not depend on time.
  */
 final class CheckState {
   private final HealthCheck check;
 
   private CheckReport report;
 
-  /**
-   * The number of consecutive results that differ from the current status: positive if they are
-   * worse, negative if they are better.
-   */
-  private int run;
+  // The current streak, counted up to its threshold. At least one of the two is 0.
+  private int successes;
+  private int failures;
 
   /** Creates the state with the given initial result. */
   CheckState(HealthCheck check, CheckReport last) {
     this.check = check;
     this.report = last;
+    this.successes = last.status() == HealthStatus.PASSING ? check.successesBeforePassing() : 0;
   }
 
   /**
@@ -53,23 +53,25 @@ final class CheckState {
    * @return whether the status or the output changed
    */
   boolean on(CheckResult result) {
-    int order = result.status().compareTo(status());
-    if (order == 0) {
-      return set(result);
+    if (result.status() != HealthStatus.CRITICAL) {
+      failures = 0;
+      successes = Math.min(successes + 1, check.successesBeforePassing());
+      return (successes == check.successesBeforePassing() || result.status() == status())
+          && publish(result);
     }
-    boolean worse = order > 0;
-    run = worse == run > 0 ? run : 0;
-    run += worse ? 1 : -1;
-    int needed = worse ? check.failuresBeforeCritical() : check.successesBeforePassing();
-    if (Math.abs(run) >= needed) {
-      return set(result);
+    successes = 0;
+    failures = Math.min(failures + 1, check.failuresBeforeCritical());
+    if (failures == check.failuresBeforeCritical() || status() == HealthStatus.CRITICAL) {
+      return publish(result);
     }
-    return run >= check.failuresBeforeWarning() && publish(CheckResult.warning(result.output()));
+    return failures >= check.failuresBeforeWarning()
+        && publish(CheckResult.warning(result.output()));
   }
 
   /** Applies a result regardless of thresholds, and returns whether anything changed. */
   boolean set(CheckResult result) {
-    run = 0;
+    failures = 0;
+    successes = result.status() == HealthStatus.CRITICAL ? 0 : check.successesBeforePassing();
     return publish(result);
   }
 

@@ -6,7 +6,8 @@ package io.paceline.catalog.internal.registry;
  *
  * @param epochMillis the wall-clock time when the timers were read
  * @param validMillis the time until the result expires; negative if it already has
- * @param criticalMillis how long the check has been critical; meaningless for other statuses
+ * @param criticalMillis how long the check has been critical; negative while it waits for its first
+ *     result, and meaningless for other statuses
  */
 public record CheckTimes(long epochMillis, long validMillis, long criticalMillis) {
   /** The largest backward clock adjustment that is tolerated. */

@@ -14,7 +14,9 @@ import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.testing.Promise;
 import io.paceline.testing.RandomSeed;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,6 +24,8 @@ import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests check scheduling and result handling, in virtual time. */
 class HealthChecksTest {
@@ -30,6 +34,12 @@ class HealthChecksTest {
   /** Restored state for a TCP check, which makes the check run immediately. */
   private static final Map<String, CheckTimes> RESTORED_TCP =
       Map.of("tcp", new CheckTimes(0, 60_000, 0));
+
+  private static final Map<String, CheckResult> RESULTS =
+      Map.of(
+          "P", CheckResult.PASSING,
+          "W", CheckResult.warning("429"),
+          "C", CheckResult.critical("500"));
 
   /** Urgent results and deregistrations, one line each. */
   private final List<String> notifications = new ArrayList<>();
@@ -203,7 +213,7 @@ class HealthChecksTest {
     run(CheckResult.critical("2"));
     run(CheckResult.PASSING);
     run(CheckResult.critical("3"));
-    run(CheckResult.warning("4"));
+    run(CheckResult.critical("4"));
     assertThat(notifications).isEmpty();
     run(CheckResult.critical("5"));
     assertThat(notifications).containsExactly("web c CRITICAL 5");
@@ -214,6 +224,84 @@ class HealthChecksTest {
     assertThat(notifications).isEmpty();
     run(CheckResult.warning("7"));
     assertThat(notifications).containsExactly("web c WARNING 7");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          # initial | results     | statuses    | rule
+          CRITICAL  | P           | P           | the first result counts at once
+          CRITICAL  | W P         | W P         | also if it is a warning
+          CRITICAL  | C P         | C P         | the immediate run may be too early
+          CRITICAL  | C C P P P   | C C C C P   | only the immediate run may be too early
+          PASSING   | C C         | P C         | a first failure counts at once too
+          PASSING   | C P C C C   | P P P P C   | the immediate run removes no service
+          CRITICAL  | P W W C C C | P W W W W C | a warning is no failure
+          CRITICAL  | P C C W C C | P P P P P P | a warning ends a streak of failures
+          CRITICAL  | C C W P W   | C C C C W   | a warning continues a streak of successes
+          """)
+  void thresholds_of_three_apply_as_in_consul(
+      HealthStatus initial, String results, String statuses, String rule) {
+    Deque<String> script = new ArrayDeque<>(List.of(results.split(" ")));
+    List<String> seen = new ArrayList<>();
+    run("web", withThresholds(HealthCheck.tcp("127.0.0.1", 1).initialStatus(initial)));
+    String status = initial.name().substring(0, 1);
+    while (!script.isEmpty()) {
+      while (probes.isEmpty()) {
+        timer.pass(Duration.ofMillis(100));
+      }
+      probes.removeFirst().complete(RESULTS.get(script.removeFirst()));
+      timer.pass(Duration.ZERO);
+      if (!notifications.isEmpty()) {
+        status = notifications.getLast().split(" ")[2].substring(0, 1);
+      }
+      seen.add(status);
+    }
+    assertThat(String.join(" ", seen)).as("%s; seed %s", rule, seed).isEqualTo(statuses);
+  }
+
+  private static HealthCheck withThresholds(HealthCheck.Builder check) {
+    return check.successesBeforePassing(3).failuresBeforeCritical(3).build();
+  }
+
+  @Test
+  void a_check_that_inherits_a_result_keeps_its_thresholds() {
+    answer = CheckResult.critical("down");
+    run("web", callback);
+    timer.pass(INTERVAL);
+    answer = CheckResult.PASSING;
+
+    DefaultRegisteredService failed =
+        service("web", callback)
+            .withResult(CheckReport.builder("c", HealthStatus.CRITICAL).output("down").build());
+    checks.run(
+        failed.with(failed.instance(), List.of(withThresholds(callback.toBuilder()))), Map.of());
+
+    timer.pass(INTERVAL.multipliedBy(2).minusSeconds(1));
+    assertThat(notifications).as("seed %s", seed).containsExactly("web c CRITICAL down");
+    timer.pass(Duration.ofSeconds(2));
+    assertThat(notifications).as("seed %s", seed).endsWith("web c PASSING ");
+  }
+
+  @Test
+  void a_check_that_replaces_one_without_a_result_passes_with_its_first() {
+    run("web", callback);
+    run("web", withThresholds(callback.toBuilder()));
+    timer.pass(Duration.ofSeconds(1));
+    assertThat(notifications).containsExactly("web c PASSING ");
+  }
+
+  @Test
+  void a_restored_check_keeps_its_thresholds() {
+    checks.run(
+        service("web", withThresholds(callback.toBuilder())),
+        Map.of("c", new CheckTimes(0, 60_000, 0)));
+    timer.pass(INTERVAL);
+    assertThat(notifications).isEmpty();
+    timer.pass(INTERVAL);
+    assertThat(notifications).containsExactly("web c PASSING ");
   }
 
   private void run(CheckResult result) {
@@ -425,6 +513,51 @@ class HealthChecksTest {
   }
 
   // Deregistration.
+
+  private static HealthCheck slowStarter() {
+    return HealthCheck.ttl(INTERVAL.multipliedBy(30)).deregisterAfter(INTERVAL).build();
+  }
+
+  private void assertDeregisteredIn(Duration time) {
+    timer.pass(time.minusMillis(1));
+    assertThat(notifications).noneMatch(line -> line.endsWith("for too long"));
+    timer.pass(Duration.ofMillis(1));
+    assertThat(notifications).endsWith("web ttl for too long");
+  }
+
+  @Test
+  void without_a_report_the_time_until_deregistration_counts_from_the_expiry_of_the_ttl() {
+    run("web", slowStarter());
+    assertDeregisteredIn(INTERVAL.multipliedBy(31));
+  }
+
+  @Test
+  void a_reported_failure_starts_the_time_until_deregistration_even_without_output() {
+    run("web", slowStarter());
+    timer.pass(INTERVAL.multipliedBy(2));
+    report(CheckResult.critical(""));
+    assertDeregisteredIn(INTERVAL);
+  }
+
+  @Test
+  void a_restarted_application_that_registers_again_has_its_whole_ttl() {
+    run("web", slowStarter());
+    report(CheckResult.critical("stopping"));
+    run("web", slowStarter());
+    assertDeregisteredIn(INTERVAL.multipliedBy(31));
+  }
+
+  @Test
+  void a_failure_of_the_immediate_first_run_deregisters_no_service() {
+    answer = CheckResult.critical("connection refused");
+    run("web", callback.toBuilder().deregisterAfter(Duration.ofMillis(1)).build());
+    timer.pass(Duration.ZERO);
+    answer = CheckResult.PASSING;
+    timer.pass(INTERVAL);
+    assertThat(notifications)
+        .as("seed %s", seed)
+        .containsExactly("web c CRITICAL connection refused", "web c PASSING ");
+  }
 
   @Test
   void a_changing_output_does_not_postpone_the_deregistration() {
