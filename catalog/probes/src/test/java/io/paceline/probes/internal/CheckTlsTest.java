@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests each probe type over TLS, against the JDK HTTPS server and a grpc-java server. */
 @Isolated("changes the trust of the JVM")
@@ -46,7 +47,7 @@ class CheckTlsTest {
   @BeforeAll
   static void start(@TempDir Path directory) throws Exception {
     TestCa ca = new TestCa(directory, "ca");
-    TestCa.Issued issued = ca.issue(NAME);
+    TestCa.Issued issued = ca.issueForNames(NAME, NAME, "shop_api", "*.shop.test");
     trusting = PemTls.client(ca.file()).context();
     Path other = new TestCa(directory, "other").file();
     Path both = directory.resolve("both.pem");
@@ -123,6 +124,21 @@ class CheckTlsTest {
     assertThatThrownBy(() -> status(check, ownCa.serverName("other")))
         .isInstanceOf(SSLException.class);
     assertThatThrownBy(() -> status(check, otherCa)).isInstanceOf(SSLException.class);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"shop.", "shop_api", "SHOP_API.", "api_1.shop.test"})
+  void a_name_may_have_an_underscore_or_a_final_dot(String name) throws Exception {
+    assertThat(status(checks().getLast(), ownCa.serverName(name))).isEqualTo(HealthStatus.PASSING);
+    assertThatThrownBy(() -> status(checks().getLast(), otherCa.serverName(name)))
+        .hasMessageContaining("PKIX");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"other_api", "shop_api.test", "a_1.b.shop.test"})
+  void a_name_with_an_underscore_must_be_in_the_certificate(String name) {
+    assertThatThrownBy(() -> status(checks().getLast(), ownCa.serverName(name)))
+        .hasMessage("the certificate does not list the name " + name);
   }
 
   @Test

@@ -1,0 +1,140 @@
+package io.paceline.probes.internal;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.netty.channel.Channel;
+import io.netty.handler.ssl.NotSslRecordException;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
+import io.paceline.catalog.HostAndPort;
+import io.paceline.catalog.internal.probe.Probe;
+import java.io.IOException;
+import java.nio.channels.ClosedChannelException;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import javax.net.ssl.SNIHostName;
+import javax.net.ssl.SNIServerName;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.TrustManagerFactory;
+import org.jspecify.annotations.Nullable;
+
+/** Performs the TLS handshake of a probe's connection. */
+final class ProbeTls {
+  private static final int DNS_NAME = 2; // RFC 5280 section 4.2.1.6
+
+  private ProbeTls() {}
+
+  /**
+   * Adds TLS to the channel's pipeline, and completes once the server is verified.
+   *
+   * @param protocol the application protocol to offer (ALPN), such as {@code h2}
+   */
+  static CompletableFuture<Channel> handshake(
+      Channel channel, Probe.Tls tls, HostAndPort target, @Nullable String protocol) {
+    // A certificate has neither the final dot of a name nor the zone of an address.
+    String name =
+        (tls.serverName().isEmpty() ? target.host() : tls.serverName())
+            .replaceFirst("\\.$|%.*", "");
+    Optional<SNIServerName> sni = Probe.Tls.sni(name);
+    // The JDK still verifies the chain for a name that it cannot match, such as "shop_api".
+    boolean ownMatch = tls.verifies() && sni.isPresent() && !(sni.get() instanceof SNIHostName);
+
+    SSLEngine engine = context(tls).createSSLEngine(name, target.port());
+    engine.setUseClientMode(true);
+    SSLParameters parameters = engine.getSSLParameters();
+    if (tls.verifies() && !ownMatch) {
+      parameters.setEndpointIdentificationAlgorithm("HTTPS");
+    }
+    if (protocol != null) {
+      parameters.setApplicationProtocols(new String[] {protocol});
+    }
+    // Set SNI explicitly, because by default the JDK only sends names that contain a dot.
+    sni.ifPresent(value -> parameters.setServerNames(List.of(value)));
+    engine.setSSLParameters(parameters);
+
+    SslHandler ssl = new SslHandler(engine);
+    // Disable the handshake timeout and rely on the check's overall timeout.
+    ssl.setHandshakeTimeoutMillis(0);
+    // Some servers, such as uvicorn, send close_notify and then wait for the client to close.
+    ssl.sslCloseFuture().addListener(_ -> channel.close());
+    channel.pipeline().addLast(ssl);
+    return ProbeRun.toFuture(ssl.handshakeFuture())
+        .exceptionallyCompose(e -> CompletableFuture.failedFuture(handshakeFailure(e)))
+        .thenApply(
+            _ -> {
+              if (ownMatch) {
+                requireName(engine, name);
+              }
+              return channel;
+            });
+  }
+
+  /** Fails unless the certificate lists the name, or a wildcard for its first label (RFC 9525). */
+  private static void requireName(SSLEngine engine, String name) {
+    int dot = name.indexOf('.');
+    String wildcard = dot < 0 ? name : "*" + name.substring(dot);
+    try {
+      var leaf = (X509Certificate) engine.getSession().getPeerCertificates()[0];
+      for (List<?> entry :
+          requireNonNullElse(leaf.getSubjectAlternativeNames(), List.<List<?>>of())) {
+        if (entry.getFirst().equals(DNS_NAME)
+            && entry.get(1) instanceof String listed
+            && (listed.equalsIgnoreCase(name) || listed.equalsIgnoreCase(wildcard))) {
+          return;
+        }
+      }
+      throw new SSLException("the certificate does not list the name " + name);
+    } catch (GeneralSecurityException | IOException e) {
+      throw new CompletionException(e);
+    }
+  }
+
+  /**
+   * Translates two of Netty's handshake exceptions: {@code ClosedChannelException}, which has no
+   * message, and {@code NotSslRecordException}, whose message includes data from the server.
+   */
+  private static Throwable handshakeFailure(Throwable cause) {
+    if (cause instanceof ClosedChannelException) {
+      return new SSLException("Remote host terminated the handshake", cause);
+    }
+    return cause instanceof NotSslRecordException
+        ? new SSLException("Unsupported or unrecognized SSL message", cause)
+        : cause;
+  }
+
+  private static SSLContext context(Probe.Tls tls) {
+    try {
+      if (tls.verifies() && tls.authorities().isEmpty()) {
+        return SSLContext.getDefault();
+      }
+      SSLContext context = SSLContext.getInstance("TLS");
+      TrustManagerFactory trust =
+          tls.verifies() ? trusting(tls.authorities()) : InsecureTrustManagerFactory.INSTANCE;
+      context.init(null, trust.getTrustManagers(), null);
+      return context;
+    } catch (GeneralSecurityException | IOException e) {
+      throw new CompletionException(e);
+    }
+  }
+
+  private static TrustManagerFactory trusting(List<Certificate> authorities)
+      throws GeneralSecurityException, IOException {
+    KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+    store.load(null, null);
+    for (Certificate authority : authorities) {
+      store.setCertificateEntry("ca-" + store.size(), authority);
+    }
+    var factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+    factory.init(store);
+    return factory;
+  }
+}
