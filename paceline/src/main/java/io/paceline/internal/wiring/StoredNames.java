@@ -34,7 +34,7 @@ public final class StoredNames {
       String text = Files.readString(file.path(), StandardCharsets.UTF_8);
       return Optional.of(new LinkedHashSet<>(ConsulJson.readStrings(text)));
     } catch (IOException | RuntimeException e) {
-      file.keepCopy("it is unreadable (" + e + ")");
+      file.copies().keepUnrestored("it is unreadable (" + e + ")");
       return Optional.empty();
     }
   }
