@@ -61,6 +61,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   private boolean paused; // true while waiting for the client to read a reply
   private boolean closing; // true if we should close after the pending reply
   private boolean over; // true once the final reply has been written
+  private boolean mayBlock; // true if the pending reply is that of a blocking query
   private @Nullable StreamWriter streaming;
   private @Nullable HttpCaller waiting;
 
@@ -151,6 +152,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
             : handler.handle(next.call());
     HttpCaller caller = next.call().caller();
     waiting = caller;
+    mayBlock = isBlockingQuery(next.call());
     if (caller.awaitsDisconnect()) {
       caller.releaseHeaders();
     }
@@ -162,6 +164,10 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         new Pending(
             RequestReader.heapBytes(next.call().body()), next.keepAlive(), next.tokenIsCurrent());
     reply.whenComplete((made, failure) -> answered(ctx, made, failure, asked));
+  }
+
+  private static boolean isBlockingQuery(HttpCall call) {
+    return call.isRead() && (call.has("index") || call.has("hash"));
   }
 
   /**
@@ -301,14 +307,17 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     ctx.fireChannelInactive();
   }
 
-  /** On server shutdown, closes the connection after any pending reply. */
+  /**
+   * On server shutdown, closes the connection after any pending reply. A blocking query is not
+   * waited for, because it would only delay the next process, and its client reconnects anyway.
+   */
   @Override
   public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
     if (event != DRAIN) {
       ctx.fireUserEventTriggered(event);
     } else if (streaming != null) {
       streaming.end();
-    } else if (answering) {
+    } else if (answering && !mayBlock) {
       closing = true;
     } else {
       ctx.close();

@@ -30,10 +30,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests low-level HTTP handling by sending raw bytes over loopback sockets. */
 class HttpServerTest {
@@ -452,6 +455,36 @@ class HttpServerTest {
       client.getOutputStream().write(GET.getBytes(StandardCharsets.UTF_8));
       asked.orTimeout(READ_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS).join();
       CompletableFuture<Void> closed = CompletableFuture.runAsync(draining::close);
+      due.complete(HttpReply.text(200, "just in time"));
+      closed.join();
+      assertThat(readAll(client)).endsWith("just in time");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"index=7", "hash=abc"})
+  void closing_ends_a_blocking_query_while_it_still_waits_for_other_responses(String query)
+      throws Exception {
+    CountDownLatch asked = new CountDownLatch(2);
+    CompletableFuture<HttpReply> due = new CompletableFuture<>();
+    HttpHandler handler =
+        _ -> {
+          asked.countDown();
+          return due;
+        };
+    HttpServer draining =
+        HttpServer.start(LOOPBACK, handler, HttpSecurity.NONE, faults, new HeapBudget());
+    try (Socket watcher = connect(draining);
+        Socket client = connect(draining)) {
+      watcher
+          .getOutputStream()
+          .write(GET.replace("/x", "/x?" + query).getBytes(StandardCharsets.UTF_8));
+      client.getOutputStream().write(GET.getBytes(StandardCharsets.UTF_8));
+      assertThat(asked.await(READ_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)).isTrue();
+
+      CompletableFuture<Void> closed = CompletableFuture.runAsync(draining::close);
+
+      assertThat(readAll(watcher)).isEmpty();
       due.complete(HttpReply.text(200, "just in time"));
       closed.join();
       assertThat(readAll(client)).endsWith("just in time");
