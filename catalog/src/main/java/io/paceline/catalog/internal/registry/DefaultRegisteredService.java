@@ -7,6 +7,7 @@ import io.paceline.catalog.internal.snapshot.InstanceBuilder;
 import io.paceline.catalog.internal.snapshot.Origin;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.common.internal.validation.Names;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -71,6 +72,35 @@ record DefaultRegisteredService(
     return key.isEmpty();
   }
 
+  boolean isLease() {
+    return check(LEASE_CHECK_PREFIX + key).isPresent();
+  }
+
+  /**
+   * Returns whether another version of this service has its description and all of its checks.
+   * Their state may differ: results, maintenance mode, drain and the start of the warm-up.
+   */
+  boolean addsNothingTo(DefaultRegisteredService other) {
+    return origin.equals(other.origin)
+        && description().equals(other.description())
+        && other.definitions().containsAll(definitions())
+        && instance.checks().stream()
+            .allMatch(
+                report -> report.isMaintenance() || other.instance.check(report.id()).isPresent());
+  }
+
+  private ServiceInstance description() {
+    return InstanceBuilder.from(instance)
+        .checkReports(List.of())
+        .notDraining()
+        .startedAt(Instant.EPOCH)
+        .build();
+  }
+
+  private List<Map<String, String>> definitions() {
+    return checks.stream().flatMap(check -> check.definition().stream()).toList();
+  }
+
   /**
    * Returns whether a new registration under this ID has the same origin and service name as this
    * one. If not, it inherits no state from this registration.
@@ -90,6 +120,9 @@ record DefaultRegisteredService(
     if (described.startedAt().isEmpty() && !described.warmUp().isZero()) {
       instance.startedAt().ifPresent(again::startedAt);
     }
+    if (restarting) {
+      instance.drainingUntil().ifPresent(again::drainingUntil);
+    }
     instance.checks().stream()
         .filter(report -> report.isMaintenance() || check(report.id()).isPresent())
         .forEach(again::putCheckReport);
@@ -106,6 +139,12 @@ record DefaultRegisteredService(
         key, origin, instance, checks, token, restored, value, handle);
   }
 
+  /** Returns a copy with a drain that ends when the service has restarted, or at that time. */
+  DefaultRegisteredService restartingUntil(Instant until) {
+    return withInstance(InstanceBuilder.from(instance).drainingUntil(until).build())
+        .withRestarting(true);
+  }
+
   DefaultRegisteredService withHandle(RegistrationHandle value) {
     return new DefaultRegisteredService(
         key, origin, instance, checks, token, restored, restarting, Optional.of(value));
@@ -119,7 +158,7 @@ record DefaultRegisteredService(
     return restarting && described.drainingUntil().equals(instance.drainingUntil());
   }
 
-  /** Returns the instance to persist, omitting any drain that must not outlive this process. */
+  /** Returns the instance to persist, without a drain that is stored as a {@link StoredDrain}. */
   ServiceInstance storedInstance() {
     return restarting ? InstanceBuilder.from(instance).notDraining().build() : instance;
   }
@@ -189,20 +228,37 @@ record DefaultRegisteredService(
   }
 
   /**
-   * Returns a report for the given check, carrying over the status and output of any local check
-   * with the same ID.
+   * Returns a report for the given check, carrying over the status and output of any local check or
+   * saved result with the same ID.
    */
   CheckReport result(HealthCheck check) {
-    boolean runs = check(check.id()).isPresent();
-    return CheckState.first(check, runs ? instance.check(check.id()) : Optional.empty());
+    return CheckState.first(check, localResult(check.id()));
+  }
+
+  private Optional<CheckReport> localResult(String id) {
+    return check(id).isPresent() ? instance.check(id) : savedResult(id);
+  }
+
+  /** Returns the result of a script check that has not been defined again since a restart. */
+  Optional<CheckReport> savedResult(String id) {
+    return instance
+        .check(id)
+        .filter(result -> check(id).isEmpty() && StoredService.isOfScript(instance, result));
   }
 
   /** Returns a copy with the latest results of the service's checks. */
   DefaultRegisteredService withResultsOf(DefaultRegisteredService latest) {
     ServiceInstance current = instance;
     for (HealthCheck check : checks) {
-      if (latest.check(check.id()).isPresent()) {
+      if (latest.localResult(check.id()).isPresent()) {
         current = InstanceBuilder.from(current).putCheckReport(latest.result(check)).build();
+      }
+    }
+    for (CheckReport report : instance.checks()) {
+      Optional<CheckReport> saved =
+          savedResult(report.id()).flatMap(_ -> latest.savedResult(report.id()));
+      if (saved.isPresent()) {
+        current = InstanceBuilder.from(current).putCheckReport(saved.get()).build();
       }
     }
     return withInstance(current);

@@ -54,6 +54,12 @@ public interface ManagedRegistry extends ServiceRegistry {
   /** Returns the last results of the node checks, including the node's maintenance check. */
   List<CheckReport> nodeChecks();
 
+  /**
+   * Returns a message for the operator if changes are in effect that the disk has not accepted yet,
+   * so that a restart would undo them.
+   */
+  Optional<String> unsavedChanges();
+
   /** Like {@link #registerAsync(ServiceInstance, HealthCheck...)}, with the checks in a list. */
   CompletableFuture<Void> registerAsync(ServiceInstance instance, List<HealthCheck> checks);
 

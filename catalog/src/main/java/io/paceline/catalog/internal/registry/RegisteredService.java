@@ -13,6 +13,9 @@ public interface RegisteredService {
   /** The special service ID that refers to the node itself. */
   String NODE = "";
 
+  /** The start of the ID of the check that makes a service a lease. The service's ID follows. */
+  String LEASE_CHECK_PREFIX = "_lease:";
+
   /**
    * The maximum number of local checks per service. The number is limited because all results must
    * fit in the service's record.

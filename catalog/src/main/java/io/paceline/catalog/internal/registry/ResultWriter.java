@@ -1,13 +1,21 @@
 package io.paceline.catalog.internal.registry;
 
+import static java.util.Objects.requireNonNullElse;
+
+import io.paceline.common.internal.validation.DisplayText;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,7 +29,8 @@ import org.slf4j.LoggerFactory;
  * </pre>
  *
  * <p>Results are published before they are stored, because a full or slow disk must not hide that a
- * service is critical (rule R6).
+ * service is critical (rule R6). This class also retries the write of a change that was published
+ * without it; see {@link Durability}.
  */
 final class ResultWriter {
   private static final Logger log = LoggerFactory.getLogger(ResultWriter.class);
@@ -40,6 +49,9 @@ final class ResultWriter {
   private static final long MAX_RENEWAL_MILLIS = 15_000;
 
   private static final Duration STORE_RETRY = Duration.ofSeconds(5);
+
+  /** How many services a message names. */
+  private static final int MAX_NAMED = 5;
 
   /**
    * How long to defer publishing a result when only its output has changed (Consul: {@code
@@ -61,6 +73,11 @@ final class ResultWriter {
   private boolean renewalsDue;
 
   private boolean failureLogged;
+
+  /** The services whose changes the disk has refused. None is new, so their number is bounded. */
+  private final Set<String> unsavedIds = new LinkedHashSet<>();
+
+  private volatile Optional<String> unsavedChanges = Optional.empty();
 
   /**
    * Creates a writer with nothing to store.
@@ -130,6 +147,48 @@ final class ResultWriter {
 
   void onWritten() {
     failureLogged = false;
+    if (!unsavedIds.isEmpty()) {
+      log.info("saved the changes that the data directory had refused");
+      unsavedIds.clear();
+      unsavedChanges = Optional.empty();
+    }
+  }
+
+  /** Handles a change that has been published without an attempt to write it. */
+  void onWriteSkipped() {
+    storeIn(STORE_DELAY);
+  }
+
+  /** Handles changes that take effect although the disk did not accept them. */
+  void onUnsaved(Collection<String> serviceIds, Throwable cause) {
+    if (unsavedIds.addAll(serviceIds)) {
+      String names =
+          unsavedIds.stream()
+              .map(id -> id.equals(RegisteredService.NODE) ? "the node" : id)
+              .limit(MAX_NAMED)
+              .collect(Collectors.joining(", "));
+      String more =
+          unsavedIds.size() > MAX_NAMED ? " and " + (unsavedIds.size() - MAX_NAMED) + " more" : "";
+      String message =
+          ("could not save a change to %s in the data directory (%s); it is in effect and the write"
+                  + " is retried, but a restart before then would undo it, and bring back an"
+                  + " instance that was taken out of traffic")
+              .formatted(DisplayText.excerpt(names) + more, reason(cause));
+      if (unsavedChanges.isEmpty()) {
+        log.warn("{}", message);
+      }
+      unsavedChanges = Optional.of(message);
+    }
+  }
+
+  /** See {@link ManagedRegistry#unsavedChanges}. Thread-safe. */
+  Optional<String> unsavedChanges() {
+    return unsavedChanges;
+  }
+
+  /** The backend's own message is meant for a caller whose change was refused. */
+  private static String reason(Throwable failure) {
+    return String.valueOf(requireNonNullElse(failure.getCause(), failure).getMessage());
   }
 
   /** Handles a write with results that was abandoned before it reached the disk. */
@@ -142,8 +201,8 @@ final class ResultWriter {
     if (!failureLogged) {
       failureLogged = true;
       log.warn(
-          "could not store the check results; retrying until the data directory is writable again: {}",
-          cause.getMessage());
+          "could not store the registrations and check results; retrying until the data directory is writable again: {}",
+          reason(cause));
     }
     storeIn(STORE_RETRY);
   }

@@ -1,5 +1,7 @@
 package io.paceline.http.internal.agent;
 
+import static io.paceline.catalog.internal.registry.RegisteredService.LEASE_CHECK_PREFIX;
+
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.internal.registry.ManagedRegistry;
@@ -49,7 +51,6 @@ import org.slf4j.LoggerFactory;
 public final class LeaseApi {
   private static final Logger log = LoggerFactory.getLogger(LeaseApi.class);
 
-  private static final String CHECK_PREFIX = "_lease:";
   private static final Duration MAX_HOLD_TIME = Duration.ofSeconds(5);
   private static final Duration TTL = Duration.ofSeconds(15);
   private static final Duration REMOVE_AFTER = Duration.ofMinutes(1);
@@ -101,7 +102,7 @@ public final class LeaseApi {
     ServiceInstance instance = ConsulJson.readRequest(call.body(), LeaseJson.class).toInstance();
     HealthCheck lease =
         HealthCheck.ttl(TTL)
-            .id(CHECK_PREFIX + instance.id())
+            .id(LEASE_CHECK_PREFIX + instance.id())
             .name("Application is connected to its agent")
             .initialStatus(HealthStatus.PASSING)
             .deregisterAfter(REMOVE_AFTER)
@@ -177,7 +178,7 @@ public final class LeaseApi {
 
   private Optional<RegisteredCheck> lease(String id) {
     return registry
-        .check(CHECK_PREFIX + id)
+        .check(LEASE_CHECK_PREFIX + id)
         .filter(lease -> lease.serviceId().equals(id) && lease.check().isTtl());
   }
 
@@ -216,7 +217,7 @@ public final class LeaseApi {
    */
   private boolean hasLeases() {
     return registry.registrations().stream()
-        .flatMap(instance -> instance.check(CHECK_PREFIX + instance.id()).stream())
+        .flatMap(instance -> instance.check(LEASE_CHECK_PREFIX + instance.id()).stream())
         .anyMatch(lease -> lease.status() == HealthStatus.PASSING);
   }
 }
