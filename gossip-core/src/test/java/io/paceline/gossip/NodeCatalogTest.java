@@ -10,6 +10,9 @@ import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.balancer.ServiceChooser;
+import io.paceline.catalog.internal.registry.ManagedRegistry;
+import io.paceline.catalog.internal.registry.RegisteredService;
+import io.paceline.catalog.internal.registry.RegistryTransaction;
 import io.paceline.catalog.internal.snapshot.InstanceBuilder;
 import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.HealthCheck;
@@ -32,6 +35,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -362,7 +366,8 @@ final class NodeCatalogTest {
    * fails.
    */
   @Test
-  void a_change_that_cannot_be_stored_is_not_replicated(@TempDir Path directory) throws Exception {
+  void a_definition_that_cannot_be_stored_is_not_replicated(@TempDir Path directory)
+      throws Exception {
     GossipNode owner = start("owner", Optional.of(directory));
     owner.registry().registerAsync(web()).join();
     Path obstacle = Files.createDirectories(directory.resolve("registrations.new/x"));
@@ -370,13 +375,56 @@ final class NodeCatalogTest {
             () -> owner.registry().registerAsync(web().toBuilder().port(81).build()).join())
         .hasCauseInstanceOf(IOException.class)
         .hasMessageContaining("nothing was changed");
-    assertThatThrownBy(() -> owner.registry().deregister("web").join())
-        .hasCauseInstanceOf(IOException.class);
     assertThat(shown(owner).port()).isEqualTo(80);
     assertThat(owner.registry().registrations()).containsExactly(shown(owner));
     Files.delete(obstacle);
     owner.registry().registerAsync(web().toBuilder().port(82).build()).join();
     assertThat(shown(owner).port()).isEqualTo(82);
+  }
+
+  @Test
+  void a_service_at_its_size_limit_can_be_taken_out_of_traffic() throws Exception {
+    GossipNode owner = start("owner", Optional.empty());
+    GossipNode peer = peerOf(owner);
+    ManagedRegistry registry = (ManagedRegistry) owner.registry();
+    int limit = 32_768;
+    while (registry.registerAsync(padded(limit)).handle((_, refusal) -> refusal != null).join()) {
+      limit--;
+    }
+    ServiceInstance tooLarge = padded(limit + 1);
+    ServiceInstance whole = shown(owner);
+
+    registry.drain("web", TIMEOUT).join();
+    assertThat(shown(peer).drainingUntil()).isPresent();
+    registry.beginMaintenance("web", "").join();
+    changeNode(
+        registry, change -> change.beginMaintenance(RegisteredService.NODE, "r".repeat(900)));
+
+    await().until(() -> shown(peer).checks().size() == 2);
+    assertThat(shown(peer).health()).isEqualTo(HealthStatus.CRITICAL);
+    assertThat(shown(peer).tags()).containsExactly("v1");
+    assertThat(shown(peer).meta()).containsOnlyKeys("version");
+    assertThatThrownBy(() -> registry.registerAsync(tooLarge).join())
+        .hasMessageContaining("at most 32768");
+
+    changeNode(registry, change -> change.endMaintenance(RegisteredService.NODE));
+    registry.endMaintenance("web").join();
+    registry.registerAsync(padded(limit)).join();
+    await().until(() -> shown(peer).equals(whole));
+  }
+
+  private static ServiceInstance padded(int bytes) {
+    return web().toBuilder().tags("v1").meta("version", "1").meta("pad", "p".repeat(bytes)).build();
+  }
+
+  private static void changeNode(ManagedRegistry registry, Consumer<RegistryTransaction> change) {
+    registry
+        .change(
+            transaction -> {
+              change.accept(transaction);
+              return true;
+            })
+        .join();
   }
 
   @Test

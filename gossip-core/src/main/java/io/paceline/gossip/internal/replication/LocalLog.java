@@ -3,7 +3,6 @@ package io.paceline.gossip.internal.replication;
 import static java.util.stream.Collectors.toSet;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.internal.snapshot.InstanceBuilder;
 import io.paceline.common.internal.memory.HeapAccount;
@@ -16,6 +15,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * This node's own log and its current epoch.
@@ -220,34 +220,44 @@ final class LocalLog {
     /**
      * Encodes a service and adds it to the projected size. If the health check output does not fit,
      * it is dropped and only the status is kept. Otherwise a long error message could leave a
-     * failing service marked healthy.
+     * failing service marked healthy. For the same reason, {@link ShortRecords} makes room for a
+     * drain or maintenance mode, which may also exceed the heap's limit by their few bytes.
      */
     Encoded put(ServiceInstance instance) {
       ServiceInstance localInstance = InstanceBuilder.from(instance).node(node).build();
       // Never set the limit below current usage. A status change needs no extra memory and must
       // succeed even if the log is already over its limit.
       long maxHeapBytes = Math.max(config.maxLocalHeapBytes(), heapBytes);
+      CatalogRecord held = log.record(localInstance.id());
       remove(localInstance.id());
       services++;
-      if (log.record(localInstance.id()) == null) {
+      if (held == null) {
         // Include the ID, because peers count it toward the size limit.
         bytes += CatalogRecord.tombstone(localInstance.id(), 0).bytes();
       }
       Bytes body = RecordCodec.encode(localInstance);
-      long free = config.maxOwnerBytes() - bytes - reserved.bytes;
-      if (body.size() > Math.min(CatalogLimits.RECORD_BYTES, free)
-          || heapBytes + heapBytes(localInstance, body) > maxHeapBytes) {
-        List<CheckReport> silent =
-            localInstance.checks().stream()
-                .map(check -> check.toBuilder().output("").build())
-                .toList();
-        body = RecordCodec.encode(InstanceBuilder.from(localInstance).checkReports(silent).build());
+      long room =
+          Math.min(CatalogLimits.RECORD_BYTES, config.maxOwnerBytes() - bytes - reserved.bytes);
+      Predicate<Bytes> fits =
+          form -> form.size() <= room && heapBytes + heapBytes(localInstance, form) <= maxHeapBytes;
+      if (!fits.test(body)) {
+        body = RecordCodec.encode(ShortRecords.withoutOutputs(localInstance));
+      }
+      boolean onlyWithdraws = false;
+      if (!fits.test(body)) {
+        Bytes registered = RecordCodec.encode(ShortRecords.asRegistered(localInstance));
+        if (registered.size() < body.size()) {
+          onlyWithdraws = held != null && registered.size() <= held.body().size();
+          if (onlyWithdraws || fits.test(registered)) {
+            body = RecordCodec.encode(ShortRecords.shortest(localInstance));
+          }
+        }
       }
       bytes += body.size();
       requireLimits(localInstance.id(), body);
       ServiceInstance replicated = asReplicated(localInstance, body);
       heapBytes += heapBytes(replicated, body);
-      if (heapBytes > maxHeapBytes) {
+      if (heapBytes > maxHeapBytes && !onlyWithdraws) {
         throw new IllegalArgumentException(
             "the services of this node would take %s bytes of memory, its heap allows %s"
                 .formatted(heapBytes, config.maxLocalHeapBytes()));

@@ -18,6 +18,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -148,6 +149,26 @@ class CatalogBoundsTest {
   private static ServiceInstance checked(String service, HealthStatus status, String output) {
     CheckReport check = CheckReport.builder("up", status).output(output).build();
     return InstanceBuilder.of(service).port(0).node("owner").putCheckReport(check).build();
+  }
+
+  @Test
+  void a_node_at_its_heap_limit_can_still_enter_maintenance_mode() {
+    Node small =
+        cluster.start(
+            "small", 0, true, new ReplicationConfig(ENOUGH, 16 << 20, 256L << 20, 20_000));
+    assertThatThrownBy(
+            () -> IntStream.range(0, ENOUGH).forEach(i -> small.register("web", "w" + i)))
+        .hasMessageContaining("its heap allows");
+    CheckReport maintenance =
+        CheckReport.builder("_node_maintenance", HealthStatus.CRITICAL).type("maintenance").build();
+
+    for (ServiceInstance instance : List.copyOf(small.registrations())) {
+      small.register(InstanceBuilder.from(instance).putCheckReport(maintenance).build());
+    }
+
+    assertThat(small.registrations())
+        .isNotEmpty()
+        .allMatch(instance -> instance.health() == HealthStatus.CRITICAL);
   }
 
   @Test
