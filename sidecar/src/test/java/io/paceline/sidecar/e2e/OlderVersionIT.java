@@ -6,12 +6,10 @@ import static org.awaitility.Awaitility.await;
 import io.paceline.testing.Extended;
 import io.paceline.testing.Http;
 import io.paceline.testing.Ports;
-import io.paceline.testing.Repository;
 import io.paceline.testing.agent.PacelineJar;
 import io.paceline.testing.agent.PacelineJar.Result;
 import io.paceline.testing.agent.RunningAgent;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,16 +20,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Upgrades three agents from an older commit under traffic, and rolls them back. The environment
- * variable {@code UPGRADE_FROM} selects the commit, which the test builds with Git and Maven.
- */
+/** Upgrades three agents from the {@link OlderRelease} under traffic, and rolls them back. */
 @Extended
 @Tag("upgrade")
 final class OlderVersionIT {
-  /** The default is the last release, as in {@code .ci/extended}. */
-  private static final String COMMIT = System.getenv().getOrDefault("UPGRADE_FROM", "70a88277d");
-
   /** Registers an instance that is critical unless the stored result of its check is restored. */
   private static final String WEB =
       """
@@ -55,7 +47,7 @@ final class OlderVersionIT {
 
   @Test
   void an_upgrade_and_a_rollback_lose_no_instance_and_no_key() throws IOException {
-    Path older = build(COMMIT);
+    Path older = OlderRelease.jar(directory);
     Path key = newKey("first");
     for (int i = 0; i < 3; i++) {
       startWithServices(older, i, key);
@@ -80,20 +72,6 @@ final class OlderVersionIT {
     for (RunningAgent agent : agents) {
       assertThat(agent.log()).doesNotContain("member-failed", "[ERROR]");
     }
-  }
-
-  /** Returns the jar of a commit, which stays in {@code target} for later runs. */
-  private Path build(String commit) throws IOException {
-    String id = run(Repository.ROOT, "git", "rev-parse", "--verify", commit + "^{commit}").strip();
-    Path jar = Repository.ROOT.resolve("sidecar/target/older-" + id + ".jar");
-    if (!Files.exists(jar)) {
-      Path source = Files.createDirectory(directory.resolve("source"));
-      run(Repository.ROOT, "git", "archive", "--output", source + ".tar", id);
-      run(source, "tar", "-xf", source + ".tar");
-      run(source, "mvn", "-B", "-q", "package", "-Dmaven.test.skip", "-pl", "sidecar", "-am");
-      Files.move(source.resolve("sidecar/target/paceline.jar"), jar);
-    }
-    return jar;
   }
 
   /** Starts an agent that has one healthy instance of {@code web}, and one in maintenance. */
@@ -126,7 +104,7 @@ final class OlderVersionIT {
 
   /** Restarts an agent with SIGINT, as the systemd unit does. */
   private void restart(int index, Path jar) {
-    run(directory, "kill", "-INT", Long.toString(agents.get(index).pid()));
+    PacelineJar.succeed(new ProcessBuilder("kill", "-INT", Long.toString(agents.get(index).pid())));
     assertThat(agents.get(index).awaitEnd()).isZero();
     agents.set(index, start(index, jar));
     agents.get(index).awaitReady();
@@ -166,9 +144,5 @@ final class OlderVersionIT {
     Result result = agents.get(0).cli(words);
     assertThat(result.exitCode()).as("%s", result).isZero();
     return result.out();
-  }
-
-  private static String run(Path folder, String... command) {
-    return PacelineJar.succeed(new ProcessBuilder(command).directory(folder.toFile()));
   }
 }
