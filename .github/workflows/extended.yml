@@ -18,11 +18,11 @@ jobs:
     timeout-minutes: 90
     # The programs are Debian's packages, and the tests create namespaces and containers. Kubernetes needs the machine's root cgroup.
     container:
-      image: debian:12
+      image: debian:12 # .ci/install-peers relies on its packages, such as serf 0.9.4
       options: --privileged --init --cgroupns=host
     steps:
       - run: apt-get update && apt-get install -y bzip2 ca-certificates git procps
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0 # the part "upgrade" builds an older commit
       - run: git config --global --add safe.directory "$PWD" # the container's user does not own the checkout
@@ -32,7 +32,7 @@ jobs:
       - run: .ci/extended ${{ matrix.part }}
       # Each night has new seeds, so a rerun would not produce these files again.
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: ${{ matrix.part }}
           path: |
@@ -45,12 +45,8 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 20
     steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-java@v5
-        with:
-          distribution: temurin
-          java-version: 25
-          cache: maven
+      - uses: actions/checkout@v7
+      - uses: ./.github/actions/setup-build
       - run: mvn -B verify -Pconsul-docker -pl consul-agentless/ecwid -am
 
   # Not a part of .ci/extended, because its result depends on an online database.
@@ -58,13 +54,9 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 20
     steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-java@v5
-        with:
-          distribution: temurin
-          java-version: 25
-          cache: maven
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: actions/checkout@v7
+      - uses: ./.github/actions/setup-build
+      - uses: mamba-org/setup-micromamba@v3
       - run: micromamba create -qy -p "$RUNNER_TEMP/osv" --override-channels -c conda-forge osv-scanner=2.2.2
       # The agent and each published module get a bill of materials. The root's would add the examples and the test tools.
       - run: mvn -B -T1 verify -Prelease -Dmaven.test.skip -Dmaven.javadoc.skip -Dgpg.skip
