@@ -6,9 +6,12 @@ import static org.awaitility.Awaitility.await;
 import com.sun.net.httpserver.HttpServer;
 import io.paceline.catalog.internal.snapshot.InstanceBuilder;
 import io.paceline.dns.internal.server.UnicastServer;
+import io.paceline.testing.ChildProcess;
 import io.paceline.testing.Interop;
 import io.paceline.testing.MarkdownPage;
+import io.paceline.testing.Ports;
 import io.paceline.testing.RealProgram;
+import io.paceline.testing.Repository;
 import io.paceline.testing.fakes.FakeSource;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -24,6 +27,7 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -131,6 +135,35 @@ class DocumentedClientsInteropTest {
     assertThat(python(script)).contains("called " + FIRST + " " + SECOND);
   }
 
+  /** With its default of one lookup in 30 s, grpc-go would need 90 s to follow. */
+  @Test
+  @Timeout(60)
+  void grpc_go_follows_a_rolling_deployment_without_a_failed_call() throws IOException {
+    assertThat(Repository.ROOT.resolve("tests/peers/grpc-go/main.go"))
+        .content()
+        .containsIgnoringWhitespaces(example("gRPC", "go"));
+    int port = Ports.free();
+    ChildProcess server = grpcGo("serve", FIRST + ":" + port).awaitOutput("listening");
+    InstanceBuilder instance = web(FIRST, port);
+    catalog.instance(instance);
+    ChildProcess client =
+        grpcGo("call", "dns://127.0.0.1:%d/web.service.consul:%d".formatted(dnsPort, port));
+    client.awaitOutput("called " + FIRST);
+
+    for (String address : List.of(SECOND, "127.0.0.4", "127.0.0.5")) {
+      ChildProcess next = grpcGo("serve", address + ":" + port).awaitOutput("listening");
+      catalog.instance(web(address, port));
+      client.awaitOutput("called " + address);
+      catalog.remove(instance.build());
+      server.terminate();
+      assertThat(server.awaitExit()).isZero();
+      server = next;
+      instance = web(address, port);
+    }
+
+    assertThat(client.output()).doesNotContain("failed");
+  }
+
   @Test
   void mongodb_driver_connects_to_every_instance_if_the_name_has_the_datacenter()
       throws IOException {
@@ -213,6 +246,13 @@ class DocumentedClientsInteropTest {
           process.destroy();
           process.waitFor();
         });
+  }
+
+  private ChildProcess grpcGo(String role, String address) throws IOException {
+    var command = new ProcessBuilder(RealProgram.GRPC_GO.path().toString(), role, address);
+    ChildProcess process = ChildProcess.start(command, Files.createTempFile(folder, role, ".log"));
+    started.push(process::kill);
+    return process;
   }
 
   private static String python(String script) throws IOException {

@@ -25,7 +25,7 @@ public enum RealProgram {
   NOMAD("nomad", "1.6.3", "NOMAD_BIN"),
   TRAEFIK("traefik", "3.7.1", "TRAEFIK_BIN"),
   /** A plain memberlist member, without Serf. The program is in {@code tests/peers}. */
-  MEMBERLIST("memberlist", "0.5.2", "MEMBERLIST_BIN"),
+  MEMBERLIST("memberlist", "0.7.0", "MEMBERLIST_BIN"),
   DIG("dig", "any", "DIG_BIN"),
   DNSMASQ("dnsmasq", "any", "DNSMASQ_BIN"),
   UNBOUND("unbound", "any", "UNBOUND_BIN"),
@@ -37,6 +37,9 @@ public enum RealProgram {
   NGINX("nginx", "1.31.1", "NGINX_BIN"),
   /** A Python interpreter with grpcio, pymongo and dnspython. */
   PYTHON_CLIENTS("python-clients", "2", "PYTHON_CLIENTS_BIN"),
+  /** A gRPC client and server in Go. The program is in {@code tests/peers}. */
+  GRPC_GO("grpc-go", "1.86.0", "GRPC_GO_BIN"),
+  GO("go", "any", "GO_BIN"),
   PROMTOOL("promtool", "any", "PROMTOOL_BIN"),
   /** Prometheus from conda-forge. The Debian build lacks Consul discovery. */
   PROMETHEUS("prometheus", "2.34.0", "PROMETHEUS_BIN"),
