@@ -425,9 +425,36 @@ class AgentConsulInteropTest {
       awaitTrue(() -> dig(agent, "+short", "f.node.dc2.consul", "A").equals("10.2.0.1\n"));
       assertThat(dig(agent, "far")).as("no failover").isEmpty();
 
+      assertServicesOfDc2AreListed(far, agent);
+
       far.kill();
+      assertThat(Agents.run(agent, "services --dc dc2 other").err()).contains("could not read");
       assertThat(dig(agent, "+comments", "other.service.dc2.consul", "A")).contains("SERVFAIL");
     }
+  }
+
+  private static void assertServicesOfDc2AreListed(ConsulProcess far, Agent agent)
+      throws Exception {
+    far.put(
+        "/v1/catalog/register",
+        """
+        {"Node": "g", "Address": "10.2.0.2", "Service": {"Service": "far", "Port": 72},
+         "Check": {"Name": "up", "ServiceID": "far", "Status": "critical"}}
+        """);
+    for (String command : List.of("services --dc dc2", "services --dc DC2 far absent")) {
+      await()
+          .untilAsserted(
+              () ->
+                  assertThat(Agents.run(agent, command).out())
+                      .containsPattern("10.2.0.1:72 +passing +yes")
+                      .containsPattern("10.2.0.2:72 +critical")
+                      .doesNotContain("legacy"));
+    }
+    assertThat(get(agent, "/v1/paceline/choose/far?dc=dc2"))
+        .contains("10.2.0.1")
+        .doesNotContain("10.2.0.2");
+    assertThat(get(agent, "/v1/paceline/services?dc=dc2&index=1")).contains("do not work");
+    assertThat(Agents.run(agent, "services --dc dc3").err()).contains("No path to datacenter");
   }
 
   @Test

@@ -25,6 +25,12 @@ public interface ForwardedLookups {
   /** Returns the instances of a service, regardless of health. */
   CompletableFuture<List<ServiceEntry>> service(String datacenter, String name);
 
+  /**
+   * Returns the instances of all services, regardless of health. This can take as long as a request
+   * to Consul may, because the response has the datacenter's whole catalog.
+   */
+  CompletableFuture<List<ServiceEntry>> instances(String datacenter);
+
   /** Returns the node with the given name. */
   CompletableFuture<Optional<NodeEntry>> node(String datacenter, String name);
 

@@ -1,5 +1,6 @@
 package io.paceline.consul.internal.read;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.groupingBy;
 
 import io.paceline.catalog.CheckReport;
@@ -7,11 +8,17 @@ import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.internal.snapshot.NodeChecks;
 import io.paceline.common.internal.validation.Names;
+import io.paceline.consul.ConsulException;
+import io.paceline.consul.ConsulException.Kind;
 import io.paceline.consul.internal.json.CheckJson;
 import io.paceline.consul.internal.json.NodeInfoJson;
 import io.paceline.consul.internal.json.ServiceJson;
 import io.paceline.consul.internal.mapping.HealthResponse;
 import io.paceline.consul.internal.mapping.ServiceMeta;
+import io.paceline.consul.internal.message.ConsulResponse;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.Reader;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -26,18 +33,32 @@ import org.slf4j.LoggerFactory;
 final class NodeDump {
   private static final Logger log = LoggerFactory.getLogger(NodeDump.class);
 
+  /** The endpoint's path after {@code /v1}. */
+  static final List<String> PATH = List.of("internal", "ui", "nodes");
+
   private final String datacenter;
   private final Map<ServiceEntry, ServiceEntry> known = new HashMap<>();
   private final List<ServiceEntry> entries = new ArrayList<>();
   private final List<NodeEntry> nodes = new ArrayList<>();
 
-  /**
-   * Creates a decoder that reuses unchanged entries from the previous response, to avoid keeping
-   * two copies of the catalog in memory.
-   */
-  NodeDump(String datacenter, List<ServiceEntry> previous) {
+  private NodeDump(String datacenter, List<ServiceEntry> previous) {
     this.datacenter = datacenter;
     previous.forEach(entry -> known.put(entry, entry));
+  }
+
+  /**
+   * Decodes a response. It reuses unchanged entries from the previous one, to avoid keeping two
+   * copies of the catalog in memory.
+   */
+  static NodeDump of(ConsulResponse response, String datacenter, List<ServiceEntry> previous)
+      throws ConsulException {
+    NodeDump dump = new NodeDump(datacenter, previous);
+    try (Reader body = new InputStreamReader(response.open(), UTF_8)) {
+      HealthResponse.forEach(body, NodeInfoJson.class, dump::add);
+    } catch (IOException e) {
+      throw new ConsulException(Kind.BAD_RESPONSE, "not a list of nodes: " + e.getMessage(), e);
+    }
+    return dump;
   }
 
   List<ServiceEntry> entries() {
@@ -53,7 +74,7 @@ final class NodeDump {
   }
 
   /** Adds a node and its instances, unless it was imported from a peered cluster. */
-  void add(NodeInfoJson json) {
+  private void add(NodeInfoJson json) {
     if (json.peerName().isEmpty()) {
       skipIfInvalid(() -> add(json.in(datacenter).toEntry(), json));
     }

@@ -11,6 +11,7 @@ import io.paceline.http.internal.access.Permission;
 import io.paceline.http.internal.blocking.BlockingQueries;
 import io.paceline.http.internal.local.LocalAgent;
 import io.paceline.http.internal.routing.HttpCall;
+import io.paceline.http.internal.routing.HttpHandler;
 import io.paceline.http.internal.routing.HttpProblem;
 import io.paceline.http.internal.routing.HttpReply;
 import io.paceline.http.internal.routing.Router;
@@ -31,16 +32,28 @@ public final class PacelineApi {
 
   public void addTo(Router.Builder routes) {
     LoadingReads loading = new LoadingReads(agent);
+    FederatedReads federated = new FederatedReads(agent);
+    HttpHandler services =
+        call ->
+            blocking.answer(
+                call, asked -> services(new CatalogRead(asked, agent)), now -> inputs(call, now));
+    HttpHandler choose =
+        call -> CompletableFuture.completedStage(choose(call, new CatalogRead(call, agent)));
     routes
         .get(
             "/v1/paceline/services",
             Permission.READ,
-            loading.ofNamed(
-                call -> blocking.answer(call, this::services, now -> inputs(call, now))))
+            federated.orElse(
+                loading.ofNamed(services),
+                call -> call.parameters("service"),
+                (_, read) -> services(read)))
         .get(
             "/v1/paceline/choose/",
             Permission.READ,
-            loading.ofService(call -> CompletableFuture.completedStage(choose(call))));
+            federated.orElse(
+                loading.ofService(choose),
+                call -> List.of(call.requireRest("service name")),
+                PacelineApi::choose));
   }
 
   private static Object inputs(HttpCall call, CatalogSnapshot catalog) {
@@ -51,8 +64,7 @@ public final class PacelineApi {
   }
 
   /** Returns several services in one response. Consul needs one request per service. */
-  private HttpReply services(HttpCall call) {
-    CatalogRead read = new CatalogRead(call, agent);
+  private static HttpReply services(CatalogRead read) {
     List<ServiceEntry> entries = read.named();
     return read.replyOfNamed(entries, json(entries));
   }
@@ -67,10 +79,9 @@ public final class PacelineApi {
    * applies the same selector as the Java API and DNS. Blocking queries are not supported, because
    * each request makes a new selection.
    */
-  private HttpReply choose(HttpCall call) {
+  private static HttpReply choose(HttpCall call, CatalogRead read) {
     String name = call.requireRest("service name");
     SelectionPolicy policy = policy(call);
-    CatalogRead read = new CatalogRead(call, agent);
     List<ServiceEntry> chosen =
         InstanceSelector.select(read.service(name), policy, context(call, read))
             .shuffled(max(call), ThreadLocalRandom.current());

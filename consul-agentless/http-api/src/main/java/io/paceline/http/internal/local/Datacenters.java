@@ -3,6 +3,7 @@ package io.paceline.http.internal.local;
 import io.paceline.common.internal.validation.Names;
 import io.paceline.http.internal.routing.HttpCall;
 import io.paceline.http.internal.routing.HttpProblem;
+import java.util.List;
 
 /** Resolves the {@code ?dc=} parameter, which names a {@code dc} tag in the gossip pool. */
 public final class Datacenters {
@@ -27,6 +28,14 @@ public final class Datacenters {
     return isLocal(name, agent)
         || agent.poolDatacenters().of(agent.catalog()).stream()
             .anyMatch(each -> Names.equal(each, name));
+  }
+
+  /** Returns the datacenter's name as the list spells it, or throws if the list lacks it. */
+  public static String requireAmong(List<String> known, String name) {
+    return known.stream()
+        .filter(each -> Names.equal(each, name))
+        .findFirst()
+        .orElseThrow(Datacenters::noPath);
   }
 
   /** Rejects writes to any datacenter other than the local one. */
