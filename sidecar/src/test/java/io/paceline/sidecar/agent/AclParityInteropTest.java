@@ -364,7 +364,12 @@ class AclParityInteropTest {
     try (Paceline client =
         Paceline.builder().agent(paceline()).agent(c -> c.token(token("shop"))).start()) {
       client.register("shop", 8080);
-      await().until(() -> client.catalog().lookup("shop").entries().size() == 1);
+      await()
+          .until(
+              () -> send(paceline(), ROOT, "GET health/service/shop", "").body().contains("8080"));
+      // The agent has no default token, so its applications see what the anonymous token sees.
+      await()
+          .until(() -> client.catalog().lookup("shop").freshness().reason().contains("ACLs deny"));
     }
   }
 

@@ -21,12 +21,17 @@ final class EmptyLookupWarning {
   }
 
   void onEmptyResult(ConsulResponse.Headers headers) {
-    if (!logged && servers.kind().hasAnonymousToken() && servers.mayHideFromLookups(headers)) {
+    if (!logged
+        && servers.kind().hasAnonymousToken()
+        && servers.config().looksUpAnonymously()
+        && servers.mayHideFromLookups(headers)) {
       logged = true;
+      boolean isAgent = servers.config().lacksDefaultToken();
       log.warn(
-          "a lookup in Consul was empty, possibly because its ACLs deny by default and this process"
-              + " has no token; set 'consul-token-file', or let the anonymous token read the"
-              + " service and its nodes (logged once)");
+          "a lookup in Consul was empty, possibly because its ACLs deny by default and this {}; set"
+              + " '{}', or let the anonymous token read the service and its nodes (logged once)",
+          isAgent ? "agent has no default token" : "process has no token",
+          isAgent ? "consul-default-token-file" : "consul-token-file");
     }
   }
 }

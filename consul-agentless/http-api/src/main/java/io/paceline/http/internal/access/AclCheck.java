@@ -1,6 +1,6 @@
 package io.paceline.http.internal.access;
 
-import io.paceline.consul.internal.proxy.AclPermission;
+import io.paceline.consul.internal.message.AclPermission;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;

@@ -16,7 +16,7 @@ import io.paceline.consul.internal.json.ConsulJson;
 import io.paceline.consul.internal.json.JsonText;
 import io.paceline.consul.internal.json.NullIfEmpty;
 import io.paceline.consul.internal.json.RawJson;
-import io.paceline.consul.internal.proxy.AclPermission;
+import io.paceline.consul.internal.message.AclPermission;
 import io.paceline.http.internal.access.Permission;
 import io.paceline.http.internal.blocking.BlockingQueries;
 import io.paceline.http.internal.blocking.ContentHash;

@@ -9,7 +9,7 @@ import io.paceline.catalog.registry.CheckResult;
 import io.paceline.consul.internal.json.CheckJson;
 import io.paceline.consul.internal.json.CheckTypeJson;
 import io.paceline.consul.internal.json.ConsulJson;
-import io.paceline.consul.internal.proxy.AclPermission;
+import io.paceline.consul.internal.message.AclPermission;
 import io.paceline.http.internal.access.AclCheck;
 import io.paceline.http.internal.access.Permission;
 import io.paceline.http.internal.checks.CheckTargets;

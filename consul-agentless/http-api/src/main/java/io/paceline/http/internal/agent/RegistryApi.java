@@ -5,7 +5,7 @@ import io.paceline.catalog.internal.registry.ManagedRegistry;
 import io.paceline.consul.internal.json.AgentServiceJson;
 import io.paceline.consul.internal.json.ConsulJson;
 import io.paceline.consul.internal.json.ServiceDefinitionJson;
-import io.paceline.consul.internal.proxy.AclPermission;
+import io.paceline.consul.internal.message.AclPermission;
 import io.paceline.http.internal.access.Permission;
 import io.paceline.http.internal.checks.CheckTargets;
 import io.paceline.http.internal.filter.ConsulFilters;

@@ -2,7 +2,7 @@ package io.paceline.http.internal.routing;
 
 import com.google.auto.value.AutoValue;
 import io.paceline.catalog.Bytes;
-import io.paceline.consul.internal.proxy.AclPermission;
+import io.paceline.consul.internal.message.AclPermission;
 import io.paceline.http.internal.access.Identity;
 import io.paceline.http.internal.access.Permission;
 import java.util.Collections;

@@ -1,4 +1,4 @@
-package io.paceline.consul.internal.proxy;
+package io.paceline.consul.internal.message;
 
 import io.paceline.consul.internal.json.AclAuthorizationJson;
 
@@ -16,7 +16,7 @@ public record AclPermission(String resource, String segment, String access) {
     return new AclPermission("node", name, "read");
   }
 
-  AclAuthorizationJson toJson() {
+  public AclAuthorizationJson toJson() {
     return new AclAuthorizationJson(resource, segment, access, null);
   }
 
