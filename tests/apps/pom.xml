@@ -77,7 +77,7 @@
       <id>boot-3</id>
       <properties>
         <boot.version>${spring-boot.version}</boot.version>
-        <cloud.version>2025.0.0</cloud.version>
+        <cloud.version>2025.0.3</cloud.version>
       </properties>
     </profile>
     <profile>

@@ -10,7 +10,7 @@ commonLabels: {}
 # Required. The name and tag of the image that you built from `deploy/docker/Dockerfile` and pushed.
 image: ""
 # An image with a shell. It prepares the data directory on the nodes, and runs `helm test`.
-busyboxImage: busybox:1.37
+busyboxImage: busybox:1.38
 # The pull policy for both images.
 imagePullPolicy: IfNotPresent
 # Pull secrets for a private registry. Create them in the release namespace and in each of `sidecar.namespaces`.

@@ -96,7 +96,7 @@ final class ChartFeatures {
         spec:
           containers:
             - name: orders
-              image: busybox:1.37
+              image: busybox:1.38
               command: [/opt/java/openjdk/bin/java, "-XX:TieredStopAtLevel=1", -cp, /opt/lib/*]
               args: [com.example.%1$s.%2$s, --spring.application.name=%1$s]
               resources: {requests: {cpu: 50m}}

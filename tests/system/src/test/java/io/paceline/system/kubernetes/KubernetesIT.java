@@ -374,7 +374,7 @@ class KubernetesIT {
       assertThat(i).as("pods that were started to reuse %s", lost).isLessThan(20);
       cluster.shell(
           """
-          kubectl run other-%d -l app=other --image busybox:1.37 --overrides '{"spec": {"nodeName": "n2"}}' -- httpd -f -p 8080
+          kubectl run other-%d -l app=other --image busybox:1.38 --overrides '{"spec": {"nodeName": "n2"}}' -- httpd -f -p 8080
           kubectl wait %s --for condition=Ready --timeout 3m
           """
               .formatted(i, others));

@@ -58,7 +58,7 @@ final class WebTraffic implements AutoCloseable {
   static void createPod(LocalKubernetes cluster, String node) {
     cluster.shell(
         """
-        kubectl run caller --image busybox:1.37 --overrides '{"spec": {"nodeName": "%s"}}' -- sleep 86400
+        kubectl run caller --image busybox:1.38 --overrides '{"spec": {"nodeName": "%s"}}' -- sleep 86400
         kubectl wait pod/caller --for condition=Ready --timeout 3m
         """
             .formatted(node));
