@@ -39,6 +39,7 @@ final class ConsulInstallation {
         """
             .formatted(managementToken, api));
     await().untilAsserted(() -> asOperator(server, "consul acl token read -self"));
+    createPolicy("reader", "");
     createPolicy("web", "service \"web\" { policy = \"write\" }");
   }
 
@@ -103,8 +104,8 @@ final class ConsulInstallation {
   }
 
   /**
-   * Creates a token with the given policy, which is either {@code web} (for the application) or a
-   * host name.
+   * Creates a token with the given policy, which is {@code web} (for the application), {@code
+   * reader} (for DNS) or a host name.
    */
   String createToken(String policy) {
     String secret = UUID.randomUUID().toString();

@@ -160,6 +160,8 @@ final class ProductionHostsIT {
     String heading = "Replace the agent on one host";
     host.sh("install -o paceline -m 600 /dev/null /etc/paceline/consul.token");
     host.write("/etc/paceline/consul.token", consul.createToken(host.name()));
+    host.sh("install -o paceline -m 600 /dev/null /etc/paceline/consul-default.token");
+    host.write("/etc/paceline/consul-default.token", consul.createToken("reader"));
     settings("consul", heading).forEach(lines -> configure(host, lines));
     consul.asOperator(host, "consul leave; systemctl disable --now consul");
     host.sh("systemctl enable --now paceline");
