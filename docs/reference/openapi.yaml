@@ -109,20 +109,23 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [Summary, Catalog, DNSNames, AgentAddress, Instances]
+                required: [Summary, Catalog, DNSNames, TagProblems, AgentAddress, Instances]
                 properties:
                   Summary: {$ref: '#/components/schemas/ServiceSummary'}
                   Catalog: {$ref: '#/components/schemas/Freshness', description: The freshness of this service.}
                   DNSNames:
                     type: array
-                    description: The names of the service and of up to 8 tags.
+                    description: The names of the service and of up to 8 tags, if programs can look them up.
                     items:
                       type: object
-                      required: [Name, Purpose, Instances]
+                      required: [Name, Purpose, Instances, Returned, Error]
                       properties:
-                        Name: {type: string, description: Escaped as in a zone file.}
+                        Name: {type: string}
                         Purpose: {type: string, description: The text may change.}
-                        Instances: {type: integer, description: How many instances the name returns.}
+                        Instances: {type: integer, description: How many instances the name selects.}
+                        Returned: {type: integer, description: "How many of them one answer has at most, because of the record limit."}
+                        Error: {type: string, description: "`NXDOMAIN`, `NODATA` or `SERVFAIL` if the name returns no instance, and otherwise empty."}
+                  TagProblems: {type: array, items: {type: string}, description: Why programs cannot look up some of those tags. The text may change.}
                   AgentAddress: {type: string, description: The IP address that this agent advertises.}
                   LastMember: {type: string, description: "Present if the last instance went away with this member in the last 24 hours."}
                   Instances: {type: array, items: {$ref: '#/components/schemas/DiagnosedInstance'}}
@@ -572,6 +575,8 @@ paths:
       tags: [Agent]
       summary: List agent and cluster problems
       security: [{bearer: [read]}, {header: [read]}, {query: [read]}]
+      parameters:
+        - {name: brief, in: query, description: "If this parameter is present, the agent does not wait for Consul, and omits `Consul.Leader`, `Down`, `Unavailable`, `Lost`, `Unhealthy` and `Events`. Otherwise it always sends those five lists.", schema: {type: boolean, enum: [true]}}
       responses:
         '200':
           description: The problems, and when they began.
@@ -753,7 +758,7 @@ components:
 
     ServiceSummary:
       type: object
-      required: [Service, Status, Verdict, Available, Total, States, Tags, FailedMembers, TroubledMembers]
+      required: [Service, Status, Verdict, Available, Total, States, Tags, FailedMembers, TroubledMembers, CausedByHosts, Stale, FirstSight]
       properties:
         Service: {type: string}
         Status:
@@ -767,11 +772,18 @@ components:
         Tags: {type: array, items: {type: string}, description: Up to 32 tags.}
         FailedMembers: {type: array, items: {type: string}, description: Up to 32 members that had an instance when they failed.}
         TroubledMembers: {type: array, items: {type: string}, description: Up to 32 other hosts of instances with a problem.}
-        Since: {type: string, format: date-time, description: When the newest problem began.}
+        CausedByHosts: {type: boolean, description: "Whether the service has a problem that failed members, suspect members and node checks fully explain."}
+        Stale: {type: boolean, description: Whether the list of instances may be out of date.}
+        Since: {type: string, format: date-time, description: When the oldest problem that still lasts began.}
+        FirstSight: {$ref: '#/components/schemas/FirstSight'}
+
+    FirstSight:
+      type: boolean
+      description: Whether `Since` is only the time when this agent first saw the state, which may be older.
 
     DiagnosedInstance:
       type: object
-      required: [Service, ID, Member, NodeAddress, Local, Address, Port, Transport, Tags, Meta, Zone, Weight, State, Available, Since, Reason, Remarks, Checks]
+      required: [Service, ID, Member, NodeAddress, Local, Address, Port, Transport, Tags, Meta, Zone, Weight, State, Available, Since, FirstSight, Reason, Remarks, Checks]
       description: Of a lost instance, the agent remembers only the names, the address and the port.
       properties:
         Service: {type: string}
@@ -789,6 +801,8 @@ components:
         State: {$ref: '#/components/schemas/InstanceState'}
         Available: {type: boolean, description: "Whether the SRV answer for `NAME.service.consul` has the instance, on the agent's host and before the record limit."}
         Since: {type: string, description: "When this agent saw the state begin (RFC 3339). Empty if the instance is passing, or gossip has not reported the state."}
+        FirstSight: {$ref: '#/components/schemas/FirstSight'}
+        NameProblem: {type: string, description: "Present if programs cannot look up the service's name in DNS. It says why, in words such as `is not ASCII`. The text may change."}
         Reason: {type: string, description: The failing checks and the remarks on one line. The text may change.}
         Remarks: {type: array, items: {type: string}, description: "What is unusual, apart from checks. The text may change."}
         Checks: {type: array, items: {$ref: '#/components/schemas/DiagnosedCheck'}}
@@ -856,8 +870,47 @@ components:
 
     Overview:
       type: object
-      required: [DNSDomain, Encrypted, Catalog, Problems, Warnings, Failed, Down, Unavailable, Lost, Unhealthy, Events]
+      required: [Node, WatchingSince, DNSDomain, Encrypted, Catalog, Problems, Warnings, Notes, Failed, TroubledMembers, FailingChecks]
       properties:
+        Node: {type: string, description: The name of this agent.}
+        WatchingSince: {type: string, format: date-time, description: "When this agent first had the gossip catalog, or else when it started. It knows of no earlier failure."}
+        Consul:
+          type: object
+          description: Present if the agent uses Consul.
+          required: [State, Servers, Registered]
+          properties:
+            State: {type: string, enum: [unknown, up, down, denied], description: "What the last probes found. Consul is `down` if no server responds or has a leader."}
+            Servers: {type: array, items: {type: string}, description: The URLs of the servers.}
+            Leader: {type: string, description: "The leader's Raft address, if a server has named it."}
+            LastContact: {type: string, format: date-time, description: When a server last answered a probe.}
+            Node: {type: string, description: "The name of this host's node, if the agent registers one."}
+            Registered: {type: boolean, description: "Whether Consul has the node and all its services, as far as the agent knows."}
+        Notes:
+          type: array
+          description: "What the agent cannot know. For ten minutes after a start, a note names the saved peers that it has not found again. The wording may change."
+          items: {type: string}
+        TroubledMembers:
+          type: array
+          description: The members that are suspect or have failed.
+          items:
+            type: object
+            required: [Node, Status, Since]
+            properties:
+              Node: {type: string}
+              Status: {type: string, enum: [suspect, failed]}
+              Since: {type: string, format: date-time}
+        FailingChecks:
+          type: array
+          description: The node checks that are critical or have a warning, on hosts that have not failed.
+          items:
+            type: object
+            required: [Node, Name, State, FirstSight]
+            properties:
+              Node: {type: string}
+              Name: {type: string}
+              State: {type: string, enum: [critical, warning]}
+              Since: {type: string, format: date-time, description: Absent if only Consul has the check.}
+              FirstSight: {$ref: '#/components/schemas/FirstSight'}
         DNSDomain: {type: string, description: The domain that the agent answers DNS queries for.}
         Encrypted: {type: boolean, description: Whether the agent has a gossip key.}
         Catalog: {$ref: '#/components/schemas/Freshness'}
@@ -892,7 +945,7 @@ components:
           items: {$ref: '#/components/schemas/InstanceChange'}
         Down:
           type: array
-          description: The services that lost their last instance with a failed member in the last 24 hours, and that no other instance serves.
+          description: The services whose instances all went away with failed members. A service is no longer listed once those members have returned or left.
           items:
             type: object
             required: [Service, Node, Since]
@@ -935,6 +988,7 @@ components:
       properties:
         State: {type: string, enum: [current, stale, unknown]}
         Reason: {type: string, description: Why the catalog is not up to date.}
+        Since: {type: string, format: date-time, description: "When a stale catalog was last known to be current."}
 
     HistoryEntry:
       type: object

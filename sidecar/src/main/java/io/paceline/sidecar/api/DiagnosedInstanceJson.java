@@ -10,6 +10,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** An instance's diagnosis as JSON. openapi.yaml describes the fields. */
 record DiagnosedInstanceJson(
@@ -28,6 +29,8 @@ record DiagnosedInstanceJson(
     String state,
     boolean available,
     String since,
+    boolean firstSight,
+    @Nullable String nameProblem,
     String reason,
     List<String> remarks,
     List<CheckJson> checks) {
@@ -79,9 +82,12 @@ record DiagnosedInstanceJson(
         diagnosis.weight(),
         diagnosis.state().text(),
         diagnosis.isAvailable(),
-        diagnosis.since() == null
-            ? ""
-            : diagnosis.since().truncatedTo(ChronoUnit.SECONDS).toString(),
+        diagnosis
+            .since()
+            .map(onset -> onset.at().truncatedTo(ChronoUnit.SECONDS).toString())
+            .orElse(""),
+        diagnosis.since().filter(Onset::isFirstSight).isPresent(),
+        diagnosis.nameProblem().orElse(null),
         diagnosis.reason(checks, cause),
         diagnosis.remarks(cause),
         checks.stream().map(check -> CheckJson.of(check, isLocal)).toList());

@@ -70,6 +70,10 @@ public final class Diagnoser {
       return dns.names(catalog.service(service), client);
     }
 
+    List<String> tagProblems(String service) {
+      return dns.tagProblems(catalog.service(service));
+    }
+
     boolean isKnownByName(String service) {
       return catalog.unknownServices().stream()
           .anyMatch(view -> Names.equal(view.service(), service));

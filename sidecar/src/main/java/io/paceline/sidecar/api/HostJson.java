@@ -7,11 +7,15 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.internal.snapshot.MemberNode;
 import io.paceline.catalog.internal.snapshot.NodeChecks;
+import io.paceline.http.internal.catalog.InstanceState;
 import io.paceline.sidecar.api.DiagnosedInstanceJson.CheckJson;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BinaryOperator;
+import java.util.stream.Stream;
 
 /**
  * A host as JSON: a member together with its node in Consul, or any other node of the catalog.
@@ -21,9 +25,7 @@ import java.util.TreeMap;
 record HostJson(String name, String address, int instances, List<CheckJson> checks) {
 
   static List<HostJson> all(Diagnoser.Evidence evidence) {
-    Map<String, Tally> hosts = new TreeMap<>();
-    evidence.past().gossip().nodes().forEach(node -> tally(hosts, node).add(node.checks()));
-    evidence.catalog().nodes().forEach(node -> tally(hosts, node).add(node.checks()));
+    Map<String, Tally> hosts = ofNodes(evidence);
     for (ServiceView view : evidence.catalog().services()) {
       for (ServiceEntry entry : view.entries()) {
         Tally host = tally(hosts, entry.node());
@@ -34,6 +36,23 @@ record HostJson(String name, String address, int instances, List<CheckJson> chec
     return hosts.values().stream().map(Tally::toJson).toList();
   }
 
+  /** Returns the hosts that have a check that is not passing, without counting their instances. */
+  static List<HostJson> withFailingChecks(Diagnoser.Evidence evidence) {
+    // Of most nodes in Consul, the agent knows only the checks that their instances carry.
+    Stream<HostJson> hosts =
+        evidence.isGossip()
+            ? ofNodes(evidence).values().stream().map(Tally::toJson)
+            : all(evidence).stream();
+    return hosts.filter(host -> !host.checks().isEmpty()).toList();
+  }
+
+  private static Map<String, Tally> ofNodes(Diagnoser.Evidence evidence) {
+    Map<String, Tally> hosts = new TreeMap<>();
+    evidence.past().gossip().nodes().forEach(node -> tally(hosts, node).add(node.checks()));
+    evidence.catalog().nodes().forEach(node -> tally(hosts, node).add(node.checks()));
+    return hosts;
+  }
+
   private static Tally tally(Map<String, Tally> hosts, NodeEntry node) {
     return hosts.computeIfAbsent(MemberNode.hostName(node), name -> new Tally(node));
   }
@@ -41,7 +60,7 @@ record HostJson(String name, String address, int instances, List<CheckJson> chec
   private static final class Tally {
     final NodeEntry node;
     // Gossip and Consul give a check the same name, but not always the same ID.
-    final Map<String, CheckJson> failingByName = new LinkedHashMap<>();
+    final Map<String, CheckReport> failingByName = new LinkedHashMap<>();
     int instances;
 
     Tally(NodeEntry node) {
@@ -51,8 +70,10 @@ record HostJson(String name, String address, int instances, List<CheckJson> chec
     void add(List<CheckReport> checks) {
       for (CheckReport check : checks) {
         if (check.status() != HealthStatus.PASSING) {
-          failingByName.putIfAbsent(
-              check.name(), CheckJson.of(NodeChecks.mark(check), /* isLatest= */ false));
+          failingByName.merge(
+              check.name(),
+              NodeChecks.mark(check),
+              BinaryOperator.minBy(Comparator.comparing(InstanceState::of)));
         }
       }
     }
@@ -62,7 +83,9 @@ record HostJson(String name, String address, int instances, List<CheckJson> chec
           MemberNode.hostName(node),
           node.address(),
           instances,
-          List.copyOf(failingByName.values()));
+          failingByName.values().stream()
+              .map(check -> CheckJson.of(check, /* isLatest= */ false))
+              .toList());
     }
   }
 }

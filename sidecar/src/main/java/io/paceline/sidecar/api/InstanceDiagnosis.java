@@ -7,11 +7,12 @@ import io.paceline.catalog.internal.snapshot.MemberNode;
 import io.paceline.dns.internal.records.SrvRecords;
 import io.paceline.dns.internal.zone.ServiceAnswers.Outcome;
 import io.paceline.http.internal.catalog.InstanceState;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,15 +20,29 @@ import org.jspecify.annotations.Nullable;
  *
  * @param outcome what DNS does with the instance, or null if the catalog does not have it
  * @param hasFailed whether the instance's member has failed. Consul still lists such an instance
- * @param since when this agent saw the instance enter its state, or null if it is passing or only
- *     Consul knows it
+ * @param onsets when the instance entered each of its states other than passing. It is empty if
+ *     only Consul knows the instance
+ * @param nameProblem why programs cannot look up the instance's service
  */
 record InstanceDiagnosis(
     ServiceEntry entry,
     InstanceState state,
     @Nullable Outcome outcome,
     boolean hasFailed,
-    @Nullable Instant since) {
+    Map<InstanceState, Onset> onsets,
+    Optional<String> nameProblem) {
+
+  /** Returns when the instance entered its state, or else when its member failed. */
+  Optional<Onset> since() {
+    return Optional.ofNullable(onsets.get(hasFailed ? InstanceState.LOST : state));
+  }
+
+  /** Returns when each of the instance's problems began. */
+  Stream<Onset> problemOnsets() {
+    return onsets.entrySet().stream()
+        .filter(onset -> onset.getKey().isProblem())
+        .map(Map.Entry::getValue);
+  }
 
   String member() {
     return MemberNode.hostName(entry.node());
@@ -45,6 +60,17 @@ record InstanceDiagnosis(
 
   boolean isProblem() {
     return state.isProblem() || outcome == Outcome.TOO_STALE || outcome == Outcome.NO_ADDRESS;
+  }
+
+  /** Returns whether the only problems are the host's: a failure, a suspicion or a node check. */
+  boolean suffersOnlyFromHost() {
+    if (hasFailed) {
+      return true;
+    }
+    return state.isProblem()
+        && state != InstanceState.UNPUBLISHED
+        && entry.instance().checks().stream()
+            .noneMatch(check -> !check.isNodeCheck() && InstanceState.of(check).isProblem());
   }
 
   /**
@@ -68,7 +94,9 @@ record InstanceDiagnosis(
 
   /** An instance in Consul is also demoted if gossip no longer has it, or has it changed. */
   private String suspicion() {
-    boolean isUnlikeGossip = since == null && MemberNode.registrant(entry.node()).isPresent();
+    boolean isUnlikeGossip =
+        !onsets.containsKey(InstanceState.SUSPECT)
+            && MemberNode.registrant(entry.node()).isPresent();
     return isUnlikeGossip
         ? member() + " no longer announces it as Consul lists it"
         : member() + " is suspected to have failed";
@@ -83,7 +111,7 @@ record InstanceDiagnosis(
       case RETURNED -> ofReturned();
       case OTHER_DATACENTER ->
           Optional.of("DNS returns it only for names in its datacenter, " + entry.node().dc());
-      case NO_NAME -> Optional.of("the service's name is too long for DNS, or reserved there");
+      case NO_NAME -> nameProblem.map(problem -> "the service's name " + problem);
       case NO_ADDRESS -> Optional.of("it has no address");
       case UNHEALTHY ->
           Optional.of("DNS returns only passing instances (--dns-only-passing)")

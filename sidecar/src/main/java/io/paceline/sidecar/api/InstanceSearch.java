@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The query parameters that select among diagnosed instances.
@@ -70,7 +71,7 @@ record InstanceSearch(
 
   private boolean isNamed(InstanceDiagnosis diagnosis) {
     ServiceInstance instance = diagnosis.entry().instance();
-    return words.stream()
+    return Stream.concat(words.stream(), Stream.of(String.join(" ", words)))
         .anyMatch(
             word ->
                 word.equalsIgnoreCase(instance.service()) || word.equalsIgnoreCase(instance.id()));

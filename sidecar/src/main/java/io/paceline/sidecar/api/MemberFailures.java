@@ -25,7 +25,10 @@ final class MemberFailures {
         .map(Member::name)
         .forEach(
             name ->
-                pending.put(name, node.suspicionHistory(name).thenApply(MemberDiagnosis::cause)));
+                pending.put(
+                    name,
+                    node.suspicionHistory(name)
+                        .thenApply(history -> MemberDiagnosis.cause(node.name(), history))));
     return CompletableFuture.allOf(pending.values().toArray(CompletableFuture<?>[]::new))
         .thenApplyAsync(
             all -> {

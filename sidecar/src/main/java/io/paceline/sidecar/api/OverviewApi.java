@@ -9,11 +9,19 @@ import io.paceline.http.internal.access.Permission;
 import io.paceline.http.internal.blocking.RequestPool;
 import io.paceline.http.internal.routing.HttpReply;
 import io.paceline.http.internal.routing.Router;
+import io.paceline.internal.wiring.ConsulIntegration;
+import io.paceline.sidecar.api.ServiceDiagnosis.Status;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Serves {@code /v1/paceline/overview}, which lists the problems of the agent and its cluster for
@@ -27,9 +35,11 @@ public final class OverviewApi {
   private final String dnsDomain;
   private final boolean encrypted;
   private final Supplier<List<String>> problems;
+  private final MemberWatch members;
+  private final Optional<ConsulWatch> consul;
 
   /**
-   * Creates the endpoint.
+   * Creates the endpoint, before the node starts to gossip.
    *
    * @param encrypted whether the agent has a gossip key
    * @param problems supplies the agent's own problems, excluding catalog and gossip problems
@@ -39,6 +49,7 @@ public final class OverviewApi {
       Diagnoser diagnoser,
       String dnsDomain,
       boolean encrypted,
+      Optional<ConsulIntegration> consul,
       Supplier<List<String>> problems) {
     this.node = node;
     this.catalog = diagnoser.catalog();
@@ -47,6 +58,8 @@ public final class OverviewApi {
     this.dnsDomain = dnsDomain;
     this.encrypted = encrypted;
     this.problems = problems;
+    this.members = MemberWatch.watch(node);
+    this.consul = consul.map(ConsulWatch::new);
   }
 
   public void addTo(Router.Builder routes) {
@@ -54,36 +67,59 @@ public final class OverviewApi {
         "/v1/paceline/overview",
         Permission.READ,
         call ->
-            loadDownServices()
-                .thenCompose(loaded -> MemberFailures.causes(node))
-                .thenCompose(this::overview)
-                .thenApply(overview -> HttpReply.json(call, overview)));
+            (call.has("brief") ? brief() : full()).thenApply(body -> HttpReply.json(call, body)));
   }
 
-  private CompletableFuture<Void> loadDownServices() {
+  /** The status page asks every second, so this neither waits for Consul nor lists instances. */
+  private CompletableFuture<Overview> brief() {
+    return overview(/* leader= */ "", /* isBrief= */ true);
+  }
+
+  private CompletableFuture<Overview> full() {
+    CompletableFuture<String> leader =
+        consul
+            .map(ConsulWatch::askForLeader)
+            .orElseGet(() -> CompletableFuture.completedFuture(""));
+    return loadMissingServices()
+        .thenCompose(_ -> leader)
+        .thenComposeAsync(address -> overview(address, /* isBrief= */ false), RequestPool.EXECUTOR);
+  }
+
+  private CompletableFuture<Void> loadMissingServices() {
     return CompletableFuture.allOf(
         history.down().stream()
-            .filter(ServiceHistory.Down::hasFailed)
+            .filter(ServiceHistory.Down::isOutage)
             .map(item -> catalog.load(item.service()))
             .toArray(CompletableFuture<?>[]::new));
   }
 
+  /** openapi.yaml describes the fields. A brief overview has none of the nullable lists. */
   private record Overview(
+      String node,
+      String watchingSince,
       @SerializedName("DNSDomain") String dnsDomain,
       boolean encrypted,
       CatalogJson catalog,
+      ConsulWatch.@Nullable ConsulJson consul,
       List<String> problems,
       List<String> warnings,
+      List<String> notes,
       List<FailureJson> failed,
-      List<DownJson> down,
-      List<String> unavailable,
-      List<ChangeJson> lost,
-      List<ChangeJson> unhealthy,
-      List<ChangeJson> events) {}
+      List<MemberWatch.Trouble> troubledMembers,
+      List<FailingCheck> failingChecks,
+      @Nullable List<DownJson> down,
+      @Nullable List<String> unavailable,
+      @Nullable List<ChangeJson> lost,
+      @Nullable List<ChangeJson> unhealthy,
+      @Nullable List<ChangeJson> events) {}
 
-  record CatalogJson(String state, String reason) {
+  record CatalogJson(String state, String reason, @Nullable String since) {
     static CatalogJson of(Freshness freshness) {
-      return new CatalogJson(MetricFamily.word(freshness.state()), freshness.reason());
+      Instant since = Instant.now().minus(freshness.age()).truncatedTo(ChronoUnit.SECONDS);
+      return new CatalogJson(
+          MetricFamily.word(freshness.state()),
+          freshness.reason(),
+          freshness.isStale() ? since.toString() : null);
     }
   }
 
@@ -103,44 +139,75 @@ public final class OverviewApi {
     }
   }
 
-  private CompletableFuture<List<String>> allProblems() {
-    return node.problems()
-        .thenApply(ofNode -> Stream.concat(ofNode.stream(), problems.get().stream()).toList());
-  }
-
-  private CompletableFuture<Overview> overview(Map<String, String> causes) {
-    return allProblems()
-        .thenCombineAsync(
-            node.warnings(),
-            (found, warnings) -> overview(causes, found, warnings),
+  private CompletableFuture<Overview> overview(String leader, boolean isBrief) {
+    CompletableFuture<Map<String, String>> causes = MemberFailures.causes(node);
+    CompletableFuture<List<String>> ofNode = node.problems();
+    CompletableFuture<List<String>> warnings = node.warnings();
+    return CompletableFuture.allOf(causes, ofNode, warnings)
+        .thenApplyAsync(
+            _ ->
+                overview(
+                    causes.join(), allProblems(ofNode.join()), warnings.join(), leader, isBrief),
             RequestPool.EXECUTOR);
   }
 
+  private List<String> allProblems(List<String> ofNode) {
+    List<String> all = new ArrayList<>(ofNode);
+    consul.flatMap(ConsulWatch::problem).ifPresent(all::add);
+    all.addAll(problems.get());
+    return all;
+  }
+
   private Overview overview(
-      Map<String, String> causes, List<String> allProblems, List<String> warnings) {
+      Map<String, String> causes,
+      List<String> allProblems,
+      List<String> warnings,
+      String leader,
+      boolean isBrief) {
     Diagnoser.Evidence evidence = diagnoser.evidence();
+    List<MemberWatch.Trouble> troubles = members.troubles();
+    Set<String> failed =
+        troubles.stream()
+            .filter(member -> member.status().equals("failed"))
+            .map(MemberWatch.Trouble::node)
+            .collect(Collectors.toSet());
+    List<ServiceDiagnosis> missing =
+        isBrief
+            ? List.of()
+            : evidence.past().missingServices().stream().sorted().map(evidence::diagnose).toList();
     return new Overview(
+        node.name(),
+        history.watchingSince().toString(),
         dnsDomain,
         encrypted,
         CatalogJson.of(evidence.catalog().sourceFreshness()),
+        consul.map(watch -> watch.toJson(leader)).orElse(null),
         allProblems,
         warnings,
+        members.note().stream().toList(),
         causes.entrySet().stream()
             .map(cause -> new FailureJson(cause.getKey(), cause.getValue()))
             .toList(),
-        history.down().stream()
-            .filter(
-                item -> evidence.diagnose(item.service()).status() == ServiceDiagnosis.Status.DOWN)
-            .map(item -> new DownJson(item.service(), item.node(), item.since().toString()))
-            .toList(),
-        evidence.past().missingServices().stream()
-            .sorted()
-            .map(evidence::diagnose)
-            .filter(diagnosis -> diagnosis.status() == ServiceDiagnosis.Status.CRITICAL)
-            .map(ServiceDiagnosis::service)
-            .toList(),
-        ChangeJson.of(history.lost()),
-        ChangeJson.of(history.unhealthy()),
-        ChangeJson.of(history.events()));
+        troubles,
+        FailingCheck.all(evidence, history, failed),
+        isBrief ? null : down(missing),
+        isBrief ? null : unavailable(missing),
+        isBrief ? null : ChangeJson.of(history.lost()),
+        isBrief ? null : ChangeJson.of(history.unhealthy()),
+        isBrief ? null : ChangeJson.of(history.events()));
+  }
+
+  private static List<DownJson> down(List<ServiceDiagnosis> missing) {
+    return missing.stream()
+        .flatMap(diagnosis -> diagnosis.outage().stream())
+        .map(last -> new DownJson(last.service(), last.node(), last.since().toString()))
+        .toList();
+  }
+
+  private static List<String> unavailable(List<ServiceDiagnosis> missing) {
+    return missing.stream()
+        .filter(diagnosis -> diagnosis.status() == Status.CRITICAL)
+        .map(ServiceDiagnosis::service)
+        .toList();
   }
 }

@@ -9,9 +9,12 @@ import io.paceline.catalog.internal.eligibility.SelectionContext;
 import io.paceline.dns.internal.zone.ServiceAnswers;
 import io.paceline.http.internal.catalog.InstanceState;
 import io.paceline.sidecar.api.ServiceHistory.Down;
+import io.paceline.sidecar.api.ServiceHistory.Fate;
+import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -20,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Says of each instance of a service whether DNS returns it, why not, since when, and where it
@@ -86,7 +90,8 @@ record ServiceDiagnosis(
               state,
               answer.outcomes().get(entry),
               /* hasFailed= */ loss != null,
-              loss != null ? loss.at() : past.since(entry, state)));
+              onsets(entry, state, loss, past),
+              answer.nameProblem()));
     }
 
     if (!announced.isEmpty() || !lost.isEmpty()) {
@@ -94,13 +99,21 @@ record ServiceDiagnosis(
       view.entries().forEach(entry -> seen.add(InstanceKey.of(entry)));
       for (ServiceEntry entry : announced) {
         if (seen.add(InstanceKey.of(entry))) {
-          instances.add(new InstanceDiagnosis(entry, InstanceState.UNPUBLISHED, null, false, null));
+          instances.add(
+              new InstanceDiagnosis(
+                  entry, InstanceState.UNPUBLISHED, null, false, Map.of(), answer.nameProblem()));
         }
       }
       for (ServiceHistory.Change loss : past.lost(view.service())) {
         if (seen.add(loss.key())) {
           instances.add(
-              new InstanceDiagnosis(loss.outline(), InstanceState.LOST, null, true, loss.at()));
+              new InstanceDiagnosis(
+                  loss.outline(),
+                  InstanceState.LOST,
+                  null,
+                  true,
+                  onsets(loss),
+                  answer.nameProblem()));
         }
       }
     }
@@ -111,6 +124,51 @@ record ServiceDiagnosis(
             : instances.get(0).entry().instance().service();
     return new ServiceDiagnosis(
         name, view.freshness(), instances, down, answer.validUntilEpochMillis());
+  }
+
+  private static Map<InstanceState, Onset> onsets(
+      ServiceEntry entry,
+      InstanceState state,
+      ServiceHistory.@Nullable Change loss,
+      ServiceHistory.Past past) {
+    if (loss != null) {
+      return onsets(loss);
+    }
+    return state == InstanceState.PASSING ? Map.of() : past.onsets(entry);
+  }
+
+  private static Map<InstanceState, Onset> onsets(ServiceHistory.Change loss) {
+    return Map.of(InstanceState.LOST, Onset.observed(loss.at()));
+  }
+
+  /** Returns the failure that took the last instance, if the service is {@link Status#DOWN}. */
+  Optional<Down> outage() {
+    if (status() != Status.DOWN) {
+      return Optional.empty();
+    }
+    return down.filter(Down::isOutage)
+        .or(
+            () ->
+                instances.stream()
+                    .flatMap(
+                        instance ->
+                            instance.since().stream()
+                                .map(
+                                    lost ->
+                                        new Down(
+                                            service, instance.member(), lost.at(), Fate.FAILED)))
+                    .max(Comparator.comparing(Down::since)));
+  }
+
+  /** Returns whether the problems of its hosts fully explain the service's own. */
+  boolean suffersOnlyFromHosts() {
+    return switch (status()) {
+      case DOWN -> true;
+      // Even maintenance is part of the cause if it takes away the last instance.
+      case CRITICAL -> all(InstanceDiagnosis::suffersOnlyFromHost);
+      case WARNING -> all(instance -> !instance.isProblem() || instance.suffersOnlyFromHost());
+      case UNKNOWN, MAINTENANCE, PASSING, ABSENT -> false;
+    };
   }
 
   Status status() {
@@ -134,7 +192,7 @@ record ServiceDiagnosis(
 
   /** Returns whether no instance runs, and none went away with a failed member. */
   boolean isUnlisted() {
-    return instances.isEmpty() && down.filter(Down::hasFailed).isEmpty();
+    return instances.isEmpty() && down.filter(Down::isOutage).isEmpty();
   }
 
   private boolean isUnknown() {
@@ -175,6 +233,12 @@ record ServiceDiagnosis(
     if (unusual.isEmpty() && available == instances.size()) {
       return "is healthy: all instances are available";
     }
+    Optional<String> whyNotInDns = available == 0 ? whyNotInDns() : Optional.empty();
+    if (whyNotInDns.isPresent()) {
+      return (unusual.isEmpty() ? "is healthy" : "is running (" + unusual + ")")
+          + ", but "
+          + whyNotInDns.get();
+    }
     String count =
         available == 0
             ? "has no available instance"
@@ -182,11 +246,28 @@ record ServiceDiagnosis(
     return unusual.isEmpty() ? count : count + " (" + unusual + ")";
   }
 
+  /** Returns why the service's plain name has no answer although instances are serving. */
+  private Optional<String> whyNotInDns() {
+    return instances.stream()
+        .filter(InstanceDiagnosis::isServing)
+        .findAny()
+        .map(
+            serving ->
+                serving
+                    .nameProblem()
+                    .map(
+                        problem -> "programs cannot look it up in DNS, because its name " + problem)
+                    .orElse("DNS returns it only for names in other datacenters"));
+  }
+
   private static String lastSeen(Down last) {
-    return "has no instance: the last one went away when %s %s at %s"
-        .formatted(
-            last.node(),
-            last.hasFailed() ? "failed" : "left",
-            last.since().truncatedTo(ChronoUnit.SECONDS));
+    Instant at = last.since().truncatedTo(ChronoUnit.SECONDS);
+    return "has no instance: the last one went away when "
+        + last.node()
+        + switch (last.fate()) {
+          case FAILED -> " failed at " + at;
+          case LEFT -> " left at " + at;
+          case REMOVED -> " failed at " + at + ", and that member has since been removed";
+        };
   }
 }

@@ -98,6 +98,7 @@ public final class ServiceDiagnosisApi {
       ServiceSummary summary,
       CatalogJson catalog,
       @SerializedName("DNSNames") List<ServiceName> dnsNames,
+      List<String> tagProblems,
       String agentAddress,
       @Nullable String lastMember,
       List<?> instances) {}
@@ -121,6 +122,7 @@ public final class ServiceDiagnosisApi {
                       ServiceSummary.of(diagnosis),
                       CatalogJson.of(diagnosis.freshness()),
                       evidence.dnsNames(name),
+                      evidence.tagProblems(name),
                       node.localMember().address().getAddress().getHostAddress(),
                       diagnosis.down().map(ServiceHistory.Down::node).orElse(null),
                       json(search.first(diagnosis.instances()), causes)));

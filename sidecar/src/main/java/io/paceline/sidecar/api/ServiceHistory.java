@@ -1,6 +1,7 @@
 package io.paceline.sidecar.api;
 
 import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceEntry;
@@ -9,6 +10,7 @@ import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.internal.lookup.DefaultServiceCatalog;
 import io.paceline.catalog.internal.snapshot.Difference;
 import io.paceline.catalog.internal.snapshot.InstanceBuilder;
+import io.paceline.catalog.internal.snapshot.SnapshotBuilder;
 import io.paceline.common.internal.concurrent.SharedThreads;
 import io.paceline.common.internal.validation.Names;
 import io.paceline.gossip.cluster.Member;
@@ -20,17 +22,19 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedCollection;
 import java.util.Set;
-import java.util.function.BiFunction;
+import java.util.function.BinaryOperator;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -51,16 +55,33 @@ public final class ServiceHistory {
   private static final int MAX_LOST_INSTANCES = 4_096;
   private static final int MAX_EVENTS = 256;
 
+  /**
+   * How long after a member appears its instances and checks may still be arriving. Peers fetch
+   * them separately, usually within a second.
+   */
+  static final Duration ARRIVAL = Duration.ofSeconds(30);
+
   private static final Set<InstanceState> UNHEALTHY =
       EnumSet.of(InstanceState.MAINTENANCE, InstanceState.CRITICAL, InstanceState.WARNING);
 
   /**
    * A service that has no instances left. Records the node that ran the last instance, and when
    * this agent saw that instance disappear.
-   *
-   * @param hasFailed whether the node failed, rather than left gracefully
    */
-  record Down(String service, String node, Instant since, boolean hasFailed) {}
+  record Down(String service, String node, Instant since, Fate fate) {
+    /** Returns whether the service is missing by accident. */
+    boolean isOutage() {
+      return fate == Fate.FAILED;
+    }
+  }
+
+  /** What became of the member that ran a service's last instance. */
+  enum Fate {
+    FAILED,
+    LEFT,
+    /** The member failed, and was then marked as left or removed from the member list. */
+    REMOVED
+  }
 
   /**
    * A change to an instance. {@code type} is {@code registered}, {@code deregistered}, or the new
@@ -92,7 +113,8 @@ public final class ServiceHistory {
     }
   }
 
-  private record InState(InstanceKey instance, InstanceState state) {}
+  /** Identifies a node check. Gossip and Consul give it the same name, but not the same ID. */
+  record CheckKey(String member, String name) {}
 
   /**
    * The most recent changes.
@@ -106,7 +128,7 @@ public final class ServiceHistory {
       CatalogSnapshot gossip,
       Map<String, List<Change>> lost,
       Map<String, Down> down,
-      BiFunction<InstanceKey, InstanceState, Optional<Instant>> entered) {
+      Function<InstanceKey, Map<InstanceState, Onset>> onsets) {
     List<Change> lost(String service) {
       return lost.getOrDefault(Names.lowerCase(service), List.of());
     }
@@ -115,11 +137,9 @@ public final class ServiceHistory {
       return Optional.ofNullable(down.get(Names.lowerCase(service)));
     }
 
-    /** Returns when an instance entered a state other than passing, if gossip has reported it. */
-    @Nullable Instant since(ServiceEntry entry, InstanceState state) {
-      return state == InstanceState.PASSING
-          ? null
-          : entered.apply(InstanceKey.of(entry), state).orElse(null);
+    /** Returns when an instance entered each state other than passing, as gossip reported it. */
+    Map<InstanceState, Onset> onsets(ServiceEntry entry) {
+      return onsets.apply(InstanceKey.of(entry));
     }
 
     Set<String> missingServices() {
@@ -134,13 +154,16 @@ public final class ServiceHistory {
   private final InstantSource clock;
 
   // Guarded by this.
-  private final Deque<Down> down = new ArrayDeque<>();
+  private final List<Down> down = new ArrayList<>();
   private final Deque<Change> lost = new ArrayDeque<>();
   private final Deque<Change> events = new ArrayDeque<>();
   private long eventCount;
-  // Has every state but passing, until the instance leaves the state or the catalog.
-  private final Map<InState, Change> entered = new LinkedHashMap<>();
-  private CatalogSnapshot previous;
+  private final Onsets<InstanceKey> instances = new Onsets<>();
+  private final Onsets<CheckKey> nodeChecks = new Onsets<>();
+  private final Map<String, Instant> presentSince = new HashMap<>();
+  private CatalogSnapshot previous = new SnapshotBuilder().snapshot();
+  private Instant watchingSince;
+  private boolean hasLoaded;
 
   /**
    * Creates an empty history.
@@ -152,7 +175,8 @@ public final class ServiceHistory {
     this.catalog = catalog;
     this.hasLeft = hasLeft;
     this.clock = clock;
-    this.previous = catalog.get();
+    this.watchingSince = now();
+    update();
   }
 
   /**
@@ -183,33 +207,64 @@ public final class ServiceHistory {
         lost().stream().collect(Collectors.groupingBy(item -> Names.lowerCase(item.service())));
     Map<String, Down> downByService = new HashMap<>();
     down.forEach(item -> downByService.put(Names.lowerCase(item.service()), item));
-    return new Past(previous, lostByService, downByService, this::entered);
+    return new Past(previous, lostByService, downByService, this::onsets);
   }
 
-  private synchronized Optional<Instant> entered(InstanceKey instance, InstanceState state) {
-    return Optional.ofNullable(entered.get(new InState(instance, state))).map(Change::at);
+  private synchronized Map<InstanceState, Onset> onsets(InstanceKey instance) {
+    return instances.of(instance);
+  }
+
+  /** Returns when a node check entered a state, if gossip has reported it. */
+  synchronized Optional<Onset> onset(CheckKey check, InstanceState state) {
+    return Optional.ofNullable(nodeChecks.of(check).get(state));
+  }
+
+  /** Returns when the agent first had the catalog, or else when it started. */
+  synchronized Instant watchingSince() {
+    update();
+    return watchingSince;
   }
 
   /** Returns the services that lost their last instance because its member failed or left. */
   synchronized List<Down> down() {
     update();
+    noteDepartures();
     return List.copyOf(down);
   }
 
   /** Returns the instances on members that failed or crashed and have not yet recovered. */
   synchronized List<Change> lost() {
     update();
-    lost.removeIf(item -> hasLeft.test(item.node()));
+    noteDepartures();
     return List.copyOf(lost);
+  }
+
+  /** A failed member's departure does not change the catalog, so each read looks for it. */
+  private void noteDepartures() {
+    lost.removeIf(item -> hasLeft.test(item.node()));
+    down.replaceAll(
+        item ->
+            item.isOutage() && hasLeft.test(item.node())
+                ? new Down(item.service(), item.node(), item.since(), Fate.REMOVED)
+                : item);
   }
 
   /** Returns the latest status change of each instance that is not passing. */
   synchronized List<Change> unhealthy() {
     update();
-    return entered.entrySet().stream()
-        .filter(item -> UNHEALTHY.contains(item.getKey().state()))
-        .map(Map.Entry::getValue)
-        .toList();
+    List<Change> changes = new ArrayList<>();
+    for (String service :
+        instances.subjects().stream().map(InstanceKey::service).distinct().toList()) {
+      for (ServiceEntry entry : previous.service(service).entries()) {
+        InstanceState health = InstanceState.ofChecks(entry);
+        Onset onset = instances.of(InstanceKey.of(entry)).get(health);
+        if (onset != null) {
+          changes.add(Change.of(health.text(), entry, onset.at()));
+        }
+      }
+    }
+    changes.sort(Comparator.comparing(Change::at));
+    return changes;
   }
 
   /**
@@ -230,60 +285,133 @@ public final class ServiceHistory {
   /** Updates the history. Call it whenever the catalog changes. */
   synchronized void update() {
     CatalogSnapshot current = catalog.get();
-    Instant now = clock.instant().truncatedTo(ChronoUnit.MILLIS);
+    Instant now = now();
+    if (!hasLoaded && !current.freshness().isUnknown()) {
+      hasLoaded = true;
+      watchingSince = now;
+    }
     Instant expired = now.minus(RETENTION);
     down.removeIf(
         item -> !item.since().isAfter(expired) || !current.service(item.service()).isEmpty());
-    if (!Difference.ofNodes(previous.nodes(), current.nodes()).isEmpty()) {
+    List<Difference<NodeEntry>> nodes = Difference.ofNodes(previous.nodes(), current.nodes());
+    nodes.forEach(node -> noteNode(node, current, now));
+    if (!nodes.isEmpty()) {
+      // A member that is back answers for its services itself, also for those that it has dropped.
       lost.removeIf(item -> isPresent(item.node(), current) || hasLeft.test(item.node()));
+      down.removeIf(item -> isPresent(item.node(), current));
     }
     for (Difference<ServiceView> service :
         Difference.ofServices(previous.services(), current.services())) {
       Difference.ofService(service.before(), service.after())
-          .forEach(instance -> note(instance, current, now));
+          .forEach(instance -> noteInstance(instance, current, now));
       if (service.after() == null) {
         ServiceView view = service.latest();
         view.entries().stream()
             .filter(entry -> lostItsMember(entry, current))
             .map(entry -> entry.node().name())
-            .map(node -> new Down(view.service(), node, now, !hasLeft.test(node)))
-            .max(Comparator.comparing(Down::hasFailed))
+            .map(
+                node ->
+                    new Down(
+                        view.service(), node, now, hasLeft.test(node) ? Fate.LEFT : Fate.FAILED))
+            .max(Comparator.comparing(Down::isOutage))
             .ifPresent(last -> add(down, MAX_SERVICES, last));
       }
     }
     previous = current;
   }
 
-  private void note(Difference<ServiceEntry> instance, CatalogSnapshot current, Instant now) {
+  private Instant now() {
+    return clock.instant().truncatedTo(ChronoUnit.MILLIS);
+  }
+
+  private void noteNode(Difference<NodeEntry> node, CatalogSnapshot current, Instant now) {
+    String name = node.latest().name();
+    Map<CheckKey, InstanceState> before = checksOf(node.before());
+    if (!isPresent(name, current)) {
+      if (presentSince.containsKey(name) && !isArriving(name, now)) {
+        // What did not come back after the member's last absence was deregistered meanwhile.
+        instances.forgetHidden(key -> key.member().equals(name));
+        nodeChecks.forgetHidden(key -> key.member().equals(name));
+      }
+      presentSince.remove(name);
+      before.keySet().forEach(hasLeft.test(name) ? nodeChecks::remove : nodeChecks::hide);
+      return;
+    }
+    presentSince.putIfAbsent(name, now);
+    Map<CheckKey, InstanceState> after = checksOf(node.after());
+    before.keySet().stream().filter(key -> !after.containsKey(key)).forEach(nodeChecks::remove);
+    boolean isArriving = isArriving(name, now);
+    after.forEach(
+        (key, state) -> {
+          boolean isFirstSight = isArriving && !before.containsKey(key);
+          if (isFirstSight) {
+            nodeChecks.restore(key);
+          }
+          nodeChecks.put(key, Set.of(state), new Onset(now, isFirstSight));
+        });
+  }
+
+  /** Of several checks with one name, the worst counts. */
+  private static Map<CheckKey, InstanceState> checksOf(@Nullable NodeEntry node) {
+    Map<CheckKey, InstanceState> states = new HashMap<>();
+    if (node != null && !node.crashed()) {
+      for (CheckReport check : node.checks()) {
+        states.merge(
+            new CheckKey(node.name(), check.name()),
+            InstanceState.of(check),
+            BinaryOperator.minBy(Comparator.naturalOrder()));
+      }
+    }
+    return states;
+  }
+
+  /** Returns whether what appears on a member now may have been there before this agent saw it. */
+  private boolean isArriving(String member, Instant now) {
+    return previous.freshness().isUnknown()
+        || now.isBefore(presentSince.getOrDefault(member, now).plus(ARRIVAL));
+  }
+
+  private void noteInstance(
+      Difference<ServiceEntry> instance, CatalogSnapshot current, Instant now) {
     ServiceEntry before = instance.before();
-    ServiceEntry after = instance.after();
     ServiceEntry entry = instance.latest();
+    if (instance.after() == null) {
+      noteRemoval(entry, current, now);
+      return;
+    }
     InstanceKey key = InstanceKey.of(entry);
-    Set<InstanceState> states = after == null ? Set.of() : InstanceState.allOf(after);
-    for (InstanceState state : InstanceState.values()) {
-      if (states.contains(state) && state != InstanceState.PASSING) {
-        entered.computeIfAbsent(
-            new InState(key, state), any -> Change.of(state.text(), entry, now));
-      } else if (before != null) {
-        entered.remove(new InState(key, state));
+    boolean isFirstSight = before == null && isArriving(key.member(), now);
+    Optional<InstanceState> earlier =
+        isFirstSight
+            ? instances.restore(key).map(ServiceHistory::health)
+            : Optional.ofNullable(before).map(InstanceState::ofChecks);
+    instances.put(key, InstanceState.allOf(entry), new Onset(now, isFirstSight));
+
+    InstanceState health = InstanceState.ofChecks(entry);
+    if (earlier.isPresent()) {
+      if (earlier.get() != health) {
+        addEvent(Change.of(health.text(), entry, now));
       }
+    } else if (!previous.freshness().isUnknown() && isPresent(key.member(), previous)) {
+      // The instances of the initial sync, and those that a member brings along, are not new.
+      addEvent(Change.of("registered", entry, now));
     }
-    if (after == null) {
-      if (lostItsMember(entry, current)) {
-        add(lost, MAX_LOST_INSTANCES, Change.of(InstanceState.LOST.text(), entry, now));
-      } else {
-        addEvent(Change.of("deregistered", entry, now));
-      }
-      return;
-    }
-    InstanceState health = InstanceState.ofChecks(after);
-    if (before != null && InstanceState.ofChecks(before) == health) {
-      return;
-    }
-    // Don't record an event for instances that appear during the initial sync or when their member
-    // joins, because they are not new registrations.
-    if (!previous.freshness().isUnknown() && isPresent(entry.node().name(), previous)) {
-      addEvent(Change.of(before == null ? "registered" : health.text(), entry, now));
+  }
+
+  private static InstanceState health(Set<InstanceState> states) {
+    return states.stream().filter(UNHEALTHY::contains).findAny().orElse(InstanceState.PASSING);
+  }
+
+  private void noteRemoval(ServiceEntry entry, CatalogSnapshot current, Instant now) {
+    InstanceKey key = InstanceKey.of(entry);
+    if (!lostItsMember(entry, current)) {
+      instances.remove(key);
+      addEvent(Change.of("deregistered", entry, now));
+    } else if (hasLeft.test(key.member())) {
+      instances.remove(key);
+    } else {
+      instances.hide(key);
+      add(lost, MAX_LOST_INSTANCES, Change.of(InstanceState.LOST.text(), entry, now));
     }
   }
 
@@ -304,7 +432,7 @@ public final class ServiceHistory {
     return snapshot.node(node).filter(entry -> !entry.crashed()).isPresent();
   }
 
-  private static <T> void add(Deque<T> to, int max, T entry) {
+  private static <T> void add(SequencedCollection<T> to, int max, T entry) {
     if (to.size() == max) {
       to.removeFirst();
     }

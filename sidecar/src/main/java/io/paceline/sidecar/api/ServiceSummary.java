@@ -2,12 +2,9 @@ package io.paceline.sidecar.api;
 
 import io.paceline.catalog.Freshness;
 import io.paceline.gossip.internal.metrics.MetricFamily;
-import java.time.Instant;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -24,7 +21,10 @@ record ServiceSummary(
     List<String> tags,
     List<String> failedMembers,
     List<String> troubledMembers,
-    @Nullable String since) {
+    boolean causedByHosts,
+    boolean stale,
+    @Nullable String since,
+    boolean firstSight) {
   private static final int MAX_NAMES = 32;
 
   static ServiceSummary of(ServiceDiagnosis diagnosis) {
@@ -34,12 +34,15 @@ record ServiceSummary(
     diagnosis.instances().forEach(instance -> tags.addAll(instance.entry().instance().tags()));
     List<InstanceDiagnosis> troubled =
         diagnosis.instances().stream().filter(InstanceDiagnosis::isProblem).toList();
-    ServiceDiagnosis.Status status = diagnosis.status();
-    List<ServiceHistory.Down> down =
-        diagnosis.down().filter(any -> status == ServiceDiagnosis.Status.DOWN).stream().toList();
+    List<ServiceHistory.Down> down = diagnosis.outage().stream().toList();
+    Optional<Onset> since =
+        Stream.concat(
+                down.stream().map(last -> Onset.observed(last.since())),
+                troubled.stream().flatMap(InstanceDiagnosis::problemOnsets))
+            .min(Onset.OLDEST_FIRST);
     return new ServiceSummary(
         diagnosis.service(),
-        MetricFamily.word(status),
+        MetricFamily.word(diagnosis.status()),
         diagnosis.verdict(),
         diagnosis.available(),
         diagnosis.instances().size(),
@@ -52,12 +55,10 @@ record ServiceSummary(
                     .filter(InstanceDiagnosis::hasFailed)
                     .map(InstanceDiagnosis::member))),
         first(troubled.stream().filter(one -> !one.hasFailed()).map(InstanceDiagnosis::member)),
-        Stream.concat(
-                down.stream().map(ServiceHistory.Down::since),
-                troubled.stream().map(InstanceDiagnosis::since).filter(Objects::nonNull))
-            .max(Comparator.naturalOrder())
-            .map(Instant::toString)
-            .orElse(null));
+        diagnosis.suffersOnlyFromHosts(),
+        !diagnosis.freshness().isCurrent(),
+        since.map(onset -> onset.at().toString()).orElse(null),
+        since.filter(Onset::isFirstSight).isPresent());
   }
 
   static ServiceSummary absent(String service) {

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
@@ -22,25 +23,20 @@ record ServiceReport(
     List<JsonObject> instances,
     Map<JsonObject, CallerPath.Result> connections) {
 
-  /**
-   * Reads the agent's diagnosis.
-   *
-   * @throws CommandFailure if the agent knows nothing about the service
-   */
   static ServiceReport of(JsonObject diagnosis) {
-    ServiceReport report =
-        new ServiceReport(diagnosis, AgentJson.objects(diagnosis.get("Instances")), Map.of());
-    JsonObject summary = report.summary();
-    if (report.instances.isEmpty() && text(summary, "Status").equals("unknown")) {
-      throw new CommandFailure(ExitCode.REFUSED, DisplayText.line(report.verdict()));
+    return new ServiceReport(diagnosis, AgentJson.objects(diagnosis.get("Instances")), Map.of());
+  }
+
+  /** Returns why there is nothing to report, if the agent knows nothing about the service. */
+  Optional<String> whyEmpty() {
+    String status = text(summary(), "Status");
+    String service = text(summary(), "Service");
+    if (instances.isEmpty() && status.equals("unknown")) {
+      return Optional.of("the service " + verdict());
     }
-    if (text(summary, "Status").equals("absent") && !diagnosis.has("LastMember")) {
-      throw new CommandFailure(
-          ExitCode.REFUSED,
-          "no member is named \"%s\", and no service of this name is registered"
-              .formatted(text(summary, "Service")));
-    }
-    return report;
+    return status.equals("absent") && !diagnosis.has("LastMember")
+        ? Optional.of("no service named \"%s\" is registered".formatted(service))
+        : Optional.empty();
   }
 
   /** Returns the report with the results of connecting to the available instances. */
@@ -91,6 +87,10 @@ record ServiceReport(
             : "DNS returns %s of %s instances of %s"
                 .formatted(
                     text(summary(), "Available"), instances.size(), text(summary(), "Service")));
+    if (diagnosis.has("TagProblems")) {
+      AgentJson.texts(diagnosis, "TagProblems")
+          .forEach(problem -> sentences.add("Note that " + problem));
+    }
     JsonObject catalog = diagnosis.getAsJsonObject("Catalog");
     if (text(catalog, "State").equals("stale")) {
       sentences.add("The list of instances may be out of date: " + text(catalog, "Reason"));
@@ -111,6 +111,7 @@ record ServiceReport(
       boolean available,
       String connection,
       String since,
+      boolean firstSight,
       String reason) {}
 
   private List<Row> rows() {
@@ -125,14 +126,15 @@ record ServiceReport(
                     isAvailable(instance),
                     connections.containsKey(instance) ? connections.get(instance).word() : "",
                     text(instance, "Since"),
+                    Overview.isFirstSight(instance),
                     text(instance, "Reason")))
         .toList();
   }
 
-  private record Json(List<Row> instances, String conclusion) {}
+  private record Json(List<Row> instances, String conclusion, List<String> agentReports) {}
 
-  String toJson() {
-    return AgentJson.write(new Json(rows(), String.join(". ", conclusion())));
+  String toJson(List<String> agentReports) {
+    return AgentJson.write(new Json(rows(), String.join(". ", conclusion()), agentReports));
   }
 
   String toText() {
@@ -146,7 +148,7 @@ record ServiceReport(
           row.available() ? "yes" : "no",
           row.connection(),
           row.status(),
-          row.since(),
+          row.since() + (row.firstSight() ? " (first seen)" : ""),
           row.reason());
     }
     List<String> sentences = conclusion();

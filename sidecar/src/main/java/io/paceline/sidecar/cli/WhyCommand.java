@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Explain why a member has failed or why service instances are unavailable.",
       "The command first lists any problems that 'paceline status' reports, such as blocked"
-          + " gossip or an incorrect gossip key. It then prints its evidence and conclusion.",
+          + " gossip or a service file that it could not load. It then prints its evidence and conclusion.",
       "For a service, it also opens a TCP connection to up to "
           + CallerPath.MAX_ADDRESSES
           + " available instances, as a caller on this host would. It sends no data."
@@ -49,35 +49,65 @@ final class WhyCommand implements Runnable {
     String encoded = AgentClient.encode(name);
     Optional<String> history =
         service ? Optional.empty() : client.find("/v1/paceline/why/" + encoded);
-    JsonObject overview = AgentJson.object(client.get("/v1/paceline/overview"));
+    Overview overview = Overview.read(client);
+    List<String> reports = reports(overview);
     if (history.isPresent()) {
-      agent.print(history.get(), json -> ofAgent(overview) + ofMember(name, json));
+      agent.print(
+          history.get(),
+          json -> ofAgent(reports) + ofChecks(overview) + ofMember(overview, name, json));
       return;
     }
     ServiceReport report =
         ServiceReport.of(AgentJson.object(client.get("/v1/paceline/diagnosis/" + encoded)));
+    Optional<String> failure = report.whyEmpty();
+    if (failure.isPresent()) {
+      // An invalid service file or a restart may well be the reason.
+      System.err.print(ofAgent(reports));
+      String ofMembers = service ? "" : "no member is named \"%s\", and ".formatted(name);
+      throw new CommandFailure(
+          ExitCode.REFUSED, DisplayText.line(ofMembers + failure.get() + overview.horizon()));
+    }
     ServiceReport tested = noConnect ? report : report.testedFromHere(client.host());
-    agent.print(tested.toJson(), json -> ofAgent(overview) + tested.toText());
+    agent.print(tested.toJson(reports), json -> ofAgent(reports) + tested.toText());
   }
 
   /**
-   * Lists the agent's own problems. They are relevant because a firewall or a wrong key can cause a
-   * failure that the history does not explain.
+   * Returns what the agent says about itself. A firewall, a wrong key or an invalid file can cause
+   * a failure that the history does not explain.
    */
-  private static String ofAgent(JsonObject overview) {
-    String lines =
-        Stream.of("Problems", "Warnings")
-            .flatMap(field -> AgentJson.texts(overview, field).stream())
-            .map(text -> "- " + DisplayText.line(text) + "\n")
-            .collect(Collectors.joining());
-    return lines.isEmpty() ? "" : "This agent reports:\n" + lines + "\n";
+  private static List<String> reports(Overview overview) {
+    return Stream.of("Problems", "Warnings", "Notes")
+        .flatMap(field -> overview.texts(field).stream())
+        .toList();
   }
 
-  static String ofMember(String name, String json) {
+  private static String ofAgent(List<String> reports) {
+    return list("This agent reports:", reports);
+  }
+
+  private String ofChecks(Overview overview) {
+    return list(
+        "Failing checks:",
+        overview.objects("FailingChecks").stream()
+            .filter(check -> text(check, "Node").equals(name))
+            .map(Overview::describeCheck)
+            .toList());
+  }
+
+  private static String list(String title, List<String> items) {
+    return items.isEmpty()
+        ? ""
+        : items.stream()
+            .map(item -> "- " + DisplayText.line(item) + "\n")
+            .collect(Collectors.joining("", title + "\n", "\n"));
+  }
+
+  static String ofMember(Overview overview, String name, String json) {
     List<SuspicionEvent> history = AgentJson.objects(json).stream().map(WhyCommand::event).toList();
-    String conclusion = DisplayText.line(MemberDiagnosis.conclusion(name, history));
+    String conclusion =
+        DisplayText.line(MemberDiagnosis.conclusion(overview.agentName(), name, history));
     if (history.isEmpty()) {
-      return conclusion;
+      return conclusion + DisplayText.line(overview.horizon());
     }
     Table table = new Table("TIME", "WHAT", "INCARNATION", "BY", "DETAIL");
     for (SuspicionEvent event : history) {

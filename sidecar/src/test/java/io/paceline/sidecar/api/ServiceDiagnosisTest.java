@@ -13,11 +13,13 @@ import io.paceline.catalog.Weights;
 import io.paceline.catalog.internal.lookup.DefaultServiceCatalog;
 import io.paceline.catalog.internal.snapshot.FreshnessCause;
 import io.paceline.catalog.internal.snapshot.InstanceBuilder;
+import io.paceline.catalog.internal.snapshot.NodeChecks;
 import io.paceline.catalog.internal.snapshot.SnapshotBuilder;
 import io.paceline.catalog.internal.source.MemorySource;
 import io.paceline.consul.internal.mapping.NodeIdentity;
 import io.paceline.dns.DnsConfig;
 import io.paceline.dns.DnsServer;
+import io.paceline.dns.internal.zone.ServiceAnswers.ServiceName;
 import io.paceline.http.internal.catalog.InstanceState;
 import io.paceline.sidecar.api.ServiceDiagnosis.Status;
 import io.paceline.testing.Randomized;
@@ -30,9 +32,12 @@ import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.xbill.DNS.DClass;
 import org.xbill.DNS.Message;
 import org.xbill.DNS.Name;
+import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Record;
 import org.xbill.DNS.SRVRecord;
 import org.xbill.DNS.Section;
@@ -75,7 +80,7 @@ class ServiceDiagnosisTest {
     catalog.setCaller("n0", from -> node -> node.charAt(1) % 3 * 0.01);
     List<String> services = new ArrayList<>();
     for (int i = 0; i < 30; i++) {
-      String service = "s" + i + List.of("", " B", ".c", "\u6ce8").get(random.nextInt(4));
+      String service = "s" + i + (i > 2 ? "" : List.of(" B", ".c", "\u6ce8").get(i));
       services.add(service);
       for (int port = random.nextInt(7); port > 0; port--) {
         put(served, randomEntry(service, port, random));
@@ -94,9 +99,20 @@ class ServiceDiagnosisTest {
                 .filter(InstanceDiagnosis::isAvailable)
                 .map(instance -> instance.entry().port())
                 .toList();
-        assertThat(srvPorts(dns, evidence.dnsNames(service).get(0).name()))
-            .as("%s", catalog.snapshot().service(service).entries())
-            .containsExactlyInAnyOrderElementsOf(available);
+        List<ServiceName> names = evidence.dnsNames(service);
+        if (!service.matches("s\\d+")) {
+          assertThat(names).isEmpty();
+          assertThat(available).isEmpty();
+        } else {
+          assertThat(srvPorts(query(dns, names.getFirst().name())))
+              .as("%s", catalog.snapshot().service(service).entries())
+              .containsExactlyInAnyOrderElementsOf(available);
+        }
+        for (ServiceName name : names) {
+          assertThat(Rcode.string(query(dns, name.name()).getRcode()))
+              .as("%s of %s", name, catalog.snapshot().service(service).entries())
+              .isEqualTo(name.error().matches("|NODATA") ? "NOERROR" : name.error());
+        }
         assertThat(evidence.diagnose(service).instances())
             .filteredOn(instance -> !instance.isAvailable())
             .allSatisfy(instance -> assertThat(reason(instance)).isNotEmpty());
@@ -122,11 +138,15 @@ class ServiceDiagnosisTest {
         instance.build(), node, SuspicionLevel.values()[Math.max(0, random.nextInt(5) - 2)]);
   }
 
-  private static List<Integer> srvPorts(DnsServer dns, String name) throws IOException {
+  private static Message query(DnsServer dns, String name) throws IOException {
     SimpleResolver resolver = new SimpleResolver(dns.address());
     resolver.setTimeout(Duration.ofMinutes(1));
     Record question = Record.newRecord(Name.fromString(name, Name.root), Type.SRV, DClass.IN);
-    return resolver.send(Message.newQuery(question)).getSection(Section.ANSWER).stream()
+    return resolver.send(Message.newQuery(question));
+  }
+
+  private static List<Integer> srvPorts(Message response) {
+    return response.getSection(Section.ANSWER).stream()
         .map(record -> ((SRVRecord) record).getPort())
         .toList();
   }
@@ -185,7 +205,51 @@ class ServiceDiagnosisTest {
       history.update();
     }
     put(gossip, warning);
-    assertThat(diagnose("web").instances().get(0).since()).isEqualTo(Instant.EPOCH);
+    assertThat(diagnose("web").instances().get(0).since().map(Onset::at)).contains(Instant.EPOCH);
+  }
+
+  @Test
+  void a_service_has_the_time_of_its_oldest_problem() {
+    ServiceEntry first = entry("web", "a", HealthStatus.WARNING);
+    for (ServiceEntry entry :
+        List.of(
+            first,
+            entry("web", "b", HealthStatus.CRITICAL),
+            ServiceEntry.of(first.instance(), first.node(), SuspicionLevel.CONFIRMED))) {
+      put(served, entry);
+      put(gossip, entry);
+      history.update();
+      now = now.plusSeconds(60);
+    }
+    assertThat(ServiceSummary.of(diagnose("web")).since()).isEqualTo(Instant.EPOCH.toString());
+  }
+
+  @Test
+  void a_host_explains_a_problem_only_if_the_checks_of_the_instances_pass() {
+    CheckReport disk = NodeChecks.mark(CheckReport.builder("disk", HealthStatus.CRITICAL).build());
+    NodeEntry node = NodeEntry.builder("a", "10.0.0.1", "dc1").build();
+    for (HealthStatus own : HealthStatus.values()) {
+      put(served, ServiceEntry.of(instance("web", own).putCheckReport(disk).build(), node));
+      assertThat(diagnose("web").suffersOnlyFromHosts()).isEqualTo(own == HealthStatus.PASSING);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "com.example.Orders, has a dot",
+    "\u8d2d\u7269\u8f66, is not ASCII",
+    "order service, is no host name",
+    "-web, is no host name",
+    "_tcp, is reserved",
+    "a123456789b123456789c123456789d123456789e123456789f123456789g123, is too long"
+  })
+  void a_name_that_programs_cannot_look_up_is_healthy_but_not_available(String name, String why) {
+    put(served, entry(name, "a", HealthStatus.PASSING));
+    ServiceDiagnosis diagnosis = diagnose(name);
+    assertThat(diagnosis.available()).isZero();
+    assertThat(diagnosis.status()).isEqualTo(Status.PASSING);
+    assertThat(diagnosis.verdict())
+        .startsWith("is healthy, but programs cannot look it up in DNS, because its name " + why);
   }
 
   @Test

@@ -1,19 +1,25 @@
 package io.paceline.sidecar.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.entry;
 
 import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.Freshness;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.internal.snapshot.InstanceBuilder;
 import io.paceline.catalog.internal.snapshot.SnapshotBuilder;
+import io.paceline.http.internal.catalog.InstanceState;
+import io.paceline.sidecar.api.ServiceHistory.CheckKey;
 import io.paceline.sidecar.api.ServiceHistory.Down;
+import io.paceline.sidecar.api.ServiceHistory.Fate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -32,7 +38,7 @@ class ServiceHistoryTest {
     assertThat(history.down()).isEmpty();
     removeWithNode("web", "b");
     now = now.plus(Duration.ofHours(24).minusSeconds(1));
-    assertThat(history.down()).containsExactly(new Down("web", "b", Instant.EPOCH, true));
+    assertThat(history.down()).containsExactly(new Down("web", "b", Instant.EPOCH, Fate.FAILED));
     now = now.plusSeconds(1);
     assertThat(history.down()).isEmpty();
   }
@@ -73,8 +79,8 @@ class ServiceHistoryTest {
   @Test
   void oldest_service_is_dropped_at_the_limit() {
     for (int i = 0; i <= ServiceHistory.MAX_SERVICES; i++) {
-      register("s" + i, "a");
-      removeWithNode("s" + i, "a");
+      register("s" + i, "n" + i);
+      removeWithNode("s" + i, "n" + i);
     }
     assertThat(history.down())
         .hasSize(ServiceHistory.MAX_SERVICES)
@@ -114,6 +120,107 @@ class ServiceHistoryTest {
     assertThat(history.events())
         .extracting(ServiceHistory.Change::type)
         .containsExactly("registered", "critical", "deregistered");
+  }
+
+  @Test
+  void an_outage_ends_when_the_member_is_forced_to_leave_or_returns_without_the_service() {
+    for (String node : List.of("a", "b")) {
+      register("only-" + node, node);
+      removeWithNode("only-" + node, node);
+    }
+    left.add("a");
+    catalog.putNode(node("b"));
+    assertThat(history.down()).containsExactly(new Down("only-a", "a", now, Fate.REMOVED));
+  }
+
+  @Test
+  void instances_that_return_with_their_member_keep_their_times_and_are_not_new() {
+    settle("a");
+    List<String> services = List.of("same", "healthy", "cured");
+    Instant since = now;
+    register(checked("same", HealthStatus.CRITICAL));
+    register(checked("healthy", HealthStatus.PASSING));
+    register(checked("cured", HealthStatus.CRITICAL));
+    long seen = history.eventsAfter(0).count();
+
+    for (int pause = 0; pause < 2; pause++) {
+      now = now.plusSeconds(120);
+      services.forEach(service -> catalog.remove(service, "a", service));
+      catalog.removeNode("a");
+      history.update();
+      now = now.plusSeconds(8);
+      catalog.putNode(node("a")); // the member is back before its instances are
+      history.update();
+      register(checked("same", HealthStatus.CRITICAL));
+      register(checked("healthy", HealthStatus.PASSING));
+      register(checked("cured", HealthStatus.PASSING));
+    }
+
+    assertThat(onsets("same"))
+        .containsExactly(entry(InstanceState.CRITICAL, Onset.observed(since)));
+    assertThat(history.eventsAfter(seen).latest())
+        .extracting(change -> change.service() + " " + change.type())
+        .containsExactly("cured passing");
+  }
+
+  @Test
+  void an_instance_that_did_not_return_with_its_member_is_new_later() {
+    settle("a");
+    register(checked("web", HealthStatus.CRITICAL));
+    removeWithNode("web", "a");
+    settle("a");
+    register(checked("web", HealthStatus.CRITICAL));
+    assertThat(onsets("web")).containsValue(Onset.observed(now));
+    assertThat(history.events())
+        .extracting(ServiceHistory.Change::type)
+        .containsExactly("registered", "registered");
+  }
+
+  @Test
+  void a_state_that_arrives_with_its_member_is_only_a_first_sight() {
+    register(checked("web", HealthStatus.CRITICAL));
+    assertThat(onsets("web")).containsValue(new Onset(now, true));
+    register(checked("web", HealthStatus.WARNING));
+    assertThat(onsets("web")).containsValue(Onset.observed(now));
+  }
+
+  @Test
+  void a_node_check_keeps_its_time_across_a_pause() {
+    settle("a");
+    CheckReport disk = CheckReport.builder("disk", HealthStatus.CRITICAL).build();
+    NodeEntry failing = node("a").toBuilder().checks(List.of(disk)).build();
+    Instant since = now;
+    catalog.putNode(failing);
+    history.update();
+    now = now.plusSeconds(120);
+    catalog.removeNode("a");
+    history.update();
+    catalog.putNode(node("a"));
+    history.update();
+    catalog.putNode(failing);
+    history.update();
+    assertThat(history.onset(new CheckKey("a", disk.name()), InstanceState.CRITICAL))
+        .contains(Onset.observed(since));
+  }
+
+  /** Adds a member, and lets the time pass in which its instances may still arrive. */
+  private void settle(String member) {
+    catalog.freshness(Freshness.CURRENT);
+    catalog.putNode(node(member));
+    history.update();
+    now = now.plus(ServiceHistory.ARRIVAL);
+  }
+
+  private static ServiceInstance checked(String service, HealthStatus health) {
+    return InstanceBuilder.of(service)
+        .port(0)
+        .node("a")
+        .putCheckReport(CheckReport.builder("c", health).build())
+        .build();
+  }
+
+  private Map<InstanceState, Onset> onsets(String service) {
+    return history.past().onsets(catalog.snapshot().service(service).entries().getFirst());
   }
 
   private static NodeEntry node(String name) {

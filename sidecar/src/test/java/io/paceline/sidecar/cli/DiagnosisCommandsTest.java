@@ -52,6 +52,9 @@ class DiagnosisCommandsTest {
             .containsPattern("b-2 +d +127.0.0.1:0 +no +lost +20\\S+Z +d failed: ")
             .contains("billing has no available instance (1 lost, 1 critical).");
         await().until(() -> run(a, "why mail").out().contains("(1 lost)"));
+        Result mail = run(a, "services mail");
+        assertThat(mail.exitCode()).isZero();
+        assertThat(mail.err()).contains("lost instances of mail are not listed");
         assertThat(run(a, "services").err())
             .contains("lost instances of billing, mail are not listed; see 'paceline why billing'");
         assertThat(run(a, "services bill*").err()).contains("of billing are not listed");
@@ -64,6 +67,10 @@ class DiagnosisCommandsTest {
         assertThat(run(a, "status").out())
             .contains(
                 "1 failed (d)", "1 here, 1 not passing (b-1)", "not encrypted", "a is healthy.");
+
+        run(a, "force-leave d");
+        await().until(() -> !run(a, "status").out().contains("down"));
+        assertThat(run(a, "why mail").out()).contains("that member has since been removed");
       }
     }
   }
@@ -176,6 +183,8 @@ class DiagnosisCommandsTest {
       assertThat(status.exitCode()).isEqualTo(11);
       assertThat(status.out()).contains("a is not healthy:", "web.yaml:1:");
       assertThat(run(agent, "why a").out()).startsWith("This agent reports:").contains("web.yaml");
+      assertThat(run(agent, "why web").err()).contains("web.yaml:1:", "a has been watching since");
+      assertThat(run(agent, "why a --service").err()).doesNotContain("no member");
     }
   }
 
@@ -199,6 +208,51 @@ class DiagnosisCommandsTest {
       String problem = "- this member is alone: .* " + a.name() + " advertises 127.0.0.1:1,";
       await().untilAsserted(() -> assertThat(run(b, "status").out()).containsPattern(problem));
       assertThat(run(b, "status").exitCode()).isEqualTo(11);
+    }
+  }
+
+  @Test
+  void a_critical_node_check_fails_the_status_only_of_its_own_agent() throws Exception {
+    try (Agent a = Agents.start("a", "");
+        Agent b = Agents.start("b", "--join " + Agents.gossip(a))) {
+      Agents.put(b, "check/register", "{'Name':'disk space','TTL':'1h'}");
+      String check = "the node check \"disk space\" on b is critical";
+      await().until(() -> run(a, "status").out().contains(check));
+      await().until(() -> run(a, "status").exitCode() == 0);
+      assertThat(run(a, "why b").out()).contains(check);
+      assertThat(run(b, "status").out()).contains("b is not healthy:", "- " + check);
+    }
+  }
+
+  @Test
+  void services_shows_the_drain_of_a_critical_instance_and_why_a_name_is_not_in_dns()
+      throws Exception {
+    try (Agent agent = Agents.start("a", "")) {
+      Agents.put(agent, "service/register", "{'Name':'web','Drain':'10m','Check':{'TTL':'1h'}}");
+      Agents.put(agent, "service/register", "{'Name':'com.example.Orders'}");
+      Result services = run(agent, "services");
+      assertThat(services.out())
+          .contains("critical (draining)")
+          .containsPattern("Orders .* passing +no");
+      assertThat(services.err()).contains("com.example.Orders in DNS, because the name has a dot");
+    }
+  }
+
+  @Test
+  @Interop
+  void status_describes_consul_and_fails_as_soon_as_its_last_server_has_died() throws Exception {
+    try (ConsulProcess consul = ConsulProcess.startDev();
+        Agent a = Agents.start("a", "--consul " + consul.http() + " --consul-max-stale 1h")) {
+      await().until(() -> run(a, "status").exitCode() == 0);
+      assertThat(run(a, "status").out())
+          .containsPattern(
+              "Consul: +up at http://\\S+; leader 127\\S+; last contact 20\\S+Z; registered as ");
+
+      consul.kill();
+      await().until(() -> run(a, "status").exitCode() == 11);
+      assertThat(run(a, "status").out())
+          .containsPattern("Consul: +down at http://\\S+; no leader known; last contact 20")
+          .containsPattern("- Consul has been unavailable since 20\\S+Z: no response from Consul");
     }
   }
 

@@ -83,6 +83,11 @@ class TableTest {
 
   @Test
   void member_without_suspicions_has_a_sentence_and_no_table() {
-    assertThat(WhyCommand.ofMember("web-1", "[]")).isEqualTo("no suspicion of web-1 is known");
+    Overview overview =
+        new Overview(
+            AgentJson.object("{\"Node\":\"a\",\"WatchingSince\":\"2027-01-08T16:36:30.5Z\"}"));
+    assertThat(WhyCommand.ofMember(overview, "web-1", "[]"))
+        .isEqualTo(
+            "no suspicion of web-1 is known; a has been watching since 2027-01-08T16:36:30Z");
   }
 }

@@ -12,9 +12,10 @@ public final class MemberDiagnosis {
    * Returns what last happened to the member and the likely cause, as a sentence without a final
    * period.
    *
+   * @param observer the member that recorded the history
    * @param history the member's suspicion events, oldest first
    */
-  public static String conclusion(String member, List<SuspicionEvent> history) {
+  public static String conclusion(String observer, String member, List<SuspicionEvent> history) {
     if (history.isEmpty()) {
       return "no suspicion of " + member + " is known";
     }
@@ -23,8 +24,8 @@ public final class MemberDiagnosis {
         + " "
         + switch (outcome(episode)) {
           case LEFT -> "left: it was stopped on purpose, or marked with force-leave";
-          case DECLARED_DEAD -> "failed: " + cause(history);
-          case CRASHED -> "has crashed: " + cause(history);
+          case DECLARED_DEAD -> "failed: " + cause(observer, history);
+          case CRASHED -> "has crashed: " + cause(observer, history);
           case REJOINED ->
               has(episode, Kind.DECLARED_DEAD) && !has(episode, Kind.LEFT)
                   ? "was declared dead, but is back: it was restarted or paused, or lost its"
@@ -43,8 +44,10 @@ public final class MemberDiagnosis {
   /**
    * Describes the likely cause of the member's last failure, as a phrase to embed in a longer
    * message.
+   *
+   * @param observer the member that recorded the history
    */
-  public static String cause(List<SuspicionEvent> history) {
+  public static String cause(String observer, List<SuspicionEvent> history) {
     List<SuspicionEvent> episode = lastEpisode(history);
     if (has(episode, Kind.CRASHED)) {
       return "its process has ended";
@@ -61,10 +64,12 @@ public final class MemberDiagnosis {
           + " members could not reach it, so its process or host has stopped, or its network is down";
     }
     if (episode.stream().anyMatch(MemberDiagnosis::helpersWereSilent)) {
-      return "other members did not respond either, so this member's own network is probably down";
+      return ("%s could not reach it, nor the members that it asked for help, so either they have"
+              + " all stopped, or the network of %1$s is down")
+          .formatted(observer);
     }
     return witnesses.isEmpty()
-        ? "this member has no record of the reason; ask another one"
+        ? observer + " has no record of the reason; ask another member"
         : witnesses.get(0)
             + " could not reach it, so its process or host has stopped, or the network between the two is down";
   }

@@ -18,7 +18,8 @@ class MemberDiagnosisTest {
           """
           SUSPECTED/a/, CONFIRMED/b/, DECLARED_DEAD/a/, PROBE_FAILED//nacks 0 of 1 | c failed: 2 members could not reach it
           PROBE_FAILED//nacks 0 of 0, SUSPECTED/a/, DECLARED_DEAD/a/    | c failed: a could not reach it
-          PROBE_FAILED//nacks 0 of 3, SUSPECTED/a/, DECLARED_DEAD/a/    | c failed: other members did not respond either
+          PROBE_FAILED//nacks 0 of 3, SUSPECTED/a/, DECLARED_DEAD/a/    | c failed: a could not reach it, nor the members that it asked for help, so either they have all stopped, or the network of a is down
+          DECLARED_DEAD//                                               | c failed: a has no record of the reason
           PROBE_FAILED//nacks 0 of 3, SUSPECTED/a/, CONFIRMED//, DECLARED_DEAD/a/ | c failed: several members could not reach it
           SUSPECTED/a/, CRASHED/b/, CONFIRMED/b/                        | c has crashed: its process has ended
           CRASHED/b/, DECLARED_DEAD/a/                                  | c failed: its process has ended
@@ -39,6 +40,6 @@ class MemberDiagnosisTest {
                     SuspicionEvent.of(
                         Instant.EPOCH, SuspicionEvent.Kind.valueOf(part[0]), 1, part[1], part[2]))
             .toList();
-    assertThat(MemberDiagnosis.conclusion("c", history)).startsWith(conclusion);
+    assertThat(MemberDiagnosis.conclusion("a", "c", history)).startsWith(conclusion);
   }
 }

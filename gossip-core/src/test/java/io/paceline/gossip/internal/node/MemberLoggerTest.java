@@ -40,7 +40,7 @@ class MemberLoggerTest {
   @Test
   void joining_a_large_cluster_neither_floods_the_log_nor_hides_a_failure() {
     MemberLogger logger =
-        new MemberLogger(name -> CompletableFuture.completedFuture(List.of()), () -> 0);
+        new MemberLogger("a", name -> CompletableFuture.completedFuture(List.of()), () -> 0);
     for (int i = 0; i < 5_000; i++) {
       logger.accept(SerfMemberEvent.Joined.of(member(false)));
     }

@@ -1,0 +1,152 @@
+package io.paceline.sidecar.api;
+
+import com.google.gson.JsonPrimitive;
+import io.paceline.common.internal.concurrent.Futures;
+import io.paceline.common.internal.concurrent.SharedThreads;
+import io.paceline.consul.internal.client.ConsulStatus.State;
+import io.paceline.consul.internal.client.FailoverClient;
+import io.paceline.consul.internal.client.LeaderContact;
+import io.paceline.consul.internal.client.ServerMonitor;
+import io.paceline.consul.internal.message.ConsulRequest;
+import io.paceline.consul.internal.register.RegistrationStatus;
+import io.paceline.gossip.internal.metrics.MetricFamily;
+import io.paceline.internal.wiring.ConsulIntegration;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reports how Consul is doing, as the {@link ServerMonitor} finds it. The catalog's freshness is no
+ * substitute, because it stays current for the first 30 s of an outage. Thread-safe.
+ */
+final class ConsulWatch {
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
+  private static final ConsulRequest LEADER = ConsulRequest.get(TIMEOUT, "status", "leader");
+
+  /** openapi.yaml describes the fields. */
+  record ConsulJson(
+      String state,
+      List<String> servers,
+      @Nullable String leader,
+      @Nullable String lastContact,
+      @Nullable String node,
+      boolean registered) {}
+
+  /**
+   * The outcome of the latest round of probes.
+   *
+   * @param since when the state began, or null before the first round
+   */
+  private record Round(
+      State state,
+      @Nullable Onset since,
+      String reason,
+      List<String> servers,
+      @Nullable Instant lastContact) {}
+
+  private final ConsulIntegration consul;
+  private final FailoverClient client;
+
+  // Written only on the client's thread.
+  private volatile Round round;
+  private volatile CompletableFuture<Void> nextRound = new CompletableFuture<>();
+
+  /** Follows the monitor until the client is closed. */
+  ConsulWatch(ConsulIntegration consul) {
+    this.consul = consul;
+    this.client = consul.client();
+    this.round = new Round(State.UNKNOWN, null, "", servers(), null);
+    client.driver().execute(() -> client.monitor().watch(this::onRound));
+  }
+
+  private List<String> servers() {
+    return client.addresses().stream().map(Object::toString).toList();
+  }
+
+  private void onRound() {
+    ServerMonitor monitor = client.monitor();
+    Instant now = Instant.now();
+    Round last = round;
+    LeaderContact contact = monitor.contact();
+    round =
+        new Round(
+            monitor.state(),
+            monitor.state() == last.state()
+                ? last.since()
+                : new Onset(now, /* isFirstSight= */ last.state() == State.UNKNOWN),
+            monitor.detailedFailureReason(),
+            servers(),
+            contact == null ? null : now.minusNanos(client.nanoTime() - contact.atNanos()));
+    CompletableFuture<Void> ended = nextRound;
+    nextRound = new CompletableFuture<>();
+    ended.complete(null);
+  }
+
+  /**
+   * Asks a server for the leader's address. If that fails, waits briefly for the probes to find out
+   * why, because an idle agent probes only every 10 s. The future never fails, and may complete on
+   * the client's thread.
+   *
+   * @return the address, or an empty string
+   */
+  CompletableFuture<String> askForLeader() {
+    if (round.state().isDownOrDenied()) {
+      return CompletableFuture.completedFuture("");
+    }
+    CompletableFuture<Void> probed = nextRound;
+    CompletableFuture<String> leader =
+        client
+            .submit(
+                () ->
+                    client
+                        .send(LEADER)
+                        .map(
+                            reply ->
+                                reply.json() instanceof JsonPrimitive text
+                                    ? text.getAsString()
+                                    : ""))
+            .exceptionally(_ -> "");
+    return SharedThreads.completeAfter(TIMEOUT, leader, "")
+        .thenCompose(
+            address -> {
+              boolean agrees = !address.isEmpty() && round.state() == State.UP;
+              return (agrees ? Futures.DONE : probeSoon(probed)).thenApply(_ -> address);
+            });
+  }
+
+  private CompletableFuture<Void> probeSoon(CompletableFuture<Void> probed) {
+    client.driver().execute(client.monitor()::probeSoon);
+    return SharedThreads.completeAfter(TIMEOUT, probed.copy(), null);
+  }
+
+  /** Describes an outage. A token that the servers don't know has a message of its own. */
+  Optional<String> problem() {
+    Round last = round;
+    Onset since = last.since();
+    if (since == null || !last.state().isDownOrDenied() || client.isTokenRejected()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        "Consul has been unavailable %s %s: %s"
+            .formatted(
+                since.isFirstSight() ? "at least since" : "since",
+                since.at().truncatedTo(ChronoUnit.SECONDS),
+                last.reason()));
+  }
+
+  ConsulJson toJson(String leader) {
+    Round last = round;
+    Instant contact = last.lastContact();
+    return new ConsulJson(
+        MetricFamily.word(last.state()),
+        last.servers(),
+        leader.isEmpty() || last.state().isDownOrDenied() ? null : leader,
+        contact == null ? null : contact.truncatedTo(ChronoUnit.SECONDS).toString(),
+        consul.registrar().map(registrar -> registrar.config().node()).orElse(null),
+        consul.registration().filter(RegistrationStatus::registered).isPresent());
+  }
+}
