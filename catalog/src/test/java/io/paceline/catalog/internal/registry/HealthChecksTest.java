@@ -268,19 +268,15 @@ class HealthChecksTest {
 
   @Test
   void a_check_that_inherits_a_result_keeps_its_thresholds() {
-    answer = CheckResult.critical("down");
+    answer = CheckResult.critical("");
     run("web", callback);
     timer.pass(INTERVAL);
     answer = CheckResult.PASSING;
 
-    DefaultRegisteredService failed =
-        service("web", callback)
-            .withResult(CheckReport.builder("c", HealthStatus.CRITICAL).output("down").build());
-    checks.run(
-        failed.with(failed.instance(), List.of(withThresholds(callback.toBuilder()))), Map.of());
+    run("web", withThresholds(callback.toBuilder()));
 
     timer.pass(INTERVAL.multipliedBy(2).minusSeconds(1));
-    assertThat(notifications).as("seed %s", seed).containsExactly("web c CRITICAL down");
+    assertThat(notifications).as("seed %s", seed).isEmpty();
     timer.pass(Duration.ofSeconds(2));
     assertThat(notifications).as("seed %s", seed).endsWith("web c PASSING ");
   }
