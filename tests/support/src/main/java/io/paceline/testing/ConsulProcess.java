@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -54,6 +55,14 @@ public final class ConsulProcess implements AutoCloseable {
       return startContained(options);
     }
     return start("srv1", dev(options), ProcessHost.freePorts()).ready();
+  }
+
+  /** Starts a dev-mode server as a local process, whose health checks trust the given CA. */
+  public static ConsulProcess startDevTrusting(Path ca) throws IOException {
+    List<Integer> ports = ProcessHost.freePorts();
+    Map<String, String> environment = Map.of("SSL_CERT_FILE", ca.toString());
+    return new ConsulProcess("srv1", ProcessHost.start("srv1", dev(), ports, environment), ports)
+        .ready();
   }
 
   /** Starts a development server with Testcontainers, even if no image is configured. */
@@ -125,7 +134,7 @@ public final class ConsulProcess implements AutoCloseable {
 
   private static ConsulProcess start(String node, List<String> words, List<Integer> ports)
       throws IOException {
-    return new ConsulProcess(node, ProcessHost.start(node, words, ports), ports);
+    return new ConsulProcess(node, ProcessHost.start(node, words, ports, Map.of()), ports);
   }
 
   private ConsulProcess ready() {

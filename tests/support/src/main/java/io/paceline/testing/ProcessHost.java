@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /** Runs Consul as a local process on free loopback ports. */
@@ -23,7 +24,8 @@ final class ProcessHost implements ConsulHost {
     this.directory = directory;
   }
 
-  static ProcessHost start(String node, List<String> words, List<Integer> ports)
+  static ProcessHost start(
+      String node, List<String> words, List<Integer> ports, Map<String, String> environment)
       throws IOException {
     Path program = RealProgram.CONSUL.path();
     Path directory = Files.createTempDirectory("consul-" + node);
@@ -43,8 +45,9 @@ final class ProcessHost implements ConsulHost {
     if (!words.contains("-dev")) {
       command.add("-data-dir=" + directory.resolve("data"));
     }
-    ChildProcess process =
-        ChildProcess.start(new ProcessBuilder(command), directory.resolve("log"));
+    ProcessBuilder builder = new ProcessBuilder(command);
+    builder.environment().putAll(environment);
+    ChildProcess process = ChildProcess.start(builder, directory.resolve("log"));
     return new ProcessHost(process, ports, directory);
   }
 
