@@ -15,13 +15,19 @@ import org.junit.jupiter.api.Test;
 @Interop
 class FullDiskIT {
   @Test
-  void the_status_reports_a_full_disk_until_it_has_room_again() throws IOException {
+  void the_status_reports_a_full_disk_and_unsaved_changes_until_it_has_room_again()
+      throws IOException {
     try (IsolatedHost host = new IsolatedHost()) {
       host.check("mkdir", "/run/disk");
       host.check("mount", "-t", "tmpfs", "-o", "size=4m", "tmpfs", "/run/disk");
       host.check("fallocate", "--length", "4M", "/run/disk/filler");
       host.start(paceline("agent --node a --bind 127.0.0.1 --data-dir /run/disk/data"));
       awaitStatus(host, "- the disk that holds /run/disk/data is full");
+
+      host.check(paceline("maint --all"));
+      assertThat(host.run(paceline("status")))
+          .contains("could not save a change to the node", "a restart before then would undo it");
+      host.check(paceline("maint --all --off"));
 
       host.check("rm", "/run/disk/filler");
       awaitStatus(host, "a is healthy.");
