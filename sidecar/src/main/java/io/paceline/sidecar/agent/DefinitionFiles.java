@@ -8,6 +8,7 @@ import io.paceline.catalog.internal.registry.RegisteredCheck;
 import io.paceline.catalog.internal.registry.RegisteredService;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.common.internal.validation.DisplayText;
+import io.paceline.gossip.internal.node.GossipConfig;
 import io.paceline.gossip.internal.replication.ReplicationConfig;
 import io.paceline.http.internal.checks.CheckTargets;
 import io.paceline.http.internal.registration.Registration;
@@ -17,6 +18,7 @@ import io.paceline.sidecar.options.AgentSettings;
 import io.paceline.sidecar.options.ConfigFile;
 import io.paceline.sidecar.options.SourceFile;
 import java.io.IOException;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -27,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -44,10 +47,13 @@ final class DefinitionFiles {
   private static final int MAX_SERVICES = ReplicationConfig.DEFAULT.maxOwnerRecords();
 
   /**
-   * The node checks and the services. The services are keyed by ID, and each includes all of its
-   * checks.
+   * The attributes that tell two versions of a file apart. Size and date are not enough: Nix and
+   * Bazel give every file the same date, and {@code cp -p} keeps it. No program can set the ctime.
    */
-  record Definitions(Map<String, Registration> services, List<HealthCheck> nodeChecks) {}
+  private static final String VERSION =
+      FileSystems.getDefault().supportedFileAttributeViews().contains("unix")
+          ? "unix:size,lastModifiedTime,fileKey,ctime"
+          : "size,lastModifiedTime,fileKey,creationTime";
 
   private final Optional<Path> config;
   private final Optional<Path> directory;
@@ -83,10 +89,24 @@ final class DefinitionFiles {
   Definitions read() {
     List<String> mistakes = new ArrayList<>();
     Definitions all = reread(mistakes, /* acceptsScripts= */ true);
+    requireNone(mistakes);
+    return all;
+  }
+
+  /**
+   * Reads all definitions, and applies every rule of registration that does not depend on the
+   * member's heap or on its other services.
+   *
+   * @throws IllegalArgumentException with one line for each invalid file or refused definition
+   */
+  void validate(GossipConfig member) {
+    requireNone(read().refusals(member));
+  }
+
+  private static void requireNone(List<String> mistakes) {
     if (!mistakes.isEmpty()) {
       throw new IllegalArgumentException(String.join("\n", mistakes));
     }
-    return all;
   }
 
   /**
@@ -130,7 +150,7 @@ final class DefinitionFiles {
     if (acceptsScripts) {
       acceptedScripts = now.values().stream().flatMap(file -> file.scripts().stream()).toList();
     }
-    return withChecks(services, mistakes);
+    return withChecks(services, origins, mistakes);
   }
 
   private Content readFile(Path file, Content before, Map<String, Path> origins) {
@@ -182,8 +202,10 @@ final class DefinitionFiles {
    * Attaches each check to its service or to the node. As in Consul, standalone checks come last,
    * and if several checks share an ID, the last one wins.
    */
-  private Definitions withChecks(Map<String, Registration> services, List<String> mistakes) {
+  private Definitions withChecks(
+      Map<String, Registration> services, Map<String, Path> origins, List<String> mistakes) {
     List<RegisteredCheck> all = new ArrayList<>();
+    Map<String, Path> checkFiles = new HashMap<>();
     services.forEach(
         (id, service) ->
             service.checks().forEach(check -> all.add(new RegisteredCheck(id, check))));
@@ -191,6 +213,7 @@ final class DefinitionFiles {
       for (RegisteredCheck check : file.getValue().checks()) {
         if (check.isOfNode() || services.containsKey(check.serviceId())) {
           all.add(check);
+          checkFiles.put(check.id(), file.getKey());
         } else {
           mistakes.add(
               "%s: check \"%s\" belongs to the service ID \"%s\"; define that service in a file too"
@@ -213,16 +236,16 @@ final class DefinitionFiles {
     Function<String, List<HealthCheck>> checksOf = owner -> byOwner.getOrDefault(owner, List.of());
     services.replaceAll(
         (id, service) -> new Registration(service.instance(), checksOf.apply(id), service.token()));
-    return new Definitions(services, checksOf.apply(RegisteredService.NODE));
+    return new Definitions(services, checksOf.apply(RegisteredService.NODE), origins, checkFiles);
   }
 
-  /** Returns a fingerprint that changes when a file is added, removed or modified. */
+  /** Returns a fingerprint that changes when a file is added, removed, modified or replaced. */
   String fingerprint() {
     StringBuilder text = new StringBuilder();
     for (Path file : files()) {
       try {
-        text.append(file).append(' ').append(Files.size(file)).append(' ');
-        text.append(Files.getLastModifiedTime(file)).append('\n');
+        text.append(file).append(' ').append(new TreeMap<>(Files.readAttributes(file, VERSION)));
+        text.append('\n');
       } catch (IOException e) {
         text.append(file).append(" is going\n");
       }

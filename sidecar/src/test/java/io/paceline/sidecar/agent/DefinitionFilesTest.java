@@ -2,23 +2,34 @@ package io.paceline.sidecar.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.http.internal.registration.Registration;
 import io.paceline.sidecar.cli.Agents;
+import io.paceline.testing.Http;
 import io.paceline.testing.Interop;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 class DefinitionFilesTest {
   @TempDir private Path files;
@@ -89,7 +100,7 @@ class DefinitionFilesTest {
           "check": [{"http": "http:\\/\\/[::1]/a b[0]?q={x|y}%", "header": [{"A": ["b"]}], "interval": "1s"}],
           "checks": [{"ttl": "1m"}]}]}
         """);
-    DefinitionFiles.Definitions read = directory.read();
+    Definitions read = directory.read();
     assertThat(read.nodeChecks()).extracting(HealthCheck::id).containsExactly("node");
     Registration web = service(read.services(), "web");
     assertThat(web.checkIds()).containsExactly("service:web:1", "service:web:2", "beside");
@@ -210,6 +221,68 @@ class DefinitionFilesTest {
         .singleElement()
         .asString()
         .contains("b.yaml", "service id \"web\" is defined twice");
+  }
+
+  @Test
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "links need a privilege")
+  void a_link_that_moves_to_a_file_of_the_same_size_and_date_is_a_change(@TempDir Path releases)
+      throws IOException {
+    Path link = files.resolve("web.yaml");
+    Files.createSymbolicLink(link, release(releases, 8080));
+    String before = directory.fingerprint();
+    assertThat(directory.fingerprint()).isEqualTo(before);
+
+    Files.delete(link);
+    Files.createSymbolicLink(link, release(releases, 8081));
+
+    assertThat(directory.fingerprint()).isNotEqualTo(before);
+  }
+
+  private static Path release(Path releases, int port) throws IOException {
+    Path file = releases.resolve(port + ".yaml");
+    Files.writeString(file, "service: {name: web, port: " + port + "}");
+    return Files.setLastModifiedTime(file, FileTime.fromMillis(1_000));
+  }
+
+  static Stream<Arguments> overLimits() {
+    String check = "{name: c%s, ttl: 1h}";
+    String tags = list(150, i -> i + "t".repeat(250));
+    return Stream.of(
+        arguments("checks: " + list(25, check::formatted), "the node has 25 checks"),
+        arguments(
+            "service: {name: web, checks: " + list(25, check::formatted) + "}",
+            "a service has 25 checks"),
+        arguments("service: {name: web, tags: " + tags + "}", "at most 32768 are allowed"),
+        arguments(
+            "check: {name: c, http: 'http://127.0.0.1', interval: 1h, body: %s}"
+                .formatted("b".repeat(9_000)),
+            "at most 8192 are allowed"),
+        arguments("service: {name: web, meta: {paceline-origin: mdns}}", "is reserved"),
+        arguments(
+            "service: {name: web, tags: %s}\ncheck: {name: c, ttl: 1h, notes: %s}"
+                .formatted(list(110, i -> i + "t".repeat(250)), "n".repeat(7_000)),
+            "at most 32768 are allowed"));
+  }
+
+  private static String list(int size, IntFunction<String> element) {
+    return IntStream.range(0, size).mapToObj(element).collect(Collectors.joining(", ", "[", "]"));
+  }
+
+  @ParameterizedTest(name = "{1}")
+  @MethodSource("overLimits")
+  void validate_refuses_what_the_agent_refuses_in_the_same_words(String text, String reason)
+      throws IOException {
+    write("big.yaml", text);
+    String options = "--service-dir " + files;
+
+    try (Agent agent = Agents.start("a", options)) {
+      String refusal =
+          Http.send("PUT", "http://" + Agents.http(agent) + "/v1/agent/reload", "").body();
+      assertThat(refusal).contains("big.yaml: could not register", reason).doesNotContain("java.");
+      assertThatThrownBy(() -> Agent.check(Agents.options(options)))
+          .isInstanceOf(IllegalArgumentException.class)
+          .satisfies(error -> assertThat(refusal).contains(error.getMessage()));
+    }
   }
 
   private static Registration service(Map<String, Registration> all, String id) {
