@@ -32,7 +32,8 @@ import reactor.core.publisher.Flux;
 /** Tests which beans are auto-configured, and under which conditions. */
 @Timeout(120)
 class PacelineAutoConfigurationTest {
-  private final ApplicationContextRunner runner =
+  /** An application without a web server. Runners are immutable. */
+  static final ApplicationContextRunner APPLICATION =
       new ApplicationContextRunner()
           .withConfiguration(
               AutoConfigurations.of(
@@ -41,8 +42,10 @@ class PacelineAutoConfigurationTest {
                   PacelineReactiveAutoConfiguration.class,
                   PacelineRegistrationAutoConfiguration.class,
                   PacelineBoot3HealthAutoConfiguration.class,
-                  PacelineBoot4HealthAutoConfiguration.class))
-          .withPropertyValues("paceline.bind=127.0.0.1:0", "paceline.profile=local");
+                  PacelineBoot4HealthAutoConfiguration.class));
+
+  private final ApplicationContextRunner runner =
+      APPLICATION.withPropertyValues("paceline.bind=127.0.0.1:0", "paceline.profile=local");
 
   @Test
   @EffectOf({"paceline.enabled", "spring.cloud.discovery.enabled"})

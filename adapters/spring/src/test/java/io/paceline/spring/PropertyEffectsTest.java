@@ -27,7 +27,6 @@ import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.context.ApplicationContext;
@@ -39,16 +38,8 @@ class PropertyEffectsTest {
       new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
 
   private final ApplicationContextRunner application =
-      new ApplicationContextRunner()
-          .withConfiguration(
-              AutoConfigurations.of(
-                  PacelineAutoConfiguration.class,
-                  PacelineDiscoveryAutoConfiguration.class,
-                  PacelineReactiveAutoConfiguration.class,
-                  PacelineRegistrationAutoConfiguration.class,
-                  PacelineBoot3HealthAutoConfiguration.class,
-                  PacelineBoot4HealthAutoConfiguration.class))
-          .withPropertyValues("spring.application.name=orders", "paceline.registration.port=9090");
+      PacelineAutoConfigurationTest.APPLICATION.withPropertyValues(
+          "spring.application.name=orders", "paceline.registration.port=9090");
 
   private final ApplicationContextRunner member =
       application.withPropertyValues("paceline.bind=127.0.0.1:0", "paceline.profile=local");

@@ -6,6 +6,7 @@ import io.paceline.testing.ConsulProcess;
 import io.paceline.testing.Extended;
 import io.paceline.testing.Ports;
 import java.io.IOException;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -17,6 +18,8 @@ import org.junit.jupiter.api.Test;
 @Extended
 @Tag("applications")
 class BesideConsulIT {
+  private static final String CONSUL = "spring.cloud.consul.discovery.";
+
   @AutoClose private final SampleLauncher launcher = new SampleLauncher();
 
   @Test
@@ -50,15 +53,34 @@ class BesideConsulIT {
     }
   }
 
-  private SampleProcess start(ConsulProcess consul, String property) throws IOException {
-    return launcher.spring(
-        "consul,paceline",
-        "orders",
-        Ports.free(),
-        "spring.cloud.consul.port=" + consul.http().split(":")[1],
-        "spring.cloud.consul.discovery.hostname=localhost",
-        "spring.cloud.consul.discovery.query-passing=true",
-        "spring.cloud.consul.discovery.health-check-interval=1s",
-        property);
+  @Test
+  void the_query_tags_apply_to_the_instances_of_both_registries() throws Exception {
+    try (ConsulProcess consul = ConsulProcess.startDev()) {
+      SampleProcess staging = start(consul, "paceline.enabled=false", CONSUL + "tags=staging");
+      SampleProcess old = start(consul, "paceline.enabled=false", CONSUL + "tags=prod");
+      staging.awaitInstances("orders", staging, old);
+      SampleProcess moved =
+          start(
+              consul,
+              "paceline.bind=127.0.0.1:0",
+              CONSUL + "tags=prod",
+              CONSUL + "default-query-tag=prod");
+      moved.awaitInstances("orders", old, moved);
+
+      try (SteadyCalls calls = new SteadyCalls(moved, "orders")) {
+        assertThat(calls.next(30)).containsOnly(old.port(), moved.port());
+      }
+    }
+  }
+
+  private SampleProcess start(ConsulProcess consul, String... properties) throws IOException {
+    Stream<String> common =
+        Stream.of(
+            "spring.cloud.consul.port=" + consul.http().split(":")[1],
+            CONSUL + "hostname=localhost",
+            CONSUL + "query-passing=true",
+            CONSUL + "health-check-interval=1s");
+    String[] all = Stream.concat(common, Stream.of(properties)).toArray(String[]::new);
+    return launcher.spring("consul,paceline", "orders", Ports.free(), all);
   }
 }
