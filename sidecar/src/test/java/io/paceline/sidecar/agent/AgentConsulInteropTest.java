@@ -441,13 +441,20 @@ class AgentConsulInteropTest {
         {"Node": "g", "Address": "10.2.0.2", "Service": {"Service": "far", "Port": 72},
          "Check": {"Name": "up", "ServiceID": "far", "Status": "critical"}}
         """);
+    far.put(
+        "/v1/catalog/register",
+        """
+        {"Node": "h", "Address": "10.2.0.3", "Service": {"Service": "far", "Port": 72},
+         "Check": {"Name": "up", "ServiceID": "far", "Status": "warning"}}
+        """);
     for (String command : List.of("services --dc dc2", "services --dc DC2 far absent")) {
       await()
           .untilAsserted(
               () ->
                   assertThat(Agents.run(agent, command).out())
                       .containsPattern("10.2.0.1:72 +passing +yes")
-                      .containsPattern("10.2.0.2:72 +critical")
+                      .containsPattern("10.2.0.2:72 +critical +no")
+                      .containsPattern("10.2.0.3:72 +warning +yes")
                       .doesNotContain("legacy"));
     }
     assertThat(get(agent, "/v1/paceline/choose/far?dc=dc2"))
