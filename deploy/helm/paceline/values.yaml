@@ -69,7 +69,7 @@ agent:
   extraArgs: []
   # Extra environment variables (`EnvVar`).
   extraEnv: []
-  # Extra volumes (`Volume`), such as a Secret with certificates or a Consul token.
+  # Extra volumes (`Volume`), such as a Secret with certificates or Consul tokens. With Consul's ACLs, DNS needs `--consul-default-token-file`.
   extraVolumes: []
   # Extra volume mounts (`VolumeMount`) for the agent container.
   extraVolumeMounts: []

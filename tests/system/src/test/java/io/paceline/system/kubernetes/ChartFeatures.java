@@ -126,7 +126,7 @@ final class ChartFeatures {
         openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=agent -keyout tls.key -out tls.crt \\
           -addext subjectAltName=DNS:localhost,DNS:paceline-agent.paceline.svc
         kubectl -n paceline create secret generic paceline-tls --from-file tls.key,tls.crt,ca.crt=tls.crt
-        kubectl -n paceline create secret generic paceline-extra --from-file consul-token
+        kubectl -n paceline create secret generic paceline-extra --from-file consul-token,consul-default-token=consul-token
         %s -f values.yaml --wait
         helm test paceline -n paceline
         """
@@ -155,6 +155,7 @@ final class ChartFeatures {
                   env:
                     - {name: PACELINE_CONSUL, value: "$OWN_ADDRESS:8500"}
                     - {name: PACELINE_CONSUL_TOKEN_FILE, value: /etc/consul/consul-token}
+                    - {name: PACELINE_CONSUL_DEFAULT_TOKEN_FILE, value: /etc/consul/consul-token}
                   volumeMounts: [{name: consul, mountPath: /etc/consul}]
               volumes: [{name: consul, secret: {secretName: consul}}]
         END
