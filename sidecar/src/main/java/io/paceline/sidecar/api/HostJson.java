@@ -4,7 +4,6 @@ import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
-import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.internal.snapshot.MemberNode;
 import io.paceline.catalog.internal.snapshot.NodeChecks;
 import io.paceline.http.internal.catalog.InstanceState;
@@ -25,32 +24,36 @@ import java.util.stream.Stream;
 record HostJson(String name, String address, int instances, List<CheckJson> checks) {
 
   static List<HostJson> all(Diagnoser.Evidence evidence) {
-    Map<String, Tally> hosts = ofNodes(evidence);
-    for (ServiceView view : evidence.catalog().services()) {
-      for (ServiceEntry entry : view.entries()) {
-        Tally host = tally(hosts, entry.node());
-        host.instances++;
-        host.add(entry.instance().checks().stream().filter(CheckReport::isNodeCheck).toList());
-      }
-    }
-    return hosts.values().stream().map(Tally::toJson).toList();
+    return of(evidence, entries(evidence)).toList();
   }
 
-  /** Returns the hosts that have a check that is not passing, without counting their instances. */
+  /**
+   * Returns the hosts that have a check that is not passing. Their instance counts are incomplete.
+   */
   static List<HostJson> withFailingChecks(Diagnoser.Evidence evidence) {
     // Of most nodes in Consul, the agent knows only the checks that their instances carry.
-    Stream<HostJson> hosts =
+    Stream<ServiceEntry> entries =
         evidence.isGossip()
-            ? ofNodes(evidence).values().stream().map(Tally::toJson)
-            : all(evidence).stream();
-    return hosts.filter(host -> !host.checks().isEmpty()).toList();
+            ? Stream.empty()
+            : entries(evidence).filter(entry -> entry.instance().health() != HealthStatus.PASSING);
+    return of(evidence, entries).filter(host -> !host.checks().isEmpty()).toList();
   }
 
-  private static Map<String, Tally> ofNodes(Diagnoser.Evidence evidence) {
+  private static Stream<ServiceEntry> entries(Diagnoser.Evidence evidence) {
+    return evidence.catalog().services().stream().flatMap(view -> view.entries().stream());
+  }
+
+  private static Stream<HostJson> of(Diagnoser.Evidence evidence, Stream<ServiceEntry> entries) {
     Map<String, Tally> hosts = new TreeMap<>();
     evidence.past().gossip().nodes().forEach(node -> tally(hosts, node).add(node.checks()));
     evidence.catalog().nodes().forEach(node -> tally(hosts, node).add(node.checks()));
-    return hosts;
+    entries.forEach(
+        entry -> {
+          Tally host = tally(hosts, entry.node());
+          host.instances++;
+          host.add(entry.instance().checks().stream().filter(CheckReport::isNodeCheck).toList());
+        });
+    return hosts.values().stream().map(Tally::toJson);
   }
 
   private static Tally tally(Map<String, Tally> hosts, NodeEntry node) {

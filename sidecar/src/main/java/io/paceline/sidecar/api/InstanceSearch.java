@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * The query parameters that select among diagnosed instances.
@@ -60,20 +59,22 @@ record InstanceSearch(
 
   /** Returns the first matches: those with an exact name, and then those that need attention. */
   List<InstanceDiagnosis> first(List<InstanceDiagnosis> matches) {
+    List<String> whole = List.of(String.join(" ", words));
     return matches.stream()
         .sorted(
-            Comparator.comparing((InstanceDiagnosis instance) -> !isNamed(instance))
+            Comparator.comparing((InstanceDiagnosis instance) -> !isNamed(instance, whole))
+                .thenComparing(instance -> !isNamed(instance, words))
                 .thenComparing(instance -> !instance.isProblem())
                 .thenComparing(InstanceDiagnosis::state))
         .limit(max)
         .toList();
   }
 
-  private boolean isNamed(InstanceDiagnosis diagnosis) {
+  private static boolean isNamed(InstanceDiagnosis diagnosis, List<String> names) {
     ServiceInstance instance = diagnosis.entry().instance();
-    return Stream.concat(words.stream(), Stream.of(String.join(" ", words)))
+    return names.stream()
         .anyMatch(
-            word ->
-                word.equalsIgnoreCase(instance.service()) || word.equalsIgnoreCase(instance.id()));
+            name ->
+                name.equalsIgnoreCase(instance.service()) || name.equalsIgnoreCase(instance.id()));
   }
 }

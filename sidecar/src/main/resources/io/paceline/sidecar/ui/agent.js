@@ -3,7 +3,7 @@
 const TOKEN = 'paceline-token';
 const READ_TIMEOUT = 15_000;
 
-/** The token is missing or was rejected. */
+/** The token is missing or was rejected. The message is the agent's reason. */
 export class TokenWanted extends Error {}
 
 export const hasToken = () => sessionStorage.getItem(TOKEN) !== null;
@@ -14,7 +14,7 @@ async function ask(path, signal) {
   const headers = hasToken() ? { 'X-Consul-Token': sessionStorage.getItem(TOKEN) } : {};
   const reply = await fetch(path, { headers, signal, cache: 'no-store' });
   if (reply.status === 403) {
-    throw new TokenWanted();
+    throw new TokenWanted((await reply.text()).trim());
   }
   if (!reply.ok) {
     throw new Error((await reply.text()).trim() || `the agent answered ${reply.status}`);

@@ -1,7 +1,10 @@
 // The cluster as the agent describes it. This module uses neither the DOM nor the network, and
 // derives no status of a service: that is the agent's diagnosis.
 
-const MAX_HISTORY_ENTRIES = 500;
+const MAX_SERVICE_EVENTS = 500;
+
+/** The agent stamps a member event on another thread than the one that loads the catalog. */
+const EVENT_DELAY = 1_000;
 
 /** The statuses, worst first. Each has its own shape; see status.js. */
 export const ORDER = ['down', 'critical', 'failed', 'unknown', 'suspect', 'warning', 'leaving', 'maintenance', 'passing', 'alive', 'left', 'no member'];
@@ -26,6 +29,9 @@ export class Cluster {
   memberReads = 0;
   services = new Map(); // by serviceKey
   staleReason = ''; // why the services may be incomplete or out of date
+  staleSince; // undefined unless the catalog was current before
+  overview; // the agent's own problems and those of the hosts
+  overviewVersion = 0;
   isLoaded = false; // whether the agent has the list of services, current or not
   version = 0; // incremented on each change
   #memberEvents = [];
@@ -35,10 +41,12 @@ export class Cluster {
   /** Applies a response of /v1/paceline/diagnosis. */
   update({ Node: node, Datacenter, Catalog, Complete, Services, Events }) {
     const staleReason = Catalog.State === 'current' ? '' : `Catalog ${Catalog.State}: ${Catalog.Reason}`;
-    if (Complete || Services.length + Events.length > 0 || staleReason !== this.staleReason) {
+    const isSameReason = staleReason === this.staleReason;
+    if (Complete || Services.length + Events.length > 0 || !isSameReason) {
       this.version++;
     }
     Object.assign(this, { node, datacenter: Datacenter, staleReason, isLoaded: Catalog.State !== 'unknown' });
+    this.staleSince = Catalog.Since && (isSameReason && this.staleSince ? this.staleSince : new Date(Catalog.Since));
     if (Complete) {
       this.services.clear();
       this.#serviceEvents = [];
@@ -51,7 +59,15 @@ export class Cluster {
       }
     }
     this.#serviceEvents.push(...Events.map((data) => serviceEvent(data, ++this.#serviceEventCount)));
-    this.#serviceEvents = this.#serviceEvents.slice(-MAX_HISTORY_ENTRIES);
+    this.#serviceEvents = this.#serviceEvents.slice(-MAX_SERVICE_EVENTS);
+  }
+
+  /** Applies a response of /v1/paceline/overview. */
+  replaceOverview(overview) {
+    if (JSON.stringify(overview) !== JSON.stringify(this.overview)) {
+      this.overview = overview;
+      this.overviewVersion++;
+    }
   }
 
   /** Applies the events with which the change stream begins. */
@@ -67,9 +83,13 @@ export class Cluster {
     return [...this.services.values()].sort(worstFirst);
   }
 
-  /** The member, user and service events, newest first. */
+  /** The member, user and service events, newest first. Each kind has its own limit. */
   history() {
-    return [...this.#memberEvents, ...this.#serviceEvents].sort(newestFirst).slice(0, MAX_HISTORY_ENTRIES);
+    // The members that the agent finds at startup may have joined long before.
+    const startupEnd = Date.parse(this.overview.WatchingSince) + EVENT_DELAY;
+    const isFound = ({ type, name, at }) => type === 'member-join' && name !== this.node && at <= startupEnd;
+    const ofMembers = this.#memberEvents.map((one) => (isFound(one) ? { ...one, type: 'member-found' } : one));
+    return [...ofMembers, ...this.#serviceEvents].sort(newestFirst);
   }
 }
 
@@ -90,8 +110,14 @@ export const service = (summary) => ({
   tags: summary.Tags,
   failedMembers: summary.FailedMembers,
   troubledMembers: summary.TroubledMembers,
-  since: summary.Since && new Date(summary.Since),
+  isCausedByHosts: summary.CausedByHosts,
+  // A list that may be out of date must not look green.
+  look: summary.Stale && summary.Status === 'passing' ? 'stale' : summary.Status,
+  onset: onset(summary),
 });
+
+/** When something that the agent describes began, or undefined if the agent does not know. */
+export const onset = ({ Since, FirstSight }) => (Since ? { at: new Date(Since), isFirstSight: FirstSight } : undefined);
 
 const serviceEvent = ({ Time, Type, Service, ID, Node: node }, count) => ({
   number: count - Number.MAX_SAFE_INTEGER, // lower than the stream's sequence numbers

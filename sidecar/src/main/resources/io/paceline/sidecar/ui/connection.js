@@ -34,7 +34,7 @@ export class Connection {
         this.#failure = describe(failure);
         if (failure instanceof TokenWanted) {
           onChange();
-          await askForToken();
+          await askForToken(failure.message);
           continue;
         }
       }
@@ -50,9 +50,11 @@ export class Connection {
     // The agent may count a member event just before it records it, so each change is read twice.
     const changed = update.MemberVersion !== this.cluster?.memberVersion;
     const members = changed || this.#membersChanged ? await readMembers() : undefined;
+    const overview = await get('/v1/paceline/overview?brief');
     // Nothing is applied before this point, because a partial state would look like an outage.
     this.cluster ??= new Cluster();
     this.cluster.update(update);
+    this.cluster.replaceOverview(overview);
     if (members) {
       this.cluster.replaceMembers(members, update.MemberVersion);
     }

@@ -4,21 +4,24 @@ import { el } from './dom.js';
 import { badge } from './status.js';
 import { count } from './words.js';
 
-/** @param names as the agent's diagnosis lists them */
-export const dnsNames = (names) =>
-  names.length === 0
-    ? el('p', { class: 'quiet' }, 'None: this name is too long for DNS, or reserved there.')
-    : el('ul', { class: 'names' }, names.map(row));
+/** Renders the names and the unusable tags that the agent's diagnosis lists. */
+export const dnsNames = (names, tagProblems) => [
+  el('ul', { class: 'names' }, names.map(row)),
+  tagProblems.map((text) => el('p', { class: 'more' }, `Note: ${text}.`)),
+];
 
-const row = ({ Name: name, Purpose, Instances }) =>
+const row = (one) =>
   el(
     'li',
-    { key: name },
-    el('code', {}, name),
-    el('span', { class: 'quiet' }, Purpose),
-    Instances === 0 ? badge('critical', 'no answer') : el('span', { class: 'number' }, count(Instances, 'instance')),
-    el('button', { class: 'copy', 'aria-label': `Copy ${name}` }, 'Copy'),
+    { key: one.Name },
+    el('code', {}, one.Name),
+    el('span', { class: 'quiet' }, one.Purpose),
+    one.Error ? badge('critical', one.Error) : el('span', { class: 'number' }, answer(one)),
+    el('button', { class: 'copy', 'aria-label': `Copy ${one.Name}` }, 'Copy'),
   );
+
+const answer = ({ Instances, Returned }) =>
+  Returned < Instances ? `at most ${Returned} of ${count(Instances, 'instance')} per answer` : count(Instances, 'instance');
 
 /** Copies a name by selecting it, because navigator.clipboard does not exist on plain HTTP beyond localhost. */
 export function copyName(button) {

@@ -7,6 +7,7 @@ import { ago } from './words.js';
 
 const WORDS = {
   'member-join': ['alive', 'joined'],
+  'member-found': ['alive', 'was first seen by this agent'],
   'member-update': ['alive', 'changed its tags or address'],
   'member-suspect': ['suspect', 'became suspect'],
   'member-cleared': ['alive', 'refuted the suspicion'],

@@ -1,7 +1,7 @@
 // Renders the view that the URL names.
 
 import { Answers } from './agent.js';
-import { isTrouble } from './cluster.js';
+import { isTrouble, worstFirst } from './cluster.js';
 import { Connection } from './connection.js';
 import { copyName } from './dns.js';
 import { el, plain, show } from './dom.js';
@@ -27,6 +27,7 @@ let drawing = false;
 let drawnState;
 let announced; // the time of the newest event that has been considered
 let beforeSearch = '#/';
+let drawnAt; // the place that the page shows
 
 const connection = new Connection();
 const answers = new Answers(draw);
@@ -45,7 +46,7 @@ function draw() {
 /** Spares the browser, which needs about 70 ms to render a table of 200 instances. */
 function drawIfChanged() {
   const { cluster, problem } = connection;
-  const state = [problem, cluster?.version, cluster?.memberReads, Math.floor(Date.now() / IDLE_REDRAW)].join();
+  const state = [problem, cluster?.version, cluster?.overviewVersion, cluster?.memberReads, Math.floor(Date.now() / IDLE_REDRAW)].join();
   if (state !== drawnState) {
     drawnState = state;
     draw();
@@ -55,6 +56,7 @@ function drawIfChanged() {
 function drawNow() {
   const { cluster, problem, lastContact } = connection;
   const at = place(location.hash);
+  drawnAt = at;
   const state = problem ? `Not live${lastContact ? ` since ${clockTime(lastContact)}` : ''}` : cluster ? cluster.staleReason || 'Live' : 'Connecting…';
   show(
     status,
@@ -62,12 +64,10 @@ function drawNow() {
     cluster && ` · ${cluster.node} in ${cluster.datacenter}`,
   );
   const seen = cluster && new Seen(cluster, answers, !problem);
-  // Without the agent's own problems, the page would say that everything is healthy.
-  const isReady = seen && (problem || seen.overview.answer || seen.overview.failure);
   show(
     main,
     problem && notLive(connection),
-    isReady && el('div', { key: 'view', class: problem ? 'old' : undefined }, view(seen, at)),
+    seen && el('div', { key: 'view', class: problem ? 'old' : undefined }, view(seen, at)),
   );
   answers.dropUnused();
   const flag = problem ? `${state}: ${problem.toLowerCase()} · ` : seen?.problems.length ? `(${seen.problems.length}) ` : '';
@@ -77,11 +77,21 @@ function drawNow() {
     show(
       nav,
       Object.entries(VIEWS).map(([view, title]) =>
-        tab(view, title, at.view === view, problem ? [] : ({ services: seen.services, members: seen.members }[view] ?? []).filter(isTrouble)),
+        tab(view, title, at.view === view, problem ? [] : troublesOf(view, seen)),
       ),
     );
     announce(seen.history);
   }
+}
+
+/** Returns what a view's badge counts, worst first. */
+function troublesOf(view, { services, members, problems }) {
+  if (view !== 'members') {
+    return view === 'services' ? services.filter(isTrouble) : [];
+  }
+  const names = new Set(members.map(({ name }) => name));
+  const ofMembers = problems.filter(({ host }) => names.has(host)).map(({ host, status }) => ({ name: host, status }));
+  return [...Map.groupBy(ofMembers.sort(worstFirst), ({ name }) => name).values()].map(([worst]) => worst);
 }
 
 const tab = (view, title, current, troubles) =>
@@ -135,9 +145,22 @@ function onSearch() {
 }
 
 function onNavigation() {
-  search.value = place(location.hash).options.get('q') ?? '';
+  const at = place(location.hash);
+  // "Show all" extends the list that the user is reading.
+  const isSameList = at.options.has('all') && at.view === drawnAt?.view && at.name === drawnAt.name;
+  search.value = at.options.get('q') ?? '';
   drawNow();
-  window.scrollTo(0, 0);
+  if (!isSameList) {
+    window.scrollTo(0, 0);
+  }
+}
+
+/** Opens the best match. */
+function onSearchKey({ key, isComposing }) {
+  if (key === 'Enter' && !isComposing && place(location.hash).view === 'search') {
+    drawNow(); // the last keys may not be drawn yet
+    main.querySelector('tbody a')?.click();
+  }
 }
 
 document.querySelector('.skip').addEventListener('click', (event) => {
@@ -145,6 +168,7 @@ document.querySelector('.skip').addEventListener('click', (event) => {
   main.focus();
 });
 search.addEventListener('input', onSearch);
+search.addEventListener('keydown', onSearchKey);
 main.addEventListener('click', ({ target }) => {
   const on = target.closest('[data-to]');
   if (on) {

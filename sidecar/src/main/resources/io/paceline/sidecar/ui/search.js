@@ -6,6 +6,7 @@ import { instanceTable, memberTable, memberTags, serviceTable } from './tables.j
 import { count, cut, note } from './words.js';
 
 const MAX_RESULTS = 100;
+const MAX_WORDS = 16; // the agent's limit
 
 /** Matches a DNS name such as `v2.web.service.dc1.consul.`, and captures the labels before its kind. */
 const DNS_NAME = /^(.+)\.(service|node)\./;
@@ -30,15 +31,19 @@ function wordsOf(query, domain) {
 }
 
 export function results(seen, query) {
-  const words = wordsOf(query, seen.overview.answer?.DNSDomain.toLowerCase());
-  const isNamed = ({ name }) => words.includes(name.toLowerCase());
+  const words = wordsOf(query, seen.overview.DNSDomain.toLowerCase());
+  if (words.length > MAX_WORDS) {
+    return [el('h1', {}, 'Too many words'), el('p', { class: 'sums' }, `Search for at most ${MAX_WORDS} words.`)];
+  }
+  const isWholeQuery = ({ name }) => name.toLowerCase() === words.join(' ');
+  const isNamed = (one) => isWholeQuery(one) || words.includes(one.name.toLowerCase());
   const matching = (all, texts) =>
     all
       .filter((one) => {
         const text = texts(one).flat().join('\n').toLowerCase();
         return words.every((word) => text.includes(word));
       })
-      .sort((a, b) => isNamed(b) - isNamed(a));
+      .sort((a, b) => isWholeQuery(b) - isWholeQuery(a) || isNamed(b) - isNamed(a));
   const services = matching(seen.services, (one) => [one.name, one.status, one.tags]);
   const members = matching(seen.hosts(), (one) => [one.name, one.address, one.status, memberTags(one)]);
   const past = seen.history.filter((one) =>

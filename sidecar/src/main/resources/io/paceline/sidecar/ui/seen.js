@@ -2,7 +2,7 @@
 
 import { isTrouble, serviceKey } from './cluster.js';
 import { distance } from './map.js';
-import { problems } from './verdict.js';
+import { problems } from './problems.js';
 
 /** Returns a value that changes this often, for responses that can change without an event. */
 const every = (seconds) => Math.floor(Date.now() / seconds / 1000);
@@ -18,7 +18,7 @@ export class Seen {
     this.services = cluster.serviceList();
     this.members = cluster.members;
     this.history = cluster.history();
-    this.overview = this.#read('/v1/paceline/overview', cluster.staleReason, every(15));
+    this.overview = cluster.overview;
     this.problems = problems(this);
   }
 
@@ -40,7 +40,7 @@ export class Seen {
 
   /** The members, and the nodes that are no members, with their instance counts and failing checks. */
   hosts() {
-    const { answer, failure } = this.#read('/v1/paceline/hosts', every(5));
+    const { answer, failure } = this.#read('/v1/paceline/hosts', this.cluster.overviewVersion, every(5));
     const nodes = new Map((failure ? [] : (answer ?? [])).map((host) => [host.Name, host]));
     const members = new Set(this.members.map(({ name }) => name));
     const others = [...nodes.values()]
@@ -72,6 +72,6 @@ export class Seen {
 
   /** Returns why a member failed, if the agent reported a cause. */
   cause(member) {
-    return this.overview.answer?.Failed.find(({ Node: name }) => name === member)?.Cause;
+    return this.overview.Failed.find(({ Node: name }) => name === member)?.Cause;
   }
 }

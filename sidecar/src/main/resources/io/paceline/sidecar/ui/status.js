@@ -18,6 +18,7 @@ const SHAPES = {
   down: CROSS,
   lost: CROSS,
   unknown: HALF,
+  stale: HALF,
   unpublished: TRIANGLE,
   leaving: RING,
   draining: RING,

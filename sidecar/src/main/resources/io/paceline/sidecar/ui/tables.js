@@ -1,10 +1,10 @@
 // Tables of members, services and instances. Problems come first.
 
-import { address } from './cluster.js';
+import { address, onset } from './cluster.js';
 import { el } from './dom.js';
 import { memberLink, serviceLink } from './links.js';
 import { badge } from './status.js';
-import { ago, milliseconds } from './words.js';
+import { milliseconds, since } from './words.js';
 
 const MAX_ROWS = 200;
 
@@ -60,7 +60,7 @@ const tableRow = (columns, row) =>
 
 const tags = (list) => list.map((tag) => el('span', { class: 'tag' }, tag));
 
-const STATUS = { title: 'Status', cell: ({ status }) => badge(status) };
+const STATUS = { title: 'Status', cell: ({ look }) => badge(look) };
 const ADDRESS = { title: 'Address', cell: (row) => row.address, class: 'code' };
 
 /** @param distance the round trip to a member in seconds, undefined where it is not known */
@@ -106,12 +106,13 @@ export const serviceTable = (services, all) =>
 const checkBadge = ({ Name, State, OfNode }) =>
   el('div', {}, badge(State, OfNode && State !== 'maintenance' ? `Node check: ${Name}` : Name));
 
-/** Renders a check with its output. */
-export const check = (one) =>
+/** Renders a check with its output, and with the time when it began to fail if that is given. */
+export const check = (one, begin) =>
   el(
     'div',
     {},
     checkBadge(one),
+    begin && el('p', { class: 'begin' }, since(begin)),
     one.Output && el('small', {}, one.Output),
     one.Delayed && el('p', { class: 'delayed' }, 'This output may be minutes old.'),
   );
@@ -120,7 +121,7 @@ export const check = (one) =>
 
 const INSTANCE = { title: 'Instance', cell: ({ ID }) => ID, class: 'id' };
 const SERVICE = { title: 'Service', cell: ({ Service }) => serviceLink(Service) };
-const STATE = { title: 'Status', cell: ({ State, Since }) => [badge(State), Since && el('div', {}, ago(new Date(Since)))] };
+const STATE = { title: 'Status', cell: (row) => [badge(row.State), row.Since && el('div', {}, since(onset(row)))] };
 const IN_DNS = { title: 'In DNS', cell: ({ Available }) => (Available ? 'yes' : el('b', {}, 'no')) };
 const MEMBER = { title: 'Member', cell: ({ Member }) => memberLink(Member) };
 const ENDPOINT = { title: 'Address', cell: ({ Address, Port }) => address(Address, Port), class: 'code' };
@@ -139,7 +140,7 @@ const DETAILS = {
   // Every node in Consul has a check that passes while it is alive.
   cell: ({ Remarks, Checks }) => [
     Remarks.length > 0 && el('p', {}, Remarks.join('; ')),
-    Checks.filter(({ OfNode, State }) => !OfNode || State !== 'passing').map(check),
+    Checks.filter(({ OfNode, State }) => !OfNode || State !== 'passing').map((one) => check(one)),
   ],
   class: 'checks',
 };

@@ -1,6 +1,7 @@
 // Asks for the token of an agent that requires one.
 
 import { hasToken, useToken } from './agent.js';
+import { plain } from './dom.js';
 
 const [dialog, field, refusal] = ['token', 'token-text', 'token-refused'].map((id) => document.getElementById(id));
 
@@ -10,9 +11,13 @@ const DECORATION = /\p{Cf}|^[\s\p{Cf}\p{Quotation_Mark}`]+|[\s\p{Cf}\p{Quotation
 /** A browser refuses to send most other characters in a header. */
 const SENDABLE = /^[ -~]+$/;
 
-/** Resolves once the user has entered a token that can be sent. */
-export async function askForToken() {
-  let problem = hasToken() ? 'The agent rejected this token.' : '';
+/**
+ * Resolves once the user has entered a token that can be sent.
+ *
+ * @param reason why the agent has refused the last request
+ */
+export async function askForToken(reason) {
+  let problem = hasToken() ? plain(`The agent rejected this token. ${reason}`) : '';
   for (;;) {
     const entered = await prompt(problem);
     const token = entered.replace(DECORATION, '');

@@ -1,6 +1,6 @@
 // The page's views. Each is a function of the cluster state and the agent's responses.
 
-import { service as serviceOf, serviceKey } from './cluster.js';
+import { onset, service as serviceOf, serviceKey } from './cluster.js';
 import { dnsNames } from './dns.js';
 import { el, section } from './dom.js';
 import { timeline } from './history.js';
@@ -8,8 +8,8 @@ import { memberLink, serviceLink } from './links.js';
 import { roundTripMap } from './map.js';
 import { badge, shape } from './status.js';
 import { check, memberTable, memberTags, servedTable, serverTable, serviceTable } from './tables.js';
-import { verdict } from './verdict.js';
-import { ago, count, cut, milliseconds, note } from './words.js';
+import { remarks, verdict, watching } from './verdict.js';
+import { ago, count, cut, milliseconds, note, since, withLocalTimes } from './words.js';
 
 const MAX_SERVICES = 36;
 const MAX_LATEST_EVENTS = 8;
@@ -46,23 +46,29 @@ function serviceGrid({ services, cluster }) {
       { class: 'grid' },
       services
         .slice(0, MAX_SERVICES)
-        .map(({ name, status, available, total }) =>
+        .map((one) =>
           el(
             'li',
-            { key: name },
-            shape(status),
-            serviceLink(name),
-            el(
-              'span',
-              { class: 'number', title: `${available} of ${total} in DNS` },
-              ['down', 'maintenance', 'unknown'].includes(status) ? status : available === total ? total : `${available}/${total}`,
-            ),
+            { key: one.name },
+            shape(one.look),
+            serviceLink(one.name),
+            el('span', { class: 'number', title: `${one.available} of ${one.total} in DNS` }, tally(one)),
           ),
         ),
     ),
     services.length > MAX_SERVICES &&
       el('p', { class: 'more' }, el('a', { href: '#/services' }, `All ${count(services.length, 'service')}`)),
   ];
+}
+
+function tally({ status, look, available, total }) {
+  if (['down', 'maintenance', 'unknown', 'stale'].includes(look)) {
+    return look;
+  }
+  if (available === 0 && status !== 'critical') {
+    return 'not in DNS';
+  }
+  return available === total ? total : `${available}/${total}`;
 }
 
 const latest = ({ history: all }) =>
@@ -89,25 +95,37 @@ export const history = (seen) => [
   timeline(seen.history),
 ];
 
-const limit = (options) => (options.has('all') ? {} : { max: MAX_INSTANCES });
+/** Reads a list of instances. The short list stays until the full one arrives, so that the page does not jump. */
+function withLimit(options, read) {
+  const all = options.has('all') ? read({}) : {};
+  return all.answer || all.failure ? all : read({ max: MAX_INSTANCES });
+}
 
 const showAll = () => el('a', { href: `${location.hash.split('?')[0]}?all` }, 'Show all');
 
+/** Lists the reasons why the agent may not know of a member or service that should exist. */
+const blindSpots = (seen) => [
+  el('p', { class: 'sums' }, `${watching(seen.overview)}.`),
+  remarks('This agent reports', seen.overview.Problems),
+  remarks('Note', seen.overview.Notes),
+];
+
 export function service(seen, { name, options }) {
-  const diagnosis = seen.diagnosis(name, limit(options));
+  const diagnosis = withLimit(options, (limit) => seen.diagnosis(name, limit));
   if (!diagnosis.answer) {
     return [el('h1', {}, name), note(diagnosis, 'instances')];
   }
-  const { Summary, Catalog, DNSNames, Instances } = diagnosis.answer;
+  const { Summary, Catalog, DNSNames, TagProblems, Instances } = diagnosis.answer;
   const found = serviceOf(Summary);
   const past = seen.history.filter((one) => one.node && serviceKey(one.name) === serviceKey(name));
   return [
-    el('h1', {}, found.name, found.status !== 'absent' && badge(found.status)),
+    el('h1', {}, found.name, found.status !== 'absent' && badge(found.look)),
     note(diagnosis, 'instances'),
-    el('p', { class: 'sums' }, `${found.name} ${found.verdict}.`),
+    el('p', { class: 'sums' }, `${found.name} `, withLocalTimes(found.verdict), '.'),
+    found.total === 0 && blindSpots(seen),
     found.total > 0 && [
       Catalog.State === 'stale' && el('p', { class: 'sums' }, `The list of instances may be out of date: ${Catalog.Reason}.`),
-      section('DNS names', dnsNames(DNSNames)),
+      DNSNames.length > 0 && section('DNS names', dnsNames(DNSNames, TagProblems)),
       section('Instances', cut(Instances.length, found.total, showAll()), serverTable(Instances)),
     ],
     past.length > 0 && section('History', timeline(past)),
@@ -117,19 +135,21 @@ export function service(seen, { name, options }) {
 export function member(seen, { name, options }) {
   const found = seen.hosts().find((one) => one.name === name);
   const past = seen.history.filter((one) => (one.node ?? one.name) === name && one.type !== 'user-event');
-  const instances = seen.instances({ member: name, ...limit(options) });
+  const instances = withLimit(options, (limit) => seen.instances({ member: name, ...limit }));
   if (!found && past.length === 0 && instances.answer?.Total === 0) {
     const absence = seen.cluster.staleReason ? 'No member with this name is known.' : 'There is currently no member with this name.';
-    return [el('h1', {}, name), el('p', { class: 'quiet' }, absence)];
+    return [el('h1', {}, name), el('p', { class: 'sums' }, absence), blindSpots(seen)];
   }
   const said = seen.suspicions(name);
   const cause = seen.cause(name);
+  const trouble = seen.overview.TroubledMembers.find(({ Node: node }) => node === name);
+  const checkOnset = ({ Name }) => onset(seen.overview.FailingChecks.find((one) => one.Node === name && one.Name === Name) ?? {});
   const { Instances = [], Total = 0 } = instances.answer ?? {};
   return [
-    el('h1', {}, name, found && badge(found.status)),
+    el('h1', {}, name, found && badge(found.status), trouble && since(onset(trouble))),
     cause && el('p', { class: 'sums' }, `${name} failed: ${cause}.`),
     found && facts(found, seen.distances()(name)),
-    found?.checks.length > 0 && section('Node checks', el('div', { class: 'checks' }, found.checks.map(check))),
+    found?.checks.length > 0 && section('Node checks', el('div', { class: 'checks' }, found.checks.map((one) => check(one, checkOnset(one))))),
     note(instances, 'instances'),
     Total > 0 && section('Instances', cut(Instances.length, Total, showAll()), servedTable(Instances)),
     said.length > 0 && section('Suspicions', evidence(said)),

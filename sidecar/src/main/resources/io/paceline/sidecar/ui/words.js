@@ -13,17 +13,28 @@ const STEPS = [
 const RELATIVE = new Intl.RelativeTimeFormat('en', { numeric: 'auto' });
 const EXACT = new Intl.DateTimeFormat('en-GB', { dateStyle: 'medium', timeStyle: 'medium' });
 
-export function ago(date) {
+function relative(date) {
   let past = Math.max(0, (Date.now() - date) / 1000);
-  const exact = { datetime: date.toISOString(), title: EXACT.format(date) };
   for (const [size, unit] of STEPS) {
     if (past < size) {
-      const words = unit === 'second' ? 'just now' : RELATIVE.format(-Math.floor(past), unit);
-      return el('time', exact, words);
+      return unit === 'second' ? 'just now' : RELATIVE.format(-Math.floor(past), unit);
     }
     past /= size;
   }
 }
+
+/** The exact time is in the text, because a tooltip needs a mouse. */
+export const ago = (date) =>
+  el('time', { datetime: date.toISOString() }, el('span', {}, clockTime(date)), ' ', el('span', {}, `(${relative(date)})`));
+
+/** Says when a state began, or that the agent only knows when it first saw the state. */
+export const since = ({ at, isFirstSight }) => el('span', { class: 'since' }, isFirstSight ? 'first seen at ' : 'since ', ago(at));
+
+const TIME_IN_TEXT = /(?<= (?:since|at) )(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ)/;
+
+/** The agent writes times in UTC. This shows those in one of its sentences like all others on the page. */
+export const withLocalTimes = (text) =>
+  text.split(TIME_IN_TEXT).map((part, i) => (i % 2 === 1 && Date.parse(part) ? ago(new Date(part)) : part));
 
 /** The time of day, with the date unless it is today. */
 export const clockTime = (date) =>

@@ -1,6 +1,7 @@
 package io.paceline.sidecar.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.paceline.http.internal.access.Permissions;
 import io.paceline.sidecar.http.HttpTokens;
@@ -11,9 +12,12 @@ import io.paceline.testing.Promise;
 import io.paceline.testing.Secrets;
 import io.paceline.testing.agent.RunningAgent;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -117,6 +121,11 @@ class PageIT {
     api.register(agent, "{\"Name\": \"pay\", \"ID\": \"pay-2\"}");
     open("#/services/pay");
     browser.awaitText("main", text -> text.contains("draining") && text.contains("1 of 2"));
+    api.register(
+        agent,
+        "{\"Name\": \"pay\", \"ID\": \"pay-1\", \"Drain\": \"10m\", \"Check\": {\"TTL\": \"1h\"}}");
+    browser.awaitText(
+        "tbody", text -> text.contains("critical") && text.contains("it is draining"));
     api.deregister(agent, "pay-1");
     api.deregister(agent, "pay-2");
   }
@@ -133,13 +142,13 @@ class PageIT {
     assertThat(browser.text(".verdict")).doesNotContain("shop");
     browser.go("#/services/shop");
     browser.awaitText(
-        "main", text -> text.contains("(1 maintenance)") && text.contains("no answer"));
+        "main", text -> text.contains("(1 maintenance)") && text.contains("NXDOMAIN"));
     assertThat(browser.text("main")).doesNotContain("critical");
     api.deregister(agent, "shop");
   }
 
   @Test
-  void service_that_vanished_with_its_member_is_down_even_after_force_leave() {
+  void service_that_vanished_with_its_member_is_down_until_force_leave() {
     open("#/services");
     try (RunningAgent c = RunningAgent.start(directory, "c", "--join", agent.gossip())) {
       c.cli("register", "--name", "mail", "--port", "25");
@@ -154,15 +163,188 @@ class PageIT {
     browser.awaitText(
         ".troubles", text -> text.startsWith("c failed; 1 service is down as a result (mail)"));
     assertThat(browser.count(".troubles li")).isOne();
+    browser.go("#/services/mail");
+    browser.awaitText(".names", text -> text.contains("SERVFAIL"));
+
+    assertThat(agent.cli("force-leave", "c").exitCode()).isZero();
+    browser.awaitText("main", text -> text.contains("that member has since been removed"));
+    browser.go("#/");
+    browser.awaitText("h1", "No problems"::equals);
     assertThat(agent.cli("force-leave", "--prune", "c").exitCode()).isZero();
     open("#/");
-    browser.awaitText("h1", "1 problem"::equals);
-    assertThat(browser.text(".troubles")).startsWith("mail is down: last seen on c");
-    assertThat(browser.count(".troubles time")).isOne();
-
-    agent.cli("register", "--name", "mail", "--port", "25");
     browser.awaitText("h1", "No problems"::equals);
-    agent.cli("deregister", "mail");
+  }
+
+  @Test
+  void a_failing_node_check_is_one_problem_with_or_without_services() throws IOException {
+    open("#/");
+    HttpExchange.ask(
+        agent.http(), "PUT /v1/agent/check/register", "{\"Name\": \"disk\", \"TTL\": \"1h\"}");
+    browser.awaitText(
+        ".troubles",
+        text -> text.startsWith("a: node check disk is critical; 1 service has no available"));
+    assertThat(browser.text("h1")).isEqualTo("1 problem");
+
+    agent.cli("deregister", "web-1");
+    browser.awaitText(".troubles", text -> text.startsWith("a: node check disk is critical ·"));
+    assertThat(browser.text("nav a[href='#/members']")).matches("(?s)Members\\s*1.*");
+    HttpExchange.ask(agent.http(), "PUT /v1/agent/check/deregister/disk", "");
+    agent.cli("register", "--name", "web", "--id", "web-1", "--port", "8080");
+    browser.awaitText("h1", "No problems"::equals);
+  }
+
+  @Test
+  void says_why_programs_cannot_look_up_a_name_or_a_tag() {
+    CatalogCalls api = new CatalogCalls();
+    api.register(agent, "{\"Name\": \"com.example.Orders\"}");
+    api.register(agent, "{\"Name\": \"cart\", \"Tags\": [\"\\u7070\\u5ea6\"]}");
+    open("#/");
+    browser.awaitText(".grid", text -> text.matches("(?s).*Orders\\s+not in DNS.*"));
+    browser.go("#/services/com.example.Orders");
+    browser.awaitText("main", text -> text.contains("in DNS, because its name has a dot"));
+    assertThat(browser.count(".names")).isZero();
+    browser.go("#/services/cart");
+    browser.awaitText(
+        "main", text -> text.contains("\u7070\u5ea6\" in DNS, because it is not ASCII"));
+    assertThat(browser.text(".names")).contains("cart.service.lab").doesNotContain("\\");
+    api.deregister(agent, "com.example.Orders");
+    api.deregister(agent, "cart");
+  }
+
+  @Test
+  void times_outlast_a_pause_a_flood_of_events_and_a_later_problem() throws Exception {
+    CatalogCalls api = new CatalogCalls();
+    String bill =
+        "{\"Name\": \"bill\", \"ID\": \"%s\", \"Check\": {\"TTL\": \"1h\", \"Status\": \"passing\"}}";
+    try (RunningAgent p = RunningAgent.start(directory, "p", "--join", agent.gossip())) {
+      api.register(p, bill.formatted("bill-1"));
+      api.register(p, bill.formatted("bill-2"));
+      open("#/services/bill");
+      browser.awaitText("main", text -> text.contains("bill-2"));
+      browser.go("#/");
+      HttpExchange.ask(p.http(), "PUT /v1/agent/check/fail/service:bill-1", "");
+      browser.awaitText(".troubles", text -> text.contains("(1 critical)"));
+      // The exact time is text, so it needs no mouse.
+      assertThat(browser.text(".troubles")).containsPattern("since .*\\d\\d:\\d\\d:\\d\\d");
+      Object criticalSince = problemTime();
+      HttpExchange.ask(p.http(), "PUT /v1/agent/check/warn/service:bill-2", "");
+      browser.awaitText(".troubles", text -> text.contains("(1 critical, 1 warning)"));
+      assertThat(problemTime()).isEqualTo(criticalSince);
+
+      signal("-STOP", p);
+      browser.awaitText(".troubles", text -> text.matches("(?s)p failed.*since.*"));
+      Object failedSince = problemTime();
+      // Each of the page's reads brings at most 256 events, and it keeps 500.
+      for (String service : List.of("flood1", "flood2")) {
+        for (int i = 0; i < 128; i++) {
+          api.register(agent, "{\"Name\": \"" + service + "\"}");
+          api.deregister(agent, service);
+        }
+        agent.cli("event", service);
+        browser.awaitText(".timeline", text -> text.contains("event " + service));
+      }
+      assertThat(problemTime()).isEqualTo(failedSince);
+      browser.go("#/members/p");
+      browser.awaitText("main", text -> text.matches("(?s).*History.*p failed.*"));
+
+      signal("-CONT", p);
+      browser.go("#/");
+      browser.awaitText(".troubles", text -> text.matches("bill has .*1 critical, 1 warning.*"));
+      assertThat(problemTime()).isEqualTo(criticalSince);
+      browser.go("#/history");
+      browser.awaitText("h1", "History"::equals);
+      assertThat(browser.text(".timeline").split("p failed", 2)[0]).doesNotContain("bill");
+      p.cli("leave");
+    }
+    browser.go("#/");
+    browser.awaitText("h1", "No problems"::equals);
+  }
+
+  private static @Nullable Object problemTime() {
+    return browser.run("return document.querySelector('.troubles time').dateTime");
+  }
+
+  @Test
+  void two_failures_name_the_observer_and_end_when_a_member_returns_without_its_service()
+      throws Exception {
+    String[] fast = {"--probe-interval", "200ms"};
+    try (RunningAgent observer = RunningAgent.start(directory, "observer", fast)) {
+      String[] options =
+          joining(observer, "--probe-interval", "200ms", "--bind", "127.0.0.1:" + Ports.free());
+      try (RunningAgent x = RunningAgent.start(directory, "x", options);
+          RunningAgent y = RunningAgent.start(directory, "y", joining(observer, fast))) {
+        x.cli("register", "--name", "batch", "--port", "1");
+        open(observer, "#/");
+        browser.awaitText(".verdict .sums", text -> text.startsWith("3 members alive · 1 service"));
+        signal("-STOP", x, y); // at once, so that neither can confirm the failure of the other
+        x.kill();
+        y.kill();
+      }
+      browser.awaitText(
+          ".troubles", text -> text.contains("x failed") && text.contains("y failed"));
+      StringBuilder causes = new StringBuilder();
+      for (String member : List.of("x", "y")) {
+        browser.go("#/members/" + member);
+        browser.awaitText("main", text -> text.contains(member + " failed: "));
+        causes.append(browser.text("main .sums"));
+      }
+      assertThat(causes)
+          .contains("either they have all stopped, or the network of observer is down")
+          .doesNotContain("this member");
+
+      observer.cli("force-leave", "--prune", "y");
+      try (RunningAgent _ = RunningAgent.start(directory, "x", options)) {
+        browser.go("#/");
+        browser.awaitText("h1", "No problems"::equals);
+        browser.open("about:blank");
+      }
+    }
+  }
+
+  @Test
+  void a_restarted_agent_says_what_it_cannot_know() throws IOException {
+    Path services = Files.createDirectory(directory.resolve("services"));
+    String[] options =
+        joining(
+            agent,
+            "--data-dir",
+            directory.resolve("data").toString(),
+            "--service-dir",
+            services.toString(),
+            "--bind",
+            "127.0.0.1:" + Ports.free());
+    CatalogCalls api = new CatalogCalls();
+    api.register(agent, "{\"Name\": \"sick\", \"Check\": {\"TTL\": \"1h\"}}");
+    try (RunningAgent before = RunningAgent.start(directory, "r", options);
+        RunningAgent gone = RunningAgent.start(directory, "gone", joining(before))) {
+      Path peers = directory.resolve("data/peers");
+      await().until(() -> Files.exists(peers) && Files.readString(peers).contains(gone.name()));
+      await().until(() -> agent.cli("members").out().contains(gone.name()));
+      before.kill();
+      gone.kill();
+    }
+    await().until(() -> agent.cli("members", "--status", "failed").out().contains("gone"));
+
+    try (RunningAgent after = RunningAgent.start(directory, "r", options)) {
+      open(after, "#/");
+      browser.awaitText(".troubles", text -> text.matches("sick has .* first seen at .*"));
+      assertThat(browser.text(".verdict"))
+          .containsPattern("r has been watching since .*\\d\\d:\\d\\d:\\d\\d")
+          .contains("1 problem", "has not found gone again");
+      assertThat(after.cli("status").exitCode()).isZero();
+      assertThat(after.cli("status").out()).contains("has not found gone again");
+
+      Files.writeString(services.resolve("pay.yaml"), "service: {name: pay, prot: 80}");
+      browser.go("#/services/pay");
+      browser.awaitText(
+          "main", text -> text.contains("not registered") && text.contains("pay.yaml"));
+      browser.open("about:blank");
+      after.cli("leave");
+    }
+    agent.cli("force-leave", "--prune", "gone");
+    api.deregister(agent, "sick");
+    open("#/");
+    browser.awaitText("h1", "No problems"::equals);
   }
 
   @Test
@@ -254,6 +436,14 @@ class PageIT {
     browser.awaitText("h1", text -> text.startsWith("web"));
     browser.run("history.back()");
     browser.awaitText("h1", "1 match"::equals);
+
+    open("#/");
+    browser.awaitText("h1", "No problems"::equals);
+    browser.type("/");
+    browser.type("we", Keys.ENTER);
+    browser.awaitText("main", text -> text.contains("web is healthy"));
+    browser.go("#/search?q=" + "w+".repeat(17));
+    browser.awaitText("h1", "Too many words"::equals);
   }
 
   @Test
@@ -283,7 +473,9 @@ class PageIT {
       browser.type("\u0442\u043e\u043a\u0435\u043d in another script", Keys.ENTER);
       browser.awaitText("dialog[open]", text -> text.contains("characters that no token has"));
       browser.type("a wrong but long token", Keys.ENTER);
-      browser.awaitText("dialog[open]", text -> text.contains("rejected this token"));
+      browser.awaitText(
+          "dialog[open]",
+          text -> text.matches("(?s).*rejected this token.*lacks the read permission.*"));
       browser.type("\u201c" + TOKEN + "\u200b\u201d", Keys.ENTER);
       browser.awaitText("h1", "No problems"::equals);
       assertThat(String.valueOf(browser.run("return location.href"))).doesNotContain(TOKEN);
@@ -307,6 +499,21 @@ class PageIT {
       assertThat(browser.text("main")).contains("Showing the first 100 of 102.");
       assertThat(browser.text("tbody th")).isEqualTo("Worker");
       assertThat(browser.text("tbody th.id")).isEqualTo("Worker");
+
+      api.register(busy, "{\"Name\": \"worker a\"}");
+      browser.go("#/search?q=worker+a");
+      browser.awaitText("tbody th", "worker a"::equals);
+      browser.awaitText("tbody th.id", "worker a"::equals);
+      browser.go("#/services/a-worker");
+      browser.awaitText(".names", text -> text.contains("at most 100 of 101 instances"));
+      Object scrolled =
+          browser.run(
+              """
+              scrollTo(0, 500);
+              location.hash += '?all';
+              return new Promise((done) => addEventListener('hashchange', () => done(scrollY)));
+              """);
+      assertThat(scrolled).isEqualTo(500L);
       browser.open("about:blank");
     }
   }
@@ -336,9 +543,9 @@ class PageIT {
     assertThat(browser.consoleErrors()).allMatch(error -> error.contains("net::ERR_"));
   }
 
-  private static void signal(String signal, RunningAgent to) throws Exception {
-    assertThat(new ProcessBuilder("sh", "-c", "kill " + signal + " " + to.pid()).start().waitFor())
-        .isZero();
+  private static void signal(String signal, RunningAgent... to) throws Exception {
+    String pids = Stream.of(to).map(one -> " " + one.pid()).collect(Collectors.joining());
+    assertThat(new ProcessBuilder("sh", "-c", "kill " + signal + pids).start().waitFor()).isZero();
   }
 
   @Test
@@ -365,12 +572,18 @@ class PageIT {
         RunningAgent s2 = RunningAgent.start(directory, "s2", joining(s1, patient));
         RunningAgent s3 = RunningAgent.start(directory, "s3", joining(s1, patient))) {
       s2.cli("register", "--name", "api", "--port", "2");
+      s3.cli("register", "--name", "other", "--port", "3");
       s3.cli("register", "--name", "api", "--port", "3");
       open(s1, "#/services/api");
       browser.awaitText("main", text -> text.contains("s2") && text.contains("s3"));
       s3.kill();
       browser.awaitText("main", text -> text.contains("1 of 2 instances available (1 suspect)"));
       assertThat(srvRecords(s1, "api")).singleElement().asString().contains("s2.node");
+      browser.go("#/");
+      browser.awaitText(
+          ".troubles", text -> text.startsWith("s3 is suspected to have failed; 2 services have"));
+      assertThat(browser.text("h1")).isEqualTo("1 problem");
+      browser.go("#/services/api");
 
       s2.cli("deregister", "api");
       browser.awaitText("main", text -> text.contains("because no instance is better"));
@@ -380,10 +593,12 @@ class PageIT {
   }
 
   @Test
-  void with_consul_a_killed_member_is_one_host_and_an_unread_service_is_not_known()
+  void with_consul_a_killed_member_is_one_host_and_an_outage_is_one_problem_with_its_time()
       throws IOException {
     try (ConsulProcess consul = ConsulProcess.startDev();
-        RunningAgent c1 = RunningAgent.start(directory, "c1", "--consul", consul.http());
+        RunningAgent c1 =
+            RunningAgent.start(
+                directory, "c1", "--consul", consul.http(), "--consul-max-stale", "12s");
         RunningAgent c2 =
             RunningAgent.start(directory, "c2", joining(c1, "--consul", consul.http()))) {
       c1.cli("register", "--name", "api", "--port", "1");
@@ -399,9 +614,22 @@ class PageIT {
       assertThat(browser.text("tbody")).doesNotContain("paceline-c");
       assertThat(srvRecords(c1, "api")).hasSize(1);
 
+      browser.go("#/");
+      browser.awaitText(".troubles", text -> text.startsWith("c2 failed"));
+      assertThat(browser.text("h1")).isEqualTo("1 problem");
+      c1.cli("force-leave", "c2");
+      browser.awaitText("h1", "No problems"::equals);
+
       consul.kill();
+      browser.awaitText(
+          ".troubles",
+          text -> text.matches("(?s)c1: Consul has been unavailable since .*\\d:\\d\\d.*"));
       browser.go("#/services/unread");
       browser.awaitText("main", text -> text.contains("unread is not known"));
+      browser.go("#/");
+      browser.awaitText(".grid", text -> text.contains("stale"));
+      assertThat(browser.count(".grid .passing")).isZero();
+      assertThat(browser.text(".troubles")).containsOnlyOnce("no response from Consul");
       browser.open("about:blank");
     }
   }
