@@ -7,13 +7,14 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.Epoll;
-import io.netty.channel.epoll.EpollEventLoopGroup;
+import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
-import io.netty.channel.nio.NioEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.http.DefaultHttpHeaders;
 import io.netty.handler.codec.http.HttpDecoderConfig;
@@ -72,7 +73,6 @@ public final class HttpServer implements AutoCloseable {
   private volatile Channel listener;
   private volatile AccessGuard guard;
 
-  @SuppressWarnings("deprecation") // Netty 4.1 has no RECVBUF_ALLOCATOR
   HttpServer(
       Protocol protocol,
       InetSocketAddress address,
@@ -117,7 +117,7 @@ public final class HttpServer implements AutoCloseable {
             .option(ChannelOption.SO_BACKLOG, 1_024)
             .childOption(ChannelOption.AUTO_READ, false)
             .childOption(
-                ChannelOption.RCVBUF_ALLOCATOR,
+                ChannelOption.RECVBUF_ALLOCATOR,
                 new AdaptiveRecvByteBufAllocator(64, HttpLimits.READ_BYTES, HttpLimits.READ_BYTES))
             .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, HttpLimits.STREAM_WATER_MARK)
             .childHandler(new Pipeline());
@@ -175,18 +175,12 @@ public final class HttpServer implements AutoCloseable {
         heap);
   }
 
-  // Netty 4.1 has no replacement for the deprecated event loop groups.
-  @SuppressWarnings("deprecation")
   private EventLoopGroup newLoop(boolean epoll) {
     ThreadFactory named = new DefaultThreadFactory("paceline-http", true);
     ThreadFactory threads = work -> named.newThread(failStop.guard(work));
-    // With ?:, javac 25 would refer to the common superclass, which 4.1 lacks.
-    EventLoopGroup loop;
-    if (epoll) {
-      loop = new EpollEventLoopGroup(1, threads);
-    } else {
-      loop = new NioEventLoopGroup(1, threads);
-    }
+    EventLoopGroup loop =
+        new MultiThreadIoEventLoopGroup(
+            1, threads, epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
     IdleLoops.letSleep(loop);
     return loop;
   }

@@ -76,7 +76,7 @@ public record Cidr(InetAddress network, int prefix) {
 
   /**
    * Returns whether this block contains the given address. Netty's {@code IpSubnetFilterRule} is no
-   * substitute: in 4.1.92, it finds {@code ff02::1} in {@code fd00::/8}.
+   * substitute: in 4.1.121, it finds {@code ff02::1} in {@code fd00::/8}.
    */
   public boolean contains(InetAddress address) {
     return Arrays.equals(network.getAddress(), masked(address, prefix));

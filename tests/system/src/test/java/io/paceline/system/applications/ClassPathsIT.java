@@ -153,7 +153,8 @@ class ClassPathsIT {
 
   @Test
   void references_resolve_with_the_oldest_supported_libraries() throws IOException {
-    assertThat(Linkage.unresolved(OLDEST.libraries())).isEmpty();
+    // The probe has a fallback for this method.
+    assertLinksExceptFor(OLDEST, "^\\S+/HttpProbe.*setStrictLineParsing");
   }
 
   @Test
