@@ -49,6 +49,7 @@ final class AgentCommand implements Callable<Integer> {
     } finally {
       signal.onStarted(agent);
     }
+    ProcessSignal.awaitHandlers(); // a script may send a signal as soon as it reads the banner
     announce(banner(agent));
     Systemd.notifyWhenReady(agent);
 
