@@ -920,7 +920,7 @@ components:
           items: {type: string}
         Warnings:
           type: array
-          description: Seeds that could not be joined, and gossip that was rejected in the last two minutes because its sender has a different key or cluster name. Any host can cause a warning. The wording may change.
+          description: A key file that differs from the keys in use, seeds that could not be joined, and gossip that was rejected in the last two minutes because its sender has a different key or cluster name. Any host can cause a warning. The wording may change.
           items: {type: string}
         Failed:
           type: array

@@ -45,6 +45,7 @@ final class AgentFiles implements AutoCloseable {
   private final AgentOptions options;
   private final Optional<DefinedServices> services;
   private final Optional<ConsulIntegration> consul;
+  private final ConfiguredKeys keys;
   private final Map<String, PemTls> certificates;
   private final LoggingScheduler thread = new LoggingScheduler(new OwnedThreads("paceline-reload"));
 
@@ -57,10 +58,12 @@ final class AgentFiles implements AutoCloseable {
   AgentFiles(
       AgentOptions options,
       Optional<DefinedServices> services,
-      Optional<ConsulIntegration> consul) {
+      Optional<ConsulIntegration> consul,
+      ConfiguredKeys keys) {
     this.options = options;
     this.services = services;
     this.consul = consul;
+    this.keys = keys;
     certificates = new TreeMap<>(options.files().certificates());
     for (PemTls tls : certificates.values()) {
       thread.scheduleWithFixedDelay(() -> tls.warnOfExpiry(Instant.now()), 0, 1, TimeUnit.MINUTES);
@@ -114,6 +117,11 @@ final class AgentFiles implements AutoCloseable {
         .formatted(copy, copy.getFileName());
   }
 
+  /** Returns what needs attention although the agent is healthy, as in the middle of a rotation. */
+  List<String> warnings() {
+    return keys.warning().stream().toList();
+  }
+
   /** Returns a message for each certificate that has expired or is not yet valid. */
   List<String> certificateProblems() {
     Instant now = Instant.now();
@@ -138,6 +146,7 @@ final class AgentFiles implements AutoCloseable {
     if (options.get(AgentSettings.CONFIG).isPresent()) {
       readConfig(outcome);
     }
+    outcome.addAll(warnings());
     if (outcome.isEmpty() && configErrors.isEmpty()) {
       outcome.add("nothing to reload: there is no --config, --service-dir or token file");
     }

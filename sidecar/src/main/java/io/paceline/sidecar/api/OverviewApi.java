@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +36,7 @@ public final class OverviewApi {
   private final String dnsDomain;
   private final boolean encrypted;
   private final Supplier<List<String>> problems;
+  private final Supplier<List<String>> warnings;
   private final MemberWatch members;
   private final Optional<ConsulWatch> consul;
 
@@ -43,6 +45,7 @@ public final class OverviewApi {
    *
    * @param encrypted whether the agent has a gossip key
    * @param problems supplies the agent's own problems, excluding catalog and gossip problems
+   * @param warnings supplies the agent's own warnings, and may read files
    */
   public OverviewApi(
       DefaultGossipNode node,
@@ -50,7 +53,8 @@ public final class OverviewApi {
       String dnsDomain,
       boolean encrypted,
       Optional<ConsulIntegration> consul,
-      Supplier<List<String>> problems) {
+      Supplier<List<String>> problems,
+      Supplier<List<String>> warnings) {
     this.node = node;
     this.catalog = diagnoser.catalog();
     this.history = diagnoser.history();
@@ -58,6 +62,7 @@ public final class OverviewApi {
     this.dnsDomain = dnsDomain;
     this.encrypted = encrypted;
     this.problems = problems;
+    this.warnings = warnings;
     this.members = MemberWatch.watch(node);
     this.consul = consul.map(ConsulWatch::new);
   }
@@ -142,12 +147,16 @@ public final class OverviewApi {
   private CompletableFuture<Overview> overview(String leader, boolean isBrief) {
     CompletableFuture<Map<String, String>> causes = MemberFailures.causes(node);
     CompletableFuture<List<String>> ofNode = node.problems();
-    CompletableFuture<List<String>> warnings = node.warnings();
-    return CompletableFuture.allOf(causes, ofNode, warnings)
+    CompletableFuture<List<String>> gossipWarnings = node.warnings();
+    return CompletableFuture.allOf(causes, ofNode, gossipWarnings)
         .thenApplyAsync(
             _ ->
                 overview(
-                    causes.join(), allProblems(ofNode.join()), warnings.join(), leader, isBrief),
+                    causes.join(),
+                    allProblems(ofNode.join()),
+                    gossipWarnings.join(),
+                    leader,
+                    isBrief),
             RequestPool.EXECUTOR);
   }
 
@@ -161,7 +170,7 @@ public final class OverviewApi {
   private Overview overview(
       Map<String, String> causes,
       List<String> allProblems,
-      List<String> warnings,
+      List<String> gossipWarnings,
       String leader,
       boolean isBrief) {
     Diagnoser.Evidence evidence = diagnoser.evidence();
@@ -183,7 +192,7 @@ public final class OverviewApi {
         CatalogJson.of(evidence.catalog().sourceFreshness()),
         consul.map(watch -> watch.toJson(leader)).orElse(null),
         allProblems,
-        warnings,
+        Stream.concat(gossipWarnings.stream(), warnings.get().stream()).toList(),
         members.note().stream().toList(),
         causes.entrySet().stream()
             .map(cause -> new FailureJson(cause.getKey(), cause.getValue()))

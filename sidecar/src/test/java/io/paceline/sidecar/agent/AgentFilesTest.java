@@ -17,6 +17,7 @@ import io.paceline.sidecar.log.LogFormat;
 import io.paceline.testing.Promise;
 import io.paceline.testing.Repository;
 import io.paceline.testing.Secrets;
+import io.paceline.testing.agent.InProcessCommand;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -26,6 +27,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -40,6 +42,34 @@ class AgentFilesTest {
   @AfterEach
   void restoreTheLog() {
     AgentLog.setStderr(Level.INFO, LogFormat.TEXT);
+  }
+
+  @Test
+  void status_and_reload_warn_while_the_key_file_differs_from_the_key_in_use() throws Exception {
+    Path file = directory.resolve("keyring.json");
+    Path next = directory.resolve("next.json");
+    Path other = directory.resolve("other.json");
+    for (Path each : List.of(file, next, other)) {
+      assertThat(InProcessCommand.run("keygen", "--file", each.toString()).exitCode()).isZero();
+    }
+    try (Agent agent = Agents.start("a", "--key-file " + file)) {
+      Supplier<String> status = () -> Agents.run(agent, "status").out();
+      Agents.run(agent, "keys install " + next);
+      assertThat(status.get()).doesNotContain("key file");
+
+      Agents.run(agent, "keys use " + next);
+      assertThat(status.get()).contains(file + " is older than the last key rotation");
+
+      Files.write(file, Files.readAllBytes(next));
+      assertThat(status.get() + Agents.run(agent, "reload").out()).doesNotContain("key file");
+
+      Files.write(file, Files.readAllBytes(other));
+      assertThat(List.of(status.get(), Agents.run(agent, "reload").out()))
+          .allMatch(text -> text.contains(file + " has changed, and needs a restart"));
+
+      Files.writeString(file, "mistake");
+      assertThat(status.get()).contains("could not use key file", "would not start");
+    }
   }
 
   @Test
