@@ -63,7 +63,7 @@ public enum RealProgram {
   /** The Docker daemon, which tests use through {@link DockerEngine}. */
   DOCKERD("dockerd", "any", "DOCKERD_BIN"),
   /** A tar file with the root file system of a JDK base image. */
-  JDK_ROOT("jdk-root", "25.2", "JDK_ROOT"),
+  JDK_ROOT("jdk-root", "25.3", "JDK_ROOT"),
   /** The tool that strips symbols to make the launcher smaller. */
   STRIP("strip", "any", "STRIP_BIN"),
   KUBERNETES_VALIDATE("kubernetes-validate", "1.37.0", "KUBERNETES_VALIDATE_BIN"),

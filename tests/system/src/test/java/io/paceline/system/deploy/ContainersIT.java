@@ -17,12 +17,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnJre;
 import org.junit.jupiter.api.condition.JRE;
 import org.testcontainers.DockerClientFactory;
 import org.testcontainers.containers.Container.ExecResult;
+import org.testcontainers.containers.ExecConfig;
 import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.containers.Network;
 import org.testcontainers.containers.wait.strategy.Wait;
@@ -64,6 +66,11 @@ class ContainersIT {
       b.waitingFor(Wait.forLogMessage(".* is up: .*", 1));
       List.of(b, a, c, serf).forEach(GenericContainer::start);
       assertUsesEpoll(a);
+      ClassArchives.assertMapped(pid(a));
+      assertOperatorsOptionsApply(a);
+      byte[] authorities =
+          a.copyFileFromContainer("/etc/ssl/certs/ca-certificates.crt", InputStream::readAllBytes);
+      assertThat(new String(authorities, UTF_8)).contains("BEGIN CERTIFICATE");
       byte[] copyright =
           a.copyFileFromContainer("/usr/share/doc/libc6/copyright", InputStream::readAllBytes);
       assertThat(new String(copyright, UTF_8)).contains("GNU Lesser General Public");
@@ -156,10 +163,25 @@ class ContainersIT {
    * native library is missing a dependency.
    */
   private static void assertUsesEpoll(GenericContainer<?> sidecar) throws IOException {
-    long pid = Objects.requireNonNull(sidecar.getContainerInfo().getState().getPidLong());
-    assertThat(Files.readString(Path.of("/proc", Long.toString(pid), "maps")))
+    assertThat(Files.readString(Path.of("/proc", Long.toString(pid(sidecar)), "maps")))
         .as("libraries that the agent has loaded; its log: %s", sidecar.getLogs())
         .contains("netty_transport_native_epoll");
+  }
+
+  private static long pid(GenericContainer<?> container) {
+    return Objects.requireNonNull(container.getContainerInfo().getState().getPidLong());
+  }
+
+  private static void assertOperatorsOptionsApply(GenericContainer<?> sidecar) throws Exception {
+    String options = "-XX:MaxRAM=1000m -XX:MaxRAMPercentage=80 -XX:+PrintFlagsFinal ";
+    ExecConfig version =
+        ExecConfig.builder()
+            .command(new String[] {"paceline", "version"})
+            .envVars(Map.of("JDK_JAVA_OPTIONS", options + ClassArchives.LOG_OPTION))
+            .build();
+    String out = sidecar.execInContainer(version).getStdout();
+    assertThat(out).containsPattern(" MaxHeapSize += 838860800 ");
+    ClassArchives.assertLoaded(out);
   }
 
   private static long members(GenericContainer<?> serf, String status) throws Exception {

@@ -10,6 +10,8 @@ import io.paceline.testing.Interop;
 import io.paceline.testing.Ports;
 import io.paceline.testing.RealProgram;
 import io.paceline.testing.Repository;
+import io.paceline.testing.TestCa;
+import io.paceline.testing.TestCa.Issued;
 import io.paceline.testing.agent.CheckedApplication;
 import io.paceline.testing.agent.Dig;
 import io.paceline.testing.agent.PacelineJar;
@@ -19,12 +21,17 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnJre;
 import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Exercises rarely used features to check that packaging hasn't stripped them. The launcher's Java
@@ -33,6 +40,9 @@ import org.junit.jupiter.api.io.TempDir;
 @EnabledOnJre(value = JRE.JAVA_25, disabledReason = "the launcher brings a Java of its own")
 @Interop
 class LauncherIT {
+
+  private static final Path JDK_CAS =
+      Path.of(System.getProperty("java.home"), "lib/security/cacerts");
 
   @TempDir static Path directory;
 
@@ -51,16 +61,88 @@ class LauncherIT {
     launcher = List.of(folder.resolve("bin").resolve("paceline").toString());
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"-XX:MaxRAM=96m", "-XX:MaxRAM=256g", "-XX:+UseG1GC", "-Xmn32m"})
+  void the_agent_and_the_commands_use_their_archives(String option) {
+    String options = option + " " + ClassArchives.LOG_OPTION;
+    ClassArchives.assertLoaded(run(options, "version").out());
+    ClassArchives.assertLoaded(run(options, "agent", "--help").out());
+  }
+
+  /** A JVM lists resolved constants only when it exits. */
   @Test
-  void archive_has_the_old_class_files_of_picocli() {
-    var command = new ProcessBuilder(launcher.get(0), "version");
-    command.environment().put("JDK_JAVA_OPTIONS", "-Xlog:class+load");
-    assertThat(PacelineJar.succeed(command)).contains("picocli.CommandLine source: shared objects");
+  void the_training_is_complete() throws IOException {
+    assertThat(Files.readAllLines(directory.resolve("paceline/lib/classes.classlist")))
+        .anyMatch(line -> line.startsWith("@cp io/paceline/dns/"))
+        .anyMatch(line -> line.startsWith("@cp io/paceline/gossip/internal/replication/"));
+  }
+
+  @Test
+  void an_unusable_archive_changes_no_output(@TempDir Path copy) {
+    // The copy of the jar has a new modification time.
+    PacelineJar.succeed(new ProcessBuilder("cp", "-R", directory + "/paceline", copy.toString()));
+    String paceline = copy + "/paceline/bin/paceline";
+
+    Result result = PacelineJar.finish(PacelineJar.process(List.of(paceline, "version", "--json")));
+
+    assertThat(result).isEqualTo(new Result(0, run("", "version", "--json").out(), ""));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "-XX:MaxRAM=1000m, MaxHeapSize, 629145600",
+    "-XX:MaxRAM=1000m -XX:MaxRAMPercentage=80, MaxHeapSize, 838860800",
+    "-XX:MaxRAM=100m, MaxHeapSize, 62914560",
+    "-Xms64m, InitialHeapSize, 67108864",
+    "-XX:MaxRAM=8g -XX:ActiveProcessorCount=8, UseSerialGC, true",
+    "-XX:ActiveProcessorCount=1, TieredStopAtLevel, 4",
+  })
+  void the_operators_jvm_options_override_ours(String options, String flag, String value) {
+    String flags = run(options + " -XX:+PrintFlagsFinal", "agent", "--help").out();
+    assertThat(flags).containsPattern(" " + flag + " += " + value + " ");
+  }
+
+  @Test
+  void the_runtime_has_no_cas_of_the_build_machine() {
+    assertThat(directory.resolve("paceline/lib/security/cacerts")).doesNotExist();
+  }
+
+  @Test
+  void checks_and_commands_trust_the_hosts_cas_unless_the_operator_has_a_trust_store(
+      @TempDir Path files) throws IOException {
+    TestCa ca = new TestCa(files, "company");
+    Issued issued = ca.issue("localhost");
+    String trust = "SSL_CERT_FILE=" + ca.file();
+    String[] tls = {
+      "--http-cert-file",
+      issued.certificate().toString(),
+      "--http-key-file",
+      issued.key().toString()
+    };
+    try (RunningAgent agent =
+        RunningAgent.start(List.of("env", trust, launcher.getFirst()), files, "tls", tls)) {
+      String url = "https://" + agent.http().replace("127.0.0.1", "localhost");
+      Function<String, ProcessBuilder> with =
+          line -> PacelineJar.process(List.of(line.replace("@", launcher.getFirst()).split(" ")));
+      String command = "env " + trust + " PACELINE_HTTP_ADDR=" + url;
+
+      PacelineJar.succeed(
+          with.apply(command + " @ register --name a --port 1 --check " + url + "/healthz"));
+      await()
+          .until(
+              () -> PacelineJar.succeed(with.apply(command + " @ services")).contains("passing"));
+
+      String own = " JDK_JAVA_OPTIONS=-Djavax.net.ssl.trustStore=" + JDK_CAS;
+      for (String other : List.of(" SSL_CERT_FILE=", own)) {
+        assertThat(PacelineJar.finish(with.apply(command + other + " @ members")).err())
+            .contains("its certificate is not trusted");
+      }
+    }
   }
 
   @Test
   void archive_has_the_classes_that_encrypted_gossip_needs() throws IOException {
-    assertThat(Files.readAllLines(directory.resolve("paceline/lib/classlist")))
+    assertThat(Files.readAllLines(directory.resolve("paceline/lib/classes.classlist")))
         .contains("com/sun/crypto/provider/GaloisCounterMode");
   }
 
@@ -134,6 +216,7 @@ class LauncherIT {
       assertThat(new Dig().answer(agent.dns(), "native.node.consul", "A")).hasSize(1);
       assertThat(Files.readString(Path.of("/proc/" + agent.pid() + "/maps")))
           .contains("netty_transport_native_epoll");
+      ClassArchives.assertMapped(agent.pid());
     }
   }
 
@@ -154,8 +237,8 @@ class LauncherIT {
       host.copy(debianPackage(), "/opt/paceline.deb");
       assertThat(host.sh("dpkg -i /opt/paceline.deb")).contains("systemctl enable --now paceline");
       assertThat(host.property("ActiveState")).isEqualTo("inactive");
-      // -Xshare:on fails unless the class archive is valid at the installed path.
-      host.sh("JDK_JAVA_OPTIONS=-Xshare:on paceline keygen --file /etc/paceline/keyring.json");
+      assertUsesArchives(host);
+      host.sh("paceline keygen --file /etc/paceline/keyring.json");
       host.sh("chown paceline /etc/paceline/keyring.json");
       host.sh(
           "sed -i 's/^join:.*/node: packaged/; s/0.0.0.0/127.0.0.1/' /etc/paceline/paceline.yaml");
@@ -164,6 +247,7 @@ class LauncherIT {
 
       host.sh("dpkg -i /opt/paceline.deb");
       assertThat(awaitAgent(host)).isNotEqualTo(first);
+      assertUsesArchives(host);
 
       host.sh("echo 'no-such-option: 1' >>/etc/paceline/paceline.yaml");
       assertThat(host.run("dpkg", "-i", "/opt/paceline.deb").exitCode()).isNotZero();
@@ -200,7 +284,8 @@ class LauncherIT {
       assertThat(host.property("ActiveState")).isEqualTo("inactive");
       host.sh("echo 'node: packaged' >/etc/paceline/paceline.yaml");
       host.sh("systemctl enable --now paceline");
-      host.sh("JDK_JAVA_OPTIONS=-Xshare:on paceline register --name web --port 80");
+      assertUsesArchives(host);
+      host.sh("paceline register --name web --port 80");
       String first = host.sh("readlink /opt/paceline");
 
       host.sh("echo '# another version' >>/tmp/paceline/systemd/paceline.service");
@@ -218,6 +303,20 @@ class LauncherIT {
       assertThat(host.sh("readlink /opt/paceline")).isEqualTo(first);
       assertThat(host.sh("paceline services")).contains("web");
     }
+  }
+
+  private static Result run(String jvmOptions, String... words) {
+    ProcessBuilder command = PacelineJar.process(launcher);
+    command.command(Stream.concat(launcher.stream(), Stream.of(words)).toList());
+    command.environment().put("JDK_JAVA_OPTIONS", jvmOptions);
+    return PacelineJar.finish(command);
+  }
+
+  private static void assertUsesArchives(InitSystem host) {
+    String paceline =
+        "runuser -u paceline -- env JDK_JAVA_OPTIONS=" + ClassArchives.LOG_OPTION + " paceline ";
+    ClassArchives.assertLoaded(host.sh(paceline + "version"));
+    ClassArchives.assertLoaded(host.sh(paceline + "agent --help"));
   }
 
   private static Path debianPackage() {
