@@ -96,6 +96,7 @@ class ForwardingInteropTest {
       boolean staleByDefault =
           method.equals("GET")
               && target.matches("(catalog|health)/.*")
+              && !target.matches("health/(state|checks|node)/.*")
               && target.contains("index=1")
               && !target.matches(".*[?&](stale|consistent).*");
       return staleByDefault ? with("stale") : this;
