@@ -11,6 +11,10 @@ import io.paceline.testing.Interop;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -45,6 +49,28 @@ class DatacenterInteropTest {
     }
   }
 
+  /** A busy host looks the same: the answer comes, but after the usual timeout of 2 s. */
+  @Test
+  void first_start_learns_the_datacenter_from_a_slow_answer(@TempDir Path data) throws Exception {
+    consul.pause();
+    ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+    Future<?> resumed =
+        timer.schedule(
+            () -> {
+              consul.resume();
+              return null;
+            },
+            4,
+            TimeUnit.SECONDS);
+    try (timer;
+        Agent agent = Agents.start("d", "--data-dir " + data + " --consul " + consul.http())) {
+      String self = "agent/self?token=" + Agents.ownerToken(agent);
+      assertThat(get(agent, self).body()).contains("\"Datacenter\":\"prod\"");
+    } finally {
+      resumed.get();
+    }
+  }
+
   @Test
   void a_datacenter_mismatch_fails_the_startup() {
     assertThatIllegalArgumentException()
@@ -56,7 +82,7 @@ class DatacenterInteropTest {
   void an_agent_that_assumed_the_wrong_datacenter_leaves_without_a_write_or_a_false_answer()
       throws Exception {
     consul.pause();
-    try (Agent agent = Agents.start("c", "--consul " + consul.http())) {
+    try (Agent agent = Agents.start("c", "--dc dc1 --consul " + consul.http())) {
       consul.resume();
       await()
           .until(
