@@ -132,6 +132,21 @@ class PacelineTest {
   }
 
   @Test
+  void member_that_keeps_its_name_in_consul_tells_its_peers() throws Exception {
+    try (Paceline a =
+        member(gossip("a"))
+            .consul(UNREACHABLE_CONSUL)
+            .consul(consul -> consul.keepName(true))
+            .start()) {
+      ConsulIntegration consul = PacelineInternals.runtime(a).consul().orElseThrow();
+      assertThat(consul.nodeInCatalog()).contains("a");
+      assertThat(PacelineInternals.runtime(a).gossipNode().serfMember("a").orElseThrow().tags())
+          .containsKey("pl_keep");
+      a.abort();
+    }
+  }
+
+  @Test
   void failed_start_releases_the_ports_and_is_not_seen_by_peers() throws Exception {
     try (Paceline a = member(gossip("a")).start()) {
       GossipConfig.Builder b = gossip("b").bind("127.0.0.1", Ports.free()).join(address(a));

@@ -8,15 +8,11 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.registry.ServiceRegistration;
 import io.paceline.testing.ConsulProcess;
 import io.paceline.testing.Extended;
-import io.paceline.testing.RealProgram;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -73,7 +69,9 @@ final class FleetInteropTest {
     List<ConsulProcess> cluster =
         ConsulProcess.startCluster(3, "-hcl=limits{http_max_conns_per_client=200}");
     cluster.forEach(running::push);
-    String url = startHaproxy(folder, cluster);
+    Haproxy proxy = Haproxy.start(folder, cluster, "mode http");
+    running.push(proxy);
+    String url = proxy.url();
     AgentlessRegistration provider = register(connect(url), "provider");
     for (int i = 0; i < SERVICES; i++) {
       provider.awaitConsul(provider.register(instance("s" + i, 80)), TIMEOUT);
@@ -162,34 +160,5 @@ final class FleetInteropTest {
             .limit(OTHER_CLIENTS)
             .toList();
     return responses.stream().map(response -> response.join().statusCode()).toList();
-  }
-
-  private String startHaproxy(Path folder, List<ConsulProcess> cluster) throws IOException {
-    String address;
-    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getAllByName("127.0.0.2")[0])) {
-      address = "127.0.0.2:" + free.getLocalPort();
-    }
-    List<String> lines =
-        new ArrayList<>(
-            List.of(
-                "global",
-                "maxconn 2000",
-                "listen consul",
-                "mode http",
-                "timeout connect 5s",
-                "timeout client 11m",
-                "timeout server 11m",
-                "bind " + address));
-    for (int i = 0; i < cluster.size(); i++) {
-      lines.add("server s" + i + " " + cluster.get(i).http());
-    }
-    Path config = Files.write(folder.resolve("haproxy.cfg"), lines);
-    Process haproxy =
-        new ProcessBuilder(RealProgram.HAPROXY.path().toString(), "-db", "-f", config.toString())
-            .redirectErrorStream(true)
-            .redirectOutput(folder.resolve("haproxy.log").toFile())
-            .start();
-    running.push(haproxy::destroyForcibly);
-    return "http://" + address;
   }
 }

@@ -17,10 +17,11 @@ public class AllTogether {
 
     Paceline paceline =
         Paceline.builder()
-            .node("app" + number)
+            .node("web-node-" + number)
             .join("localhost") // gossip with the other members on this machine
             .dns(8600 + number) // answer DNS queries
             .consul("localhost:8500") // register in Consul, and read its catalog
+            .consul(consul -> consul.keepName(true)) // without the prefix "paceline-"
             .start();
 
     var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);

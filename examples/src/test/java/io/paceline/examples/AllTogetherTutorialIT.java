@@ -30,7 +30,7 @@ class AllTogetherTutorialIT {
 
       terminal.run(page.next("consul agent"));
       terminal.run(page.next("AllTogether.java"));
-      terminal.repeat(new Step("grep 'member-join: app3' app1.log", ""));
+      terminal.repeat(new Step("grep 'member-join: web-node-3' app1.log", ""));
       terminal.repeat(page.next("-p 8600"));
       terminal.repeat(page.next("SRV"));
       terminal.run(page.next("TXT"));

@@ -138,6 +138,7 @@ final class ConsulFaults {
     if (world.consul.leader().isPresent()) {
       begin(Kind.BACKUP_RESTORED, "Consul");
       world.consul.restore(backup);
+      world.hasRestoredBackup = true;
       world.dataLoss.touch();
     }
   }

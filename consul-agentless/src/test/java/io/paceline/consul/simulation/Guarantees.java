@@ -37,7 +37,9 @@ final class Guarantees {
     ALWAYS_AN_ANSWER,
     NO_WORSE_THAN_GOSSIP,
     FORWARDED_READS_AGREE,
-    OWNER_KEEPS_ITS_NODE
+    OWNER_KEEPS_ITS_NODE,
+    WILL_SPARES_ITS_OWNER,
+    LAST_PROCESS_IS_MARKED
   }
 
   /** Thrown when a run violates a guarantee. */

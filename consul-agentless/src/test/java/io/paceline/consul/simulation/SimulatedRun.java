@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs the simulation for one seed. After a fault-free start, it injects faults and changes for two
  * minutes, waits for the last fault to end, and then allows the guaranteed recovery time. Answers
- * are checked throughout.
+ * are checked throughout. Finally, it kills every process.
  */
 final class SimulatedRun {
   private static final Duration CALM = Duration.ofSeconds(35);
@@ -26,6 +26,7 @@ final class SimulatedRun {
   private final ConsulFaults faults;
   final Guarantees guarantees;
   private final ConsulWorkload workload;
+  private final LastWills wills;
   private @Nullable String loggedError;
 
   SimulatedRun(long seed, Bug bug) {
@@ -33,6 +34,7 @@ final class SimulatedRun {
     workload = new ConsulWorkload(world);
     faults = new ConsulFaults(world, workload);
     guarantees = new Guarantees(world);
+    wills = new LastWills(world);
   }
 
   /**
@@ -79,6 +81,8 @@ final class SimulatedRun {
     world.time.runFor(MemberProcess.IDLE);
     guarantees.checkEqualViews();
     guarantees.checkResources(idle);
+    wills.checkNoNeedlessKey();
+    wills.killTheLastProcesses();
   }
 
   private void repeatUntil(long end, int minSeconds, int maxSeconds, Runnable action) {

@@ -5,7 +5,12 @@ import java.util.List;
 
 /** The session fields that Paceline reads from {@code /v1/session/} responses. */
 public record SessionJson(
-    @SerializedName("ID") String id, String name, String node, long createIndex) {
+    @SerializedName("ID") String id,
+    String name,
+    String node,
+    @SerializedName("TTL") String ttl,
+    String behavior,
+    long createIndex) {
   /**
    * The body of {@code PUT /v1/session/create}.
    *

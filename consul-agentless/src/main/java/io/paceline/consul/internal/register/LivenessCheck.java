@@ -11,7 +11,10 @@ import java.util.Optional;
  * Session} is created. Older servers have no session checks, so there this process marks it passing
  * itself. Confined to the driver thread.
  */
-final class LivenessCheck {
+public final class LivenessCheck {
+  /** The check's output if the node was marked because it has no session. */
+  public static final String SESSION_ENDED = "its session has ended";
+
   private final NodeConfig config;
   private boolean passing;
 

@@ -37,6 +37,11 @@ final class NodeLiveness {
     return check.isPassing() ? session.mayExist() : DriverFuture.of(false);
   }
 
+  /** Returns whether a process with our member name may be running on the given node. */
+  DriverFuture<Boolean> mayHaveOwner(String node) {
+    return session.mayExistOn(node);
+  }
+
   /**
    * Returns whether an application may create a session on the node. Older servers refuse one on a
    * critical node. Servers with session checks accept it, but the application would lose its locks
@@ -51,7 +56,10 @@ final class NodeLiveness {
 
   /** Opens the session, and makes the check pass. */
   DriverFuture<Done> turnAlive() {
-    return session.open().then(this::ensurePassing);
+    return session
+        .open()
+        .then(this::ensurePassing)
+        .then(done -> sessionBacked ? DriverFuture.done() : session.replaceIfOutdated());
   }
 
   /** Returns whether the check followed the session when the node last turned alive. */

@@ -21,6 +21,7 @@
  *   <li>{@code NodeLiveness} opens the {@code Session}, which turns the liveness check passing.
  *   <li>{@code RegistrationFutures} completes the futures of the callers that wait for Consul, at
  *       the end of each round of the engine.
+ *   <li>A process without a peer leaves a {@code LastWill}, if the servers need one.
  *   <li>Later, {@code Drift} compares Consul with what we wrote, and the engine repairs it.
  * </ol>
  *

@@ -51,6 +51,7 @@ public final class ConsulCluster implements Registrar, Lookup {
       node_prefix "paceline-" { policy = "write" }
       session_prefix "paceline-" { policy = "write" }
       service_prefix "" { policy = "write" }
+      key_prefix "paceline/" { policy = "write" }
       """;
 
   private interface Call<T> {

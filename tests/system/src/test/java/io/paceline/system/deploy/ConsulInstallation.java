@@ -68,9 +68,10 @@ final class ConsulInstallation {
     createPolicy(
         host.name(),
         """
-        node_prefix "paceline-" { policy = "write" }
-        session_prefix "paceline-" { policy = "read" }
-        session "paceline-%s" { policy = "write" }
+        node_prefix "web-" { policy = "write" }
+        session_prefix "" { policy = "read" }
+        session "%1$s" { policy = "write" }
+        key "paceline/%1$s" { policy = "write" }
         service "db" { policy = "write" }
         """
             .formatted(host.name()));

@@ -126,15 +126,16 @@ final class ProductionHostsIT {
     rotateGossipKey(load);
     replaceVersion(load, next, commands("agent", "Upgrade each agent"));
     rebootEachHost(load, next);
-    assertThat(consul.nodesOf("web"))
-        .containsExactly("paceline-web-1", "paceline-web-2", "paceline-web-3");
+    assertThat(consul.nodesOf("web")).containsExactly("web-1", "web-2", "web-3");
     verifyAlerts();
 
     first.sh("systemctl disable --now paceline; systemctl enable --now consul");
     eventually(
-        () ->
-            assertThat(consul.nodesOf("db"))
-                .containsExactly("paceline-web-2", "paceline-web-3", "web-1"));
+        () -> {
+          assertThat(consul.asOperator(server, "consul catalog nodes -detailed | grep '^web-1 '"))
+              .doesNotContain("agentless=paceline");
+          assertThat(consul.nodesOf("db")).containsExactly("web-1", "web-2", "web-3");
+        });
   }
 
   // Host setup.
@@ -164,6 +165,7 @@ final class ProductionHostsIT {
     host.write("/etc/paceline/consul-default.token", consul.createToken("reader"));
     settings("consul", heading).forEach(lines -> configure(host, lines));
     consul.asOperator(host, "consul leave; systemctl disable --now consul");
+    consul.asOperator(server, "consul force-leave -prune " + host.name());
     host.sh("systemctl enable --now paceline");
     if (host.equals(first)) {
       eventually(() -> assertThat(host.run("paceline", "status").out()).contains("is alone"));
@@ -173,7 +175,7 @@ final class ProductionHostsIT {
     awaitOwnRecords(
         host,
         "dig +short @127.0.0.1 -p 8600 db.service.consul SRV",
-        "1 1 5432 paceline-web-1.node.dc1.consul.");
+        "1 1 5432 web-1.node.dc1.consul.");
   }
 
   private static void awaitOwnRecords(InitSystem host, String dig, String shown) {
