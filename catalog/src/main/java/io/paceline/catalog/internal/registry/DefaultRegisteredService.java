@@ -163,6 +163,11 @@ record DefaultRegisteredService(
     return restarting ? InstanceBuilder.from(instance).notDraining().build() : instance;
   }
 
+  /** Returns whether its warm-up outlasts a restart of the agent, which rereads every file. */
+  boolean keepsWarmUp() {
+    return origin.kind() == Origin.Kind.FILE && !instance.warmUp().isZero();
+  }
+
   // Local checks.
 
   /**

@@ -208,6 +208,11 @@ public abstract class InstanceBuilder implements ServiceInstance.Builder {
     return setStartedAt(Optional.of(Arguments.epochMillis("start time", value)));
   }
 
+  /** Clears the start of the warm-up. */
+  public InstanceBuilder notStarted() {
+    return setStartedAt(Optional.empty());
+  }
+
   /** Sets the last results of the health checks. Default: none. */
   public InstanceBuilder checkReports(List<CheckReport> value) {
     return setChecks(List.copyOf(value));

@@ -236,6 +236,37 @@ class RegistryRestartTest {
     assertThat(drainingUntil()).isEmpty();
   }
 
+  // Warm-ups.
+
+  private Instant registerWithWarmUp(Origin.Kind kind) {
+    ServiceInstance web = ServiceInstance.builder("web").port(80).warmUp(TTL).build();
+    done(submit(kind, transaction -> transaction.register(web, List.of())));
+    return visible("web").startedAt().orElseThrow();
+  }
+
+  @Test
+  void the_service_of_a_file_does_not_warm_up_again_when_its_agent_restarts() {
+    Instant start = registerWithWarmUp(Origin.Kind.FILE);
+    restartAfter(MOMENT);
+    assertThat(registerWithWarmUp(Origin.Kind.FILE)).isEqualTo(start);
+  }
+
+  @Test
+  void the_service_of_a_file_warms_up_again_after_its_node_has_left() {
+    Instant start = registerWithWarmUp(Origin.Kind.FILE);
+    done(registry.drainAll());
+    registry.close();
+    restartAfter(MOMENT);
+    assertThat(registerWithWarmUp(Origin.Kind.FILE)).isAfter(start);
+  }
+
+  @Test
+  void a_client_that_registers_again_after_a_restart_warms_up_again() {
+    Instant start = registerWithWarmUp(Origin.Kind.HTTP);
+    restartAfter(MOMENT);
+    assertThat(registerWithWarmUp(Origin.Kind.HTTP)).isAfter(start);
+  }
+
   // Script checks.
 
   private record Script() implements Callable<CheckResult>, CheckSource.Script {
