@@ -12,11 +12,15 @@ import io.paceline.catalog.internal.snapshot.SnapshotBuilder;
 import io.paceline.catalog.internal.source.MemorySource;
 import io.paceline.consul.internal.cluster.SingleNodeCluster;
 import io.paceline.consul.internal.gossip.FakeCluster;
+import io.paceline.testing.CapturedLog;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 final class RegistryReaderTest {
+  @RegisterExtension final CapturedLog log = new CapturedLog();
+
   private static List<String> selectedIds(ServiceInstance... registered) {
     try (DefaultServiceCatalog catalog = DefaultServiceCatalog.open(new MemorySource())) {
       RegistryReader reader = new RegistryReader(new FakeCluster("a", catalog));
@@ -31,6 +35,23 @@ final class RegistryReaderTest {
     ServiceInstance valid = ServiceInstance.builder("web").port(80).build();
 
     assertThat(selectedIds(invalid, valid)).containsExactly("web");
+  }
+
+  @Test
+  void escaped_meta_key_is_reported_once() {
+    Map<String, String> meta = Map.of("management.port", "1", "plain", "2");
+    ServiceInstance web = ServiceInstance.builder("web").port(80).meta(meta).build();
+    ServiceInstance db = ServiceInstance.builder("db").port(81).meta(meta).build();
+    try (DefaultServiceCatalog catalog = DefaultServiceCatalog.open(new MemorySource())) {
+      RegistryReader reader = new RegistryReader(new FakeCluster("a", catalog));
+      reader.select(List.of(web));
+      reader.select(List.of(web, db));
+    }
+
+    assertThat(log.text())
+        .containsOnlyOnce("\"management.port\"")
+        .contains("paceline-key-management_2eport")
+        .doesNotContain("plain");
   }
 
   @Test
