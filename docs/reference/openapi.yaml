@@ -682,7 +682,7 @@ components:
     StopTime:
       name: stop-time
       in: query
-      description: How long the instance may take to stop, at most `24h`. If it has not restarted by then, the drain ends.
+      description: How long the instance may take to stop, at most `24h`. The time counts from the end of `linger` and of 5 s for the acknowledgements. If the instance has not restarted by then, the drain ends.
       schema: {$ref: '#/components/schemas/Duration', default: 90s}
 
   headers:
