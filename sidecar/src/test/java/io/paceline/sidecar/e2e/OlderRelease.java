@@ -13,7 +13,7 @@ import java.nio.file.StandardCopyOption;
  */
 final class OlderRelease {
   /** The default is the last release, as in {@code .ci/extended}. */
-  private static final String COMMIT = System.getenv().getOrDefault("UPGRADE_FROM", "70a88277d");
+  private static final String COMMIT = System.getenv().getOrDefault("UPGRADE_FROM", "31a87f6e9");
 
   private OlderRelease() {}
 
@@ -21,7 +21,7 @@ final class OlderRelease {
    * Builds the jar with Git and Maven in a directory. It stays in {@code target} for later runs.
    */
   static Path jar(Path directory) throws IOException {
-    String id = run(Repository.ROOT, "git", "rev-parse", "--verify", COMMIT + "^{commit}").strip();
+    String id = id();
     Path jar = Repository.ROOT.resolve("sidecar/target/older-" + id + ".jar");
     if (!Files.exists(jar)) {
       Path source = Files.createDirectory(directory.resolve("source"));
@@ -32,6 +32,15 @@ final class OlderRelease {
           source.resolve("sidecar/target/paceline.jar"), jar, StandardCopyOption.REPLACE_EXISTING);
     }
     return jar;
+  }
+
+  /** Returns whether it reads {@code weights} in a service file, which one release refuses. */
+  static boolean readsWeights() {
+    return !id().startsWith("31a87f6e9");
+  }
+
+  private static String id() {
+    return run(Repository.ROOT, "git", "rev-parse", "--verify", COMMIT + "^{commit}").strip();
   }
 
   private static String run(Path folder, String... command) {

@@ -1,8 +1,10 @@
 package io.paceline.sidecar.e2e;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.gson.JsonParser;
 import io.paceline.testing.Extended;
 import io.paceline.testing.Http;
 import io.paceline.testing.Ports;
@@ -10,6 +12,9 @@ import io.paceline.testing.agent.PacelineJar;
 import io.paceline.testing.agent.PacelineJar.Result;
 import io.paceline.testing.agent.RunningAgent;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,6 +70,7 @@ final class OlderVersionIT {
           awaitAddedInstances();
           assertThat(cli("keys", "list")).as(step).contains("3 of 3").isEqualTo(keys);
           assertThat(Http.get(agents.get(i).url("/v1/agent/service/web-8" + i))).contains("Zürich");
+          assertHasServiceOfFile(agents.get(i), jar);
           lookups.verify(step);
         }
       }
@@ -78,6 +84,7 @@ final class OlderVersionIT {
   private void startWithServices(Path jar, int index, Path key) throws IOException {
     List<String> own = new ArrayList<>(List.of("--profile", "lan", "--key-file", key.toString()));
     own.addAll(List.of("--data-dir", directory.resolve("data-" + index).toString()));
+    own.addAll(List.of("--service-dir", serviceFile(index).getParent().toString()));
     own.addAll(List.of("--skip-leave-on-interrupt", "true", "--leave-on-terminate", "true"));
     own.addAll(List.of("--restart-grace", "1m")); // the upgrade guide's advice for slow hosts
     for (String listener : List.of("--bind", "--dns", "--http")) {
@@ -90,6 +97,7 @@ final class OlderVersionIT {
     options.add(own);
     agents.add(start(index, jar));
     String api = agents.get(index).awaitReady().url("/v1/agent/");
+    assertHasServiceOfFile(agents.get(index), jar);
     Http.put(api + "service/register", WEB.formatted(90 + index));
     Http.put(api + "service/maintenance/web-9" + index + "?enable=true", "");
     Http.put(api + "check/pass/service:web-9" + index, "");
@@ -98,8 +106,42 @@ final class OlderVersionIT {
   }
 
   private RunningAgent start(int index, Path jar) {
+    writeServiceFile(index, jar);
     String[] own = options.get(index).toArray(String[]::new);
     return RunningAgent.start(PacelineJar.byJava(jar), directory, "n" + index, own);
+  }
+
+  private Path serviceFile(int index) {
+    return directory.resolve("services-" + index).resolve("full.yaml");
+  }
+
+  private static boolean readsWeights(Path jar) {
+    return jar.equals(PacelineJar.path()) || OlderRelease.readsWeights();
+  }
+
+  private void writeServiceFile(int index, Path jar) {
+    try (InputStream sample = OlderVersionIT.class.getResourceAsStream("every-field.yaml")) {
+      String text = new String(sample.readAllBytes(), UTF_8);
+      Files.createDirectories(serviceFile(index).getParent());
+      Files.writeString(
+          serviceFile(index), readsWeights(jar) ? text : text.replaceFirst("  weights: .*\n", ""));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static void assertHasServiceOfFile(RunningAgent agent, Path jar) throws IOException {
+    String weights = readsWeights(jar) ? "\"Passing\":10,\"Warning\":2" : "\"Passing\":1,";
+    await()
+        .untilAsserted(
+            () ->
+                assertThat(Http.get(agent.url("/v1/agent/service/full-1")))
+                    .contains(weights, "\"blue\",\"v1\"", "127.0.0.2", "Zürich", "udp", "eu-1a")
+                    .contains("\"EnableTagOverride\":true", "\"WarmUp\":\"30s\"", "Drain"));
+    String checks = Http.get(agent.url("/v1/agent/checks?filter=ServiceName==full"));
+    assertThat(JsonParser.parseString(checks).getAsJsonObject().keySet())
+        .contains("ttl", "http", "tcp", "udp", "grpc", "h2ping", "alias");
+    assertThat(checks).contains("by hand");
   }
 
   /** Restarts an agent with SIGINT, as the systemd unit does. */
