@@ -641,7 +641,7 @@ components:
     Datacenter:
       name: dc
       in: query
-      description: The datacenter to read. Defaults to the agent's datacenter.
+      description: The datacenter to read. Defaults to the agent's datacenter. With Consul, `/v1/paceline/services` and `/v1/paceline/choose/{service}` also read a federated datacenter, but not with `index` or `consistent`. With Consul, `/v1/paceline/services` and `/v1/paceline/choose/{service}` also read a federated datacenter, but not with `index` or `consistent`.
       schema: {type: string}
     NodeMeta:
       name: node-meta
