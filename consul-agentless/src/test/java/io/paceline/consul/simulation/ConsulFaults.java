@@ -33,7 +33,9 @@ final class ConsulFaults {
     GOSSIP_PARTITIONED,
     LEAVE_FORGED,
     LEAVE_FORCED,
-    HOST_ISOLATED
+    HOST_ISOLATED,
+    MEMBER_RESTARTS_IN_OUTAGE,
+    RESPONSES_EVICTED_IN_OUTAGE
   }
 
   /** The maximum fault duration, which is long enough for a session to expire. */
@@ -76,7 +78,9 @@ final class ConsulFaults {
       case SLOW_WRITES -> during(kind, "the disks", time, this::setSlowWrites);
       case BACKUP_RESTORED -> restoreBackup();
       case DATA_LOST -> loseData();
-      case MEMBER_RESTARTS -> stop(kind, host, world.between(0, 3), () -> host.kill(true));
+      case MEMBER_RESTARTS -> restart(kind, host);
+      case MEMBER_RESTARTS_IN_OUTAGE -> inOutage(kind, () -> restart(kind, host));
+      case RESPONSES_EVICTED_IN_OUTAGE -> inOutage(kind, this::evictResponses);
       case MEMBER_KILLED -> stop(kind, host, time, () -> host.kill(true));
       case MEMBER_LEAVES -> stop(kind, host, time.plus(Host.LEAVE_TIME), host::leave);
       case HOST_LOSES_POWER -> stop(kind, host, time, () -> host.kill(false));
@@ -84,7 +88,7 @@ final class ConsulFaults {
       case MEMBER_PAUSED -> atProcess(kind, host, time, host::setPaused);
       case CONSUL_REFUSES -> partitionConsul(kind, host, time, Link.REFUSED);
       case CONSUL_SILENT -> partitionConsul(kind, host, time, Link.SILENT);
-      case TOKEN_DELETED -> during(kind, host.name + " to Consul", time, host::setTokenDeleted);
+      case TOKEN_DELETED -> deleteToken(kind, host, time);
       case GOSSIP_PARTITIONED -> partitionGossip(kind, host, time);
       case LEAVE_FORGED -> reportLeave(kind, host, time, Host::receiveForgedLeave);
       case LEAVE_FORCED -> reportLeave(kind, host, time, Host::forceLeave);
@@ -129,6 +133,19 @@ final class ConsulFaults {
     atServer(kind, server, time, either(server::kill, server::start));
   }
 
+  /**
+   * Kills all servers, or all but one, which then answers stale reads. Injects the second fault
+   * early enough for the checker to see its effect before they return.
+   */
+  private void inOutage(Kind kind, Runnable fault) {
+    if (world.forwardsReads) {
+      world.consul.servers().stream()
+          .skip(world.random.nextInt(2))
+          .forEach(server -> kill(kind, server, LONGEST));
+      world.time.after(world.between(1, 30), fault);
+    }
+  }
+
   private void setSlowWrites(boolean on) {
     world.consul.setCommitTime(on ? world.between(1, 12) : Duration.ZERO);
     world.slowWrites.set(on);
@@ -161,6 +178,23 @@ final class ConsulFaults {
 
   private void stop(Kind kind, Host host, Duration time, Runnable how) {
     atProcess(kind, host, time, either(how, () -> workload.restart(host)));
+  }
+
+  private void restart(Kind kind, Host host) {
+    stop(kind, host, world.between(0, 3), () -> host.kill(true));
+  }
+
+  private void evictResponses() {
+    world.note("all members evict their forwarded responses");
+    world.hosts.stream()
+        .filter(Host::isRunning)
+        .forEach(host -> host.process().watcher().ifPresent(HttpWatcher::evictResponse));
+  }
+
+  private void deleteToken(Kind kind, Host host, Duration time) {
+    if (world.hasAcls) {
+      during(kind, host.name + " to Consul", time, host::setTokenDeleted);
+    }
   }
 
   private void loseHost(Host host) {

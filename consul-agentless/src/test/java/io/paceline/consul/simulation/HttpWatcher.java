@@ -20,12 +20,26 @@ final class HttpWatcher {
 
   private final ConsulDriver driver;
   private final ForwardingClient client;
-  private Optional<RelayedResponse> last = Optional.empty();
+  private Optional<RelayedResponse> last;
 
-  HttpWatcher(ConsulDriver driver, ForwardingClient client) {
+  /** The last list, which a client keeps while its agent restarts. */
+  private Optional<RelayedResponse> lastList;
+
+  /** Starts a watcher, which continues from the index of the given list. */
+  HttpWatcher(ConsulDriver driver, ForwardingClient client, Optional<RelayedResponse> known) {
     this.driver = driver;
     this.client = client;
+    this.last = known;
+    this.lastList = known;
     read();
+  }
+
+  Optional<RelayedResponse> lastList() {
+    return lastList;
+  }
+
+  void evictResponse() {
+    client.evictResponses();
   }
 
   private void read() {
@@ -35,6 +49,7 @@ final class HttpWatcher {
     next.whenComplete(
         (response, failure) -> {
           last = Optional.ofNullable(response).filter(got -> got.status() == 200);
+          lastList = last.or(() -> lastList);
           driver.schedule(PAUSE_NANOS, this::read);
         });
   }
