@@ -68,6 +68,11 @@ public final class DiagnosticsApi {
     if (seconds < 1 || seconds > MAX_RECORDING_SECONDS) {
       throw new HttpProblem(400, "?seconds must be 1 to " + MAX_RECORDING_SECONDS);
     }
+    Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
+    if (!Files.isWritable(temporary)) {
+      throw new HttpProblem(
+          501, "a recording needs to write to " + temporary + "; mount a volume or a tmpfs there");
+    }
     if (!recording.compareAndSet(false, true)) {
       throw new HttpProblem(409, "another recording is in progress");
     }

@@ -210,13 +210,16 @@ class LauncherIT {
 
   /** The agent falls back to NIO silently, so this test looks at the libraries it has loaded. */
   @Test
-  void uses_epoll_without_a_temporary_directory() throws IOException {
+  void uses_epoll_without_a_temporary_directory_and_says_that_a_recording_needs_one()
+      throws IOException {
     var program = List.of("env", "JDK_JAVA_OPTIONS=-Djava.io.tmpdir=/proc/none", launcher.get(0));
-    try (RunningAgent agent = RunningAgent.start(program, directory, "native")) {
+    try (RunningAgent agent = RunningAgent.start(program, directory, "native", "--diagnostics")) {
       assertThat(new Dig().answer(agent.dns(), "native.node.consul", "A")).hasSize(1);
       assertThat(Files.readString(Path.of("/proc/" + agent.pid() + "/maps")))
           .contains("netty_transport_native_epoll");
       ClassArchives.assertMapped(agent.pid());
+      assertThat(Http.send("GET", agent.url("/debug/jfr"), "").body())
+          .contains("needs to write to /proc/none");
     }
   }
 
