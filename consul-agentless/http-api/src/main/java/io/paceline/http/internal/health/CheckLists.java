@@ -2,7 +2,6 @@ package io.paceline.http.internal.health;
 
 import static io.paceline.catalog.internal.snapshot.NodeChecks.SERF_HEALTH;
 
-import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
@@ -22,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Builds the check lists for API responses. As in Consul, an instance's node checks come first, and
@@ -70,13 +70,15 @@ public final class CheckLists {
   /**
    * Returns the checks on these nodes and their services that have a wanted status, grouped by node
    * and without duplicates.
+   *
+   * @param instances at least those for which {@link #hasCheck} holds, in the catalog's order
    */
   List<CheckJson> ofNodes(
-      List<NodeEntry> nodes, CatalogSnapshot catalog, Predicate<String> status) {
+      List<NodeEntry> nodes, Stream<ServiceEntry> instances, Predicate<String> status) {
     // Usually few checks are wanted, so skip the other instances before converting anything.
     Map<String, List<ServiceEntry>> byNode =
-        catalog.services().stream()
-            .flatMap(view -> view.select(entry -> hasCheck(entry, status)).stream())
+        instances
+            .filter(entry -> hasCheck(entry, status))
             .collect(Collectors.groupingBy(entry -> entry.node().name()));
     return nodes.stream()
         .flatMap(node -> ofNode(node, byNode.getOrDefault(node.name(), List.of())).stream())
@@ -84,7 +86,8 @@ public final class CheckLists {
         .toList();
   }
 
-  private static boolean hasCheck(ServiceEntry entry, Predicate<String> status) {
+  /** Returns whether an instance can affect the list of the checks that have a wanted status. */
+  static boolean hasCheck(ServiceEntry entry, Predicate<String> status) {
     for (CheckReport check : DrainCheck.addedTo(entry.instance()).checks()) {
       // A node check replaces the node's entry with the same ID, whatever its status.
       if (check.isNodeCheck() || status.test(check.status().text())) {
