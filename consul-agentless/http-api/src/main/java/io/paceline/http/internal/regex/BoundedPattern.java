@@ -28,6 +28,9 @@ public final class BoundedPattern {
    * @throws IllegalArgumentException if the expression is malformed or exceeds a limit
    */
   public Predicate<String> compile(String expression) {
+    if (expression.isEmpty()) {
+      return _ -> true; // usual for an event's filters, and cheaper than RE2/J
+    }
     length += ExpressionCost.of(expression);
     if (length > MAX_LENGTH) {
       throw new IllegalArgumentException(
