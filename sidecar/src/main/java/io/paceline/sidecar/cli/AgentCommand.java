@@ -34,6 +34,7 @@ final class AgentCommand implements Callable<Integer> {
     Preloading.await();
     options.configureLog();
     OutOfMemoryExit.install();
+    OldGarbage.collectInBackground();
     // The lease is never released. Closing the last node would otherwise wait up to a second for
     // all threads to exit, including the log's, and a restart would keep the ports closed for that
     // long. The wait only serves applications that outlive their node (decision 18).
