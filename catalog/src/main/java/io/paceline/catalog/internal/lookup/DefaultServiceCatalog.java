@@ -24,6 +24,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -302,7 +303,18 @@ public class DefaultServiceCatalog implements ServiceCatalog, AutoCloseable {
    * have not been requested elsewhere.
    */
   public Subscription watchLoaded(Consumer<? super CatalogSnapshot> listener, Executor executor) {
-    return watches.watchAll(listener, new ListenerExecutor(executor));
+    return watchLoadedWhile(() -> true, listener, executor);
+  }
+
+  /**
+   * Like {@link #watchLoaded}, but may skip a change while the listener is not needed, which saves
+   * waking a thread. Whoever makes it needed must read the catalog afterward.
+   *
+   * @param isNeeded runs on the source's thread, and must not block
+   */
+  public Subscription watchLoadedWhile(
+      BooleanSupplier isNeeded, Consumer<? super CatalogSnapshot> listener, Executor executor) {
+    return watches.watchAll(isNeeded, listener, new ListenerExecutor(executor));
   }
 
   /**

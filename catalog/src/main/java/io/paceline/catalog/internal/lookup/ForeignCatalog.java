@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -89,7 +90,8 @@ final class ForeignCatalog extends DefaultServiceCatalog {
   }
 
   @Override
-  public Subscription watchLoaded(Consumer<? super CatalogSnapshot> listener, Executor executor) {
+  public Subscription watchLoadedWhile(
+      BooleanSupplier isNeeded, Consumer<? super CatalogSnapshot> listener, Executor executor) {
     return catalog.watchAll(listener, executor);
   }
 

@@ -24,6 +24,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
@@ -69,6 +70,21 @@ class CatalogWatchesTest {
       assertThat(wasEarly).isFalse();
       assertThat(delivered).isDone();
     }
+  }
+
+  @Test
+  void a_watch_that_is_not_needed_wakes_no_thread() {
+    AtomicBoolean needed = new AtomicBoolean();
+    catalog.watchLoadedWhile(needed::get, now -> views.add(now.service("web")), tasks::add);
+    runTasks();
+    put(entry("web", "n1", "w1", 80));
+    assertThat(tasks).isEmpty();
+    assertThat(source.delivered()).isDone();
+
+    needed.set(true);
+    put(entry("web", "n1", "w2", 80));
+    runTasks();
+    assertThat(views.getLast().entries()).hasSize(2);
   }
 
   @Test

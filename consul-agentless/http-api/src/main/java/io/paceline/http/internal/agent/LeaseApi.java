@@ -201,7 +201,8 @@ public final class LeaseApi {
     }
     log.info("asking the applications that are registered here to move to other agents");
     CompletableFuture<Boolean> moved = new CompletableFuture<>();
-    agent.watch(
+    agent.watchWhile(
+        () -> !moved.isDone(),
         () -> {
           if (!hasLeases()) {
             moved.complete(true);

@@ -4,6 +4,7 @@ import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.internal.lookup.DefaultServiceCatalog;
+import io.paceline.common.internal.concurrent.ConcurrentMaps;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.internal.node.DefaultGossipNode;
 import io.paceline.http.internal.access.Permission;
@@ -44,7 +45,7 @@ public final class ChangesApi {
     this.executor = executor;
     node.onSerfMembership(history::onMembership, executor);
     node.onEvent(history::onUserEvent);
-    services.watchLoaded(snapshot -> onChange(), executor);
+    services.watchLoadedWhile(() -> ConcurrentMaps.hasAny(feeds), _ -> onChange(), executor);
   }
 
   private record NodeSource(DefaultGossipNode node, ServiceCatalog services, History history)

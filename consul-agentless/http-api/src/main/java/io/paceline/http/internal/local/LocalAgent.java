@@ -10,6 +10,7 @@ import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.internal.node.DefaultGossipNode;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -43,12 +44,15 @@ public record LocalAgent(
     return gossip.isPresent() ? gossip.get().serfMembers() : List.of();
   }
 
-  /** Runs the listener whenever the catalog or this node's registrations change. */
-  public void watch(Runnable listener) {
+  /**
+   * Runs the listener whenever the catalog or this node's registrations change, while it is needed.
+   */
+  public void watchWhile(BooleanSupplier isNeeded, Runnable listener) {
     Stream.concat(Stream.of(services), gossip.stream().map(DefaultGossipNode::catalog))
         .distinct() // without Consul, they are the same catalog
         .forEach(
-            catalog -> catalog.watchLoaded(snapshot -> listener.run(), SharedThreads.EXECUTOR));
+            catalog ->
+                catalog.watchLoadedWhile(isNeeded, _ -> listener.run(), SharedThreads.EXECUTOR));
   }
 
   /** Returns the nodes owned by Paceline agents. With gossip, Consul-only nodes are excluded. */
