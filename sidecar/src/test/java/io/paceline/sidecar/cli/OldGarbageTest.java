@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.testing.ChildProcess;
 import java.io.IOException;
-import java.lang.ref.Reference;
 import java.nio.file.Path;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
@@ -47,11 +46,10 @@ class OldGarbageTest {
 
     public static void main(String[] args) {
       OldGarbage garbage = new OldGarbage();
+      byte[][] live = new byte[8 << 10][];
       for (int round = 0; round < 25; round++) {
-        byte[][] live = new byte[8 << 10][];
         Arrays.setAll(live, _ -> new byte[1 << 10]);
         garbage.collectIfHeapGrew();
-        Reference.reachabilityFence(live);
       }
       long mebibytes = Runtime.getRuntime().totalMemory() >> 20;
       System.out.println(mebibytes < 64 ? "the heap stayed small" : "the heap grew: " + mebibytes);

@@ -15,14 +15,13 @@ import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
 class InstanceSelectionTest {
-  private static final Predicate<ServiceEntry> EVEN_PORT = entry -> entry.port() % 2 == 0;
-
   private final SnapshotBuilder catalog = new SnapshotBuilder();
 
   @Randomized(budgetSeconds = 2)
   void selects_what_a_scan_would_whatever_the_order_of_the_snapshots(long seed) {
     Random random = new Random(seed);
-    InstanceSelection selection = new InstanceSelection(EVEN_PORT);
+    Predicate<ServiceEntry> isEven = entry -> entry.port() % 2 == 0;
+    InstanceSelection selection = new InstanceSelection(isEven);
     List<CatalogSnapshot> history = new ArrayList<>();
     for (int step = 0; step < 500; step++) {
       String service = List.of("web", "WEB", "db", "Queue").get(random.nextInt(4));
@@ -37,7 +36,7 @@ class InstanceSelectionTest {
       CatalogSnapshot read = history.get(Math.max(0, step - random.nextInt(4)));
       assertThat(selection.in(read))
           .containsExactlyElementsOf(
-              read.services().stream().flatMap(view -> view.select(EVEN_PORT).stream()).toList());
+              read.services().stream().flatMap(view -> view.select(isEven).stream()).toList());
     }
   }
 
