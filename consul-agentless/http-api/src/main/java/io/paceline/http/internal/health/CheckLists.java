@@ -80,10 +80,17 @@ public final class CheckLists {
         instances
             .filter(entry -> hasCheck(entry, status))
             .collect(Collectors.groupingBy(entry -> entry.node().name()));
+    boolean wantsSerfHealth = status.test(SERF_HEALTH.status().text());
     return nodes.stream()
+        .filter(node -> wantsSerfHealth || byNode.containsKey(node.name()) || mayHaveChecks(node))
         .flatMap(node -> ofNode(node, byNode.getOrDefault(node.name(), List.of())).stream())
         .filter(check -> status.test(check.status()))
         .toList();
+  }
+
+  /** Returns whether a node can have checks other than its instances' and {@code serfHealth}. */
+  private boolean mayHaveChecks(NodeEntry node) {
+    return !node.checks().isEmpty() || node.name().equals(self);
   }
 
   /** Returns whether an instance can affect the list of the checks that have a wanted status. */
