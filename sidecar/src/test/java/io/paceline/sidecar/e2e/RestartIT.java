@@ -3,11 +3,13 @@ package io.paceline.sidecar.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.paceline.testing.Http;
 import io.paceline.testing.Interop;
 import io.paceline.testing.agent.PacelineJar;
 import io.paceline.testing.agent.RunningAgent;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
@@ -47,6 +49,38 @@ class RestartIT {
         assertThat(again.cli("deregister", "w1").exitCode()).isZero();
         eventually(() -> !peer.cli("services").out().contains("w1"));
       }
+    }
+  }
+
+  @Test
+  @Interop // needs SIGTERM
+  void an_announced_restart_changes_neither_the_answers_nor_the_index_of_a_peer()
+      throws IOException {
+    try (RunningAgent peer = RunningAgent.start(directory, "peer");
+        RunningAgent agent =
+            RunningAgent.start(
+                directory,
+                "a",
+                "--join",
+                peer.gossip(),
+                "--leave-on-terminate=false",
+                "--restart-grace=30s",
+                "--data-dir",
+                directory.resolve("data").toString())) {
+      agent.cli("register", "--name", "web", "--id", "w1", "--port", "80");
+      String health = peer.url("/v1/health/service/web");
+      eventually(() -> Http.get(health).contains("w1"));
+      HttpResponse<String> before = Http.send("GET", health, "");
+
+      agent.terminate();
+      eventually(() -> Http.get(peer.url("/v1/agent/members")).contains("pl_restart"));
+
+      HttpResponse<String> after = Http.send("GET", health, "");
+      assertThat(after.body()).isEqualTo(before.body());
+      assertThat(after.headers().firstValue("X-Consul-Index"))
+          .isPresent()
+          .isEqualTo(before.headers().firstValue("X-Consul-Index"));
+      assertThat(Http.get(peer.url("/v1/catalog/nodes"))).doesNotContain("pl_restart");
     }
   }
 

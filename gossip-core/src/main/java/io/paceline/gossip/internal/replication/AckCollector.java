@@ -153,9 +153,7 @@ final class AckCollector {
    * announced a restart are exempt too, since they are not marked suspect while they restart.
    */
   private boolean isMissing(CatalogPeer peer, Wait wait) {
-    return peer.suspicion() == SuspicionLevel.NONE
-        && !hasAcked(peer, wait)
-        && !peer.node().meta().containsKey(CatalogTags.RESTART);
+    return peer.suspicion() == SuspicionLevel.NONE && !hasAcked(peer, wait) && !peer.restarting();
   }
 
   private boolean hasAcked(CatalogPeer peer, Wait wait) {

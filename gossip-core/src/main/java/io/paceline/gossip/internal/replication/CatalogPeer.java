@@ -6,6 +6,7 @@ import io.paceline.common.internal.validation.Names;
 import io.paceline.gossip.internal.message.PeerAddress;
 import io.paceline.gossip.internal.message.SwimState;
 import io.paceline.gossip.internal.swim.SwimMember;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * @param suspicion whether the member is suspect
  * @param crashedNanos when the member became suspect, if there is evidence of a crash; otherwise
  *     null
+ * @param restarting whether the member has announced a restart. The node's metadata leaves that tag
+ *     out, because a restart must not change the catalog's answers.
  */
 public record CatalogPeer(
     String name,
@@ -28,7 +31,8 @@ public record CatalogPeer(
     NodeEntry node,
     int protocol,
     SuspicionLevel suspicion,
-    @Nullable Long crashedNanos) {
+    @Nullable Long crashedNanos,
+    boolean restarting) {
 
   private static final Pattern PROTOCOL = Pattern.compile("[1-9][0-9]{0,3}");
 
@@ -44,14 +48,16 @@ public record CatalogPeer(
    */
   public static CatalogPeer of(
       SwimMember member, Map<String, String> tags, SuspicionLevel suspicion) {
+    Map<String, String> meta = new LinkedHashMap<>(tags);
+    boolean restarting = meta.remove(CatalogTags.RESTART) != null;
     NodeEntry node =
         NodeEntry.builder(member.name(), member.address().host(), datacenter(tags))
-            .meta(tags)
+            .meta(meta)
             .crashed(member.crashed())
             .build();
     Long crashedNanos = member.crashed() ? member.stateSinceNanos() : null;
     return new CatalogPeer(
-        member.name(), member.address(), node, protocol(tags), suspicion, crashedNanos);
+        member.name(), member.address(), node, protocol(tags), suspicion, crashedNanos, restarting);
   }
 
   private static int protocol(Map<String, String> tags) {

@@ -15,7 +15,7 @@ class PeerTableTest {
 
   private static CatalogPeer peer(String name, SuspicionLevel suspicion) {
     NodeEntry node = NodeEntry.builder(name, ADDRESS.host(), "dc1").build();
-    return new CatalogPeer(name, ADDRESS, node, 1, suspicion, null);
+    return new CatalogPeer(name, ADDRESS, node, 1, suspicion, null, false);
   }
 
   @Test

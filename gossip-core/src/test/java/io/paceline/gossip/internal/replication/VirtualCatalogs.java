@@ -90,13 +90,14 @@ final class VirtualCatalogs {
           entry,
           capable ? protocol : 0,
           suspect ? SuspicionLevel.SUSPECTED : SuspicionLevel.NONE,
-          null);
+          null,
+          false);
     }
 
     /** Returns a peer with the given name that is not backed by a running node. */
     CatalogPeer peerNamed(String other) {
       NodeEntry entry = NodeEntry.builder(other, address.host(), "dc1").build();
-      return new CatalogPeer(other, address, entry, 1, SuspicionLevel.NONE, null);
+      return new CatalogPeer(other, address, entry, 1, SuspicionLevel.NONE, null, false);
     }
 
     void register(ServiceInstance instance) {

@@ -86,7 +86,8 @@ final class StandInCatalog {
 
   private static CatalogPeer peer(String name, PeerAddress address) {
     NodeEntry node = NodeEntry.builder(name, address.host(), "dc1").build();
-    return new CatalogPeer(name, address, node, CatalogFormat.VERSION, SuspicionLevel.NONE, null);
+    return new CatalogPeer(
+        name, address, node, CatalogFormat.VERSION, SuspicionLevel.NONE, null, false);
   }
 
   private interface Sender extends CatalogOutbox {
