@@ -5,6 +5,10 @@ import io.paceline.common.internal.files.SecretFile;
 import io.paceline.http.internal.access.Permissions;
 import io.paceline.sidecar.http.HttpTokens;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,27 +60,50 @@ final class TokengenCommand implements Runnable {
     String secret = HttpTokens.newSecret();
     String line = HttpTokens.line(name, secret, Permissions.parse(permissions));
     try {
-      append(line);
+      add(line, secret);
     } catch (IOException e) {
       throw failure(FileProblem.describe(file, e));
     } catch (IllegalArgumentException e) {
       throw failure(String.valueOf(e.getMessage()));
     }
-    spec.commandLine().getOut().println(secret);
-    spec.commandLine().getOut().flush();
   }
 
   /**
-   * Appends a line to the token file. Appending preserves the file's owner and mode, so the agent
-   * can still read the file.
+   * Appends a line to the token file and prints the secret, or leaves the file as it was. Appending
+   * preserves the file's owner and mode, so the agent can still read the file.
    */
-  private void append(String line) throws IOException {
-    String old = Files.exists(file) ? SecretFile.readText(file) : "";
+  private void add(String line, String secret) throws IOException {
+    boolean existed = Files.exists(file);
+    String old = existed ? SecretFile.readText(file) : "";
     String added = old.isEmpty() || old.endsWith("\n") ? line : "\n" + line;
     // Verify that the resulting file will be valid before writing to it.
     HttpTokens.parse(old + added);
-    Files.writeString(
-        file, added, StandardCharsets.UTF_8, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+    // The lock keeps a rollback from cutting off the token of a concurrent command.
+    try (FileChannel channel =
+            FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        FileLock _ = channel.lock()) {
+      long size = channel.size();
+      try {
+        Channels.newOutputStream(channel.position(size))
+            .write(added.getBytes(StandardCharsets.UTF_8));
+        print(secret);
+      } catch (IOException | CommandFailure e) {
+        channel.truncate(size);
+        if (!existed && size == 0) {
+          Files.delete(file.toRealPath());
+        }
+        throw e;
+      }
+    }
+  }
+
+  private void print(String secret) {
+    PrintWriter out = spec.commandLine().getOut();
+    out.println(secret);
+    if (out.checkError()) {
+      throw new CommandFailure(
+          ExitCode.FAILED, "could not print the secret, so no token was added to " + file);
+    }
   }
 
   private CommandFailure failure(String reason) {
