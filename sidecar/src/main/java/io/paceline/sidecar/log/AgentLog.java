@@ -45,6 +45,7 @@ public final class AgentLog extends ContextAwareBase implements Configurator {
 
   // This state is static, because the process has only one log.
   private static final Map<Appender<ILoggingEvent>, Level> appenders = new HashMap<>();
+  private static final EarlyEvents early = new EarlyEvents();
   private static volatile LogFormat stderrFormat = LogFormat.TEXT;
   private static volatile Level stderrLevel = Level.INFO;
   private static volatile @Nullable BackgroundOutput background;
@@ -68,6 +69,7 @@ public final class AgentLog extends ContextAwareBase implements Configurator {
     stderr.setContext(context);
     stderr.setTarget("System.err");
     stderr.setEncoder(encoder);
+    early.addTo(stderr);
     stderr.addFilter(new StderrFilter());
     stderr.addFilter(
         new LogFloodFilter(
@@ -92,9 +94,11 @@ public final class AgentLog extends ContextAwareBase implements Configurator {
 
   /**
    * Replaces standard error with a stream that drops lines instead of waiting for a stalled reader.
-   * The process must then call {@link #flush} before it exits.
+   * Events are held back until {@link #setStderr} gives their format. The process must then call
+   * {@link #flush} before it exits.
    */
   public static void writeInBackground() {
+    early.hold();
     BackgroundOutput output =
         BackgroundOutput.start(
             new FileOutputStream(FileDescriptor.err),
@@ -109,6 +113,7 @@ public final class AgentLog extends ContextAwareBase implements Configurator {
 
   /** Waits up to two seconds for all buffered lines to be written. Does not allocate memory. */
   public static void flush() {
+    early.release();
     BackgroundOutput output = background;
     try {
       if (output != null) {
@@ -149,6 +154,7 @@ public final class AgentLog extends ContextAwareBase implements Configurator {
     stderrLevel = level;
     stderrFormat = format;
     enableLowestLevel();
+    early.release();
   }
 
   /**

@@ -62,6 +62,40 @@ class CliErrorsIT {
     assertThat(unread.waitFor()).isZero();
   }
 
+  /** Netty warns about a host without a hardware address while the options are being read. */
+  @Test
+  @Interop
+  void a_warning_from_before_the_options_are_read_is_json_too() {
+    ProcessBuilder agent =
+        PacelineJar.command(List.of("agent", "--log-format", "json", "--key-file", "missing"));
+    agent.command().addAll(0, List.of(RealProgram.UNSHARE.path().toString(), "--net"));
+
+    assertThat(PacelineJar.finish(agent).err().lines())
+        .map(line -> JsonParser.parseString(line).getAsJsonObject().get("@module").getAsString())
+        .contains("MacAddressUtil")
+        .endsWith("PacelineCommand");
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void tokengen_leaves_the_file_as_it_was_if_the_secret_is_lost(@TempDir Path directory)
+      throws Exception {
+    Path old = Files.writeString(directory.resolve("old"), "# no line feed");
+    Path absent = directory.resolve("absent");
+
+    for (Path file : List.of(old, absent)) {
+      Process full =
+          PacelineJar.command(List.of("tokengen", "--file", file.toString(), "web", "read"))
+              .redirectOutput(new File("/dev/full"))
+              .start();
+      assertThat(full.errorReader().readAllAsString()).contains("no token was added to " + file);
+      assertThat(full.waitFor()).isEqualTo(1);
+    }
+
+    assertThat(Files.readString(old)).isEqualTo("# no line feed");
+    assertThat(absent).doesNotExist();
+  }
+
   /**
    * Uses unshare so that the agent has no capabilities in its network namespace, even when the test
    * runs as root.
