@@ -128,7 +128,8 @@ module io.paceline.catalog {
       io.paceline,
       io.paceline.consul,
       io.paceline.gossip,
-      io.paceline.http;
+      io.paceline.http,
+      io.paceline.probes;
   exports io.paceline.common.internal.validation to
       io.paceline,
       io.paceline.consul,

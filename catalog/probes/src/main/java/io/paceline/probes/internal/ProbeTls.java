@@ -8,11 +8,16 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.paceline.catalog.HostAndPort;
 import io.paceline.catalog.internal.probe.Probe;
+import io.paceline.common.internal.tls.HostTrust;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.security.cert.CertPathBuilderException;
+import java.security.cert.CertPathValidatorException;
 import java.security.cert.Certificate;
+import java.security.cert.CertificateException;
+import java.security.cert.PKIXReason;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
@@ -68,7 +73,7 @@ final class ProbeTls {
     ssl.sslCloseFuture().addListener(_ -> channel.close());
     channel.pipeline().addLast(ssl);
     return ProbeRun.toFuture(ssl.handshakeFuture())
-        .exceptionallyCompose(e -> CompletableFuture.failedFuture(handshakeFailure(e)))
+        .exceptionallyCompose(e -> CompletableFuture.failedFuture(handshakeFailure(e, tls)))
         .thenApply(
             _ -> {
               if (ownMatch) {
@@ -100,15 +105,38 @@ final class ProbeTls {
 
   /**
    * Translates two of Netty's handshake exceptions: {@code ClosedChannelException}, which has no
-   * message, and {@code NotSslRecordException}, whose message includes data from the server.
+   * message, and {@code NotSslRecordException}, whose message includes data from the server. Also
+   * translates the JDK's rejections of a certificate chain, whose messages are full of class names.
    */
-  private static Throwable handshakeFailure(Throwable cause) {
+  private static Throwable handshakeFailure(Throwable cause, Probe.Tls tls) {
+    for (Throwable link = cause; link != null; link = link.getCause()) {
+      if (isUnknownIssuer(link)) {
+        String trusted =
+            tls.authorities().isEmpty() ? HostTrust.describeDefault() : "the check's own CAs";
+        return new SSLException(
+            "the certificate's issuer is not trusted: the server's chain does not lead to "
+                + trusted,
+            cause);
+      }
+      if (link instanceof CertPathValidatorException invalid) {
+        String date =
+            invalid.getCause() instanceof CertificateException e ? " (" + e.getMessage() + ")" : "";
+        return new SSLException(
+            "the certificate is invalid: " + invalid.getMessage() + date, cause);
+      }
+    }
     if (cause instanceof ClosedChannelException) {
       return new SSLException("Remote host terminated the handshake", cause);
     }
     return cause instanceof NotSslRecordException
         ? new SSLException("Unsupported or unrecognized SSL message", cause)
         : cause;
+  }
+
+  private static boolean isUnknownIssuer(Throwable failure) {
+    return failure instanceof CertPathBuilderException
+        || (failure instanceof CertPathValidatorException invalid
+            && invalid.getReason() == PKIXReason.NO_TRUST_ANCHOR);
   }
 
   private static SSLContext context(Probe.Tls tls) {

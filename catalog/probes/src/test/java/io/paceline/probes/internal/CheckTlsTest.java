@@ -131,7 +131,7 @@ class CheckTlsTest {
   void a_name_may_have_an_underscore_or_a_final_dot(String name) throws Exception {
     assertThat(status(checks().getLast(), ownCa.serverName(name))).isEqualTo(HealthStatus.PASSING);
     assertThatThrownBy(() -> status(checks().getLast(), otherCa.serverName(name)))
-        .hasMessageContaining("PKIX");
+        .hasMessageContaining("issuer is not trusted");
   }
 
   @ParameterizedTest
@@ -139,6 +139,16 @@ class CheckTlsTest {
   void a_name_with_an_underscore_must_be_in_the_certificate(String name) {
     assertThatThrownBy(() -> status(checks().getLast(), ownCa.serverName(name)))
         .hasMessage("the certificate does not list the name " + name);
+  }
+
+  @ParameterizedTest
+  @MethodSource("checks")
+  void an_untrusted_issuer_is_reported_with_the_source_of_trust(HealthCheck check) {
+    String untrusted =
+        "the certificate's issuer is not trusted: the server's chain does not lead to ";
+    assertThatThrownBy(() -> status(check, HealthCheck.Tls.VERIFIED))
+        .hasMessage(untrusted + "the JVM's trust store");
+    assertThatThrownBy(() -> status(check, otherCa)).hasMessage(untrusted + "the check's own CAs");
   }
 
   @Test
