@@ -310,6 +310,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   /**
    * On server shutdown, closes the connection after any pending reply. A blocking query is not
    * waited for, because it would only delay the next process, and its client reconnects anyway.
+   * Neither is a request that lingers, which has already taken effect.
    */
   @Override
   public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
@@ -317,7 +318,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
       ctx.fireUserEventTriggered(event);
     } else if (streaming != null) {
       streaming.end();
-    } else if (answering && !mayBlock) {
+    } else if (answering && !mayBlock && (waiting == null || !waiting.isLingering())) {
       closing = true;
     } else {
       ctx.close();

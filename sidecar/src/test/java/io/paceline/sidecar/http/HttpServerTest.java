@@ -462,13 +462,16 @@ class HttpServerTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"index=7", "hash=abc"})
-  void closing_ends_a_blocking_query_while_it_still_waits_for_other_responses(String query)
-      throws Exception {
+  @ValueSource(strings = {"index=7", "hash=abc", "linger=1m"})
+  void closing_ends_a_blocking_or_lingering_request_while_it_still_waits_for_other_responses(
+      String query) throws Exception {
     CountDownLatch asked = new CountDownLatch(2);
     CompletableFuture<HttpReply> due = new CompletableFuture<>();
     HttpHandler handler =
-        _ -> {
+        call -> {
+          if (call.has("linger")) {
+            call.caller().linger();
+          }
           asked.countDown();
           return due;
         };

@@ -30,6 +30,7 @@ public final class HttpCaller {
   private volatile @Nullable String change = ""; // null if the request has changed nothing
   private volatile @Nullable AclCheck acl; // null if Consul's ACLs don't apply
   private volatile boolean aclsSkipped;
+  private volatile boolean lingering;
 
   /**
    * Creates the caller for a request received over the network.
@@ -142,7 +143,20 @@ public final class HttpCaller {
     disconnectAwaited.complete(null);
   }
 
+  /**
+   * Records that the request has taken effect and that its reply is delayed on purpose, so that a
+   * stopping server does not wait for it. Thread-safe.
+   */
+  public void linger() {
+    lingering = true;
+  }
+
   // Methods called by the server.
+
+  /** Returns whether the handler has called {@link #linger}. */
+  public boolean isLingering() {
+    return lingering;
+  }
 
   /** Returns whether the handler has called {@link #onDisconnect}. */
   public boolean awaitsDisconnect() {
