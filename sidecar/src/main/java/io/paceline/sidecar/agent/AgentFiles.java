@@ -167,11 +167,12 @@ final class AgentFiles implements AutoCloseable {
     }
     File directory = data.toFile();
     // Ignore file systems that report a total size of zero, such as ramfs.
-    boolean full = directory.getTotalSpace() > 0 && directory.getUsableSpace() < MIN_FREE_BYTES;
+    long free = directory.getUsableSpace();
     diskProblem =
-        full
+        directory.getTotalSpace() > 0 && free < MIN_FREE_BYTES
             ? Optional.of(
-                "the disk that holds " + directory + " is full, so registrations may fail")
+                "the disk that holds %s has %s KiB free, less than %s KiB, so registrations may fail"
+                    .formatted(directory, free >> 10, MIN_FREE_BYTES >> 10))
             : Optional.empty();
   }
 

@@ -110,13 +110,13 @@ class ChecksRestartIT {
       try (RunningAgent again = start()) {
         shop.awaitPassing(again);
         put(again, "check/register", "{\"Name\": \"disk\", \"TTL\": \"1h\"}");
-        put(again, "check/fail/disk?note=full", "");
+        put(again, "check/fail/disk?note=full%0D%0Afree:+0%0A", "");
         put(again, "service/deregister/shop", "");
         again.awaitLog("deregistered service shop");
         assertThat(again.log())
             .contains(
                 "check service:shop:1 of service shop is now passing: HTTP POST https://",
-                "check disk of the node is now critical: full",
+                "check disk of the node is now critical: full free: 0\n",
                 "deregistered service shop");
       }
     }

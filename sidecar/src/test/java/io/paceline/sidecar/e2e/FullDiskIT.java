@@ -3,6 +3,7 @@ package io.paceline.sidecar.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.paceline.testing.ChildProcess;
 import io.paceline.testing.Interop;
 import io.paceline.testing.IsolatedHost;
 import io.paceline.testing.agent.PacelineJar;
@@ -21,8 +22,9 @@ class FullDiskIT {
       host.check("mkdir", "/run/disk");
       host.check("mount", "-t", "tmpfs", "-o", "size=4m", "tmpfs", "/run/disk");
       host.check("fallocate", "--length", "4M", "/run/disk/filler");
-      host.start(paceline("agent --node a --bind 127.0.0.1 --data-dir /run/disk/data"));
-      awaitStatus(host, "- the disk that holds /run/disk/data is full");
+      ChildProcess agent =
+          host.start(paceline("agent --node a --bind 127.0.0.1 --data-dir /run/disk/data"));
+      awaitStatus(host, "- the disk that holds /run/disk/data has 0 KiB free, less than 1024 KiB");
 
       host.check(paceline("maint --all"));
       assertThat(host.run(paceline("status")))
@@ -31,6 +33,7 @@ class FullDiskIT {
 
       host.check("rm", "/run/disk/filler");
       awaitStatus(host, "a is healthy.");
+      assertThat(agent.output()).as("no stack traces").doesNotContain("\tat ");
     }
   }
 

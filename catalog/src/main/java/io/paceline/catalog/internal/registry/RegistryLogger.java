@@ -4,7 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.internal.snapshot.Origin;
 import io.paceline.catalog.registry.Acknowledgements;
+import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.common.internal.validation.DisplayText;
 import java.util.Optional;
@@ -85,13 +87,24 @@ final class RegistryLogger {
   }
 
   static void onStatus(String key, CheckReport result) {
-    String reason = result.output().isEmpty() ? "" : ": " + DisplayText.excerpt(result.output());
+    String output = result.output().strip().replaceAll("\\s+", " ");
+    String reason = output.isEmpty() ? "" : ": " + DisplayText.excerpt(output);
     log.info(
         "check {} of {} is now {}{}",
         DisplayText.excerpt(result.id()),
         subject(key),
         result.status().text(),
         reason);
+  }
+
+  static void onCriticalForTooLong(DefaultRegisteredService service, HealthCheck check) {
+    log.warn(
+        "removed {} until {}: its {} was critical for too long",
+        subject(service.key()),
+        service.origin().kind() == Origin.Kind.FILE
+            ? "'paceline reload' registers it again"
+            : "it is registered again",
+        check);
   }
 
   private static String subject(String key) {

@@ -59,10 +59,14 @@ final class DebouncedWriter {
         failures.clear();
       } catch (IOException | RuntimeException e) {
         if (failures.isNew(e, System.nanoTime())) {
-          log.error(
-              "could not store {} in the data directory; check its free space and permissions",
-              what,
-              e);
+          if (e instanceof IOException) {
+            log.error(
+                "could not store {} in the data directory: {}; check its free space and permissions",
+                what,
+                e.getMessage());
+          } else {
+            log.error("could not store {} in the data directory", what, e);
+          }
         }
       }
     }

@@ -206,8 +206,8 @@ public final class StoredKeys implements KeyManager {
     } catch (IOException e) {
       hashIsStale = true;
       log.error(
-          "could not store the keyring; a restart will use the one stored before; check the data directory's free space and permissions",
-          e);
+          "could not store the keyring; a restart will use the one stored before: {}; check the data directory's free space and permissions",
+          e.getMessage());
     }
   }
 }
