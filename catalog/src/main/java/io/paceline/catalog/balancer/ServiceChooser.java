@@ -10,6 +10,7 @@ import io.paceline.catalog.balancer.Attempt.Delivery;
 import io.paceline.catalog.internal.balancer.Balancer;
 import io.paceline.catalog.internal.balancer.ChosenEntry;
 import io.paceline.catalog.internal.balancer.Selection;
+import io.paceline.catalog.internal.eligibility.EntryFilter;
 import io.paceline.catalog.internal.eligibility.SelectionPolicy;
 import io.paceline.catalog.internal.eligibility.SelectionPolicy.Locality;
 import io.paceline.catalog.internal.lookup.DefaultServiceCatalog;
@@ -213,7 +214,7 @@ public final class ServiceChooser {
     private final DefaultServiceCatalog catalog;
     private Strategy strategy = Strategy.LEAST_LOADED;
     private final SelectionPolicy.Builder policy = SelectionPolicy.builder();
-    private Predicate<ServiceEntry> filter = entry -> true;
+    private EntryFilter filter = EntryFilter.ALL;
     private IntFunction<CallOutcome> httpOutcomes = CallOutcome::ofHttpStatus;
     private boolean ejection = true;
 

@@ -1,0 +1,69 @@
+package io.paceline.catalog.internal.eligibility;
+
+import static java.util.Objects.requireNonNull;
+
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.common.internal.validation.DisplayText;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A filter that knows its conditions. Filters with equal conditions are equal, so a chooser can
+ * reuse their results, and an error can name what excluded the instances. Immutable.
+ */
+public final class EntryFilter implements Predicate<ServiceEntry> {
+  /** The filter without conditions. */
+  public static final EntryFilter ALL = new EntryFilter(List.of(), _ -> true);
+
+  private record Field(String name, String value) {}
+
+  /** Each is a {@link Field}, or a predicate of the application. */
+  private final List<Object> conditions;
+
+  private final Predicate<ServiceEntry> rule;
+
+  private EntryFilter(List<Object> conditions, Predicate<ServiceEntry> rule) {
+    this.conditions = conditions;
+    this.rule = rule;
+  }
+
+  /** Returns a filter whose {@code rule} tests that the field has the value. */
+  public static EntryFilter of(String field, String value, Predicate<ServiceEntry> rule) {
+    return new EntryFilter(List.of(new Field(field, requireNonNull(value, field))), rule);
+  }
+
+  @Override
+  public boolean test(ServiceEntry entry) {
+    return rule.test(entry);
+  }
+
+  @Override
+  public EntryFilter and(Predicate<? super ServiceEntry> other) {
+    List<Object> more = other instanceof EntryFilter known ? known.conditions : List.of(other);
+    return new EntryFilter(
+        Stream.concat(conditions.stream(), more.stream()).toList(), rule.and(other));
+  }
+
+  /** Returns the conditions for an error message, such as {@code tag=prod}. */
+  public Stream<String> describe() {
+    return conditions.stream()
+        .map(
+            condition ->
+                condition instanceof Field(String name, String value)
+                    ? DisplayText.excerpt(name + "=" + value)
+                    : "the chooser's filter")
+        .distinct();
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof EntryFilter that && conditions.equals(that.conditions);
+  }
+
+  @Override
+  public int hashCode() {
+    return conditions.hashCode();
+  }
+}
