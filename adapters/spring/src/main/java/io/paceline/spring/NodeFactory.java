@@ -9,6 +9,7 @@ import io.paceline.internal.settings.SettingValues;
 import io.paceline.internal.settings.Settings;
 import io.paceline.internal.wiring.PacelineInternals;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -35,6 +36,7 @@ final class NodeFactory {
   private final List<PacelineCustomizer> customizers;
   private final Supplier<Optional<String>> remoteRegistry;
   private final QueryDatacenters datacenters;
+  private final Optional<StartupException> refusal;
 
   private volatile Optional<String> reasonIfAlone = Optional.empty();
   private volatile String randomName = "";
@@ -43,18 +45,21 @@ final class NodeFactory {
    * Creates the factory.
    *
    * @param remoteRegistry supplies the property that names a former registry on another host
+   * @param refusal a problem that is already known, and fails the start
    */
   NodeFactory(
       MemberProperties properties,
       String application,
       List<PacelineCustomizer> customizers,
       Supplier<Optional<String>> remoteRegistry,
-      QueryDatacenters datacenters) {
+      QueryDatacenters datacenters,
+      Optional<StartupException> refusal) {
     this.properties = properties;
     this.application = application;
     this.customizers = customizers;
     this.remoteRegistry = remoteRegistry;
     this.datacenters = datacenters;
+    this.refusal = refusal;
   }
 
   /**
@@ -63,14 +68,19 @@ final class NodeFactory {
    * @throws StartupException if a property is invalid, or a port or file is unusable
    */
   Paceline prepare() {
-    Paceline node = build();
+    List<StartupException> problems = new ArrayList<>();
+    refusal.ifPresent(problems::add);
     try {
-      datacenters.requireOnly(node.dc());
-    } catch (StartupException e) {
+      Paceline node = build();
+      problems.addAll(datacenters.refusals(node.dc()));
+      if (problems.isEmpty()) {
+        return node;
+      }
       node.abort();
-      throw e;
+    } catch (StartupException e) {
+      problems.add(e);
     }
-    return node;
+    throw StartupException.of(problems);
   }
 
   private Paceline build() {

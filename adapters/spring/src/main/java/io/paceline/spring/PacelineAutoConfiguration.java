@@ -40,6 +40,7 @@ public class PacelineAutoConfiguration {
   @Bean
   PacelineLifecycle pacelineLifecycle(
       ApplicationContext context,
+      PropertyDefaults defaults,
       ObjectProvider<PacelineCustomizer> customizers,
       @Value("${spring.application.name:application}") String application) {
     Environment environment = context.getEnvironment();
@@ -61,7 +62,9 @@ public class PacelineAutoConfiguration {
     QueryDatacenters datacenters =
         isolated ? QueryDatacenters.NONE : QueryDatacenters.read(environment);
     return new PacelineLifecycle(
-        context, new NodeFactory(properties, application, changes, remoteRegistry, datacenters));
+        context,
+        new NodeFactory(
+            properties, application, changes, remoteRegistry, datacenters, defaults.refusal()));
   }
 
   @Bean

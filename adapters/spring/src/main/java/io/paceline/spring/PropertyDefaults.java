@@ -2,6 +2,7 @@ package io.paceline.spring;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.Ordered;
@@ -14,6 +15,7 @@ import org.springframework.core.env.MapPropertySource;
  */
 final class PropertyDefaults implements BeanFactoryPostProcessor, Ordered {
   private final ConfigurableEnvironment environment;
+  private Optional<StartupException> refusal = Optional.empty();
 
   PropertyDefaults(ConfigurableEnvironment environment) {
     this.environment = environment;
@@ -24,13 +26,23 @@ final class PropertyDefaults implements BeanFactoryPostProcessor, Ordered {
     StarterProperties starters = new StarterProperties(environment);
     Map<String, Object> defaults = new LinkedHashMap<>(starters.defaults());
     if (!Isolation.appliesTo(environment) && !FixedSwitches.isBuilding()) {
-      starters.requireHealthCheckIsReplaced();
-      starters.warnAboutIgnoredProperties();
+      refusal = starters.unreplacedHealthCheck();
+      if (refusal.isEmpty()) {
+        starters.warnAboutIgnoredProperties();
+      }
     }
     // Otherwise Spring's health indicator lists the services, and so every application with
     // Actuator would poll Consul for them, or watch its agent's entire catalog.
     defaults.put("spring.cloud.discovery.client.health-indicator.use-services-query", false);
     environment.getPropertySources().addLast(new MapPropertySource("paceline-defaults", defaults));
+  }
+
+  /**
+   * Returns why the old starters' properties forbid the start, if they do. {@link NodeFactory}
+   * throws it, together with the problems that only the node can find.
+   */
+  Optional<StartupException> refusal() {
+    return refusal;
   }
 
   /** Runs before {@link ProcessMark} adds properties for the other starters. */

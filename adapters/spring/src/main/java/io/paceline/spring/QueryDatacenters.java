@@ -51,16 +51,16 @@ record QueryDatacenters(SequencedMap<String, String> byProperty) {
     }
   }
 
-  /** Throws a {@link StartupException} if an entry names another datacenter. */
-  void requireOnly(String own) {
-    byProperty.forEach(
-        (property, dc) -> {
-          if (!Names.equal(dc, own)) {
-            throw new StartupException(
-                "cannot apply %s=%s, because the application is in the datacenter %s"
-                    .formatted(property, DisplayText.excerpt(dc), own),
-                REMEDY);
-          }
-        });
+  /** Returns a refusal for each entry that names another datacenter. */
+  List<StartupException> refusals(String own) {
+    return byProperty.entrySet().stream()
+        .filter(entry -> !Names.equal(entry.getValue(), own))
+        .map(
+            entry ->
+                new StartupException(
+                    "cannot apply %s=%s, because the application is in the datacenter %s"
+                        .formatted(entry.getKey(), DisplayText.excerpt(entry.getValue()), own),
+                    REMEDY))
+        .toList();
   }
 }

@@ -16,6 +16,8 @@ import java.util.function.Function;
  * therefore retry a POST that could not connect, and HTTPS verifies the service's name. The
  * discovery properties and each {@link ChooserCustomizer} apply; Spring's hints and a {@link
  * CallRouter} do not.
+ *
+ * <p>The bean does not exist while Paceline is disabled, so inject it as an {@code Optional}.
  */
 public final class ServiceHttpClients {
   private final Function<String, ServiceChooser> choosers;
