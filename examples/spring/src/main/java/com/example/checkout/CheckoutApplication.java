@@ -3,7 +3,9 @@ package com.example.checkout;
 import io.paceline.spring.ServiceHttpClients;
 import java.net.http.HttpClient;
 import java.time.Duration;
+import java.util.Optional;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
+import org.springframework.cloud.client.loadbalancer.DeferringLoadBalancerInterceptor;
 import org.springframework.context.annotation.Bean;
 import org.springframework.http.client.JdkClientHttpRequestFactory;
 import org.springframework.web.bind.annotation.RequestBody;
@@ -22,11 +24,17 @@ class CheckoutApplication {
 
   // region interfaces
   @Bean
-  RestClientHttpServiceGroupConfigurer serviceTransport(ServiceHttpClients clients) {
+  RestClientHttpServiceGroupConfigurer serviceTransport(
+      Optional<ServiceHttpClients> clients, DeferringLoadBalancerInterceptor balancer) {
     HttpClient http = HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(1)).build();
-    var transport = new JdkClientHttpRequestFactory(clients.wrap(http));
+    var transport = new JdkClientHttpRequestFactory(clients.map(c -> c.wrap(http)).orElse(http));
     transport.setReadTimeout(Duration.ofSeconds(10));
-    return groups -> groups.forEachClient((_, client) -> client.requestFactory(transport));
+    return groups -> {
+      groups.forEachClient((_, client) -> client.requestFactory(transport));
+      if (clients.isEmpty()) { // paceline.enabled=false
+        groups.filterByName("stock").forEachClient((_, c) -> c.requestInterceptor(balancer));
+      }
+    };
   }
   // endregion
 }

@@ -3,6 +3,8 @@ package com.example.shop;
 import io.paceline.spring.ServiceHttpClients;
 import java.net.http.HttpClient;
 import java.time.Duration;
+import java.util.Optional;
+import org.springframework.cloud.client.loadbalancer.DeferringLoadBalancerInterceptor;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.http.client.JdkClientHttpRequestFactory;
@@ -13,11 +15,16 @@ import org.springframework.web.client.RestClient;
 class ShopTransport {
   // region transport
   @Bean
-  RestClient services(ServiceHttpClients clients) {
+  RestClient services(
+      Optional<ServiceHttpClients> clients, DeferringLoadBalancerInterceptor balancer) {
     HttpClient http = HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(1)).build();
-    var transport = new JdkClientHttpRequestFactory(clients.wrap(http));
+    var transport = new JdkClientHttpRequestFactory(clients.map(c -> c.wrap(http)).orElse(http));
     transport.setReadTimeout(Duration.ofSeconds(10));
-    return RestClient.builder().requestFactory(transport).build();
+    RestClient.Builder client = RestClient.builder().requestFactory(transport);
+    if (clients.isEmpty()) { // paceline.enabled=false
+      client.requestInterceptor(balancer);
+    }
+    return client.build();
   }
   // endregion
 }
