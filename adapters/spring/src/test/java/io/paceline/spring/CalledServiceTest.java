@@ -62,6 +62,19 @@ class CalledServiceTest {
   }
 
   @Test
+  void a_call_names_the_query_tags_that_excluded_the_instances() {
+    try (var tagged = run("spring.cloud.consul.discovery.default-query-tag=prod,v2")) {
+      tagged
+          .getBean(PacelineLifecycle.class)
+          .paceline()
+          .register(ServiceInstance.builder("untagged").port(Ports.free()).build());
+      var request = client(tagged).build().get().uri("http://untagged/");
+      assertThatThrownBy(() -> request.retrieve().toBodilessEntity())
+          .hasMessageContaining("of untagged that matches tag=prod and tag=v2 (1 registered)");
+    }
+  }
+
+  @Test
   void choose_returns_null_for_a_service_without_instances() {
     assertThat(caller.getBean(LoadBalancerClient.class).choose("billing")).isNull();
   }
