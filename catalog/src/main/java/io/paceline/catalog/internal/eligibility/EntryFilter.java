@@ -17,21 +17,39 @@ public final class EntryFilter implements Predicate<ServiceEntry> {
   /** The filter without conditions. */
   public static final EntryFilter ALL = new EntryFilter(List.of(), _ -> true);
 
-  private record Field(String name, String value) {}
+  /** A condition whose rule follows from its name and value, so only those decide equality. */
+  private record Field(String name, String value, Predicate<ServiceEntry> rule)
+      implements Predicate<ServiceEntry> {
+    @Override
+    public boolean test(ServiceEntry entry) {
+      return rule.test(entry);
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof Field that && name.equals(that.name) && value.equals(that.value);
+    }
+
+    @Override
+    public int hashCode() {
+      return 31 * name.hashCode() + value.hashCode();
+    }
+  }
 
   /** Each is a {@link Field}, or a predicate of the application. */
-  private final List<Object> conditions;
+  private final List<Predicate<? super ServiceEntry>> conditions;
 
   private final Predicate<ServiceEntry> rule;
 
-  private EntryFilter(List<Object> conditions, Predicate<ServiceEntry> rule) {
+  private EntryFilter(
+      List<Predicate<? super ServiceEntry>> conditions, Predicate<ServiceEntry> rule) {
     this.conditions = conditions;
     this.rule = rule;
   }
 
   /** Returns a filter whose {@code rule} tests that the field has the value. */
   public static EntryFilter of(String field, String value, Predicate<ServiceEntry> rule) {
-    return new EntryFilter(List.of(new Field(field, requireNonNull(value, field))), rule);
+    return new EntryFilter(List.of(new Field(field, requireNonNull(value, field), rule)), rule);
   }
 
   @Override
@@ -41,17 +59,19 @@ public final class EntryFilter implements Predicate<ServiceEntry> {
 
   @Override
   public EntryFilter and(Predicate<? super ServiceEntry> other) {
-    List<Object> more = other instanceof EntryFilter known ? known.conditions : List.of(other);
+    List<Predicate<? super ServiceEntry>> more =
+        other instanceof EntryFilter known ? known.conditions : List.of(other);
     return new EntryFilter(
         Stream.concat(conditions.stream(), more.stream()).toList(), rule.and(other));
   }
 
-  /** Returns the conditions for an error message, such as {@code tag=prod}. */
-  public Stream<String> describe() {
+  /** Names the conditions that reject any of the entries, such as {@code tag=prod}. */
+  public Stream<String> describeUnmet(List<ServiceEntry> entries) {
     return conditions.stream()
+        .filter(condition -> !entries.stream().allMatch(condition))
         .map(
             condition ->
-                condition instanceof Field(String name, String value)
+                condition instanceof Field(String name, String value, _)
                     ? DisplayText.excerpt(name + "=" + value)
                     : "the chooser's filter")
         .distinct();
