@@ -79,8 +79,13 @@ final class ConsulFaults {
       case BACKUP_RESTORED -> restoreBackup();
       case DATA_LOST -> loseData();
       case MEMBER_RESTARTS -> restart(kind, host);
-      case MEMBER_RESTARTS_IN_OUTAGE -> inOutage(kind, () -> restart(kind, host));
-      case RESPONSES_EVICTED_IN_OUTAGE -> inOutage(kind, this::evictResponses);
+      case MEMBER_RESTARTS_IN_OUTAGE ->
+          inOutage(kind, world.between(1, 30), () -> restart(kind, host));
+      case RESPONSES_EVICTED_IN_OUTAGE ->
+          inOutage(
+              kind,
+              world.random.nextBoolean() ? Duration.ZERO : world.between(1, 30),
+              this::evictResponses);
       case MEMBER_KILLED -> stop(kind, host, time, () -> host.kill(true));
       case MEMBER_LEAVES -> stop(kind, host, time.plus(Host.LEAVE_TIME), host::leave);
       case HOST_LOSES_POWER -> stop(kind, host, time, () -> host.kill(false));
@@ -135,14 +140,15 @@ final class ConsulFaults {
 
   /**
    * Kills all servers, or all but one, which then answers stale reads. Injects the second fault
-   * early enough for the checker to see its effect before they return.
+   * after a delay, and then withdraws an instance, which the watchers must notice.
    */
-  private void inOutage(Kind kind, Runnable fault) {
+  private void inOutage(Kind kind, Duration delay, Runnable fault) {
     if (world.forwardsReads) {
       world.consul.servers().stream()
           .skip(world.random.nextInt(2))
           .forEach(server -> kill(kind, server, LONGEST));
-      world.time.after(world.between(1, 30), fault);
+      world.time.after(delay, fault);
+      world.time.after(delay.plusSeconds(5), () -> workload.replaceOne(HttpWatcher.SERVICE));
     }
   }
 

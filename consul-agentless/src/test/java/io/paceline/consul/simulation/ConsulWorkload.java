@@ -57,6 +57,18 @@ final class ConsulWorkload {
     }
   }
 
+  /** Replaces one of a service's healthy instances, if a running member has any. */
+  void replaceOne(String service) {
+    for (Host host : world.hosts) {
+      for (Endpoint endpoint : host.endpoints()) {
+        if (host.isRunning() && endpoint.service.equals(service) && !endpoint.isWithdrawn()) {
+          replace(endpoint, host);
+          return;
+        }
+      }
+    }
+  }
+
   /** Drains an instance and removes it later. Usually, another host starts a replacement first. */
   private void replace(Endpoint old, Host host) {
     Host other = world.pick(world.hosts);
