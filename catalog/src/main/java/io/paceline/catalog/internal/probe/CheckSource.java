@@ -41,29 +41,35 @@ public sealed interface CheckSource
 
   /** Writes this source's settings to a check definition. Does not write the {@code type} key. */
   default void writeTo(Map<String, String> definition) {
-    if (this instanceof Probe.Http http) {
-      HttpCheckRequest request = http.request();
-      definition.put("url", request.uri().toString());
-      definition.put("method", request.method());
-      definition.put("body", request.body());
-      definition.put("redirects", Boolean.toString(http.followsRedirects()));
-      request.headers().forEach((name, value) -> definition.put("header:" + name, value));
-      putTls(definition, http.tls());
-    } else if (this instanceof Probe.Tcp tcp) {
-      putTarget(definition, tcp.target());
-      putTls(definition, tcp.tls());
-    } else if (this instanceof Probe.Udp udp) {
-      putTarget(definition, udp.target());
-    } else if (this instanceof Probe.Grpc grpc) {
-      putTarget(definition, grpc.target());
-      definition.put("service", grpc.service());
-      putTls(definition, grpc.tls());
-    } else if (this instanceof Probe.H2Ping ping) {
-      putTarget(definition, ping.target());
-      putTls(definition, ping.tls());
-    } else if (this instanceof Alias alias) {
-      definition.put("node", alias.node());
-      definition.put("service", alias.serviceId());
+    switch (this) {
+      case Probe.Http http -> {
+        HttpCheckRequest request = http.request();
+        definition.put("url", request.uri().toString());
+        definition.put("method", request.method());
+        definition.put("body", request.body());
+        definition.put("redirects", Boolean.toString(http.followsRedirects()));
+        request.headers().forEach((name, value) -> definition.put("header:" + name, value));
+        putTls(definition, http.tls());
+      }
+      case Probe.Tcp tcp -> {
+        putTarget(definition, tcp.target());
+        putTls(definition, tcp.tls());
+      }
+      case Probe.Udp udp -> putTarget(definition, udp.target());
+      case Probe.Grpc grpc -> {
+        putTarget(definition, grpc.target());
+        definition.put("service", grpc.service());
+        putTls(definition, grpc.tls());
+      }
+      case Probe.H2Ping ping -> {
+        putTarget(definition, ping.target());
+        putTls(definition, ping.tls());
+      }
+      case Alias(String node, String serviceId) -> {
+        definition.put("node", node);
+        definition.put("service", serviceId);
+      }
+      case Ttl _, Callback _ -> {}
     }
   }
 

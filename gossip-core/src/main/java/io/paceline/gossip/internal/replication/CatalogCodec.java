@@ -55,24 +55,22 @@ final class CatalogCodec {
   static Bytes encode(CatalogMessage message) {
     MsgpackWriter out = new MsgpackWriter(512);
     out.rawByte(CatalogFormat.FIRST_BYTE).rawByte(CatalogFormat.VERSION);
-    if (message instanceof Digest digest) {
-      writeDigest(out.rawByte(DIGEST), digest);
-    } else if (message instanceof Summary summary) {
-      writeSummary(out.rawByte(SUMMARY), summary);
-    } else if (message instanceof Request request) {
-      writeSenderAndStates(out.rawByte(REQUEST), request.sender(), request.logs());
-    } else if (message instanceof AckRequest request) {
-      writeSenderAndStates(out.rawByte(ACK_REQUEST), request.sender(), request.logs());
-    } else if (message instanceof Ack ack) {
-      writeSenderAndStates(out.rawByte(ACK), ack.sender(), ack.logs());
-    } else if (message instanceof Truncated truncated) {
-      writeSenderAndStates(out.rawByte(TRUNCATED), truncated.sender(), truncated.logs());
-    } else if (message instanceof Fetch fetch) {
-      writeSenderAndStates(out.rawByte(FETCH), fetch.sender(), fetch.logs());
-    } else if (message instanceof Blocks blocks) {
-      out.rawByte(blocks.broadcast() ? BROADCAST : BLOCKS);
-      out.mapHeader(1).string("b").arrayHeader(blocks.blocks().size());
-      blocks.blocks().forEach(block -> writeBlock(out, block));
+    switch (message) {
+      case Digest digest -> writeDigest(out.rawByte(DIGEST), digest);
+      case Summary summary -> writeSummary(out.rawByte(SUMMARY), summary);
+      case Request(var sender, var logs) ->
+          writeSenderAndStates(out.rawByte(REQUEST), sender, logs);
+      case AckRequest(var sender, var logs) ->
+          writeSenderAndStates(out.rawByte(ACK_REQUEST), sender, logs);
+      case Ack(var sender, var logs) -> writeSenderAndStates(out.rawByte(ACK), sender, logs);
+      case Truncated(var sender, var logs) ->
+          writeSenderAndStates(out.rawByte(TRUNCATED), sender, logs);
+      case Fetch(var sender, var logs) -> writeSenderAndStates(out.rawByte(FETCH), sender, logs);
+      case Blocks(var blocks, var broadcast) -> {
+        out.rawByte(broadcast ? BROADCAST : BLOCKS);
+        out.mapHeader(1).string("b").arrayHeader(blocks.size());
+        blocks.forEach(block -> writeBlock(out, block));
+      }
     }
     return out.toBytes();
   }

@@ -442,24 +442,23 @@ public final class CatalogProtocol {
     if (sender == null) {
       counters.increment(CatalogCounter.UNKNOWN_SENDER);
       outbox.ownerIsUnknown(nowNanos, message.sender());
-    } else if (message instanceof Digest digest && digest.asks()) {
-      Completeness own =
-          local.isPublished()
-              ? catchUp.completeness(returned.isWaitingForOwners(nowNanos))
-              : Completeness.UNSTATED;
-      antiEntropy.onAskingDigest(sender, digest, own);
-    } else if (message instanceof Digest digest && !isLoading()) {
-      antiEntropy.onDigest(sender, digest);
-    } else if (message instanceof Summary summary) {
-      onSummary(nowNanos, sender, summary);
-    } else if (message instanceof Request request) {
-      antiEntropy.onRequest(nowNanos, sender, request);
-    } else if (message instanceof Truncated truncated) {
-      antiEntropy.onTruncated(sender, truncated);
-    } else if (message instanceof AckRequest request) {
-      ackResponder.onRequest(nowNanos, sender, request);
-    } else if (message instanceof Ack ack) {
-      ackCollector.onAck(sender, ack);
+      return;
+    }
+    switch (message) {
+      case Digest digest when digest.asks() -> {
+        Completeness own =
+            local.isPublished()
+                ? catchUp.completeness(returned.isWaitingForOwners(nowNanos))
+                : Completeness.UNSTATED;
+        antiEntropy.onAskingDigest(sender, digest, own);
+      }
+      case Digest digest when !isLoading() -> antiEntropy.onDigest(sender, digest);
+      case Summary summary -> onSummary(nowNanos, sender, summary);
+      case Request request -> antiEntropy.onRequest(nowNanos, sender, request);
+      case Truncated truncated -> antiEntropy.onTruncated(sender, truncated);
+      case AckRequest request -> ackResponder.onRequest(nowNanos, sender, request);
+      case Ack ack -> ackCollector.onAck(sender, ack);
+      case Digest _, Fetch _, Blocks _ -> {}
     }
   }
 

@@ -46,16 +46,16 @@ public final class MessageCodec {
 
   static void write(MsgpackWriter out, Message message) {
     out.rawByte(message.type().code());
-    switch (message.type()) {
-      case PING -> writeBody(out, (Ping) message);
-      case INDIRECT_PING -> writeBody(out, (IndirectPing) message);
-      case ACK -> writeBody(out, (Ack) message);
-      case NACK -> writeBody(out, (Nack) message);
-      case SUSPECT -> writeBody(out, (Suspect) message);
-      case ALIVE -> writeBody(out, (Alive) message);
-      case DEAD -> writeBody(out, (Dead) message);
-      case USER -> out.rawBytes(((UserMessage) message).body());
-      case PUSH_PULL, ERROR ->
+    switch (message) {
+      case Ping ping -> writeBody(out, ping);
+      case IndirectPing ping -> writeBody(out, ping);
+      case Ack ack -> writeBody(out, ack);
+      case Nack nack -> writeBody(out, nack);
+      case Suspect suspect -> writeBody(out, suspect);
+      case Alive alive -> writeBody(out, alive);
+      case Dead dead -> writeBody(out, dead);
+      case UserMessage user -> out.rawBytes(user.body());
+      case Message.PushPull _, Message.ErrorMessage _ ->
           throw new IllegalArgumentException(message.type() + " must be sent on a stream");
     }
   }
