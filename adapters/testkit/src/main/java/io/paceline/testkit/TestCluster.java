@@ -208,7 +208,7 @@ public final class TestCluster implements AutoCloseable {
         PacelineInternals.customizeGossip(
             Paceline.builder()
                 .node(name)
-                .dc(nodes.isEmpty() ? Paceline.DEFAULT_DC : nodes.get(0).paceline().dc())
+                .dc(nodes.isEmpty() ? Paceline.DEFAULT_DC : nodes.getFirst().paceline().dc())
                 .shutdownHook(false),
             gossip -> confine(gossip, label).join(seeds()));
     try {

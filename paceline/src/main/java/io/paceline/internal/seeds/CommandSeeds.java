@@ -61,6 +61,6 @@ final class CommandSeeds implements SeedProvider {
 
   @Override
   public String name() {
-    return PREFIX + command.get(0);
+    return PREFIX + command.getFirst();
   }
 }

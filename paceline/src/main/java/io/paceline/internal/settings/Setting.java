@@ -115,7 +115,7 @@ public final class Setting<T> {
   }
 
   boolean isClearedBy(List<String> texts) {
-    return acceptsNone && texts.get(0).equalsIgnoreCase("none");
+    return acceptsNone && texts.getFirst().equalsIgnoreCase("none");
   }
 
   Optional<Setting<?>> prerequisite() {

@@ -171,7 +171,7 @@ final class DefinitionFile {
 
   private Registration service(MappingNode node) {
     // Terraform's labels and Compose's mappings both name a service in this way.
-    NodeTuple first = node.getValue().get(0);
+    NodeTuple first = node.getValue().getFirst();
     if (first.getValueNode() instanceof MappingNode
         && !isField(file.key(first))
         && entries(node, "name").findAny().isEmpty()) {

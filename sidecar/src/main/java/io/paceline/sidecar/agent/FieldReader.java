@@ -206,7 +206,7 @@ final class FieldReader {
 
   private static Node unwrapped(Node node) {
     return node instanceof SequenceNode list && list.getValue().size() == 1
-        ? list.getValue().get(0)
+        ? list.getValue().getFirst()
         : node;
   }
 

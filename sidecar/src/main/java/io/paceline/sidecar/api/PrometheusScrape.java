@@ -56,7 +56,7 @@ final class PrometheusScrape {
 
   /** Builds the family for metrics that share a name, using Micrometer's naming convention. */
   private MetricSnapshot family(List<Metric> same) {
-    Metric first = same.get(0);
+    Metric first = same.getFirst();
     String name = first.name().replace('.', '_');
     String help = first.description();
     return switch (first.kind()) {

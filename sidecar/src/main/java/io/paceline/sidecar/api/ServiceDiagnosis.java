@@ -121,7 +121,7 @@ record ServiceDiagnosis(
     String name =
         instances.isEmpty()
             ? down.map(Down::service).orElse(view.service())
-            : instances.get(0).entry().instance().service();
+            : instances.getFirst().entry().instance().service();
     return new ServiceDiagnosis(
         name, view.freshness(), instances, down, answer.validUntilEpochMillis());
   }

@@ -169,7 +169,7 @@ final class WatchCommand implements Runnable {
     }
 
     private void print(List<String> row) {
-      StringBuilder line = new StringBuilder(row.get(0));
+      StringBuilder line = new StringBuilder(row.getFirst());
       for (int i = 1; i < row.size(); i++) {
         line.append(" ".repeat(widths[i - 1] - TerminalWidth.of(row.get(i - 1)) + 2));
         line.append(row.get(i));

@@ -70,7 +70,7 @@ final class AccessGuard {
     }
     // Allow HTTP/1.0 probes with no Host header. They can't be DNS rebinding attacks, because
     // browsers always send one.
-    if (hasPermissionsWithoutToken(client) && !hosts.isEmpty() && !host.admits(hosts.get(0))) {
+    if (hasPermissionsWithoutToken(client) && !hosts.isEmpty() && !host.admits(hosts.getFirst())) {
       return Optional.of(Rejection.FOREIGN_HOST);
     }
     // Clients without write access must not be able to exhaust the request body budget.

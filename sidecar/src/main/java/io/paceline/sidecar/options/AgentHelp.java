@@ -62,7 +62,7 @@ final class AgentHelp {
     String more = setting.type().separator().isEmpty() ? "" : "[,...]";
     String byDefault = AgentSettings.defaultText(setting);
     String suffix = byDefault.isEmpty() ? "" : " (default: " + byDefault + ")";
-    text.row(setting.flag(), setting.type().label() + more, setting.help().get(0) + suffix);
+    text.row(setting.flag(), setting.type().label() + more, setting.help().getFirst() + suffix);
     if (withDetails) {
       setting.help().stream().skip(1).forEach(text::details);
     }

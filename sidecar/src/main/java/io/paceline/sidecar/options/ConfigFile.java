@@ -72,7 +72,7 @@ public final class ConfigFile {
     Map<Setting<?>, Value> options = config.options();
     if (!config.definitions.isEmpty() && !Files.isRegularFile(file)) {
       throw config.file.invalid(
-          config.definitions.get(0).getKeyNode(),
+          config.definitions.getFirst().getKeyNode(),
           "services and checks must be in a regular file, because the agent rereads them");
     }
     return options;

@@ -58,6 +58,6 @@ public record HostAgent(InetSocketAddress address, Optional<Path> certificate) {
 
   private static Optional<String> first(
       Map<Setting<?>, ConfigFile.Value> file, Setting<?> setting) {
-    return Optional.ofNullable(file.get(setting)).map(value -> value.texts().get(0));
+    return Optional.ofNullable(file.get(setting)).map(value -> value.texts().getFirst());
   }
 }

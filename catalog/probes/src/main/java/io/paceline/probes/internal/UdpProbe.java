@@ -35,7 +35,7 @@ final class UdpProbe extends SimpleChannelInboundHandler<Object> {
   CompletableFuture<CheckResult> execute(ProbeRun run) {
     int waitMillis = Math.min(1 + run.timeoutMillis() / 2, MAX_WAIT_MILLIS);
     return run.resolve(target)
-        .thenCompose(addresses -> send(run.open(NioDatagramChannel::new), addresses.get(0)))
+        .thenCompose(addresses -> send(run.open(NioDatagramChannel::new), addresses.getFirst()))
         .thenCompose(
             channel -> {
               channel

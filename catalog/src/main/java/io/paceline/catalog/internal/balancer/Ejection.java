@@ -97,8 +97,7 @@ final class Ejection {
 
   /** Ejects the instance, doubling the previous ejection time up to the maximum. */
   Change onUnreachable(long nowNanos) {
-    return eject(
-        Math.max(MIN_DURATION_NANOS, Math.min(2 * lengthNanos, MAX_DURATION_NANOS)), nowNanos);
+    return eject(Math.clamp(2 * lengthNanos, MIN_DURATION_NANOS, MAX_DURATION_NANOS), nowNanos);
   }
 
   private long failuresNeeded() {

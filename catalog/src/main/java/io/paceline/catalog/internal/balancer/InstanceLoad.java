@@ -198,7 +198,7 @@ final class InstanceLoad {
       return 1;
     }
     double factor = (nowNanos - silentSinceNanos) / baseline.longNanos();
-    return Math.max(1, Math.min(factor, MAX_SILENCE_FACTOR));
+    return Math.clamp(factor, 1, MAX_SILENCE_FACTOR);
   }
 
   private double heldErrors(long nowNanos) {

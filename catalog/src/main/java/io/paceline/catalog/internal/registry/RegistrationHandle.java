@@ -139,7 +139,7 @@ final class RegistrationHandle implements ServiceRegistration {
     try {
       // Bypasses the queue of changes, so that a check result does not wait for the disk.
       registry.awaitVisible(
-          registry.report(id(), ttlChecks.get(0).id(), result, now -> requireOpen(owns(now))));
+          registry.report(id(), ttlChecks.getFirst().id(), result, now -> requireOpen(owns(now))));
     } catch (IllegalArgumentException noSuchService) {
       throw ended();
     }

@@ -229,7 +229,7 @@ public final class SnapshotBuilder {
     if (entries.size() == 0) {
       return services.without(change.service);
     }
-    String service = entries.values().get(0).instance().service();
+    String service = entries.values().getFirst().instance().service();
     return services.with(service, ServiceView.of(service, entries.values(), now));
   }
 

@@ -75,7 +75,7 @@ public final class TaskLoop {
     if (shutdown) {
       return null;
     }
-    long dueNanos = nowNanos() + Math.max(0, Math.min(delayNanos, MAX_DELAY_NANOS));
+    long dueNanos = nowNanos() + Math.clamp(delayNanos, 0, MAX_DELAY_NANOS);
     Task task = new Task(dueNanos, submitted++, LoggedTask.of(work));
     tasks.add(task);
     if (tasks.first().sequence == task.sequence) {

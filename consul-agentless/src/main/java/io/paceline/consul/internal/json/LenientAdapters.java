@@ -88,9 +88,7 @@ final class LenientAdapters implements TypeAdapterFactory {
    */
   private static @Nullable Integer nextInt(JsonReader in) throws IOException {
     Long number = nextLong(in);
-    return number == null
-        ? null
-        : (int) Math.max(Integer.MIN_VALUE, Math.min(Integer.MAX_VALUE, number));
+    return number == null ? null : Math.clamp(number, Integer.MIN_VALUE, Integer.MAX_VALUE);
   }
 
   /**

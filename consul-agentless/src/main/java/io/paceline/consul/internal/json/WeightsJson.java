@@ -23,7 +23,7 @@ public record WeightsJson(@Nullable Integer passing, @Nullable Integer warning) 
   }
 
   private static int clamp(@Nullable Integer weight) {
-    return weight == null ? 1 : Math.max(0, Math.min(MAX_WEIGHT, weight));
+    return weight == null ? 1 : Math.clamp(weight, 0, MAX_WEIGHT);
   }
 
   /**

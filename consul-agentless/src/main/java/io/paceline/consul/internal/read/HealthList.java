@@ -53,7 +53,7 @@ final class HealthList {
     if (valid.isEmpty()) {
       unreadable.add(json);
     } else {
-      listed.put(Key.of(valid.get(0)), new Listed(valid.get(0), json));
+      listed.put(Key.of(valid.getFirst()), new Listed(valid.getFirst(), json));
     }
   }
 

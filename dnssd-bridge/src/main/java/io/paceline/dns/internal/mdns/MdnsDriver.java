@@ -154,7 +154,7 @@ public final class MdnsDriver implements AutoCloseable {
         members.isPresent() && config.publish().isEmpty() && config.browse().isEmpty();
     serviceLinks =
         isOnlySeed ? List.of() : List.copyOf(links.subList(0, Math.max(1, locators.size())));
-    browser = new Browser(config.browse(), links.get(0).outbox());
+    browser = new Browser(config.browse(), links.getFirst().outbox());
     importer = new Importer(node, catalog, registry);
     nextScan = config.browse().isEmpty() ? MdnsResponder.NEVER : 0;
     watch = Publications.watch(config, catalog, this::onChange);
@@ -298,7 +298,7 @@ public final class MdnsDriver implements AutoCloseable {
   private void scan() {
     try {
       hostName().ifPresent(importer::onOwnHost);
-      importer.reconcile(now(), browser.scan(now(), links.get(0).addresses()));
+      importer.reconcile(now(), browser.scan(now(), links.getFirst().addresses()));
     } catch (RuntimeException e) {
       if (failureLogs.isNew(e, System.nanoTime())) {
         log.error("could not browse by mDNS; retrying", e);

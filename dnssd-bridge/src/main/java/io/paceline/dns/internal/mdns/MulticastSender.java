@@ -132,7 +132,7 @@ final class MulticastSender {
       List<PacketWriter> packets =
           PacketWriter.split(PacketWriter.Kind.RESPONSE, batch, outbox.maxPacketBytes());
       for (RecordGroup group : additional(batch, mayAdd)) {
-        if (packets.get(packets.size() - 1).add(Section.ADDITIONAL, group.records())) {
+        if (packets.getLast().add(Section.ADDITIONAL, group.records())) {
           sent.add(group);
         }
       }

@@ -42,6 +42,6 @@ record Publication(Name name, List<LinkRecord> records) {
   }
 
   static String firstLabel(Name name) {
-    return Labels.before(name, Name.root).get(0);
+    return Labels.before(name, Name.root).getFirst();
   }
 }

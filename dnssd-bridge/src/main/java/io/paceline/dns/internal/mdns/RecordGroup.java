@@ -13,6 +13,6 @@ record RecordGroup(List<LinkRecord> records) {
 
   /** Returns the first record, which represents the group's name, type and TTL. */
   LinkRecord first() {
-    return records.get(0);
+    return records.getFirst();
   }
 }

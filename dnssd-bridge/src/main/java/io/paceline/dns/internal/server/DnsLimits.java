@@ -27,7 +27,7 @@ public record DnsLimits(
 
   private static int connectionsThatFit() {
     long connections = HeapShare.DNS_CONNECTIONS.bytes() / HeapSize.DNS_CONNECTION;
-    return (int) Math.max(64, Math.min(4_096, connections));
+    return Math.clamp(connections, 64, 4_096);
   }
 
   /** Returns how long after the start of a lookup responses still wait for optional addresses. */

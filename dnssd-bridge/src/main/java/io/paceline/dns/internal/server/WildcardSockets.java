@@ -102,7 +102,7 @@ final class WildcardSockets extends ChannelInboundHandlerAdapter {
     if (sockets.isEmpty()) {
       query.release();
     } else {
-      sockets.get(0).addListener(bound -> respond(sockets.get(0), query));
+      sockets.getFirst().addListener(bound -> respond(sockets.getFirst(), query));
     }
   }
 
@@ -150,7 +150,7 @@ final class WildcardSockets extends ChannelInboundHandlerAdapter {
     }
     List<ChannelFuture> begun = bind.apply(address);
     open.put(key, begun);
-    begun.get(0).addListener(done -> onBound(key, begun.get(0)));
+    begun.getFirst().addListener(done -> onBound(key, begun.getFirst()));
     return begun;
   }
 

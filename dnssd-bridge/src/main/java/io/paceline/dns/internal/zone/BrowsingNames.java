@@ -67,7 +67,7 @@ final class BrowsingNames {
 
   /** Returns whether the last label is {@code _tcp} or {@code _udp}, as in all DNS-SD names. */
   static boolean endsInTransport(List<String> labels) {
-    String last = labels.get(labels.size() - 1);
+    String last = labels.getLast();
     return Names.equal(last, "_tcp") || Names.equal(last, "_udp");
   }
 
@@ -94,7 +94,7 @@ final class BrowsingNames {
       return NameRecords.NONE;
     }
     if (isMeta(labels)) {
-      return size > 3 ? null : meta(size == 2 ? "" : labels.get(0), domain, lookup);
+      return size > 3 ? null : meta(size == 2 ? "" : labels.getFirst(), domain, lookup);
     }
     ServiceType type = ServiceType.parse(labels.get(size - 2), labels.get(size - 1));
     return type == null ? null : service(labels, type, domain, lookup);

@@ -94,7 +94,7 @@ final class CatalogIndex {
       List<NodeEntry> found =
           nodes(hex.substring(0, last) + Character.forDigit(value, 16), hex.length());
       if (!found.isEmpty()) {
-        return MemberNode.registrant(found.get(0)).orElse(found.get(0).name());
+        return MemberNode.registrant(found.getFirst()).orElse(found.getFirst().name());
       }
     }
     return null;

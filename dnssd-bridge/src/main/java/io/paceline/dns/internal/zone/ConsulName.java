@@ -69,7 +69,7 @@ record ConsulName(Kind kind, List<String> labels, String datacenter) {
   }
 
   private static @Nullable ConsulName datacenterOnly(List<String> labels) {
-    boolean bareSuffix = labels.size() == 1 && Names.equal(labels.get(0), DATACENTER_LABEL);
+    boolean bareSuffix = labels.size() == 1 && Names.equal(labels.getFirst(), DATACENTER_LABEL);
     return of(Kind.DATACENTER, List.of(), bareSuffix ? List.of() : labels);
   }
 

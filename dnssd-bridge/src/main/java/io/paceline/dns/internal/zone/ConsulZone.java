@@ -127,10 +127,10 @@ final class ConsulZone implements Zone {
       return null;
     }
     List<String> labels = name.labels();
-    if (labels.isEmpty() || (labels.size() == 1 && Names.equal(labels.get(0), ANY_TRANSPORT))) {
+    if (labels.isEmpty() || (labels.size() == 1 && Names.equal(labels.getFirst(), ANY_TRANSPORT))) {
       return NameRecords.NONE;
     }
-    String query = name.isUnderscored() ? labels.get(0).substring(1) : String.join(".", labels);
+    String query = name.isUnderscored() ? labels.getFirst().substring(1) : String.join(".", labels);
     String datacenter = hosts.isLocal(name.datacenter()) ? "" : name.datacenter();
     return lookup
         .forwarded()
@@ -156,8 +156,8 @@ final class ConsulZone implements Zone {
     if (selected.isEmpty()) {
       return null;
     }
-    Duration ttl = ownTtl.orElse(settings.serviceTtl(entries.get(0).instance().service()));
-    long seconds = Math.max(0, Math.min(ttl.toSeconds(), Integer.MAX_VALUE));
+    Duration ttl = ownTtl.orElse(settings.serviceTtl(entries.getFirst().instance().service()));
+    long seconds = Math.clamp(ttl.toSeconds(), 0, Integer.MAX_VALUE);
     return new ServiceRecords(
         lookup,
         selected.entries(),

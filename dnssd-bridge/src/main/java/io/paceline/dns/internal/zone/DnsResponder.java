@@ -148,7 +148,8 @@ public final class DnsResponder {
     if (labels.isEmpty()) {
       return authority.apex(lookup.origin(), lookup.catalog());
     }
-    boolean server = labels.size() == 1 && Names.equal(labels.get(0), ZoneAuthority.NAME_SERVER);
+    boolean server =
+        labels.size() == 1 && Names.equal(labels.getFirst(), ZoneAuthority.NAME_SERVER);
     boolean ownServer = server && !ReverseName.isBelowArpa(lookup.origin());
     return ownServer ? authority.server(lookup) : zone.find(lookup);
   }
@@ -400,7 +401,7 @@ public final class DnsResponder {
           CacheDependency.until(Math.min(found.validUntilEpochMillis(), now + RESOLVED_MILLIS)));
       List<Record> aliases = found.withTtl(found.aliases(), now);
       if (found.records().isEmpty() && !found.aliases().isEmpty()) {
-        Record last = found.aliases().get(found.aliases().size() - 1);
+        Record last = found.aliases().getLast();
         Name target = ((CNAMERecord) last).getTarget();
         if (zoneOf(target) != null) {
           return follow(target, type, seen).after(aliases);

@@ -172,7 +172,7 @@ final class HostNames {
     if (name.labels().isEmpty()) {
       return NameRecords.NONE;
     }
-    IpAddress ip = name.labels().size() == 1 ? IpAddress.parseHex(name.labels().get(0)) : null;
+    IpAddress ip = name.labels().size() == 1 ? IpAddress.parseHex(name.labels().getFirst()) : null;
     return ip == null ? null : new AddressRecords(lookup.name(), ip, ttl, true);
   }
 }

@@ -46,7 +46,7 @@ record RecordSet(List<Record> records, List<Integer> weights, List<Record> addit
       return this;
     }
     // Mix in the name, so that the random choices along a CNAME chain are independent.
-    var random = new SplittableRandom(seed + records.get(0).getName().hashCode());
+    var random = new SplittableRandom(seed + records.getFirst().getName().hashCode());
     int drawn = weights.isEmpty() ? random.nextInt(records.size()) : drawByWeight(random);
     return of(List.of(records.get(drawn)));
   }
@@ -62,6 +62,6 @@ record RecordSet(List<Record> records, List<Integer> weights, List<Record> addit
 
   /** Returns the first CNAME record, or null if the name is not an alias. */
   @Nullable CNAMERecord alias() {
-    return !records.isEmpty() && records.get(0) instanceof CNAMERecord alias ? alias : null;
+    return !records.isEmpty() && records.getFirst() instanceof CNAMERecord alias ? alias : null;
   }
 }

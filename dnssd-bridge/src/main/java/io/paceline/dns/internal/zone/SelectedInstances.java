@@ -65,7 +65,7 @@ record SelectedInstances(
       Predicate<ServiceEntry> isKept = isKept();
       List<ServiceEntry> entries = new ArrayList<>();
       for (TrafficShares group : List.of(weighted, weightless)) {
-        if (group.size() > 0 && isKept.test(group.entries().get(0))) {
+        if (group.size() > 0 && isKept.test(group.entries().getFirst())) {
           entries.addAll(group.entries());
         }
       }

@@ -265,7 +265,7 @@ final class SeedDialer {
     if (leadsToPeer(target)) {
       return (urgent ? REVISIT : REVISIT_WITH_PEERS).toNanos();
     }
-    int doublings = Math.min(MAX_PAUSE_DOUBLINGS, Math.max(0, target.failures - 1));
+    int doublings = Math.clamp(target.failures - 1, 0, MAX_PAUSE_DOUBLINGS);
     return urgent ? MIN_PAUSE.toNanos() : PAUSE.toNanos() << doublings;
   }
 
@@ -361,7 +361,7 @@ final class SeedDialer {
       return "it responds, but has not acked a ping yet";
     }
     return "it responds, but member %s advertises %s, where it has not acked a ping; if that address is wrong, set 'advertise' on that member"
-        .formatted(others.get(0).name(), others.get(0).address());
+        .formatted(others.getFirst().name(), others.getFirst().address());
   }
 
   private static boolean isRejection(CloseReason reason) {

@@ -35,7 +35,7 @@ record ForbiddenChecks(NodeStore store, Predicate<? super InetAddress> allowed) 
         services.stream().filter(service -> targets(service).anyMatch(isForbidden)).toList();
     if (!affected.isEmpty()) {
       store.keepCopyOfRegistrations(
-          affected, "a check of service " + affected.get(0).key() + " needs --check-allow");
+          affected, "a check of service " + affected.getFirst().key() + " needs --check-allow");
     }
   }
 

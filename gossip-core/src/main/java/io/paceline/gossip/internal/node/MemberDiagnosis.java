@@ -70,7 +70,7 @@ public final class MemberDiagnosis {
     }
     return witnesses.isEmpty()
         ? observer + " has no record of the reason; ask another member"
-        : witnesses.get(0)
+        : witnesses.getFirst()
             + " could not reach it, so its process or host has stopped, or the network between the two is down";
   }
 

@@ -139,7 +139,7 @@ public final class NodeSettings {
     boolean isLocalCluster =
         !seeds.isEmpty() && seeds.stream().allMatch(LocalAddress::isLoopbackSeed);
     return isLocalCluster && bind == null && advertise == null
-        ? HostAndPort.parse(seeds.get(0), GossipConfig.DEFAULT_PORT).port()
+        ? HostAndPort.parse(seeds.getFirst(), GossipConfig.DEFAULT_PORT).port()
         : GossipConfig.DEFAULT_PORT;
   }
 }

@@ -51,7 +51,7 @@ final class AckResponder {
   }
 
   void onRequest(long nowNanos, CatalogPeer owner, AckRequest request) {
-    LogState wanted = request.logs().isEmpty() ? null : request.logs().get(0);
+    LogState wanted = request.logs().isEmpty() ? null : request.logs().getFirst();
     if (wanted == null || !wanted.owner().equals(owner.name())) {
       return;
     }

@@ -162,7 +162,7 @@ final class AntiEntropy {
    * as many others as fit.
    */
   void request(long nowNanos, CatalogPeer peer, List<LogState> theirs) {
-    refused.onRequested(nowNanos, theirs.get(0));
+    refused.onRequested(nowNanos, theirs.getFirst());
     List<LogState> ours = theirs.stream().map(state -> wanted(state.owner())).toList();
     Bytes request = CatalogCodec.encode(new Request(localName, ours));
     if (request.size() <= CatalogLimits.PACKET_BYTES) {
@@ -379,8 +379,8 @@ final class AntiEntropy {
     if (bodies.isEmpty()) {
       return Bytes.EMPTY;
     }
-    responses.charge(nowNanos, bodies.get(0).size());
-    return transmitter.countedForStream(bodies.get(0));
+    responses.charge(nowNanos, bodies.getFirst().size());
+    return transmitter.countedForStream(bodies.getFirst());
   }
 
   /**

@@ -68,7 +68,7 @@ final class BlockPacker {
     for (CatalogRecord record : block.records()) {
       int more = CatalogCodec.recordBytes(record);
       if (!piece.isEmpty() && HEAD_BYTES + bytes + more > maxBytes) {
-        long to = piece.get(piece.size() - 1).version();
+        long to = piece.getLast().version();
         addUncut(piece(block, from, to, piece));
         from = to;
         piece = new ArrayList<>();

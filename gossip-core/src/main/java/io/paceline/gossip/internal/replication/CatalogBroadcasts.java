@@ -118,7 +118,7 @@ final class CatalogBroadcasts {
   private void remember(Broadcast broadcast) {
     waiting.add(broadcast);
     if (waiting.size() > CatalogLimits.BROADCASTS) {
-      waiting.remove(0);
+      waiting.removeFirst();
     }
   }
 
@@ -152,11 +152,11 @@ final class CatalogBroadcasts {
     }
     int bytes = Math.min(maxBytes, CatalogLimits.PIGGYBACK_BYTES);
     List<Bytes> bodies = BlockPacker.pack(take(bytes, 1), true, bytes);
-    if (bodies.size() != 1 || bodies.get(0).size() > maxBytes) {
+    if (bodies.size() != 1 || bodies.getFirst().size() > maxBytes) {
       return Bytes.EMPTY;
     }
-    budget.charge(nowNanos, bodies.get(0).size());
-    return bodies.get(0);
+    budget.charge(nowNanos, bodies.getFirst().size());
+    return bodies.getFirst();
   }
 
   /**

@@ -242,7 +242,7 @@ final class CatalogCodec {
       if (ranges.isEmpty() || checksums.size() != HashRange.PARTS) {
         throw invalid("digest needs a range and " + HashRange.PARTS + " checksums");
       }
-      return new Digest(sender, ranges.get(0), checksums, asks);
+      return new Digest(sender, ranges.getFirst(), checksums, asks);
     }
   }
 

@@ -169,10 +169,10 @@ final class KeyQueries {
       return refused(NO_KEYS);
     }
     List<String> texts = keys.keys().stream().map(KeyQueries::base64).toList();
-    KeyResponse response = new KeyResponse(true, "", texts, texts.get(0));
+    KeyResponse response = new KeyResponse(true, "", texts, texts.getFirst());
     for (int shown = texts.size() - 1; shown > 0 && !fits(query, response); shown--) {
       response =
-          new KeyResponse(true, truncated(shown, texts), texts.subList(0, shown), texts.get(0));
+          new KeyResponse(true, truncated(shown, texts), texts.subList(0, shown), texts.getFirst());
     }
     return response;
   }

@@ -55,7 +55,7 @@ final class LocalLag {
    * The caller must ask again after that time, because the grace period may have changed.
    */
   long postponementNanos(long nowNanos, long dueNanos) {
-    return Math.max(0, Math.min(dueNanos + graceNanos - nowNanos, MAX_POSTPONEMENT_NANOS));
+    return Math.clamp(dueNanos + graceNanos - nowNanos, 0, MAX_POSTPONEMENT_NANOS);
   }
 
   // ---- unanswered probes ----

@@ -37,7 +37,7 @@ public final class Keyring {
   }
 
   public Bytes primary() {
-    return keys.get(0).bytes();
+    return keys.getFirst().bytes();
   }
 
   /**

@@ -57,7 +57,7 @@ public final class PacketCodec {
     plain.reset();
     switch (parts.size()) {
       case 0 -> throw new IllegalArgumentException("a packet must have at least one part");
-      case 1 -> MessageCodec.write(plain, parts.get(0));
+      case 1 -> MessageCodec.write(plain, parts.getFirst());
       default -> CompoundCodec.write(plain, parts);
     }
     return seal(checksum(compress(plain), checksum));
@@ -97,7 +97,7 @@ public final class PacketCodec {
     if (keyring == null) {
       System.arraycopy(message.array(), 0, packet, start, message.size());
     } else {
-      GossipKey key = keyring.snapshot().get(0);
+      GossipKey key = keyring.snapshot().getFirst();
       sealedBlock.seal(message.array(), message.size(), key, label.associated(), packet, start);
     }
     return packet;

@@ -83,7 +83,7 @@ public final class StreamCodec {
       sealedBlock.seal(
           body.array(),
           body.size(),
-          keyring.snapshot().get(0),
+          keyring.snapshot().getFirst(),
           associated(stream, start),
           stream,
           start + SEALED_HEADER_BYTES);

@@ -99,7 +99,7 @@ public final class AgentServiceApi {
   private CompletionStage<HttpReply> byId(HttpCall call) {
     String id = call.requireRest("serviceID");
     List<ServiceInstance> found = registered(id).stream().toList();
-    Health health = found.isEmpty() ? UNKNOWN : health(found.get(0));
+    Health health = found.isEmpty() ? UNKNOWN : health(found.getFirst());
     return authorize(call, found.stream().map(ServiceInstance::service))
         .thenApply(allowed -> reply(call, found, "ServiceId " + id + " not found", health));
   }

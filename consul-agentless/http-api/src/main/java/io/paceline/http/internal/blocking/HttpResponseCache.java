@@ -21,8 +21,7 @@ final class HttpResponseCache {
    * The maximum cache size, which scales with the heap. A response that doesn't fit is rebuilt for
    * each read.
    */
-  static final int MAX_BYTES =
-      (int) Math.max(2 << 20, Math.min(Runtime.getRuntime().maxMemory() / 32, 16 << 20));
+  static final int MAX_BYTES = Math.clamp(Runtime.getRuntime().maxMemory() / 32, 2 << 20, 16 << 20);
 
   /** Responses expire because one that is not read again, as for a deleted service, would stay. */
   static final Duration MAX_AGE = Duration.ofMinutes(1);

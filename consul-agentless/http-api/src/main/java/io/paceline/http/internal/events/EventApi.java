@@ -96,7 +96,7 @@ public final class EventApi {
    * that they have seen nothing yet.
    */
   private static long index(List<EventLog.Entry> entries) {
-    return entries.isEmpty() ? 1 : entries.get(entries.size() - 1).index();
+    return entries.isEmpty() ? 1 : entries.getLast().index();
   }
 
   private static HttpReply reply(HttpCall call, List<EventLog.Entry> entries) {

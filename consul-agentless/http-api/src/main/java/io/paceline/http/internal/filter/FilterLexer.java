@@ -22,7 +22,7 @@ final class FilterLexer {
     List<Token> tokens = new ArrayList<>();
     do {
       tokens.add(lexer.next());
-    } while (tokens.get(tokens.size() - 1).kind() != Kind.END);
+    } while (tokens.getLast().kind() != Kind.END);
     return tokens;
   }
 

@@ -220,7 +220,7 @@ public final class CatalogWriteApi {
     List<ServiceInstance> known = on(name, transaction);
     NodeEntry node =
         request.json().skipNodeUpdate() && !known.isEmpty()
-            ? known.get(0).externalNode().orElseThrow()
+            ? known.getFirst().externalNode().orElseThrow()
             : describedNode(name, request.json());
     removeFormerName(transaction, node);
     for (ServiceInstance record : known) {

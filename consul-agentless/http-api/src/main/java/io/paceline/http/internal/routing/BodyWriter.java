@@ -52,7 +52,7 @@ final class BodyWriter extends Writer {
   Bytes body() {
     encode();
     if (chunks.size() == 1) {
-      return chunks.get(0);
+      return chunks.getFirst();
     }
     byte[] body = new byte[size];
     int offset = 0;

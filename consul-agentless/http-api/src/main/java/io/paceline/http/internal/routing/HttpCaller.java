@@ -114,7 +114,7 @@ public final class HttpCaller {
       Function<String, @Nullable String> headers, Map<String, List<String>> query) {
     List<String> tokens = new ArrayList<>(0);
     List<String> inQuery = query.getOrDefault("token", List.of());
-    add(tokens, inQuery.isEmpty() ? null : inQuery.get(0));
+    add(tokens, inQuery.isEmpty() ? null : inQuery.getFirst());
     add(tokens, headers.apply(TOKEN));
     String authorization = headers.apply("Authorization");
     if (authorization != null && authorization.regionMatches(true, 0, BEARER, 0, BEARER.length())) {
